@@ -2,13 +2,14 @@
 // with a real file, port, lock or peer.
 
 import { spawnSync } from "node:child_process";
-import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { LocalNetwork, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
+import { unwritableOutput } from "../tools/processes/unwritable-output.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
@@ -46,22 +47,17 @@ describe("an invalid command line", () => {
     expect(existsSync(typo)).toBe(false);
   });
 
-  it.runIf(existsSync("/dev/full"))(
-    "output that cannot be written is a failure, in one sentence",
-    () => {
-      const full = openSync("/dev/full", "w");
-      const cases = [
-        [TIME_CLI, 3, ["--version"]],
-        [TIMED, 1, ["--version"]],
-      ] as const;
-      for (const [program, code, args] of cases) {
-        const { status, stderr } = spawned(program, args, full);
-        expect(stderr).toMatch(/^error CLI_FILE: standard output: ENOSPC.*\nnext: .*\n$/);
-        expect(status).toBe(code);
-      }
-      closeSync(full);
-    },
-  );
+  it("output that cannot be written is a failure, in one sentence", () => {
+    const cases = [
+      [TIME_CLI, 3, ["--version"]],
+      [TIMED, 1, ["--version"]],
+    ] as const;
+    for (const [program, code, args] of cases) {
+      const { status, stderr } = spawned(program, args, unwritableOutput());
+      expect(stderr).toMatch(/^error CLI_FILE: standard output: EBADF.*\nnext: .*\n$/);
+      expect(status).toBe(code);
+    }
+  });
 });
 
 describe("a node with bad input", () => {

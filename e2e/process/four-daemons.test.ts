@@ -1,13 +1,14 @@
 // Four real daemons on loopback: they commit, survive crashes, catch up, and shut down cleanly.
 
 import { spawnSync } from "node:child_process";
-import { closeSync, openSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalNetwork, TIME_CLI } from "../tools/processes/local-network.ts";
 import { SpreadCoins } from "../tools/processes/spread-coins.ts";
+import { unwritableOutput } from "../tools/processes/unwritable-output.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
@@ -74,20 +75,22 @@ describe("four daemons", () => {
   });
 
   it("report a payment as pending, not as failed, if its txid cannot be printed", () => {
-    const full = openSync("/dev/full", "w");
+    const unwritable = unwritableOutput();
     const { address } = network.plan.accounts[1] ?? {};
     const rpcUrl = rpcUrlOf(network.node(0).plan);
     const send = ["-r", rpcUrl, "send", address ?? "", "1", "--key"];
     const args = [TIME_CLI, ...send, network.paths.accountKey("account-1")];
     const sendWith = (stderr: number | "pipe") =>
-      spawnSync(process.execPath, args, { encoding: "utf8", stdio: ["ignore", full, stderr] });
+      spawnSync(process.execPath, args, {
+        encoding: "utf8",
+        stdio: ["ignore", unwritable, stderr],
+      });
     const { status, stderr } = sendWith("pipe");
     expect(stderr).toMatch(
-      /^pending PAYMENT_PENDING: standard output: ENOSPC.*; payment [0-9a-f]{64} may be final, or may still become final\nnext: Do not pay again/,
+      /^pending PAYMENT_PENDING: standard output: EBADF.*; payment [0-9a-f]{64} may be final, or may still become final\nnext: Do not pay again/,
     );
     expect(status).toBe(7);
-    expect(sendWith(full).status).toBe(7);
-    closeSync(full);
+    expect(sendWith(unwritable).status).toBe(7);
   });
 
   it.each([0, 3])(

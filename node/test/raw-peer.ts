@@ -3,7 +3,6 @@
 import "reflect-metadata";
 import { webcrypto } from "node:crypto";
 import { once } from "node:events";
-import type { TcpNetConnectOpts } from "node:net";
 import { type ConnectionOptions, connect, type TLSSocket } from "node:tls";
 import { X509CertificateGenerator } from "@peculiar/x509";
 import { WebSocket } from "ws";
@@ -16,13 +15,11 @@ import {
 } from "../src/adapters/ws-transport/handshake/hello.ts";
 import type { NodeIdentity } from "../src/adapters/ws-transport/handshake/node-identity.ts";
 
-type RawSettings = ConnectionOptions & Pick<TcpNetConnectOpts, "localAddress">;
-
 /** A TLS connection to a node, as the identity or with other settings. */
 export async function rawTls(
   port: number,
   identity: NodeIdentity,
-  settings: RawSettings = {},
+  settings: ConnectionOptions = {},
 ): Promise<TLSSocket> {
   const options = { ...identity.serverOptions(), rejectUnauthorized: false, ...settings };
   const socket = connect({ ...options, host: "127.0.0.1", port });
@@ -60,7 +57,7 @@ export async function rawPeer(
   port: number,
   identity: NodeIdentity,
   hello: Hello = helloOf(),
-  settings: RawSettings = {},
+  settings: ConnectionOptions = {},
 ): Promise<{ ws: WebSocket; socket: TLSSocket }> {
   const socket = await rawTls(port, identity, settings);
   const ws = await rawWebSocket(socket);

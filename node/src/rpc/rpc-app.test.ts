@@ -8,6 +8,7 @@ import { InvariantError } from "@timecoin/protocol/types/errors";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { FakeNode, fakeHash } from "../../test/fake-node.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
+import { connectFrom } from "../../test/source-address.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { OneRequestATurn } from "../adapters/http/one-request-a-turn.ts";
 import { REMEMBER_MS, Refusals } from "./refusals.ts";
@@ -120,7 +121,7 @@ it("drops a body of the client with the most bytes in flight, and responds to it
   const head = "POST / HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: 1000\r\n\r\n";
   const slow = [];
   for (const client of [2, 3, 3]) {
-    const socket = connect({ ...listener, localAddress: `127.0.0.${client}` });
+    const socket = connectFrom(`127.0.0.${client}`, listener.port);
     onTestFinished(() => void socket.destroy());
     // 2,000 bytes may be on their way.
     await new Promise((written) => socket.write(head + " ".repeat(900), written));

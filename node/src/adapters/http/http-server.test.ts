@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
+import { connectFrom } from "../../../test/source-address.ts";
 import { READS_PER_ACCEPT } from "./accept-pace.ts";
 import { type HttpListener, listenHttp } from "./http-server.ts";
 import { holderOf } from "./listen-errors.ts";
@@ -52,9 +53,8 @@ describe("listenHttp", () => {
     await closed;
   });
 
-  /** A connection from an address of this machine. */
-  async function socketFrom(localAddress: string, port: number) {
-    const socket = connect({ host: "127.0.0.1", port, localAddress });
+  async function socketFrom(address: string, port: number) {
+    const socket = connectFrom(address, port);
     socket.on("error", () => undefined);
     await once(socket, "connect");
     return socket;

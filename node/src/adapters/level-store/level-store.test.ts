@@ -259,7 +259,7 @@ describe("LevelStore under SIGKILL", () => {
   });
 });
 
-const WRITER = new URL("../../../test/store-writer.ts", import.meta.url).pathname;
+const WRITER = join(import.meta.dirname, "../../../test/store-writer.ts");
 
 async function inChild(directory: string, task: "open" | "write") {
   const child = spawn(process.execPath, [WRITER, task, directory], {

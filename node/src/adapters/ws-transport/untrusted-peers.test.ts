@@ -1,14 +1,15 @@
-// Untrusted peers against real transports on loopback addresses: the honest nodes are at 127.0.0.1,
-// and the attackers' networks are 127.1.x.y and up.
+// Untrusted peers against real transports on loopback: the honest nodes are at 127.0.0.1,
+// and the attackers appear to come from 127.1.x.y and up.
 
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { connect as connectTcp, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { closeCode, helloOf, rawPeer } from "../../../test/raw-peer.ts";
+import { connectFrom } from "../../../test/source-address.ts";
 import { logged, until, WsNodes, type WsTestNode } from "../../../test/ws-nodes.ts";
 import { openNodeIdentity } from "./handshake/node-identity.ts";
 
@@ -23,16 +24,17 @@ describe("untrusted peers", () => {
   });
 
   /** A linked untrusted peer with a fresh key. */
-  const untrusted = async (node: WsTestNode, localAddress: string, hello = helloOf()) => {
+  const untrusted = async (node: WsTestNode, address: string, hello = helloOf()) => {
     const identity = openNodeIdentity(randomBytes(32));
-    const peer = await rawPeer(node.transport.port, identity, hello, { localAddress });
+    const { port } = node.transport;
+    const peer = await rawPeer(port, identity, hello, { socket: connectFrom(address, port) });
     closers.push(() => peer.ws.terminate());
     return { ...peer, identity };
   };
 
   /** A connection that stays silent once TCP is established. */
-  const silent = async (node: WsTestNode, localAddress: string): Promise<Socket> => {
-    const socket = connectTcp({ port: node.transport.port, host: "127.0.0.1", localAddress });
+  const silent = async (node: WsTestNode, address: string): Promise<Socket> => {
+    const socket = connectFrom(address, node.transport.port);
     socket.on("error", () => socket.destroy());
     closers.push(() => socket.destroy());
     await once(socket, "connect");
@@ -101,7 +103,7 @@ describe("untrusted peers", () => {
     const identity = openNodeIdentity(randomBytes(32));
     const codes: number[] = [];
     while (codes.at(-1) !== BANNED && codes.length < 10) {
-      const settings = { localAddress: "127.1.0.1" };
+      const settings = { socket: connectFrom("127.1.0.1", a.transport.port) };
       const { ws } = await rawPeer(a.transport.port, identity, helloOf(), settings);
       const closed = closeCode(ws);
       for (let i = 0; i < 60; i++) ws.ping();

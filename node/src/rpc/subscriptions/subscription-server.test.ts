@@ -9,6 +9,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { type ClientOptions, WebSocket } from "ws";
 import { FakeNode } from "../../../test/fake-node.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
+import { connectFrom } from "../../../test/source-address.ts";
 import { listenHttp } from "../../adapters/http/http-server.ts";
 import { createRpcApp } from "../rpc-app.ts";
 import { SUBSCRIPTION_LIMITS, type SubscriptionLimits } from "./limits.ts";
@@ -45,7 +46,9 @@ async function serve(limits: Partial<SubscriptionLimits> = {}, corsOrigins = [PA
   const commit = (count: number): void =>
     Array.from({ length: count }).forEach(() => node.commit([]));
   const open = (more: ClientOptions = {}, path = "") => clientOf(listener.url + path, more);
-  return { node, metrics, errors, clock, listener, commit, open };
+  const openFrom = (source: string, headers: Record<string, string> = {}) =>
+    open({ createConnection: () => connectFrom(source, listener.port), headers });
+  return { node, metrics, errors, clock, listener, commit, open, openFrom };
 }
 
 async function clientOf(url: string, options: ClientOptions) {
@@ -153,18 +156,17 @@ it.each([
 });
 
 it("keeps subscribers out of the slots of calls, and lets no address keep another out", async () => {
-  const { open, listener } = await serve();
+  const { open, openFrom, listener } = await serve();
   const [first] = [await open(), await open(), await open()];
   await expect(open()).rejects.toThrow("429");
   expect((await fetch(listener.url)).status).toBe(200);
-  await open({ localAddress: "127.0.0.2" });
+  await openFrom("127.0.0.2");
   expect(await first?.closed).toBe(1013);
 });
 
 it("counts the subscribers of a trusted proxy by client, and believes nobody else", async () => {
-  const { open } = await serve();
-  const as = (localAddress: string, client: string) =>
-    open({ localAddress, headers: { "x-forwarded-for": client } });
+  const { open, openFrom } = await serve();
+  const as = (source: string, client: string) => openFrom(source, { "x-forwarded-for": client });
   const first = await as("127.0.0.3", "127.0.0.1");
   await as("127.0.0.3", "127.0.0.1");
   await open();
