@@ -37,7 +37,7 @@ jobs:
           node-version: 24
           cache: npm
       # The next three steps serve the second tier. The first tier needs only npm and Docker.
-      # Go builds the program that runs the health checks for Argo CD, and etcd.
+      # Go builds the program that runs the health checks for Argo CD.
       - uses: actions/setup-go@v6
         if: matrix.installs
         with:

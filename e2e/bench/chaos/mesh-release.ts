@@ -7,7 +7,7 @@ import { cachedFolder } from "../../tools/cluster/cache.ts";
 import type { Cluster } from "../../tools/cluster/cluster.ts";
 import { helm } from "../../tools/cluster/helm.ts";
 import { kubectl } from "../../tools/cluster/kubectl.ts";
-import { runGo } from "../../tools/cluster/packages/go-toolchain.ts";
+import { copyWritable, runGo } from "../../tools/cluster/packages/go-toolchain.ts";
 import { baseImageNames } from "../../tools/cluster/versions.ts";
 import type { Progress } from "../../tools/progress.ts";
 import { run } from "../../tools/run-command.ts";
@@ -39,7 +39,7 @@ async function build(directory: string): Promise<void> {
   const go = (cwd: string, ...args: string[]) =>
     runGo({ args, cwd, timeoutMs: BUILD_MS, log: "chaos-mesh-build", env: { CGO_ENABLED: "1" } });
   const { stdout } = await go(directory, "mod", "download", "-json", `${MODULE}@${VERSION}`);
-  cpSync((JSON.parse(stdout) as { Dir: string }).Dir, source, { recursive: true });
+  copyWritable((JSON.parse(stdout) as { Dir: string }).Dir, source);
   await go(source, "mod", "edit", `-replace=${MODULE}/api=${MODULE}/api@${API_VERSION}`);
   for (const name of ["fake_clock_gettime", "fake_gettimeofday"]) {
     const cwd = join(source, "pkg/time/fakeclock");

@@ -4,7 +4,7 @@
 import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { versions } from "../versions.ts";
-import { runGo } from "./go-toolchain.ts";
+import { copyWritable, runGo } from "./go-toolchain.ts";
 
 const kubernetesModule = "k8s.io/kubernetes";
 const requirements = {
@@ -94,7 +94,7 @@ export async function writeModule(folder: string): Promise<void> {
   for (const { module, version, folder: copy, file, dropped } of CHANGED) {
     const args = ["mod", "download", "-json", `${module}@v${version}`];
     const { Dir } = JSON.parse((await runGo({ ...options, args })).stdout) as { Dir: string };
-    cpSync(Dir, join(folder, copy), { recursive: true });
+    copyWritable(Dir, join(folder, copy));
     const changed = join(folder, copy, file);
     writeFileSync(changed, readFileSync(changed, "utf8").replace(dropped, ""));
   }

@@ -1,6 +1,7 @@
 // Finds the Go toolchain, and never installs one. Go's module and build caches are kept inside the
 // project's cache, so that `down --cache` removes everything.
-import { existsSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { ToolingError } from "../../coded-error.ts";
 import { type RunResult, run } from "../../run-command.ts";
 import { cachePath, logPath } from "../cache.ts";
@@ -69,4 +70,14 @@ export async function runGo(command: GoCommand): Promise<RunResult> {
       action: `Check that the Go module proxy is reachable (log: ${log}), then run the same command again.`,
     },
   });
+}
+
+/** Copies a file or folder out of Go's module cache. Its files are read-only, so only root could edit a plain copy. */
+export function copyWritable(from: string, to: string): void {
+  cpSync(from, to, { recursive: true });
+  const names = statSync(to).isFile()
+    ? [""]
+    : readdirSync(to, { recursive: true, encoding: "utf8" });
+  for (const path of names.map((name) => join(to, name)))
+    chmodSync(path, statSync(path).mode | 0o200);
 }

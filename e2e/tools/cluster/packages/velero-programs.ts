@@ -1,13 +1,13 @@
 // Builds Velero and its S3 plugin from their Go modules. Only benchmarks use them. `go install` refuses Velero's
 // module, which replaces a dependency, so both are built in a module of ours that has the same replacement.
-import { cpSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
 import { cachedFolder, disposableFolder } from "../cache.ts";
 import { contentKey } from "../content-key.ts";
 import { versions } from "../versions.ts";
 import { buildTimeoutMs, gcflags } from "./components.ts";
-import { runGo } from "./go-toolchain.ts";
+import { copyWritable, runGo } from "./go-toolchain.ts";
 
 const VELERO = "github.com/vmware-tanzu/velero";
 const PLUGIN = "velero-plugin-for-aws";
@@ -64,7 +64,8 @@ async function build(source: string, output: string): Promise<void> {
   const { Dir } = JSON.parse((await go("mod", "download", "-json", module)).stdout) as {
     readonly Dir: string;
   };
-  for (const file of PLUGIN_FILES) cpSync(join(Dir, PLUGIN, file), join(source, PLUGIN, file));
+  for (const file of PLUGIN_FILES)
+    copyWritable(join(Dir, PLUGIN, file), join(source, PLUGIN, file));
   const main = join(source, PLUGIN, "main.go");
   writeFileSync(main, readFileSync(main, "utf8").replace(SNAPSHOTTER, "") + SHARED);
   const flags = ["-v", "-mod=mod", ...gcflags, "-ldflags", ldflags, "-o", `${output}/`];
