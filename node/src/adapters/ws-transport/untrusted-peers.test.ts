@@ -46,7 +46,7 @@ describe("untrusted peers", () => {
       limits: { handshakeTimeoutMs: 60_000, maxPendingHandshakes: 64 },
     });
     for (let i = 0; i < 1_000; i++) await silent(a, `127.1.${i >> 8}.${i & 255}`);
-    const b = await nodes.node(2, { peers: [a.address] });
+    const b = await nodes.node(2, { peers: [a.address], limits: { handshakeTimeoutMs: 30_000 } });
     b.start();
     await until(() => a.transport.peers().length === 1, "an honest node is linked");
     expect(a.transport.peers().map(({ id }) => id)).toEqual([b.id]);
