@@ -1,13 +1,11 @@
 // Every benchmark by name: the one list that main.ts serves.
 
 import type { Benchmark } from "./benchmark.ts";
-import { LEDGER_BENCHMARK } from "./chain/ledger-benchmarks.ts";
 import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
 import { RULES_UPGRADE_BENCHMARK } from "./chain/rules-upgrade-benchmark.ts";
 import { CHAOS_EXPERIMENTS_BENCHMARK } from "./chaos/cluster-experiments.ts";
 import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
 import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
-import { CHAOS_OVERHEAD_BENCHMARK } from "./chaos/overhead.ts";
 import { BACKUP_BENCHMARK } from "./clusters/backup.ts";
 import { CLUSTER_CONSORTIUM } from "./clusters/consortium.ts";
 import { DISK_FULL_BENCHMARK } from "./clusters/disk-full.ts";
@@ -17,16 +15,13 @@ import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
 import { CLUSTER_RESTORE } from "./clusters/restore.ts";
 import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { YEAR_BENCHMARK } from "./clusters/year.ts";
-import { combined } from "./combined.ts";
 import { FAIRNESS_BENCHMARK } from "./consensus/fairness-benchmark.ts";
 import { MUTATION_BENCHMARK } from "./consensus/mutation-benchmark.ts";
 import { PLANTS_BENCHMARK } from "./consensus/plants-benchmark.ts";
-import { SEED_BENCHMARKS } from "./consensus/seed-benchmarks.ts";
-import { SPEED_BENCHMARK } from "./consensus/speed-benchmark.ts";
+import { SAFETY_BENCHMARK } from "./consensus/seed-benchmarks.ts";
 import { VIEW_CHANGE_BENCHMARK } from "./consensus/view-change-benchmark.ts";
 import { CONSOLE_BENCHMARK } from "./console/console-benchmark.ts";
 import { DAEMON_BENCHMARK } from "./daemon-benchmarks.ts";
-import { DEVNET_BENCHMARK } from "./devnet-benchmarks.ts";
 import { LARGE_DEVNET_BENCHMARK } from "./large-devnet-benchmark.ts";
 import { MEMORY_BENCHMARK } from "./memory-benchmarks.ts";
 import { ALERTS_BENCHMARK } from "./monitoring/alerts-benchmark.ts";
@@ -37,14 +32,13 @@ import { OVERHEAD_BENCHMARK } from "./network/overhead-benchmarks.ts";
 import { PROCESSES_BENCHMARK } from "./network/processes-benchmark.ts";
 import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
 import { VERSIONS_BENCHMARK } from "./network/version-benchmarks.ts";
-import { CALM_BENCHMARK } from "./operator/calm-benchmarks.ts";
+import { CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
 import { CHANGES_BENCHMARK } from "./operator/changes-benchmark.ts";
 import { CONTROL_PLANE_BENCHMARK } from "./operator/control-plane-benchmark.ts";
-import { COST_BENCHMARK } from "./operator/cost-benchmarks.ts";
+import { COST_BENCHMARKS } from "./operator/cost-benchmarks.ts";
 import { DRAIN_BENCHMARK } from "./operator/drain-benchmark.ts";
 import { MODEL_BENCHMARKS } from "./operator/model-benchmarks.ts";
 import { RACES_BENCHMARK } from "./operator/races-benchmark.ts";
-import { RESPONSE_TIMES_BENCHMARK } from "./operator/response-times-benchmark.ts";
 import { UPGRADE_BENCHMARK } from "./operator/upgrade-benchmarks.ts";
 import { PATHS_BENCHMARK } from "./paths-benchmarks.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
@@ -62,7 +56,6 @@ import { LARGE_STRESS_BENCHMARK, STRESS_BENCHMARK } from "./stress-benchmarks.ts
 export const ALL_BENCHMARKS: readonly Benchmark[] = [
   START_BENCHMARK,
   PATHS_BENCHMARK,
-  RESPONSE_TIMES_BENCHMARK,
   CLUSTER_GITOPS,
   CLUSTER_RESTORE,
   BACKUP_BENCHMARK,
@@ -74,13 +67,13 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CLUSTER_PLATFORMS,
   RELEASE_REHEARSAL,
   ...MODEL_BENCHMARKS,
-  COST_BENCHMARK,
+  ...COST_BENCHMARKS,
   CHANGES_BENCHMARK,
   UPGRADE_BENCHMARK,
   ALERTS_BENCHMARK,
   YEAR_BENCHMARK,
   DISK_FULL_BENCHMARK,
-  CALM_BENCHMARK,
+  ...CALM_BENCHMARKS,
   DRAIN_BENCHMARK,
   RACES_BENCHMARK,
   CONTROL_PLANE_BENCHMARK,
@@ -89,8 +82,6 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CHAOS_EXPERIMENTS_BENCHMARK,
   CHAOS_MESH_BENCHMARK,
   CHAOS_MUTATION_BENCHMARK,
-  CHAOS_OVERHEAD_BENCHMARK,
-  DEVNET_BENCHMARK,
   LARGE_DEVNET_BENCHMARK,
   ...PERF_BENCHMARKS,
   SIGNER_COST_BENCHMARK,
@@ -100,17 +91,16 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   HISTORY_BENCHMARK,
   CONSOLE_BENCHMARK,
   EXACTLY_ONCE_BENCHMARK,
-  ...SEED_BENCHMARKS,
+  SAFETY_BENCHMARK,
   PLANTS_BENCHMARK,
   VIEW_CHANGE_BENCHMARK,
-  SPEED_BENCHMARK,
   MUTATION_BENCHMARK,
   PROCESSES_BENCHMARK,
   FAULTS_BENCHMARK,
-  LEDGER_BENCHMARK,
   MIGRATION_BENCHMARK,
   ATTACK_BENCHMARK,
-  combined("daemon.cost", DAEMON_BENCHMARK, MEMORY_BENCHMARK),
+  DAEMON_BENCHMARK,
+  MEMORY_BENCHMARK,
   ...SYNC_BENCHMARKS,
   OVERHEAD_BENCHMARK,
   VERSIONS_BENCHMARK,

@@ -54,6 +54,8 @@ export interface Benchmark {
   readonly small: (say: Say) => Promise<SmallRun>;
   /** Other names that run it, or a part of it. They record nothing. */
   readonly aliases?: readonly string[];
+  /** Searches of the same kind with more cases. Each runs by its own name, and records nothing. */
+  readonly longForms?: readonly Benchmark[];
 }
 
 export const seconds = (ms: number): string =>

@@ -2,12 +2,21 @@
 // 0 if every target is met, 1 if one is missed, 2 for a wrong command line.
 
 import { parseOptions, reportFailure, usageFailure, wholeNumber } from "../tools/command-line.ts";
+import { FASTEST_TRIAL } from "./comparison/empty-blocks.ts";
+import { FAILURE_TRIALS } from "./comparison/failures.ts";
+import { KVSTORE_TRIAL } from "./comparison/payments.ts";
 import { DEFAULT_SECONDS, repeatsOf, TrialRunner } from "./comparison/trial-runner.ts";
 import { describeFigure } from "./figure.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { prepareRecord, readRecord, record } from "./record/record.ts";
 
-const ROWS = PERF_BENCHMARKS.flatMap(({ trials }) => trials.map(({ name }) => name));
+/** These rows have no target, so they belong to no benchmark and are not recorded. */
+const OTHER_ROWS = {
+  name: "perf.cometbft",
+  trials: [FASTEST_TRIAL, KVSTORE_TRIAL, ...FAILURE_TRIALS],
+};
+const GROUPS = [...PERF_BENCHMARKS, OTHER_ROWS] as const;
+const ROWS = GROUPS.flatMap(({ trials }) => trials.map(({ name }) => name));
 
 const OPTIONS = {
   ours: { type: "boolean", default: false },
@@ -34,7 +43,7 @@ const HELP = `${USAGE}
   --append         adds the runs to those on record for this code, and uses their rates and windows
   --try            records nothing
 
-Results go to docs/benchmarks/figures.json and its page. Exit code 0 if every target is met, 1 if not.`;
+Rows with a target go to docs/benchmarks/figures.json and its page. Exit code 0 if every target is met, 1 if not.`;
 
 const wholeOf = (option: string, text: string): number => wholeNumber(option, text, USAGE);
 
@@ -66,8 +75,7 @@ async function compare(): Promise<number> {
   const earlier = Object.fromEntries(appended.flatMap((run) => Object.entries(run.samples ?? {})));
   const runner = new TrialRunner({ isOursAlone: choice.ours, earlier });
   let holds = true;
-  for (const definition of PERF_BENCHMARKS) {
-    const { name: benchmark, trials } = definition;
+  for (const { name: benchmark, trials } of GROUPS) {
     const chosen = trials.filter(({ name }) => rows.includes(name));
     if (chosen.length === 0) continue;
     const needed = repeatsOf(chosen);
@@ -79,6 +87,8 @@ async function compare(): Promise<number> {
       console.log(`${benchmark}, ${describeFigure(one)}${old ? `; on record: ${old.value}` : ""}`);
     }
     holds &&= figures.every(({ isMet }) => isMet);
+    const definition = PERF_BENCHMARKS.find(({ name }) => name === benchmark);
+    if (definition === undefined) continue;
     const isWhole =
       chosen.length === trials.length &&
       extent.validators === undefined &&

@@ -36,10 +36,15 @@ export const LONG_TESTS: readonly LongTest[] = [
   { name: "operator.drift", file: "e2e/cluster/drift.test.ts" },
   { name: "operator.specs", file: "e2e/cluster/invalid-specs.test.ts" },
   { name: "cluster.newest", file: "e2e/cluster/admission.test.ts" },
+  // Retired benchmarks, whose subject a test covers at its usual size.
+  { name: "devnet.first-block", file: "e2e/process/devnet.test.ts" },
+  { name: "cluster.response-times", file: "e2e/cluster/network-life.test.ts" },
+  { name: "ops.log-level", file: "e2e/cluster/upgrading.test.ts" },
 ];
 
 export const LONG_TEST_TARGET = "every test passes";
 
+/** At scale 0, the test has its usual size. */
 export async function runLongTest(
   { file, tests }: LongTest,
   say: Say,

@@ -6,12 +6,22 @@
 import { parseArgs } from "node:util";
 import { ToolingError } from "../tools/coded-error.ts";
 import { reportFailure } from "../tools/command-line.ts";
+import { fromRoot } from "../tools/network/product-images.ts";
 import { ALL_BENCHMARKS } from "./all-benchmarks.ts";
-import type { Benchmark, Measurement, Say, Selection } from "./benchmark.ts";
-import { describeFigure } from "./figure.ts";
-import { LONG_TEST_TARGET, LONG_TESTS, type LongTest, runLongTest } from "./long-tests.ts";
-import { CONSENSUS_NAMES, resolveName } from "./names.ts";
+import type { Measurement, Say, Selection } from "./benchmark.ts";
+import { describeFigure, type Figure } from "./figure.ts";
+import { LONG_TEST_TARGET, LONG_TESTS, runLongTest } from "./long-tests.ts";
+import {
+  BENCHMARKS_AND_LONG_FORMS,
+  CONSENSUS_NAMES,
+  type Resolved,
+  resolveName,
+  SUCCESSORS,
+} from "./names.ts";
 import { prepareRecord, record } from "./record/record.ts";
+import { CLUSTER_ENV, deleteBenchmarkClusters } from "./release/clusters.ts";
+import { RELEASE_CHECKS } from "./release/plan.ts";
+import { type ChecksOptions, listChecks, runChecks } from "./release/run-checks.ts";
 import { runSmallForms } from "./small-form.ts";
 
 interface Request {
@@ -25,6 +35,7 @@ interface Request {
 const OPTIONS = {
   json: { type: "boolean", default: false },
   small: { type: "boolean", default: false },
+  release: { type: "boolean", default: false },
   try: { type: "boolean", default: false },
   consensus: { type: "boolean", default: false },
   scale: { type: "string", default: "1" },
@@ -37,15 +48,17 @@ const OPTIONS = {
 const HELP = `npm run benchmarks -- NAME... [--scale 0.01] [--json]   measure and record one benchmark, or several in turn
 npm run benchmarks -- --small [NAME...]                 run the small forms, of all benchmarks if none is named
 npm run benchmarks -- list                              name them all
+npm run release:checks -- [NAME...]                     run the release checks that have not passed on this code
+npm run release:checks -- list                          show their state and expected time
 
+  --release         the same as npm run release:checks; its only option is --json
   --small           prove that a benchmark runs and can fail; it judges no speed, and records nothing
   --try             a whole run that records nothing
   --scale N         only this share of the work, above 0 and at most 1; below 1 it never passes
   --json            the result as one line of JSON on standard output
   --consensus       without a NAME: the benchmarks of consensus
-  --validators N,M  only these sizes: perf.*, net.faults, net.overhead, cluster.response-times, stress.fifty,
-                    consensus.processes
-  --repeats N       N runs: perf.*, sync.thousand, cluster.response-times, devnet.hundred
+  --validators N,M  only these sizes: perf.*, net.faults, net.overhead, stress.fifty, consensus.processes
+  --repeats N       N runs: perf.*, sync.thousand, devnet.hundred
   --part K/N        the Kth of N parts. With --small: of the benchmarks; safety: of the seeds;
                     chain.rules-upgrade: 1/2 on kind, 2/2 simulated;
                     chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine;
@@ -69,6 +82,10 @@ async function main(): Promise<number> {
   const selection = selectionOf(values);
   const { validators, repeats, part } = selection;
   const isFullSize = scale === 1 && (validators ?? repeats) === undefined;
+  const isWhole = isFullSize && part?.count === 1;
+  if (values.release && (!isWhole || values.small || values.try || values.consensus))
+    throw usage("the release checks take no option but --json");
+  if (values.release) return await runRelease(names, values.json);
   if (values.small && !isFullSize)
     throw usage("--small takes no --scale, --validators or --repeats");
   if (values.small) return await runSmall(names, selection, values.json);
@@ -76,20 +93,37 @@ async function main(): Promise<number> {
   if (names.length <= 1 && (names[0] ?? "list") === "list") return list();
   // A wrong name fails before the first benchmark starts.
   for (const name of names) find(name);
-  const isWhole = isFullSize && part?.count === 1;
   const request = { scale, selection, isWhole, isTry: values.try, isJson: values.json };
   const codes: number[] = [];
   for (const name of names) codes.push(await measure(name, request).catch(reportFailure));
   return Math.max(...codes);
 }
 
-function runSmall(names: readonly string[], { part }: Selection, isJson: boolean): Promise<number> {
-  const named = names.map(find).map((one) => {
-    if ("file" in one) throw usage(`the small form of ${one.name} is the test ${one.file}`);
-    return one;
+async function runRelease(words: readonly string[], isJson: boolean): Promise<number> {
+  const names = new Set(words);
+  const isList = names.delete("list");
+  const named = [...names].map((name) => {
+    const check = RELEASE_CHECKS.find((one) => one.name === name);
+    if (check !== undefined) return check;
+    throw usage(`"${name}" is not a release check; \`npm run release:checks -- list\` names them`);
   });
+  const options: ChecksOptions = {
+    checks: named.length === 0 ? RELEASE_CHECKS : named,
+    root: fromRoot(),
+    program: import.meta.filename,
+    env: CLUSTER_ENV,
+    cleanUp: deleteBenchmarkClusters,
+    isJson,
+  };
+  if (!isList) return await runChecks(options);
+  listChecks(options);
+  return 0;
+}
+
+function runSmall(names: readonly string[], { part }: Selection, isJson: boolean): Promise<number> {
+  const named = names.flatMap(find).map(({ runs }) => runs);
   const { number = 1, count = 1 } = part ?? {};
-  const chosen = names.length === 0 ? ALL_BENCHMARKS : [...new Set(named)];
+  const chosen = names.length === 0 ? BENCHMARKS_AND_LONG_FORMS : [...new Set(named)];
   const ofPart = chosen.filter((_, index) => index % count === number - 1);
   if (ofPart.length === 0) throw usage(`part ${number} of ${count} has no benchmark`);
   return runSmallForms(ofPart, say, isJson);
@@ -130,15 +164,18 @@ function list(): number {
     print("", `must be: ${target}`);
   }
   console.log("\nOther names:");
-  for (const { name, aliases = [] } of ALL_BENCHMARKS)
+  for (const { name, longForms = [] } of ALL_BENCHMARKS)
+    for (const form of longForms) print(form.name, `runs a long form of ${name}: ${form.what}`);
+  for (const [name, successors] of SUCCESSORS) print(name, `runs ${successors.join(" and ")}`);
+  for (const { name, aliases = [] } of BENCHMARKS_AND_LONG_FORMS)
     for (const alias of aliases) print(alias, `runs ${name}`);
   for (const { name, file } of LONG_TESTS) print(name, `runs the long form of ${file}`);
   return 0;
 }
 
-function find(name: string): Benchmark | LongTest {
+function find(name: string): readonly Resolved[] {
   const found = resolveName(name);
-  if (found === undefined) throw usage(`there is no benchmark "${name}"`);
+  if (found.length === 0) throw usage(`there is no benchmark "${name}"`);
   return found;
 }
 
@@ -163,16 +200,32 @@ function report(
   return pass ? 0 : 1;
 }
 
+/** Runs an alias, a long form or a former name. It prints one result, even if the name has several successors. */
+async function runUnrecorded(typed: string, request: Request): Promise<number> {
+  const { scale, selection } = request;
+  const parts = find(typed);
+  const target = parts
+    .map(({ runs }) => ("file" in runs ? LONG_TEST_TARGET : runs.target))
+    .join(". Then ");
+  const figures: Figure[] = [];
+  for (const { name, runs } of parts) {
+    if (typed !== runs.name)
+      say(`${typed} runs ${runs.name} or a part of it, and records nothing.`);
+    const measured = await ("file" in runs
+      ? runLongTest(runs, say, scale)
+      : runs.measure(say, scale, { ...selection, name }));
+    if (parts.length === 1) return report(typed, target, measured, request);
+    figures.push(...measured.figures.map((one) => ({ ...one, name: `${name}: ${one.name}` })));
+  }
+  return report(typed, target, { figures }, request);
+}
+
 async function measure(name: string, request: Request): Promise<number> {
   const { scale, selection, isWhole, isTry } = request;
-  const chosen = find(name);
-  if ("file" in chosen) {
-    return report(name, LONG_TEST_TARGET, await runLongTest(chosen, say, scale), request);
-  }
+  const chosen = ALL_BENCHMARKS.find((one) => one.name === name);
+  if (chosen === undefined) return await runUnrecorded(name, request);
   const isFullWork = scale === 1 && selection.repeats === undefined && selection.part?.count === 1;
-  if (name !== chosen.name)
-    say(`${name} runs ${chosen.name} or a part of it, and records nothing.`);
-  const conditions = isFullWork && !isTry && name === chosen.name && (await prepareRecord());
+  const conditions = isFullWork && !isTry && (await prepareRecord());
   const measured = await chosen.measure(say, scale, { ...selection, name });
   const code = report(name, chosen.target, measured, request);
   if (!conditions) return code;
@@ -184,7 +237,9 @@ async function measure(name: string, request: Request): Promise<number> {
 }
 
 function readOptions() {
-  const kept = ["try", "small", "scale"].find((name) => `npm_config_${name}` in process.env);
+  const kept = ["try", "small", "release", "scale"].find(
+    (name) => `npm_config_${name}` in process.env,
+  );
   if (kept !== undefined)
     throw usage(`npm has taken --${kept} for itself: put -- before the options`);
   try {

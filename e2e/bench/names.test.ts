@@ -1,9 +1,8 @@
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fromRoot } from "../tools/network/product-images.ts";
-import { ALL_BENCHMARKS } from "./all-benchmarks.ts";
 import { LONG_TESTS } from "./long-tests.ts";
-import { CONSENSUS_NAMES, resolveName } from "./names.ts";
+import { BENCHMARKS_AND_LONG_FORMS, CONSENSUS_NAMES, resolveName, SUCCESSORS } from "./names.ts";
 
 /** Names that scripts of users may contain. */
 const PUBLISHED_NAMES = `
@@ -23,19 +22,23 @@ const PUBLISHED_NAMES = `
   sim.coverage sim.crash-points sim.liveness sim.plants sim.round-zero sim.safety sim.speed
   sim.view-change start.cold start.mishaps start.obstacles start.paths start.warm stress.fifty
   stress.hundred sync.snapshot sync.thousand daemon.cpu devnet.hundred stress.hundred-validators
+  chaos.experiments cluster.consortium cluster.newest cluster.response-times daemon.cost ledger.cost
+  net.faults operator.changes operator.cost operator.stability ops.backup ops.disk-full ops.year
+  perf.cometbft rpc.proxied signer.cluster signer.cost
 `
   .trim()
   .split(/\s+/);
 
 describe("the names of benchmarks", () => {
   it("all still resolve", () => {
-    const names = [...PUBLISHED_NAMES, ...CONSENSUS_NAMES];
-    expect(names.filter((name) => resolveName(name) === undefined)).toEqual([]);
+    const names = [...PUBLISHED_NAMES, ...CONSENSUS_NAMES, ...[...SUCCESSORS.values()].flat()];
+    expect(names.filter((name) => resolveName(name).length === 0)).toEqual([]);
   });
 
   it("are unique", () => {
     const names = [
-      ...ALL_BENCHMARKS.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
+      ...SUCCESSORS.keys(),
+      ...BENCHMARKS_AND_LONG_FORMS.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
       ...LONG_TESTS.map(({ name }) => name),
     ];
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);

@@ -7,6 +7,21 @@ import { ensureOperator, type InstalledProduct } from "../tools/network/operator
 import { nodeImage, operatorImage } from "../tools/network/product-images.ts";
 import { Progress } from "../tools/progress.ts";
 
+/** Kind clusters that only benchmarks use. The release checks delete them between two checks. */
+export const BENCHMARK_CLUSTERS = {
+  alerts: "timecoin-alerts",
+  mesh: "mesh",
+  platform: "timecoin-platform",
+  rehearsal: "rehearsal",
+  releaseChecks: "timecoin-checks",
+  starved: "timecoin-starved",
+  workers: "timecoin-ops",
+} as const;
+
+/** The release checks set the first variable, because local nodes refuse an unknown one that begins with TIMECOIN_. */
+export const chosenClusterName = (): string | undefined =>
+  process.env["BENCHMARK_CLUSTER_NAME"] ?? process.env["TIMECOIN_CLUSTER_NAME"];
+
 export async function onCluster<T>(
   namespace: string,
   measure: (kube: KubeAccess, product: InstalledProduct) => Promise<T>,
@@ -14,7 +29,7 @@ export async function onCluster<T>(
 ): Promise<T> {
   const progress = new Progress();
   const images = [nodeImage().spec, operatorImage().spec];
-  const name = process.env["TIMECOIN_CLUSTER_NAME"];
+  const name = chosenClusterName();
   const cluster = await ensureCluster({ name, ...request, yes: true, progress, images });
   const product = await ensureOperator(cluster, progress);
   const kube = new KubeAccess(cluster, namespace);

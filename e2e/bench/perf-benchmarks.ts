@@ -1,16 +1,10 @@
 // The perf benchmarks: our network and CometBFT's in turn. Those that one command measures share the capacity that
 // was found. docs/benchmarks/method.md describes the loads.
 
-import { type Benchmark, NO_TARGET, type Say, type Selection, type SmallRun } from "./benchmark.ts";
+import { type Benchmark, type Say, type Selection, type SmallRun } from "./benchmark.ts";
 import type { Chain, Contender } from "./comparison/chain.ts";
-import { FASTEST_TRIAL, IDLE_TRIAL } from "./comparison/empty-blocks.ts";
-import { FAILURE_TRIALS } from "./comparison/failures.ts";
-import {
-  FINALITY_TRIAL,
-  KVSTORE_TRIAL,
-  OVERLOAD_TRIAL,
-  THROUGHPUT_TRIAL,
-} from "./comparison/payments.ts";
+import { IDLE_TRIAL } from "./comparison/empty-blocks.ts";
+import { FINALITY_TRIAL, OVERLOAD_TRIAL, THROUGHPUT_TRIAL } from "./comparison/payments.ts";
 import { sampleKey } from "./comparison/samples.ts";
 import type { Trial } from "./comparison/trial.ts";
 import {
@@ -134,21 +128,6 @@ export const PERF_BENCHMARKS: readonly PerfBenchmark[] = [
         ...ours,
         create: (conditions) => ours.create({ ...conditions, nodeFlags: [LEAK] }),
       }),
-    }),
-  },
-  {
-    name: "perf.cometbft",
-    target: NO_TARGET,
-    what: "the other comparisons with CometBFT, which runs its kvstore and so verifies no transaction",
-    ...measuring([FASTEST_TRIAL, KVSTORE_TRIAL, ...FAILURE_TRIALS], {
-      fault: "a validator that dies during the run",
-      figure: "complete fastest runs",
-      withFault: changing((chain) => ({
-        async sentBytes() {
-          await chain.nodes.at(-1)?.end("SIGKILL");
-          return await chain.sentBytes();
-        },
-      })),
     }),
   },
 ];

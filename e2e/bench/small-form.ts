@@ -1,9 +1,10 @@
 // Runs and judges small forms. A small form holds if every figure was measured, every figure that does not depend on
-// the machine meets its target, and the control misses its own.
+// the machine meets its target, and the control misses its own. The small form of a test is that test.
 
 import { formatFailure } from "../tools/coded-error.ts";
 import type { Benchmark, Say, SmallRun } from "./benchmark.ts";
 import { describeFigure } from "./figure.ts";
+import { type LongTest, runLongTest } from "./long-tests.ts";
 
 /** What is wrong with the result of a small form. */
 export function problemsOf({ figures, control }: SmallRun): readonly string[] {
@@ -18,9 +19,13 @@ export function problemsOf({ figures, control }: SmallRun): readonly string[] {
   return problems;
 }
 
-async function runSmallForm({ small }: Benchmark, say: Say): Promise<readonly string[]> {
+async function runSmallForm(chosen: Benchmark | LongTest, say: Say): Promise<readonly string[]> {
   try {
-    const run = await small(say);
+    if ("file" in chosen) {
+      const { figures } = await runLongTest(chosen, say, 0);
+      return figures.filter(({ isMet }) => !isMet).map(describeFigure);
+    }
+    const run = await chosen.small(say);
     for (const one of run.figures) say(describeFigure(one));
     if (run.detail) say(run.detail);
     say(`with ${run.control.fault}, ${describeFigure(run.control.figure)}`);
@@ -32,7 +37,7 @@ async function runSmallForm({ small }: Benchmark, say: Say): Promise<readonly st
 
 /** Runs them in turn, also after a failure, and prints a line for each at the end. Returns the exit code. */
 export async function runSmallForms(
-  benchmarks: readonly Benchmark[],
+  benchmarks: readonly (Benchmark | LongTest)[],
   say: Say,
   isJson: boolean,
 ): Promise<number> {

@@ -170,6 +170,10 @@ export const TOOLING_ERRORS = {
     "The command line names no known benchmark, or has an unknown option.",
     "`npm run benchmarks -- list` lists the benchmarks, and `npm run benchmarks -- --help` the options.",
   ),
+  BENCHMARK_CODE_CHANGED: entry(
+    "The release checks need committed code that does not change while they run.",
+    "Commit or undo the changes that `git status` shows, then run the same command again.",
+  ),
   BENCHMARK_RECORD: entry(
     "The record of figures cannot be read, for example after a merge conflict.",
     "Resolve the conflict in docs/benchmarks/figures.json or restore that file with git, then run `npm run gen`.",

@@ -25,6 +25,7 @@ const INTEGRATION = [
   "operator/src/operator.test.ts",
   "operator/test/{build,node-package}.test.ts",
   "e2e/tools/{run-command,release/main,cluster/download,processes/link-relay}.test.ts",
+  "e2e/bench/release/run-checks.test.ts",
 ];
 
 /** Its verdicts depend on how long blocks take. */

@@ -11,6 +11,7 @@ import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { type Check, Checklist } from "../checklist.ts";
 import { demandKind, onTemporaryCluster, untilEqual } from "../clusters/steps.ts";
 import { atLeast, figure } from "../figure.ts";
+import { BENCHMARK_CLUSTERS } from "../on-cluster.ts";
 import { installChaosMesh, MESH_NAMESPACE } from "./mesh-release.ts";
 import { chaosNetworks, type Result, type Run } from "./networks.ts";
 
@@ -131,8 +132,10 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
     ]);
   };
   const list = new Checklist(say);
-  return await onTemporaryCluster({ name: "mesh" }, "chaos-bench", (kube, product) =>
-    chaosNetworks(kube, product, say)(4, (run) => checkAll({ kube, run, list })),
+  return await onTemporaryCluster(
+    { name: BENCHMARK_CLUSTERS.mesh },
+    "chaos-bench",
+    (kube, product) => chaosNetworks(kube, product, say)(4, (run) => checkAll({ kube, run, list })),
   );
 }
 

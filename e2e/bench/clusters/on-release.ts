@@ -11,17 +11,18 @@ import { type InstalledProduct, installOperator } from "../../tools/network/oper
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/progress.ts";
 import { run } from "../../tools/run-command.ts";
+import { chosenClusterName } from "../on-cluster.ts";
 
 const LIMIT = { timeoutMs: 600_000 };
 
-/** `measure` gets the release's node image, and must install this checkout's operator before it returns. */
+/** `measure` gets the release's node image and checkout, and must install today's operator before it returns. */
 export async function onRelease<T>(
   commit: string,
   namespace: string,
-  measure: (kube: KubeAccess, old: InstalledProduct) => Promise<T>,
+  measure: (kube: KubeAccess, old: InstalledProduct, checkout: string) => Promise<T>,
 ): Promise<T> {
   const progress = new Progress();
-  const name = process.env["TIMECOIN_CLUSTER_NAME"];
+  const name = chosenClusterName();
   const kube = new KubeAccess(await ensureCluster({ name, yes: true, progress }), namespace);
   using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-release-"));
   // A clone, not an archive: the images carry their commit, and are built only once.
@@ -34,7 +35,8 @@ export async function onRelease<T>(
   symlinkSync(fromRoot("node_modules"), join(folder.path, "node_modules"));
   try {
     await kube.ensureNamespace();
-    return await measure(kube, await installOperatorOf(folder.path, kube.cluster, progress));
+    const old = await installOperatorOf(folder.path, kube.cluster, progress);
+    return await measure(kube, old, folder.path);
   } catch (error) {
     await installOperator(kube.cluster, progress);
     throw error;

@@ -19,7 +19,7 @@ import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { runExperiment, until } from "../chaos/networks.ts";
 import { type Check, Checklist } from "../checklist.ts";
 import { exactly, figure, timed } from "../figure.ts";
-import { onCluster } from "../on-cluster.ts";
+import { BENCHMARK_CLUSTERS, onCluster } from "../on-cluster.ts";
 import { backUpMember, onTemporaryCluster, WAIT_MS } from "./steps.ts";
 
 const NAME = "demo";
@@ -207,7 +207,11 @@ async function runOn(platforms: readonly Platform[], list: Checklist, say: Say):
   const own = platforms.flatMap(({ cluster }) => cluster ?? []);
   if (own.length === 0) return await onCluster(namespace, steps);
   const request = Object.assign({}, ...own) as ClusterRequest;
-  return await onTemporaryCluster({ ...request, name: "timecoin-platform" }, namespace, steps);
+  return await onTemporaryCluster(
+    { ...request, name: BENCHMARK_CLUSTERS.platform },
+    namespace,
+    steps,
+  );
 }
 
 /** Runs these tests of admission.test.ts, which `npm test` runs against the oldest version only. */

@@ -15,11 +15,12 @@ import { run } from "../../tools/run-command.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { type Check, Checklist } from "../checklist.ts";
 import { below, exactly, figure, timed } from "../figure.ts";
+import { BENCHMARK_CLUSTERS } from "../on-cluster.ts";
 import { PageReader } from "./page-reader.ts";
 import { type ReleaseHost, startReleaseHost } from "./release-host.ts";
 import { demandKind } from "./steps.ts";
 
-const CLUSTER = "rehearsal";
+const CLUSTER = BENCHMARK_CLUSTERS.rehearsal;
 const NODE = `${CLUSTER}-control-plane`;
 const CONDA_TOOLS = { cosign: "3.0.4", actionlint: "1.7.12" };
 const LIMIT = { timeoutMs: 900_000 };

@@ -1,5 +1,6 @@
-// cluster.upgrade: a network of the oldest supported release gets this checkout's charts and operator, then its node
-// image, and then the old image again. The small form stops before that last rollout.
+// cluster.upgrade: a network of an earlier release gets this checkout's charts and operator, then its node image, and
+// then the old image again. It runs for the oldest supported release and for the previous one. The small form stops
+// before the last rollout.
 
 import { isDeepStrictEqual } from "node:util";
 import { Faucet } from "../../tools/network/faucet.ts";
@@ -10,7 +11,7 @@ import { fromRoot } from "../../tools/network/product-images.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { type Check, Checklist } from "../checklist.ts";
-import { RELEASE } from "../earlier-checkout.ts";
+import { PREVIOUS_RELEASE, RELEASE } from "../earlier-checkout.ts";
 import { exactly, figure } from "../figure.ts";
 import { settleUnder } from "../operator/upgrade-benchmarks.ts";
 import { SETTLED_MS, SpreadNetwork, touchedPods } from "../operator/workers.ts";
@@ -86,11 +87,23 @@ async function beginsWith(kube: KubeAccess, image: InstalledProduct): Promise<bo
   return height >= 2;
 }
 
-async function upgrade(kube: KubeAccess, old: InstalledProduct, list: Checklist, rollouts: number) {
-  const { check } = list;
+interface UpgradeContext {
+  readonly list: Checklist;
+  readonly rollouts: number;
+  /** The first pods of the release have `--init`, so the new operator replaces them. */
+  readonly hasInit: boolean;
+}
+
+/** Returns the number of pods that the rollouts replaced. */
+async function upgrade(
+  kube: KubeAccess,
+  old: InstalledProduct,
+  { list, rollouts, hasInit }: UpgradeContext,
+): Promise<number> {
+  const check: Check = (what, ...values) => list.check(`from ${old.tag}, ${what}`, ...values);
   const network = new PaidNetwork(kube, NAME);
   await network.runImage(old);
-  // The first pods of that release have `--init`, so the new operator replaces them. A later pod must stay.
+  // A later pod never has `--init`, so the new operator must keep it.
   await kube.run(["delete", "pod", LATER_POD], { timeoutMs: SETTLED_MS });
   await network.waitUntilHealthy();
   check("old release: a payment is final", await network.paysAndRemembers());
@@ -110,14 +123,14 @@ async function upgrade(kube: KubeAccess, old: InstalledProduct, list: Checklist,
     );
   };
   const checkRestarts = async (note: Check) => {
-    const first = Object.keys(lives).filter((pod) => pod !== LATER_POD);
+    const first = Object.keys(lives).filter((pod) => hasInit && pod !== LATER_POD);
     note(
-      "new operator: only the first pods restart",
+      "new operator: only pods with --init restart",
       touchedPods(lives, await network.lives()),
       first,
     );
   };
-  await list.control("no new operator", checkRestarts);
+  if (hasInit) await list.control("no new operator", checkRestarts);
 
   const current = await settleUnder(network, fromRoot());
   check("new operator: it begins a network with the old image", await beginsWith(kube, old));
@@ -130,18 +143,25 @@ async function upgrade(kube: KubeAccess, old: InstalledProduct, list: Checklist,
     await checkStage(`image ${image.tag}`, image);
     replaced += touchedPods(before, await network.lives()).length;
   }
-  return list.result([
-    figure("pods replaced by rollouts", replaced, exactly(rollouts * VALIDATORS)),
-  ]);
+  return replaced;
 }
 
-const measure = (say: Say, rollouts: number): Promise<SmallRun> =>
-  onRelease(RELEASE, NAME, (kube, old) => upgrade(kube, old, new Checklist(say), rollouts));
+async function measure(say: Say, rollouts: number): Promise<SmallRun> {
+  const list = new Checklist(say);
+  const releases = [RELEASE, PREVIOUS_RELEASE];
+  let replaced = 0;
+  for (const commit of releases) {
+    const context = { list, rollouts, hasInit: commit === RELEASE };
+    replaced += await onRelease(commit, NAME, (kube, old) => upgrade(kube, old, context));
+  }
+  const wanted = releases.length * rollouts * VALIDATORS;
+  return list.result([figure("pods replaced by rollouts", replaced, exactly(wanted))]);
+}
 
 export const CLUSTER_UPGRADE: Benchmark = {
   name: "cluster.upgrade",
   target: "nothing is lost, the chain goes on, and a pod template changes only in its image",
-  what: "a network of the oldest supported release gets today's CRDs, operator and image, then the old image again",
+  what: "networks of the oldest supported release and of the previous one get today's CRDs, operator and image, then the old image again",
   measure: (say) => measure(say, 2),
   small: (say) => measure(say, 1),
 };

@@ -49,8 +49,6 @@ export interface Conditions {
   readonly pauseMs?: number;
   /** Both programs wait for a leader as long as ours does by default. */
   readonly areTimeoutsAlike?: boolean;
-  /** Ours only: its genesis allows faults. */
-  readonly faultInjection?: boolean;
   /** Ours only: further flags for Node.js. */
   readonly nodeFlags?: readonly string[];
 }

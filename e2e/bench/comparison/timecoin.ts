@@ -47,10 +47,7 @@ export const timecoin = (entry: string, profileTo?: string): Contender => ({
   name: "ours",
   mostTxPerSec: mostPaymentsPerSec,
   async create(conditions: Conditions): Promise<Chain> {
-    const parameters = {
-      ...timesOf(conditions),
-      faultInjection: conditions.faultInjection === true,
-    };
+    const parameters = timesOf(conditions);
     const network = await LocalNetwork.create(conditions.validators, parameters, { entry });
     const first = network.node(0);
     for (const node of network.nodes) node.addNodeFlags(...(conditions.nodeFlags ?? []));

@@ -1,4 +1,4 @@
-// The benchmarks that run fixed seeds of the simulator (seed-plan.ts), in which no run may be unsafe, stuck or unfair.
+// `safety` and its long forms run fixed seeds of the simulator (seed-plan.ts). No run may be unsafe, stuck or unfair.
 // `--part K/N` runs one of N equal parts of the seeds.
 
 import { SIGNER_COUNTERS } from "@timecoin/node/sim/checks/coverage";
@@ -108,14 +108,7 @@ async function signerFigures({ say, totals, isSmall }: SeedRun): Promise<readonl
   ];
 }
 
-export const SEED_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "safety",
-    target:
-      "10,000 runs with faulty signers: 0 unsafe, 0 stuck, 0 unfair; planted bugs in the guard are found",
-    what: "simulated networks of whole nodes, across rules versions",
-    ...ofSeeds({ plan: SAFETY_PLAN, flags: ["--signers"], more: signerFigures }),
-  },
+const LONG_FORMS: readonly Benchmark[] = [
   {
     name: "sim.safety",
     aliases: ["sim.liveness"],
@@ -140,3 +133,12 @@ export const SEED_BENCHMARKS: readonly Benchmark[] = [
     }),
   },
 ];
+
+export const SAFETY_BENCHMARK: Benchmark = {
+  name: "safety",
+  target:
+    "10,000 runs with faulty signers: 0 unsafe, 0 stuck, 0 unfair; planted bugs in the guard are found",
+  what: "simulated networks of whole nodes, across rules versions",
+  ...ofSeeds({ plan: SAFETY_PLAN, flags: ["--signers"], more: signerFigures }),
+  longForms: LONG_FORMS,
+};

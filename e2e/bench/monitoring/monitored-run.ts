@@ -9,7 +9,7 @@ import { dashboardQueries, plainRules } from "../../tools/monitoring/shipped.ts"
 import { OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
 import type { Say, SmallRun } from "../benchmark.ts";
 import { atLeast, exactly, type Figure, figure } from "../figure.ts";
-import { onCluster } from "../on-cluster.ts";
+import { BENCHMARK_CLUSTERS, onCluster } from "../on-cluster.ts";
 import { rollOut } from "../operator/workers.ts";
 import { startClusterPrometheus } from "./cluster-prometheus.ts";
 import * as injected from "./injected-causes.ts";
@@ -17,7 +17,7 @@ import * as manual from "./manual-causes.ts";
 import { fail, type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
 
 /** It is created and deleted by a whole run, which replaces its storage and stops its operator. */
-const CLUSTER = "timecoin-alerts";
+const CLUSTER = BENCHMARK_CLUSTERS.alerts;
 const QUIET_NAMESPACE = "alerts-quiet";
 const { LOADED_NAMESPACE } = injected;
 

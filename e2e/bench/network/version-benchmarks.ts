@@ -1,7 +1,7 @@
 // net.versions: two older daemons beside two of this checkout, so each quorum needs both kinds. One of each kind is
 // flooded with payments, while the other of each kind is killed and restarted. The entry nodes stay up, so every payment
 // that they admit must become final. Then the older ones are upgraded on their data. They come from this checkout's
-// history: the oldest supported release, and the last build of the previous peer protocol.
+// history: the previous release, the oldest supported one, and the last build of the previous peer protocol.
 
 import { mkdtempDisposableSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,21 +19,37 @@ import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { OfferedLoad, type Outcome } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
-import { checkOut, checkOutBefore, linkDependencies, RELEASE } from "../earlier-checkout.ts";
+import {
+  checkOut,
+  checkOutBefore,
+  linkDependencies,
+  PREVIOUS_RELEASE,
+  RELEASE,
+} from "../earlier-checkout.ts";
 import { atLeast, exactly, figure } from "../figure.ts";
 
 const WAIT_MS = 120_000;
-const PLAN = { validators: 4, rulesVersion: 1, emptyBlockIntervalMs: 300 } as const;
+const PLAN = { validators: 4, emptyBlockIntervalMs: 300 } as const;
 const FLOOD = { mode: "flood", seconds: 600, drainMs: WAIT_MS } as const;
 /** `chains` is the most payments under way. It is all that bounds an old entry node without an admission window. */
 const WHOLE = { txPerSec: 20_000, signed: 150_000, chains: 10_000, blocks: 10, afterUpgrade: 50 };
 const SMALL = { txPerSec: 10, signed: 3_000, chains: 100, blocks: 4, afterUpgrade: 1 };
 type Size = typeof WHOLE;
 
-const OLDER_BUILDS = [
-  (folder: string) => checkOut(folder, RELEASE),
-  (folder: string) =>
-    checkOutBefore(folder, "-Gconst PROTOCOL_VERSION =", "--", "node/src", "packages"),
+interface OlderBuild {
+  readonly extract: (folder: string) => Promise<unknown>;
+  /** Of the chain that both kinds of daemon run. */
+  readonly rulesVersion: 1 | 2;
+}
+
+const OLDER_BUILDS: readonly OlderBuild[] = [
+  { extract: (folder) => checkOut(folder, PREVIOUS_RELEASE), rulesVersion: 2 },
+  { extract: (folder) => checkOut(folder, RELEASE), rulesVersion: 1 },
+  {
+    extract: (folder) =>
+      checkOutBefore(folder, "-Gconst PROTOCOL_VERSION =", "--", "node/src", "packages"),
+    rulesVersion: 1,
+  },
 ];
 
 interface Mixed {
@@ -115,12 +131,12 @@ async function runMixed(mixed: Mixed) {
   return { ...flooded, forks, banning, halted };
 }
 
-async function besideOlder(extract: (folder: string) => Promise<unknown>, say: Say, size: Size) {
+async function besideOlder({ extract, rulesVersion }: OlderBuild, say: Say, size: Size) {
   using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-older-"));
   await extract(folder.path);
   linkDependencies(folder.path);
   const entry = join(folder.path, "node/src/timed.ts");
-  return await withNetwork(PLAN, async (network) => {
+  return await withNetwork({ ...PLAN, rulesVersion }, async (network) => {
     const older = network.nodes
       .slice(2)
       .map(({ plan }) => new LocalNode(plan, network.directory, { entry }));
@@ -135,7 +151,7 @@ async function besideOlder(extract: (folder: string) => Promise<unknown>, say: S
 
 async function measure(say: Say, size: Size): Promise<SmallRun> {
   const runs: Awaited<ReturnType<typeof runMixed>>[] = [];
-  for (const extract of OLDER_BUILDS) runs.push(await besideOlder(extract, say, size));
+  for (const build of OLDER_BUILDS) runs.push(await besideOlder(build, say, size));
   const all = (count: keyof (typeof runs)[number]) => runs.map((run) => run[count]);
   const lostFigure = (count: number) => figure("admitted payments not final", count, exactly(0));
   return {

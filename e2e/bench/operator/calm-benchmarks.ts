@@ -8,9 +8,8 @@ import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
-import { combined } from "../combined.ts";
 import { atLeast, atMost, below, exactly, figure, timed } from "../figure.ts";
-import { onCluster } from "../on-cluster.ts";
+import { BENCHMARK_CLUSTERS, onCluster } from "../on-cluster.ts";
 import { withStressNetwork } from "./cost-benchmarks.ts";
 import { operatorMetrics, sentBetween } from "./operator-metrics.ts";
 import { OWN_CLUSTER, operatorOf, SETTLED_MS, workerOf } from "./workers.ts";
@@ -20,7 +19,7 @@ const FLAP_MS = 60_000;
 const SAMPLE_MS = 2_000;
 const DOCKER = { timeoutMs: 60_000 };
 /** One worker only: on a small machine each further kubelet takes CPU that the members need to start. */
-const STARVED_CLUSTER = { name: "timecoin-starved", workers: 1 };
+const STARVED_CLUSTER = { name: BENCHMARK_CLUSTERS.starved, workers: 1 };
 
 /** One per minute, plus one for the minute in which the observation starts. */
 const idleWrites = (writes: number) => timed("writes for an idle network", writes, atMost(11));
@@ -114,8 +113,7 @@ async function starve(network: NetworkHandle, cpus: number, watchedMs: number, s
 const onMembers = (count: number, cluster: object, use: (on: NetworkHandle) => Promise<SmallRun>) =>
   onCluster("starved-figures", (...on) => withStressNetwork(...on, count, use), cluster);
 
-export const CALM_BENCHMARK: Benchmark = combined(
-  "operator.stability",
+export const CALM_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.calm",
     aliases: ["operator.rest"],
@@ -137,4 +135,4 @@ export const CALM_BENCHMARK: Benchmark = combined(
       ),
     small: (say) => onMembers(1, OWN_CLUSTER, (network) => starve(network, 0.01, 5_000, say)),
   },
-);
+];

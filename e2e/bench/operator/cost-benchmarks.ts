@@ -10,7 +10,6 @@ import { smallNetwork } from "../../tools/network/small-network.ts";
 import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
-import { combined } from "../combined.ts";
 import { atLeast, atMost, below, exactly, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
@@ -126,8 +125,7 @@ async function measureThousand(say: Say, wanted: number, watchedMs: number): Pro
   );
 }
 
-export const COST_BENCHMARK: Benchmark = combined(
-  "operator.cost",
+export const COST_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.api-cost",
     target:
@@ -144,4 +142,4 @@ export const COST_BENCHMARK: Benchmark = combined(
     measure: (say, scale) => measureThousand(say, 1_000 * scale, WATCHED_MS * scale),
     small: (say) => measureThousand(say, 4, DELETE_EVERY_MS),
   },
-);
+];

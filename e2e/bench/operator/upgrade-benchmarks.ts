@@ -1,5 +1,6 @@
-// operator.upgrade: the operator is upgraded, downgraded and upgraded again under a running network. The releases so far
-// replace no pod (cluster.upgrade checks that), so the earlier operator is this one with a change in its pod template.
+// operator.upgrade: the operator is upgraded, downgraded and upgraded again under a running network. With the operator of
+// the previous release, no pod may restart. To test a rollout too, a second network runs under this checkout's operator
+// and a copy with another pod template.
 
 import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,11 +9,21 @@ import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { type InstalledProduct, installOperator } from "../../tools/network/operator-release.ts";
 import { fromRoot, operatorImage } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/progress.ts";
-import type { Benchmark } from "../benchmark.ts";
-import { exactly, figure } from "../figure.ts";
+import type { Benchmark, SmallRun } from "../benchmark.ts";
+import { onRelease } from "../clusters/on-release.ts";
+import { PREVIOUS_RELEASE } from "../earlier-checkout.ts";
+import { exactly, type Figure, figure } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
-import { gapFigure, OWN_CLUSTER, operatorRolledOut, SpreadNetwork, waitUntil } from "./workers.ts";
+import {
+  gapFigure,
+  OWN_CLUSTER,
+  operatorRolledOut,
+  SpreadNetwork,
+  touchedPods,
+  waitUntil,
+} from "./workers.ts";
 
+const NAMESPACE = "upgrade-figures";
 const TEMPLATE = "operator/src/desired/pod-template.ts";
 const ANNOTATIONS = "...template.metadata.annotations,";
 
@@ -41,35 +52,58 @@ export async function settleUnder(
   return product;
 }
 
-/** Installs the two operators in turn, `steps` times. */
-async function alternate(kube: KubeAccess, product: InstalledProduct, steps: number) {
+/** Installs this checkout's operator and that of `earlier` in turn. Returns the restarted pods of each step. */
+async function alternate(network: SpreadNetwork, earlier: string, steps: number) {
+  const isKept = await network.rememberData();
+  const [gaps, restarts]: [number[], number[]] = [[], []];
+  for (let i = 0; i < steps; i++) {
+    const before = await network.lives();
+    gaps.push(await network.gapDuring(() => settleUnder(network, i % 2 ? earlier : fromRoot())));
+    restarts.push(touchedPods(before, await network.lives()).length);
+  }
+  return { restarts, figures: [gapFigure(10, ...gaps), await isKept()] };
+}
+
+const fromPreviousRelease = (steps: number): Promise<readonly Figure[]> =>
+  onRelease(PREVIOUS_RELEASE, NAMESPACE, async (kube, old, checkout) => {
+    const network = new SpreadNetwork(kube, "demo");
+    await network.start(old);
+    const { restarts, figures } = await alternate(network, checkout, steps);
+    const restarted = figure("most pods restarted in a step", Math.max(...restarts), exactly(0));
+    return [restarted, ...figures].map((one) => ({
+      ...one,
+      name: `previous release: ${one.name}`,
+    }));
+  });
+
+async function fromOtherTemplate(
+  kube: KubeAccess,
+  product: InstalledProduct,
+  steps: number,
+): Promise<SmallRun> {
   using earlier = mkdtempDisposableSync(join(tmpdir(), "timecoin-earlier-"));
   writeEarlierOperator(earlier.path);
   await installOperator(kube.cluster, new Progress(), earlier.path);
   const network = new SpreadNetwork(kube, "demo");
   await network.start(product);
-  const isKept = await network.rememberData();
-  const uids = async () => (await network.pods()).map(({ metadata }) => metadata.uid);
-  let before = await uids();
-  const newPods = async () => (await uids()).filter((uid) => !before.includes(uid)).length;
   const replaced = (count: number) => figure("pods replaced in each step", count, exactly(4));
-  const control = { fault: "no upgrade", figure: replaced(await newPods()) };
-  const [gaps, counts]: [number[], number[]] = [[], []];
-  for (let i = 0; i < steps; i++) {
-    gaps.push(
-      await network.gapDuring(() => settleUnder(network, i % 2 ? earlier.path : fromRoot())),
-    );
-    counts.push(await newPods());
-    before = await uids();
-  }
-  const figures = [replaced(Math.min(...counts)), gapFigure(10, ...gaps), await isKept()];
-  return { figures, control };
+  const withoutUpgrade = touchedPods(await network.lives(), await network.lives());
+  const control = { fault: "no upgrade", figure: replaced(withoutUpgrade.length) };
+  const { restarts, figures } = await alternate(network, earlier.path, steps);
+  return { figures: [replaced(Math.min(...restarts)), ...figures], control };
+}
+
+async function measure(steps: number, cluster?: typeof OWN_CLUSTER): Promise<SmallRun> {
+  const ofRelease = await fromPreviousRelease(steps);
+  const run = await onCluster(NAMESPACE, (...on) => fromOtherTemplate(...on, steps), cluster);
+  return { ...run, figures: [...ofRelease, ...run.figures] };
 }
 
 export const UPGRADE_BENCHMARK: Benchmark = {
   name: "operator.upgrade",
-  target: "each step replaces all four pods; no gap over 10 s; the same keys, claims and genesis",
-  what: "the operator is upgraded, downgraded and upgraded again, each time with another pod template",
-  measure: () => onCluster("upgrade-figures", (...on) => alternate(...on, 3), OWN_CLUSTER),
-  small: () => onCluster("upgrade-figures", (...on) => alternate(...on, 1)),
+  target:
+    "a step restarts no pod, or all four if the template changes; no gap over 10 s; the same keys, claims and genesis",
+  what: "the operator is upgraded, downgraded and upgraded again: from the previous release, and from a build with another pod template",
+  measure: () => measure(3, OWN_CLUSTER),
+  small: () => measure(1),
 };

@@ -8,10 +8,10 @@ import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/o
 import { SMALL_TEMPLATE, smallNetwork } from "../../tools/network/small-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { atMost, check, type Figure, timed } from "../figure.ts";
-import { onCluster } from "../on-cluster.ts";
+import { BENCHMARK_CLUSTERS, onCluster } from "../on-cluster.ts";
 import { type BlockFacts, blockFigures } from "../stress/blocks.ts";
 
-export const OWN_CLUSTER = { name: "timecoin-ops", workers: 3 };
+export const OWN_CLUSTER = { name: BENCHMARK_CLUSTERS.workers, workers: 3 };
 export const SETTLED_MS = 300_000;
 
 export const waitUntil = (what: string, holds: () => Promise<boolean>): Promise<void> =>

@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { availableParallelism, cpus, totalmem } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import manifest from "../../../package.json" with { type: "json" };
+import { contentKey } from "../../tools/cluster/content-key.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 
 export interface Conditions {
@@ -14,6 +15,7 @@ export interface Conditions {
   readonly date: string;
 }
 
+const MAX_LISTING_BYTES = 64 * 2 ** 20;
 const SAMPLE_MS = 1_000;
 /** An idle kind cluster uses less than this. */
 const QUIET_CORES = 0.5;
@@ -28,13 +30,25 @@ async function busyCores(): Promise<number> {
   return (busyMs() - before) / (performance.now() - startedAtMs);
 }
 
+/** Runs git on the code: everything except docs/ and Markdown files. */
+const gitOnCode = (cwd: string, ...args: readonly string[]): string =>
+  execFileSync("git", [...args, "--", ".", ":!docs", ":!*.md"], {
+    cwd,
+    encoding: "utf8",
+    maxBuffer: MAX_LISTING_BYTES,
+  });
+
+const uncommittedIn = (cwd: string): string => gitOnCode(cwd, "status", "--porcelain");
+
 /** Committing the record or a page does not change it. */
 export function currentCommit(cwd: string = fromRoot()): string {
-  const git = (...args: readonly string[]): string =>
-    execFileSync("git", [...args, "--", ".", ":!docs", ":!README.md"], { cwd, encoding: "utf8" });
-  const plus = git("status", "--porcelain") === "" ? "" : "+";
-  return `${git("log", "-1", "--format=%H").slice(0, 8)}${plus}`;
+  const plus = uncommittedIn(cwd) === "" ? "" : "+";
+  return `${gitOnCode(cwd, "log", "-1", "--format=%H").slice(0, 8)}${plus}`;
 }
+
+/** Equal for two commits with the same code. A checkout with uncommitted code has the key of no commit. */
+export const codeKey = (cwd: string): string =>
+  contentKey({ files: gitOnCode(cwd, "ls-files", "--stage"), uncommitted: uncommittedIn(cwd) });
 
 /** Call it before the benchmark starts, so that only other programs make the hardware "busy". */
 export async function currentConditions(): Promise<Conditions> {

@@ -100,6 +100,6 @@ describe("docs/benchmarks", () => {
 
   it("names only benchmarks that exist", () => {
     const names = handWritten.flatMap((text) => text.match(/(?<=`)[a-z]+\.[a-z-]+(?=`)/g) ?? []);
-    expect(names.filter((name) => resolveName(name) === undefined)).toEqual([]);
+    expect(names.filter((name) => resolveName(name).length === 0)).toEqual([]);
   });
 });

@@ -68,7 +68,7 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
     },
     {
       goal: "Less than 500 MB of memory after 1,000 blocks",
-      figures: [of("daemon.cost", "net.memory: after 1,000 blocks")],
+      figures: [of("net.memory", "after 1,000 blocks")],
       note: "The blocks are empty",
     },
     {

@@ -16,8 +16,8 @@ export interface LogLine {
 export async function runLogLevel(
   { cluster, namespace }: KubeAccess,
   args: readonly string[],
-  plugin: string = fromRoot("operator/src/plugin/main.ts"),
 ): Promise<string> {
+  const plugin = fromRoot("operator/src/plugin/main.ts");
   const { kubeconfigPath, context, kubectlPath } = cluster;
   const target = [
     `--kubeconfig=${kubeconfigPath}`,
@@ -45,12 +45,6 @@ export async function memberLogs(
 }
 
 export const isDebug = ({ level }: LogLine): boolean => level === "debug";
-
-/** Whether there is a debug line since the latest change of the level, or since its end. */
-export const isVerbose = (lines: readonly LogLine[]): boolean =>
-  lines
-    .slice(lines.findLastIndex(({ message }) => [SET, ENDED].includes(message)) + 1)
-    .some(isDebug);
 
 /** The lines since the end of the latest temporary level; undefined if one has been set since, or none has ended. */
 export function sinceReturn(lines: readonly LogLine[]): readonly LogLine[] | undefined {

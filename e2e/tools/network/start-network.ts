@@ -26,7 +26,7 @@ interface QuickstartSpec {
 }
 
 /** The network of e2e/networks/quickstart.yaml, with this build's image and a funded faucet. */
-export function quickstart(product: InstalledProduct, faucet: Faucet): QuickstartSpec {
+function quickstart(product: InstalledProduct, faucet: Faucet): QuickstartSpec {
   const object = parse(
     readFileSync(fromRoot("e2e/networks/quickstart.yaml"), "utf8"),
   ) as QuickstartSpec;

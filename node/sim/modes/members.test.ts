@@ -1,4 +1,4 @@
-// A bounded sample; the benchmark chain.membership has 50,000 runs, and the long form chain.churn a whole hour.
+// A bounded sample; the long form chain.membership has 50,000 runs, and chain.churn a whole hour.
 
 import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
 import { describe, expect, it, vi } from "vitest";

@@ -1,0 +1,81 @@
+// The benchmarks that a release requires, in the order in which they run (docs/development/releasing.md).
+
+import type { Figure } from "../figure.ts";
+
+export interface ReleaseCheck {
+  /** The benchmark's name. */
+  readonly name: string;
+  /** A test must meet its targets. A measurement may miss the targets that depend on the machine. */
+  readonly kind: "test" | "measurement";
+  /** A rough estimate for two cores. The duration of the last pass replaces it. */
+  readonly minutes: number;
+  /** The pages below docs/ whose commands the benchmark runs. */
+  readonly guides?: readonly string[];
+  /** Figures of a test that may miss their targets. docs/benchmarks/missed-targets.md gives the causes. */
+  readonly knownMisses?: readonly string[];
+}
+
+const RECOVERY = "operations/recovery.md";
+
+const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
+  { name: "net.versions", minutes: 15 },
+  { name: "chain.migration", minutes: 15 },
+  { name: "cluster.upgrade", minutes: 25 },
+  { name: "operator.upgrade", minutes: 20 },
+  { name: "chain.rules-upgrade", minutes: 45 },
+  { name: "release.rehearsal", minutes: 20, guides: ["operations/install.md"] },
+  { name: "chaos.mutation", minutes: 15 },
+  { name: "net.fuzz", minutes: 20 },
+  { name: "net.strangers", minutes: 20, knownMisses: ["p99 block interval, against no attack"] },
+  { name: "operator.drain", minutes: 20, guides: [RECOVERY, "operations/drain.md"] },
+  { name: "operator.races", minutes: 25, guides: [RECOVERY] },
+  { name: "operator.control-plane", minutes: 30 },
+  {
+    name: "ops.alerts",
+    minutes: 25,
+    guides: [
+      RECOVERY,
+      "operations/lifecycle.md",
+      "operations/tasks.md",
+      "runbooks/member-halted.md",
+    ],
+    knownMisses: ["p99 of a scrape"],
+  },
+  { name: "chaos.mesh", minutes: 25 },
+  { name: "sim.plants", minutes: 30 },
+  { name: "cluster.platforms", minutes: 60 },
+  { name: "start.paths", minutes: 60 },
+  { name: "net.faults", minutes: 90 },
+  { name: "consensus.mutation", minutes: 90 },
+];
+
+const MEASUREMENTS: readonly Omit<ReleaseCheck, "kind">[] = [
+  { name: "rpc.subscriptions", minutes: 5 },
+  { name: "rpc.history", minutes: 10 },
+  { name: "sync.snapshot", minutes: 10 },
+  { name: "ops.console", minutes: 15 },
+  { name: "sim.view-change", minutes: 30 },
+  { name: "consensus.processes", minutes: 30 },
+  { name: "operator.api-cost", minutes: 15 },
+  { name: "operator.thousand-pods", minutes: 15 },
+  { name: "operator.calm", minutes: 15 },
+  { name: "operator.starved", minutes: 20 },
+  { name: "operator.changes", minutes: 20 },
+  { name: "perf.cpu", minutes: 25 },
+  { name: "perf.overload", minutes: 45 },
+  { name: "perf.finality", minutes: 60 },
+  { name: "perf.throughput", minutes: 120 },
+  { name: "chaos.experiments", minutes: 120 },
+  // Last, because it runs `npm run down`.
+  { name: "start.cold", minutes: 25 },
+];
+
+export const RELEASE_CHECKS: readonly ReleaseCheck[] = [
+  ...TESTS.map((one): ReleaseCheck => ({ ...one, kind: "test" })),
+  ...MEASUREMENTS.map((one): ReleaseCheck => ({ ...one, kind: "measurement" })),
+];
+
+export function blocksRelease({ kind, knownMisses = [] }: ReleaseCheck, figure: Figure): boolean {
+  const mayMiss = figure.isTimed && (kind === "measurement" || knownMisses.includes(figure.name));
+  return !figure.isMeasured || !(figure.isMet || mayMiss);
+}
