@@ -1,4 +1,4 @@
-// The examples of docs/chaos and docs/ci.md, as far as they can be tried without GitHub, Tekton or a cluster.
+// The examples of docs/guides/testing, as far as they can be tried without GitHub, Tekton or a cluster.
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -9,7 +9,11 @@ import type { Command } from "commander";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 
-const page = ["docs/chaos/tutorial.md", "docs/chaos/faults.md", "docs/ci.md"]
+const page = [
+  "docs/guides/testing/tutorial.md",
+  "docs/guides/testing/faults.md",
+  "docs/guides/testing/ci.md",
+]
   .map((path) => readFileSync(path, "utf8"))
   .join("");
 const blocks = Array.from(page.matchAll(/^```(\w*)\n(.*?)^```$/gms), ([, kind, text = ""]) => ({

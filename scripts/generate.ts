@@ -9,6 +9,7 @@ import { operatorFiles } from "../operator/gen/generate.ts";
 import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";
+import { FORWARDING_PAGES } from "./generators/forwarding-pages.ts";
 import { metricsReference, statusReference } from "./generators/ops-reference.ts";
 import { openRpcReference, rpcReference } from "./generators/rpc-reference.ts";
 import { SDK_METHODS_PATH, sdkMethods } from "./generators/sdk-methods.ts";
@@ -32,7 +33,10 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/status.md", render: statusReference },
   { path: "docs/roadmap.md", render: currentRoadmap },
   { path: SDK_METHODS_PATH, render: sdkMethods },
-  ...operatorFiles().map(({ path, text }) => ({ path, render: () => text })),
+  ...[...operatorFiles(), ...FORWARDING_PAGES].map(({ path, text }) => ({
+    path,
+    render: () => text,
+  })),
 ];
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));

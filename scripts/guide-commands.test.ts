@@ -2,7 +2,7 @@
 // counts if its source names the page and, in quotes, the heading. e2e/tools/network/guides.ts reads the blocks for it.
 
 import { globSync, readFileSync } from "node:fs";
-import { relative } from "node:path";
+import { basename, relative } from "node:path";
 import { expect, it } from "vitest";
 
 const SETS_VARIABLES = "it only sets variables, as the tests do";
@@ -13,31 +13,34 @@ const PATCHES_PARTY =
   "operator/src/controllers/network/membership/party.test.ts makes this change on the fake API server";
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
-  "backup: Backup and restore": SETS_VARIABLES,
-  "bucket: Backups in a bucket": SETS_VARIABLES,
-  "consortium-founding: Accept the genesis": FOUNDS,
-  "consortium-founding: Assemble the genesis": FOUNDS,
-  "consortium-founding: Publish your entry": FOUNDS,
-  "consortium-membership: Join without Kubernetes":
+  "guides/kubernetes/backup.md: Backup and restore": SETS_VARIABLES,
+  "guides/standalone/bucket.md: Backups in a bucket": SETS_VARIABLES,
+  "guides/consortium/consortium-founding.md: Accept the genesis": FOUNDS,
+  "guides/consortium/consortium-founding.md: Assemble the genesis": FOUNDS,
+  "guides/consortium/consortium-founding.md: Publish your entry": FOUNDS,
+  "guides/consortium/consortium-membership.md: Join without Kubernetes":
     "it only unpacks a file; e2e/process/joining-guide.test.ts starts a node with --trust",
-  "consortium-membership: Leave": PATCHES_PARTY,
-  "consortium-tutorial: Tutorial: four parties, one chain":
+  "guides/consortium/consortium-membership.md: Leave": PATCHES_PARTY,
+  "guides/consortium/consortium-tutorial.md: Tutorial: four parties, one chain":
     "the benchmark start.paths runs `npm start`, and the tutorial's test reads the same env.sh",
-  "drain: Signers":
+  "guides/kubernetes/drain.md: Signers":
     "it needs several workers; operator/src/controllers/network/signers/signers.test.ts evicts a signer on the fake API server",
-  "install: Install": SETS_VARIABLES,
-  "recovery: Recovery": SETS_VARIABLES,
-  "restore: Restore into a new cluster": SETS_VARIABLES,
-  "sizing: Number of validators":
+  "start/install.md: Install": SETS_VARIABLES,
+  "incidents/recovery.md: Recovery": SETS_VARIABLES,
+  "incidents/restore.md: Restore into a new cluster": SETS_VARIABLES,
+  "guides/production/sizing.md: Number of validators":
     "the benchmarks devnet.hundred and stress.hundred-validators run them",
-  "signer: Log in with service accounts":
+  "guides/production/signer.md: Log in with service accounts":
     "e2e/bench/signer/cluster-vault.ts sets up the same login and policy through Vault's API",
-  "validators: By RPC": "e2e/process/admin.test.ts calls the same methods through the client",
-  "validators: With a key in a signer": "node/src/cli/signer.test.ts runs these commands",
+  "guides/standalone/validators.md: By RPC":
+    "e2e/process/admin.test.ts calls the same methods through the client",
+  "guides/standalone/validators.md: With a key in a signer":
+    "node/src/cli/signer.test.ts runs these commands",
   "examples/README.md: Start the service": "it needs a machine that systemd has booted",
-  "quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
-  "chaos/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,
-  "chaos/faults.md: Faults": "it needs Chaos Mesh; e2e/bench/chaos/mesh.ts cleans up the same way",
+  "start/quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
+  "guides/testing/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,
+  "guides/testing/faults.md: Faults":
+    "it needs Chaos Mesh; e2e/bench/chaos/mesh.ts cleans up the same way",
 };
 
 const read = (path: string): string => readFileSync(path, "utf8");
@@ -49,20 +52,16 @@ const tests = globSync([
 ]).map(read);
 
 const pages = globSync([
-  "docs/{operations,develop,concepts,chaos,examples,runbooks}/*.md",
-  "docs/{README,quickstart,ci,glossary,limitations}.md",
+  "docs/{start,concepts,guides/*,incidents,examples,runbooks}/*.md",
+  "docs/{README,glossary,limitations}.md",
 ]);
-
-/** The name by which tests refer to a page. */
-const nameOf = (path: string): string =>
-  relative("docs", path).replace(/^operations\/(.*)\.md$/, "$1");
 
 const sections = pages.flatMap((path) =>
   read(path)
     .replace(/^# /, "")
     .split(/^## /m)
     .filter((text) => /^ *```(sh|bash|shell|console)$/m.test(text))
-    .map((text) => ({ page: nameOf(path), heading: text.slice(0, text.indexOf("\n")) })),
+    .map((text) => ({ page: relative("docs", path), heading: text.slice(0, text.indexOf("\n")) })),
 );
 
 it("knows the language of every block, so that no commands are overlooked", () => {
@@ -73,8 +72,8 @@ it("knows the language of every block, so that no commands are overlooked", () =
 
 it("has a test or a reason for every block of commands", () => {
   const namesPage = (text: string, page: string) =>
-    text.includes(`"${page}"`) ||
-    text.includes(`/${page}.md`) ||
+    text.includes(page) ||
+    text.includes(`"${basename(page, ".md")}"`) ||
     (page.startsWith("runbooks/") && text.includes("runbookPageOf("));
   const unrun = sections
     .filter(

@@ -1,12 +1,15 @@
-// The operations guides and runbooks name only metrics, error codes, /status fields, settings and commands that exist.
+// The pages on running a network name only metrics, error codes, /status fields, settings and commands that exist.
 
 import { globSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
 const read = (path: string): string => readFileSync(path, "utf8");
-const pages = globSync("docs/{operations,runbooks}/*.md").map(
-  (path) => [path, read(path)] as const,
-);
+const pages = globSync([
+  "docs/{concepts,incidents,runbooks}/*.md",
+  "docs/guides/{kubernetes,standalone,production,consortium}/*.md",
+  "docs/guides/*/{busy-network,client}.md",
+  "docs/start/{install,npm-packages}.md",
+]).map((path) => [path, read(path)] as const);
 const REFERENCE = {
   metrics: read("docs/reference/metrics.md"),
   errors: read("docs/reference/errors.md"),

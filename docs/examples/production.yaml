@@ -68,7 +68,7 @@ spec:
       retainBlocks: 2592000
       deletionPolicy: Retain
   # A backup has no key, so also save the keys, and set expectedGenesisHash once the chain exists:
-  # docs/operations/restore.md.
+  # docs/incidents/restore.md.
   backup:
     # Each is a full copy of an archive. Once one takes longer than a day, BackedUp reports Late: lengthen the schedule.
     schedule: "0 2 * * *"
@@ -85,7 +85,7 @@ spec:
       servedBy: Groups
       groups: [rpc]
       # Change: your host, IngressClass and certificate. RPC has no authentication, so limit its rate at the Ingress.
-      # For a Gateway, use httpRoute instead (docs/operations/public-rpc.md).
+      # For a Gateway, use httpRoute instead (docs/guides/kubernetes/public-rpc.md).
       ingress:
         host: rpc.example.org
         className: traefik

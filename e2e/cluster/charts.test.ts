@@ -158,7 +158,7 @@ describe("the charts", () => {
     });
 
     it("take the changes that the guide shows", async () => {
-      const guide = readFileSync(fromRoot("docs/operations/monitoring.md"), "utf8");
+      const guide = readFileSync(fromRoot("docs/guides/production/monitoring.md"), "utf8");
       const changed = await rules(parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? ""));
       const byName = Object.fromEntries(changed.map((rule) => [rule.alert, rule]));
       expect(changed).toHaveLength(plainRules().length - 1);

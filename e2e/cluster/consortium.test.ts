@@ -1,4 +1,4 @@
-// docs/operations/consortium-tutorial.md: four parties, each with its own namespace and operator, share one chain.
+// docs/guides/consortium/consortium-tutorial.md: four parties, each with its own namespace and operator, share one chain.
 // The tests continue each other, as the page's sections do.
 
 import { mkdtempSync, rmSync } from "node:fs";

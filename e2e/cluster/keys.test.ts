@@ -1,4 +1,4 @@
-// The commands of docs/operations/keys.md and joining-a-network.md, on one chain. Three members and a bare
+// The commands of docs/guides/kubernetes/keys.md and joining-a-network.md, on one chain. Three members and a bare
 // pod begin it in another namespace. The bare validator moves into a network of its own. A copy of that gets no pod.
 
 import { createHash } from "node:crypto";

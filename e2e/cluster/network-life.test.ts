@@ -1,4 +1,4 @@
-// The network of docs/ci.md from creation to deletion. In between: the troubleshooting guide's commands, a full node
+// The network of docs/guides/testing/ci.md from creation to deletion. In between: the troubleshooting guide's commands, a full node
 // that joins, a validator that crashes, a faucet, and the NetworkPolicies on a cluster that enforces them.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -63,8 +63,8 @@ describe("the network of a pipeline", () => {
     waitForNetwork(api, { namespace: NAMESPACE, name: "demo" }, { until, timeoutMs: WAIT_MS });
 
   it("is Ready after kubectl apply, with four members on one chain", async () => {
-    await follow("ci.md", "Create");
-    expect(await follow("ci.md", "Wait")).toContain("demo-rpc.life.svc");
+    await follow("guides/testing/ci.md", "Create");
+    expect(await follow("guides/testing/ci.md", "Wait")).toContain("demo-rpc.life.svc");
     await once("ready");
     expect((await once("serving")).endpoints).toEqual({ rpc: "http://demo-rpc.life.svc:24101" });
     const statuses = await network().waitForMembers(4, WAIT_MS);
@@ -99,8 +99,8 @@ describe("the network of a pipeline", () => {
 
   it("passes an experiment, and gives a diagnosis", async () => {
     writeFileSync(join(atHand, "cut.yaml"), EXPERIMENT);
-    expect(await follow("ci.md", "Test")).toContain("Passed");
-    expect(await follow("ci.md", "Collect")).toContain("diagnosis.json");
+    expect(await follow("guides/testing/ci.md", "Test")).toContain("Passed");
+    expect(await follow("guides/testing/ci.md", "Collect")).toContain("diagnosis.json");
   });
 
   it("adds a full node without a restart of any running pod", async () => {
@@ -130,7 +130,7 @@ describe("the network of a pipeline", () => {
     const before = await network().lives();
     const address = encodeAddress(new Uint8Array(20).fill(7), "testnet");
     const run = {
-      page: "develop/faucet.md",
+      page: "guides/applications/faucet.md",
       member: "",
       variables: { ADDRESS: address },
       timeoutMs: WAIT_MS,
@@ -176,7 +176,7 @@ describe("the network of a pipeline", () => {
   });
 
   it("leaves no key or claim when it is deleted", async () => {
-    await follow("ci.md", "Delete");
+    await follow("guides/testing/ci.md", "Delete");
     const left = () => fixture().kube.list("secrets,pvc", "timecoin.dev/network=demo");
     await expect.poll(left, { timeout: WAIT_MS }).toEqual([]);
   });

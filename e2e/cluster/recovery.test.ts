@@ -1,4 +1,4 @@
-// The commands of docs/operations/recovery.md, each run as printed on a network that has lost
+// The commands of docs/incidents/recovery.md, each run as printed on a network that has lost
 // just that. And what an edit or a deletion of a child comes to on a real API server.
 
 import { randomUUID } from "node:crypto";

@@ -1,4 +1,4 @@
-// docs/operations/restore.md without Velero, whose sections the benchmark cluster.restore runs.
+// docs/incidents/restore.md without Velero, whose sections the benchmark cluster.restore runs.
 
 import { expect, it } from "vitest";
 import { Faucet } from "../tools/network/faucet.ts";

@@ -13,7 +13,7 @@ spec:
     genesis:
       create:
         emptyBlockInterval: 1s
-        # Experiments may run on it (docs/chaos/tutorial.md).
+        # Experiments may run on it (docs/guides/testing/tutorial.md).
         faultInjection: true
         # No well-known key: `npm start` generates the faucet's and adds its address here.
         allocations: []

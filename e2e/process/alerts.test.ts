@@ -124,7 +124,7 @@ it(
 );
 
 it("has a runbook in four parts for each alert, and a symptom that leads to it", () => {
-  const index = readFileSync("docs/operations/troubleshooting.md", "utf8");
+  const index = readFileSync("docs/incidents/troubleshooting.md", "utf8");
   for (const {
     alert,
     annotations: { runbook = "" },

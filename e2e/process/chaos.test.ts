@@ -32,7 +32,7 @@ const ODD_NAME = 'Down "for" good\\ (.*|é)';
 
 /** A Prometheus that scrapes the devnet of the run that reports to `out`, configured as the guide shows. */
 function prometheusFor(out: string) {
-  const guide = readFileSync(fromRoot("docs/chaos/alerts.md"), "utf8");
+  const guide = readFileSync(fromRoot("docs/guides/testing/alerts.md"), "utf8");
   const [, config = ""] = /^```yaml\n(# prometheus\.yml\n.*?)^```$/ms.exec(guide) ?? [];
   const down = "up == 0";
   const rules = [
@@ -83,7 +83,7 @@ const reportIn = (out: string): Report =>
   JSON.parse(readFileSync(join(directory, out, "report.json"), "utf8")) as Report;
 
 it.concurrent("passes the tutorial's experiment, which kills the leader three times", async () => {
-  const [block = ""] = blocksOf("chaos/tutorial.md", "Run an experiment on a devnet");
+  const [block = ""] = blocksOf("guides/testing/tutorial.md", "Run an experiment on a devnet");
   const { status, stdout, stderr } = await run(
     block.trim().replace("npm run -s time-cli --", CLI),
     "good",
@@ -178,10 +178,12 @@ it.concurrent("delays, cuts off and freezes members, proves their alerts, and fa
 });
 
 it.concurrent("prints the plan of the tutorial's experiment", async () => {
-  const [block = ""] = blocksOf("chaos/tutorial.md", "Check a file without running it");
+  const [block = ""] = blocksOf("guides/testing/tutorial.md", "Check a file without running it");
   const { status, stdout, stderr } = await shell(block.replace("npm run -s time-cli --", CLI));
   expect(status, stderr).toBe(0);
-  expect(readFileSync(fromRoot("docs/chaos/tutorial.md"), "utf8")).toContain(`\n${stdout}\`\`\``);
+  expect(readFileSync(fromRoot("docs/guides/testing/tutorial.md"), "utf8")).toContain(
+    `\n${stdout}\`\`\``,
+  );
 });
 
 it.concurrent("starts nothing for an experiment that it refuses", async () => {

@@ -24,7 +24,7 @@ describe("the devnet", () => {
 
   /** A block of the quickstart, in this test's directory and without npm's setup step. */
   const quickstart = (heading: string): string =>
-    blocksOf("quickstart.md", heading)
+    blocksOf("start/quickstart.md", heading)
       .join("")
       .replaceAll("/tmp/timecoin-devnet", directory)
       .replace("npm run devnet --", `'${process.execPath}' '${TIMED}' devnet`)
@@ -83,7 +83,7 @@ describe("the devnet", () => {
     const { accounts, nodes } = plan();
     const key = devnetPaths(directory).accountKey(accounts[0]?.name ?? "");
     const [url = "", ...others] = nodes.map(rpcUrlOf);
-    const [block = ""] = blocksOf("chaos/faults.md", "The load");
+    const [block = ""] = blocksOf("guides/testing/faults.md", "The load");
     const command = block
       .trim()
       .replace("time-cli", `'${process.execPath}' '${TIME_CLI}' --json`)

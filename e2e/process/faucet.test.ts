@@ -1,4 +1,4 @@
-// docs/develop/faucet.md outside a cluster, on a real devnet: its own faucet, and one that `timed faucet` runs.
+// docs/guides/applications/faucet.md outside a cluster, on a real devnet: its own faucet, and one that `timed faucet` runs.
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -15,7 +15,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { blocksOf, installPrograms } from "../tools/network/guides.ts";
 import { run } from "../tools/run-command.ts";
 
-const GUIDE = "develop/faucet.md";
+const GUIDE = "guides/applications/faucet.md";
 const PAGE = "http://localhost:5173";
 /** Above the ports that other devnets try first. The process id keeps parallel runs apart. */
 const BASE_PORT = 29_200 + (process.pid % 70) * 10;

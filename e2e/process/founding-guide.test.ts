@@ -1,4 +1,4 @@
-// Four parties without Kubernetes found a chain, with the commands of docs/operations/consortium-founding.md.
+// Four parties without Kubernetes found a chain, with the commands of docs/guides/consortium/consortium-founding.md.
 
 import { cpSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";

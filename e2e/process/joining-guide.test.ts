@@ -1,4 +1,4 @@
-// Runs the commands of joining-a-network.md and troubleshooting.md in docs/operations, against a local network.
+// Runs the commands of joining-a-network.md and troubleshooting.md against a local network.
 // The node's configuration is docs/examples/node.yaml.
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The stopped devnet of the rules-0 build under today's programs, with the commands of docs/operations/migrating.md.
+// The stopped devnet of the rules-0 build under today's programs, with the commands of docs/guides/standalone/migrating.md.
 
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

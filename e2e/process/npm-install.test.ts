@@ -1,4 +1,4 @@
-// docs/operations/npm-packages.md, followed in temporary folders with the real npm and its registry.
+// docs/start/npm-packages.md, followed in temporary folders with the real npm and its registry.
 
 import {
   cpSync,
@@ -193,7 +193,7 @@ describe("the tarballs of a fresh clone", () => {
   it("type-check and run an experiment that imports the builder", async () => {
     const [example = ""] =
       /^import \{ ExperimentBuilder.*?(?=^```)/ms.exec(
-        readFileSync(fromRoot("docs/chaos/faults.md"), "utf8"),
+        readFileSync(fromRoot("docs/guides/testing/faults.md"), "utf8"),
       ) ?? [];
     writeFileSync(join(project, "guide.ts"), example);
     writeFileSync(

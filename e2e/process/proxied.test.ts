@@ -1,4 +1,4 @@
-// A node with small limits and a faucet, both behind the real Traefik (docs/operations/public-rpc.md). The benchmark
+// A node with small limits and a faucet, both behind the real Traefik (docs/guides/kubernetes/public-rpc.md). The benchmark
 // rpc.proxied has the default limits, 500 clients and the HTTPRoute.
 
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";

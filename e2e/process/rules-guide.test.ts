@@ -1,4 +1,4 @@
-// Runs the commands of docs/operations/rules.md on four daemons that begin with rules version 1.
+// Runs the commands of docs/guides/standalone/rules.md on four daemons that begin with rules version 1.
 
 import { once } from "node:events";
 import { cpSync } from "node:fs";

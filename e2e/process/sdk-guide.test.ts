@@ -1,4 +1,4 @@
-// docs/develop/tutorial.md and the example test of sdk.md, outside the checkout, with the packed SDK as the only package.
+// docs/guides/applications/tutorial.md and the example test of sdk.md, outside the checkout, with the packed SDK as the only package.
 
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,7 +15,7 @@ import { blocksOf, installPrograms } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { UnreliableProxy } from "../tools/processes/unreliable-proxy.ts";
 
-const TUTORIAL = "develop/tutorial.md";
+const TUTORIAL = "guides/applications/tutorial.md";
 const scratch = mkdtempSync(join(tmpdir(), "timecoin-sdk-"));
 const [project, programs] = [join(scratch, "my shop"), join(scratch, "bin")];
 const env = {
@@ -184,7 +184,7 @@ it("does the same from a page in Chromium, verifies and logs in there, and serve
 });
 
 it("pays once by the listings of payments.md, and signs with Web Crypto", async () => {
-  const PAGE = "develop/payments.md";
+  const PAGE = "guides/applications/payments.md";
   const key = devnet.accounts[0]?.key ?? expect.unreachable();
   const [address, ALICE] = [generateKey(), generateKey()].map((one) =>
     devnet.network.addressOf(one),
@@ -210,7 +210,7 @@ it("pays once by the listings of payments.md, and signs with Web Crypto", async 
 it("starts a devnet for a test in one call", async () => {
   writeFileSync(
     join(project, "pay.test.mjs"),
-    listingOf("develop/sdk.md", "Test against a devnet"),
+    listingOf("guides/applications/sdk.md", "Test against a devnet"),
   );
   expect((await bash("node --test --test-reporter=tap pay.test.mjs")).stdout).toContain("# pass 1");
 });

@@ -161,7 +161,7 @@ describe("behind a login", () => {
     proxy.refusalOf = (request) =>
       needLogin(request) ?? (requests++ === 0 ? { status: 429 } : undefined);
     const text = { TIME_RPC_HEADERS: `Authorization: Bearer ${SECRET}` };
-    const [, ...documented] = blocksOf("develop/proxies.md", "time-cli")
+    const [, ...documented] = blocksOf("guides/applications/proxies.md", "time-cli")
       .join("")
       .replace("https://rpc.example", proxy.url)
       .trim()

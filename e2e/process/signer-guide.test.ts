@@ -1,4 +1,4 @@
-// Runs the commands of docs/operations/signer.md. One of the four validators never starts, so each block needs the votes
+// Runs the commands of docs/guides/production/signer.md. One of the four validators never starts, so each block needs the votes
 // of the one that moves to a signer, back, and into Vault.
 
 import { cpSync, rmSync, symlinkSync, writeFileSync } from "node:fs";

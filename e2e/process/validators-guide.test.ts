@@ -1,4 +1,4 @@
-// Runs the commands of docs/operations/validators.md: a fifth daemon joins a running chain of four, signs, rotates its
+// Runs the commands of docs/guides/standalone/validators.md: a fifth daemon joins a running chain of four, signs, rotates its
 // key and leaves. A reward is then spent, and the payment is verified without trusting a node.
 
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
@@ -13,7 +13,7 @@ import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 120_000;
 const RUN = "timed run --config node.yaml";
-const page = readFileSync(fromRoot("docs/operations/validators.md"), "utf8");
+const page = readFileSync(fromRoot("docs/guides/standalone/validators.md"), "utf8");
 const [makeKey = "", joining = ""] = blocksOf("validators", "Joining", 2);
 const [makeNextKey = "", rotate = ""] = blocksOf("validators", "Changing the key", 2);
 const section = (heading: string) => blocksOf("validators", heading).join("");

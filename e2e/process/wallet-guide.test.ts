@@ -1,4 +1,4 @@
-// Runs the commands of docs/develop/wallet.md on two daemons.
+// Runs the commands of docs/guides/applications/wallet.md on two daemons.
 
 import { once } from "node:events";
 import { cpSync, writeFileSync } from "node:fs";
@@ -12,7 +12,7 @@ import { blocksOf } from "../tools/network/guides.ts";
 import { LocalNetwork } from "../tools/processes/local-network.ts";
 import { Reader } from "../tools/processes/reader.ts";
 
-const PAGE = "develop/wallet.md";
+const PAGE = "guides/applications/wallet.md";
 const [create = "", assumed = ""] = blocksOf(PAGE, "Create a wallet", 2);
 const newAddress = (): string => addressOf(generateKey().publicKey, "testnet");
 const [ALICE, BOB] = [newAddress(), newAddress()];

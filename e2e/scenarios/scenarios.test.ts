@@ -41,7 +41,7 @@ it.each(files)("%s is predicted as in the catalogue", (file) => {
   const stays = spec.steps.every(
     (step) => predict(orThrow(hitsOf(step, 1, draw)), members) === "SafeAndLive",
   );
-  const rows = readFileSync("docs/chaos/scenarios.md", "utf8").split("\n");
+  const rows = readFileSync("docs/guides/testing/scenarios.md", "utf8").split("\n");
   expect(rows.find((row) => row.startsWith(`| \`${file}\``))).toMatch(
     stays ? / yes \|$/ : / no \|$/,
   );

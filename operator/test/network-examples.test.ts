@@ -1,7 +1,7 @@
-// Every network example in docs/operations is a valid spec, with no unknown field. The manifests in docs/examples
+// Every network example in the guides is a valid spec, with no unknown field. The manifests in docs/examples
 // also become ready on the fake cluster, without a warning.
 
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
@@ -9,8 +9,10 @@ import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import { networkOf } from "./facts-fixture.ts";
 import { OperatorBench } from "./operator-bench.ts";
 
-const FOLDER = "docs/operations";
-const pages = readdirSync(FOLDER).map((name) => readFileSync(`${FOLDER}/${name}`, "utf8"));
+const pages = globSync([
+  "docs/{start,incidents}/*.md",
+  "docs/guides/{kubernetes,standalone,production,consortium,applications}/*.md",
+]).map((path) => readFileSync(path, "utf8"));
 const blocks = pages.flatMap((page) => [...page.matchAll(/```yaml\n([\s\S]*?)```/g)]);
 const specs = blocks
   .map(([, text = ""]) => parse(text) as { readonly kind?: string; readonly spec?: object })

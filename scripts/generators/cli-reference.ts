@@ -19,7 +19,7 @@ An option or argument in seconds or milliseconds also takes a [duration](config.
 
 ## Making a network by hand
 
-Each member creates its keys and its entry, and sends only the entry, so whoever creates the network needs no private key. The proofs in an entry are valid only for this chain id. They cover neither owner nor tier, so each member checks the result with \`time-cli genesis inspect genesis.json --member FILE\`. Parties that do not trust each other [found a chain together](../operations/consortium-founding.md).
+Each member creates its keys and its entry, and sends only the entry, so whoever creates the network needs no private key. The proofs in an entry are valid only for this chain id. They cover neither owner nor tier, so each member checks the result with \`time-cli genesis inspect genesis.json --member FILE\`. Parties that do not trust each other [found a chain together](../guides/consortium/consortium-founding.md).
 
 \`\`\`sh
 time-cli keys generate validator-key.json
@@ -68,7 +68,7 @@ const NO_IO = {
 
 const INTRO = `\`time-cli\` creates keys and genesis files, sends payments, and queries a node. Private keys never leave the process, and key files are written with mode 0600. The coin values that a node reports are verified before the coins are spent. \`send --genesis FILE\` also pins the network.
 
-The node's URL is \`-r, --rpc-url\`, or \`TIME_RPC_URL\`, or ${DEFAULT_RPC_URL}. For a node behind a login, see [proxies](../develop/proxies.md#time-cli). With \`--json\`, a result is one line of JSON on standard output, and an error is \`{"error": {"code", "message", "action"}}\` on standard error. That stream also has warnings and progress, each as one line of JSON before any error.
+The node's URL is \`-r, --rpc-url\`, or \`TIME_RPC_URL\`, or ${DEFAULT_RPC_URL}. For a node behind a login, see [proxies](../guides/applications/proxies.md#time-cli). With \`--json\`, a result is one line of JSON on standard output, and an error is \`{"error": {"code", "message", "action"}}\` on standard error. That stream also has warnings and progress, each as one line of JSON before any error.
 `;
 
 const pathOf = (command: Command): string =>
@@ -181,7 +181,7 @@ export function cliReference(): string {
   ].join("\n");
 }
 
-const PLUGIN_INTRO = `[The guide](../operations/plugin.md) explains how to install it. The exit code is 0 for success, 1 for an [error](errors.md#plugin), and 2 for an invalid command line. \`chaos run\` has [its own](../chaos/faults.md#what-the-verdict-means), and \`chaos validate\` exits with 2 for an invalid experiment and 3 for an unreadable file.`;
+const PLUGIN_INTRO = `[The guide](../guides/kubernetes/plugin.md) explains how to install it. The exit code is 0 for success, 1 for an [error](errors.md#plugin), and 2 for an invalid command line. \`chaos run\` has [its own](../guides/testing/faults.md#what-the-verdict-means), and \`chaos validate\` exits with 2 for an invalid experiment and 3 for an unreadable file.`;
 
 export function pluginReference(): string {
   const program = createPlugin({ connect: kubectlOf, out: () => undefined, err: () => undefined });

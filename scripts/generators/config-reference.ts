@@ -64,7 +64,7 @@ function inNetworks(): string {
   ).join(". ");
   return `## In a TimeCoinNetwork
 
-[\`template.settings\`](../operations/configure.md#node-settings) takes these keys: ${listed(undefined)}. ${narrower}.
+[\`template.settings\`](../guides/kubernetes/configure.md#node-settings) takes these keys: ${listed(undefined)}. ${narrower}.
 
 ${table(["refused key", "because it"], refused)}
 `;

@@ -21,14 +21,14 @@ const ENDPOINTS: readonly (readonly [string, string, string])[] = [
   [
     "/safe-to-stop",
     "200, 409",
-    "Without this node, the signers of the last 3 certificates still have a quorum, plus one in reserve if there are 7 or more validators. With `ops.takeTurns`, it is also the validator's [turn](../operations/consortium-turns.md).",
+    "Without this node, the signers of the last 3 certificates still have a quorum, plus one in reserve if there are 7 or more validators. With `ops.takeTurns`, it is also the validator's [turn](../guides/consortium/consortium-turns.md).",
   ],
   ["/status", "200", "The fields below."],
   ["/metrics", "200", "See [metrics.md](metrics.md)."],
   [
     "/backup",
     "200, 401, 429, 503",
-    "The chain at one height, for [`timed backup create`](../operations/bucket.md). It needs a bearer token that is derived from the node key, and serves one request at a time.",
+    "The chain at one height, for [`timed backup create`](../guides/standalone/bucket.md). It needs a bearer token that is derived from the node key, and serves one request at a time.",
   ],
   [
     "/first-start",
@@ -91,7 +91,7 @@ function operatorMetrics(): string {
 export function metricsReference(): string {
   const intro =
     "Both programs also export the metrics of their runtime (`process_*`, `nodejs_*`). " +
-    "[Monitoring](../operations/monitoring.md) says how to scrape them.\n";
+    "[Monitoring](../guides/production/monitoring.md) says how to scrape them.\n";
   const sources =
     "packages/protocol/src/types/metrics.ts and operator/src/monitoring/metric-table.ts";
   return [pageHead("Metrics", sources, intro), nodeMetrics(), operatorMetrics()].join("\n");

@@ -1,4 +1,4 @@
-// The contents and manifests of the npm packages (docs/operations/npm-packages.md).
+// The contents and manifests of the npm packages (docs/start/npm-packages.md).
 //
 // A library depends on the other libraries, so that a program which uses several has one copy of each class. A package
 // with programs contains its own copy of them, so that it installs alone.

@@ -1,5 +1,5 @@
 // ops.backup: a network on kind writes a backup each minute to a real SeaweedFS while it receives payments. It then
-// loses its namespace, and comes back by docs/operations/restore.md. backup-growth.ts measures ten times the data.
+// loses its namespace, and comes back by docs/incidents/restore.md. backup-growth.ts measures ten times the data.
 
 import { NetworkStatusSchema } from "@timecoin/operator/internal/api/network-status";
 import { docker } from "../../tools/cluster/docker.ts";

@@ -1,5 +1,5 @@
 // What happens to the chain of cluster.consortium, one method for each event. The parties use only the blocks of
-// docs/operations/{upgrading,consortium-peers,consortium-membership,consortium-tutorial}.md.
+// docs/guides/kubernetes/upgrading.md and the pages in docs/guides/consortium.
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";

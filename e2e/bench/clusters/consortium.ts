@@ -1,4 +1,4 @@
-// cluster.consortium: four parties found a chain by docs/operations/consortium-tutorial.md, each on its own kind
+// cluster.consortium: four parties found a chain by docs/guides/consortium/consortium-tutorial.md, each on its own kind
 // cluster, and consortium-events.ts then happens to it under load. Links go from pod to node port over kind's Docker
 // network. The clusters are deleted at the end, unless KEEP_CLUSTERS is set.
 

@@ -1,4 +1,4 @@
-// release.rehearsal: a signed release into a registry on loopback, and then the commands of docs/operations/install.md
+// release.rehearsal: a signed release into a registry on loopback, and then the commands of docs/start/install.md
 // on a new cluster, first with Helm and then with plain YAML. The small form stops after Helm.
 
 import { randomBytes } from "node:crypto";

@@ -1,4 +1,4 @@
-// cluster.restore: one chain loses its namespace three times, and is restored by docs/operations/restore.md. Then a
+// cluster.restore: one chain loses its namespace three times, and is restored by docs/incidents/restore.md. Then a
 // network of version 0.1.0 gets this operator, and is restored from a backup that has its first pods. The small form
 // has the first loss and that network; e2e/cluster/restore.test.ts restores from files.
 

@@ -6,7 +6,7 @@ import { type RecordedRun, versionsOf } from "./runs.ts";
 
 const INTRODUCTION = `# The roadmap's checklist
 
-The roadmap of the [original node](develop/original-node.md) sets performance targets, and a checklist for the launch of a main network. This page gives the evidence for each goal in this implementation. A goal that is in both lists appears once.
+The roadmap of the [original node](guides/applications/original-node.md) sets performance targets, and a checklist for the launch of a main network. This page gives the evidence for each goal in this implementation. A goal that is in both lists appears once.
 
 *Met* and *missed* refer to the [figures on record](benchmarks/figures.md) that bear on the goal; a benchmark may have others. *Tested* means that \`npm test -- --all\` checks it. *Not met* means that the product or the evidence falls short, whatever the figures are.
 

@@ -1,4 +1,4 @@
-// A reader of docs/operations/consortium-tutorial.md. Each method runs the block of a section as it is printed, for the
+// A reader of docs/guides/consortium/consortium-tutorial.md. Each method runs the block of a section as it is printed, for the
 // parties that this reader plays on its cluster. Readers on several clusters exchange files through a common folder.
 
 import { existsSync, readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 // Runs the command blocks of a guide in docs exactly as they are printed.
 
-import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KubectlTarget } from "../cluster/kubectl.ts";
@@ -8,15 +8,17 @@ import { programPath } from "../program-path.ts";
 import { run } from "../run-command.ts";
 import { fromRoot } from "./product-images.ts";
 
-/**
- * The command blocks below a heading of a guide. Those above its first heading belong to its title.
- * `page` is the name of a page in docs/operations, such as "backup", or a path below docs that ends in `.md`.
- */
+/** `page` is a path below docs that ends in `.md`, or a name that only one guide has, such as "backup". */
+function pathOf(page: string): string {
+  if (page.endsWith(".md")) return fromRoot("docs", page);
+  const paths = globSync(`{start,guides/*,incidents}/${page}.md`, { cwd: fromRoot("docs") });
+  if (paths.length !== 1) throw new Error(`${paths.length} guides have the name ${page}`);
+  return fromRoot("docs", ...paths);
+}
+
+/** The command blocks below a heading of a guide. Those above its first heading belong to its title. */
 function blocksBelow(page: string, heading: string): readonly string[] {
-  const guide = readFileSync(
-    fromRoot("docs", page.endsWith(".md") ? page : `operations/${page}.md`),
-    "utf8",
-  );
+  const guide = readFileSync(pathOf(page), "utf8");
   const sections = guide.replace(/^# /, "").split(/^## /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
   const found = [...section.matchAll(/^```sh\n(.*?)^```$/gms)];

@@ -1,4 +1,4 @@
-// A reader of docs/operations/restore.md, for the network `demo`. Each method runs the blocks of a section as they are
+// A reader of docs/incidents/restore.md, for the network `demo`. Each method runs the blocks of a section as they are
 // printed, and those of the pages that it refers to. What the reader saves outlives the namespace.
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -28,7 +28,7 @@ export async function startConsortium(cluster: Cluster, progress: Progress): Pro
 
 function nextSteps(folder: string): string {
   return [
-    "What to do next (docs/operations/consortium-tutorial.md explains each step, and has more):",
+    "What to do next (docs/guides/consortium/consortium-tutorial.md explains each step, and has more):",
     `  . ${quoted(join(dirname(folder), "env.sh"))}`,
     `  cd ${quoted(folder)}`,
     "  ls                                        the wallets, the entries and the genesis",

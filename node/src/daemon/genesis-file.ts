@@ -1,5 +1,5 @@
 // Reads a node's genesis file. A file without a type that the rules-0 build could have written has two readings, each
-// with its own hash (docs/operations/migrating.md). It means format 1, unless `genesisHash` or the data beside it has
+// with its own hash (docs/guides/standalone/migrating.md). It means format 1, unless `genesisHash` or the data beside it has
 // the other.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";

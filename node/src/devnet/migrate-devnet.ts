@@ -1,4 +1,4 @@
-// Migrates a kept devnet of the rules-0 build before its nodes start (docs/operations/migrating.md).
+// Migrates a kept devnet of the rules-0 build before its nodes start (docs/guides/standalone/migrating.md).
 
 import { existsSync } from "node:fs";
 import { readGenesis } from "../daemon/genesis-file.ts";

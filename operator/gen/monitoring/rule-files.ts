@@ -96,9 +96,9 @@ function reference(): string {
   return [
     `<!-- ${GENERATED} Do not edit. -->\n`,
     "# Alerts and runbooks\n",
-    "Each alert links to its runbook. If no alert fires, start from [a symptom](../operations/troubleshooting.md). " +
-      "[Monitoring](../operations/monitoring.md#alerts) says how to install and change the alerts.\n",
-    "The runbooks' commands need [the plugin](../operations/plugin.md), and kubectl set to the alert's `namespace`. " +
+    "Each alert links to its runbook. If no alert fires, start from [a symptom](../incidents/troubleshooting.md). " +
+      "[Monitoring](../guides/production/monitoring.md#alerts) says how to install and change the alerts.\n",
+    "The runbooks' commands need [the plugin](../guides/kubernetes/plugin.md), and kubectl set to the alert's `namespace`. " +
       "Set `NETWORK` to its label `timecoin_dev_network`, and `MEMBER` to `timecoin_dev_member`.\n",
     "An alert fires once its condition has held for the time `for`. `window` is the period over which it measures.\n",
     "| alert | severity | area | meaning | for | window | threshold | muted by |",

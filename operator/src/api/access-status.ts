@@ -1,4 +1,4 @@
-/** What the status reports of access to RPC (docs/operations/public-rpc.md). No condition depends on it. */
+/** What the status reports of access to RPC (docs/guides/kubernetes/public-rpc.md). No condition depends on it. */
 import { z } from "zod";
 
 const ROUTE_REASONS = ["Accepted", "Pending", "NotAccepted", "NoGatewayAPI", "Refused"] as const;

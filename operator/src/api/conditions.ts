@@ -177,11 +177,11 @@ export const NETWORK_CONDITIONS = {
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
       TaskRunning: "A task holds the permit. Wait for it to finish, or delete it.",
       DataAtRisk:
-        "A claim, key, genesis or TimeCoinNode was deleted while its pod is running. Save it first: docs/operations/recovery.md.",
+        "A claim, key, genesis or TimeCoinNode was deleted while its pod is running. Save it first: docs/incidents/recovery.md.",
       FinalityDegraded: "No blocks are being decided.",
       EvictionRefused: "A PodDisruptionBudget blocks the eviction. `kubectl get pdb` shows which.",
       DrainWaits:
-        "A validator cannot leave a cordoned worker. The message says why; see docs/operations/drain.md.",
+        "A validator cannot leave a cordoned worker. The message says why; see docs/guides/kubernetes/drain.md.",
       ControllerBehind:
         "Kubernetes has not processed a change to a StatefulSet. Check kube-controller-manager.",
       MemberCatchingUp: "The replaced member has not caught up yet.",
@@ -212,7 +212,7 @@ export const NETWORK_CONDITIONS = {
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
       TaskRunning: "A task holds the permit. Wait for it to finish, or delete it.",
       DataAtRisk:
-        "Removing the next validator's pod would lose its data. Save it first: docs/operations/recovery.md.",
+        "Removing the next validator's pod would lose its data. Save it first: docs/incidents/recovery.md.",
       LastCompleteCopy:
         "The next validator to leave may have the last copy of the old blocks. Let an archive sync, or set spec.discardOldBlocksOf.",
       AwaitingTurn:

@@ -124,7 +124,7 @@ it("runs the example of its guide from the package, in another project, with typ
   const run = async (program: string, ...args: string[]) =>
     (await promisify(execFile)(program, args, { cwd, env })).stdout.trim();
   const [, example = ""] =
-    /```ts\n(.*?)```/s.exec(readFileSync("docs/operations/client.md", "utf8")) ?? [];
+    /```ts\n(.*?)```/s.exec(readFileSync("docs/guides/testing/client.md", "utf8")) ?? [];
   writeFileSync(join(cwd, "example.ts"), example);
   writeFileSync(join(cwd, "package.json"), '{"type":"module"}');
   writeFileSync(env.KUBECONFIG, config.exportConfig());

@@ -69,7 +69,7 @@ function mismatchOf(
   const { faultInjection = false, emptyBlockInterval } = chain.genesis.create;
   const { from, awaited } = chain.genesis;
   if (awaited !== undefined && from === undefined)
-    return `it is that of chain ${genesis.hash}, and the spec still awaits a genesis. To continue that chain, run \`kubectl timecoin consortium accept\` with its founding file and --entry. To give that chain up, and the sign states of its validators with it, see docs/operations/consortium-founding.md#begin-again`;
+    return `it is that of chain ${genesis.hash}, and the spec still awaits a genesis. To continue that chain, run \`kubectl timecoin consortium accept\` with its founding file and --entry. To give that chain up, and the sign states of its validators with it, see docs/guides/consortium/consortium-founding.md#begin-again`;
   if (from !== undefined && from.sha256 !== file.sha256 && from.sha256 !== file.markedSha256)
     return `its SHA-256 is ${file.sha256}, and spec.chain.genesis.from says ${from.sha256}. ${remedyOf({ status })}`;
   const wanted =
@@ -84,7 +84,7 @@ function mismatchOf(
 function unexpectedOf({ spec }: Network, { hash }: GenesisFacts): string | undefined {
   const { expectedGenesisHash = hash } = spec;
   if (expectedGenesisHash === hash) return undefined;
-  return `it is that of chain ${hash}, and spec.expectedGenesisHash is ${expectedGenesisHash}. Correct the field, or remove this chain and restore that one, as docs/operations/restore.md says`;
+  return `it is that of chain ${hash}, and spec.expectedGenesisHash is ${expectedGenesisHash}. Correct the field, or remove this chain and restore that one, as docs/incidents/restore.md says`;
 }
 
 /** What to do if the genesis and the spec disagree. */

@@ -10,7 +10,7 @@ import { parse } from "yaml";
 it("runs from the archive that its manifest names", () => {
   const cwd = mkdtempSync(join(tmpdir(), "timecoin-krew-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
-  const page = readFileSync("docs/operations/plugin.md", "utf8");
+  const page = readFileSync("docs/guides/kubernetes/plugin.md", "utf8");
   const section = page.slice(page.indexOf("Without a checkout"));
   const [, command] = /```sh\n(.*)\n```/.exec(section) ?? [];
   execFileSync("bash", ["-c", `${command} --out '${cwd}'`]);

@@ -1,4 +1,4 @@
-// Brings a chain database of a released format up to date (docs/operations/migrating.md). The original is read through
+// Brings a chain database of a released format up to date (docs/guides/standalone/migrating.md). The original is read through
 // a view, so none of its bytes change. A copy is written beside it and audited, and only then takes its name.
 //
 // A kill leaves the original under its own name or as "….format-2". While that name exists no store opens, because a

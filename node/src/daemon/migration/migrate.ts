@@ -1,5 +1,5 @@
 // `timed migrate`: brings the data directory of a stopped node, or a backup, up to date
-// (docs/operations/migrating.md). Only the chain database needs it. The sign state and the write-ahead log are never
+// (docs/guides/standalone/migrating.md). Only the chain database needs it. The sign state and the write-ahead log are never
 // opened, so no failure here can make a validator sign twice.
 
 import { chmodSync, constants, existsSync, lstatSync, mkdtempSync } from "node:fs";

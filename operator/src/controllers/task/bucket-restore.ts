@@ -50,8 +50,8 @@ export function restoreOfAll(
     ],
     risks: [
       hasPeersOutside(facts)
-        ? "If external nodes have continued the chain, the validators sync from them and sign after ten more blocks, without another task. No other node may run with their keys (docs/operations/restore.md)."
-        : "The chain is then halted at the backup's last block. Without external peers, no validator signs until a RecoverQuorum task has run (docs/operations/restore.md).",
+        ? "If external nodes have continued the chain, the validators sync from them and sign after ten more blocks, without another task. No other node may run with their keys (docs/incidents/restore.md)."
+        : "The chain is then halted at the backup's last block. Without external peers, no validator signs until a RecoverQuorum task has run (docs/incidents/restore.md).",
     ],
   };
 }

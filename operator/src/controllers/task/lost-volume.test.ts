@@ -68,7 +68,7 @@ it("advises a task with a new claim, and starts none that would mount the lost o
 it("leads from the loss of all volumes to the restore of a backup", async () => {
   await loseVolumes(...MEMBERS);
   expect(bench.condition("Ready").message).toContain(
-    `${LOST}: bring back its PersistentVolume, or replace the claim (docs/operations/recovery.md#`,
+    `${LOST}: bring back its PersistentVolume, or replace the claim (docs/incidents/recovery.md#`,
   );
   tasks.apply({ action: "RecoverQuorum", successor: { name: "next", chainId: "next-1" } });
   await tasks.reach("Unsafe");
@@ -81,6 +81,6 @@ it("leads from the loss of all volumes to the restore of a backup", async () => 
   await tasks.turns(2);
   expect(bench.condition("Accepted")).toMatchObject({
     reason: "StateLost",
-    message: expect.stringContaining("restore a backup as docs/operations/restore.md says"),
+    message: expect.stringContaining("restore a backup as docs/incidents/restore.md says"),
   });
 });

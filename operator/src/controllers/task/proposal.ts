@@ -273,7 +273,7 @@ function restoreText(
       ...(emptyClaims === undefined
         ? []
         : [
-            `Create empty claims for ${emptyClaims.join(", ")}, which sync from ${name}. ${hasPeersOutside(facts) ? "If external nodes have continued the chain, the validators sync from them and sign after ten more blocks. Otherwise no" : "No"} validator signs until a RecoverQuorum task has run. If the chain went on after the backup, that task needs a successor (docs/operations/restore.md).`,
+            `Create empty claims for ${emptyClaims.join(", ")}, which sync from ${name}. ${hasPeersOutside(facts) ? "If external nodes have continued the chain, the validators sync from them and sign after ten more blocks. Otherwise no" : "No"} validator signs until a RecoverQuorum task has run. If the chain went on after the backup, that task needs a successor (docs/incidents/restore.md).`,
           ]),
     ],
     risks: [

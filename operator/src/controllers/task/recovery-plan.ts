@@ -51,7 +51,7 @@ export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskSt
   }
   if (top === 0 && !hasNeverRun(facts, lost)) {
     return unsafe(
-      "no member has a block, and the validators are not on their first claims. Continuing would begin a second history with the same genesis. Restore a backup first (docs/operations/restore.md), or begin a new chain by deleting the network and its claims",
+      "no member has a block, and the validators are not on their first claims. Continuing would begin a second history with the same genesis. Restore a backup first (docs/incidents/restore.md), or begin a new chain by deleting the network and its claims",
     );
   }
   const behind = voters.filter((each) => responseOf(each)?.height !== top);
@@ -96,7 +96,7 @@ function planFor(
       fork,
       ...(lost === total
         ? [
-            `If block ${top} is from a backup and the chain went on, do not approve this plan: use a task with a successor (docs/operations/restore.md).`,
+            `If block ${top} is from a backup and the chain went on, do not approve this plan: use a task with a successor (docs/incidents/restore.md).`,
           ]
         : []),
       "If an old pod of these validators still runs on a worker that is cut off, its key signs twice. Make sure that the machine is off.",

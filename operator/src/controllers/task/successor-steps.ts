@@ -39,7 +39,7 @@ interface Input extends TaskInput {
 }
 
 const NO_PROOF =
-  "no claim has a block that can be proven. Restore a claim or a backup that has all blocks (docs/operations/backup.md#restore-a-member), and create this task again";
+  "no claim has a block that can be proven. Restore a claim or a backup that has all blocks (docs/guides/kubernetes/backup.md#restore-a-member), and create this task again";
 
 export function nextSuccessorStep(input: Input): Step {
   const { facts, task, plan, asked, planned } = input;

@@ -40,7 +40,7 @@ import {
 const VALID_MS = 24 * 3_600_000;
 const CLOCK_SKEW_MS = 5 * 60_000;
 const RETRY_MS = 30_000;
-const GUIDE = "docs/operations/restore.md";
+const GUIDE = "docs/incidents/restore.md";
 
 /** A request that has stayed in Git since an earlier loss may still name the bucket of that time. */
 function renewal(request: RestoreSpec): string {

@@ -10,7 +10,7 @@ import { minAvailableOf, outsideBudget } from "../../desired/budgets.ts";
 import type { Decision } from "../decision.ts";
 import { type Cordon, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
 
-const GUIDE = "docs/operations/drain.md";
+const GUIDE = "docs/guides/kubernetes/drain.md";
 
 const isReplacing = ({ network }: Facts) => network.spec.disruption.onDrain === "Replace";
 

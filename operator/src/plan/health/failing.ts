@@ -180,7 +180,7 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
   if (pod.crash !== undefined && !pod.halted && crashes(facts, subject)) {
     const next =
       pod.crash.cause === "STORE_CORRUPT"
-        ? "run a Restore task with source Peers (docs/operations/backup.md#restore-a-member)"
+        ? "run a Restore task with source Peers (docs/guides/kubernetes/backup.md#restore-a-member)"
         : `read kubectl logs --previous ${pod.name}`;
     return `${member.name} has crashed with ${pod.crash.cause}: ${next}`;
   }

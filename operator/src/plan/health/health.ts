@@ -236,11 +236,11 @@ function whoWaits(facts: Facts): string {
   // If no validator has kept its claim, the blocks are a backup's, and the keys may have signed later ones.
   const caution =
     rest === 0
-      ? " (with a successor, unless the backup has the chain's last block: docs/operations/restore.md)"
+      ? " (with a successor, unless the backup has the chain's last block: docs/incidents/restore.md)"
       : "";
   const repair = hasBlocks
     ? `run a TimeCoinTask RecoverQuorum${caution}`
-    : "restore a backup as docs/operations/restore.md says";
+    : "restore a backup as docs/incidents/restore.md says";
   return `${wait}, and the other ${rest} cannot decide any: restore the claims that hold their sign states, or ${repair}, or end this chain by deleting the network and then its claims`;
 }
 

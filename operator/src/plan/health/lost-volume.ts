@@ -4,7 +4,7 @@ import { claimName } from "../../desired/names.ts";
 import { type Facts, isVoter, type MemberFacts } from "../facts.ts";
 import { healthOf, reportedQuorate } from "./health.ts";
 
-const LOST_VOLUME_GUIDE = "docs/operations/recovery.md#a-claim-that-has-lost-its-volume";
+const LOST_VOLUME_GUIDE = "docs/incidents/recovery.md#a-claim-that-has-lost-its-volume";
 
 export const hasLostVolume = ({ claim }: MemberFacts): boolean => claim?.isLost === true;
 

@@ -56,7 +56,7 @@ export function foundingKeysPresent(facts: Facts): ConditionState | undefined {
   const anew = hasAcceptedGenesis(network)
     ? "To found a new chain, remove spec.chain.genesis.from"
     : "To join as a newcomer, replace spec.chain.genesis.from with awaited: {}, and send the entry";
-  const message = `Secret ${keysName(network.name, keyless.member)} is not there, and no key is generated for a genesis that exists. Restore it and the treasury, as docs/operations/restore.md says. If validators.replicas has grown since the entry, undo that. ${anew}`;
+  const message = `Secret ${keysName(network.name, keyless.member)} is not there, and no key is generated for a genesis that exists. Restore it and the treasury, as docs/incidents/restore.md says. If validators.replicas has grown since the entry, undo that. ${anew}`;
   return { status: "False", reason: "KeyMissing", message };
 }
 

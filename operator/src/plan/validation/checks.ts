@@ -33,7 +33,7 @@ const refused = (reason: ConditionState["reason"], message: string): ConditionSt
   message,
 });
 
-const RESTORE_GUIDE = "docs/operations/restore.md";
+const RESTORE_GUIDE = "docs/incidents/restore.md";
 
 /** The sentence that says how to begin a new chain from here. */
 function howToBeginAgain(facts: Facts): string {
@@ -138,7 +138,7 @@ function keysOfGenesis({ genesis, members, network }: Facts): ConditionState | u
     if (entry?.publicKey === identity.identity.publicKey) continue;
     return refused(
       "GenesisMismatch",
-      `${member.name} holds another key than the genesis names: restore Secret ${keysName(network.name, member)}, as docs/operations/recovery.md says`,
+      `${member.name} holds another key than the genesis names: restore Secret ${keysName(network.name, member)}, as docs/incidents/recovery.md says`,
     );
   }
   return undefined;
@@ -159,8 +159,8 @@ function recoveryAdvice(facts: Facts, lost: number): string {
   if (lost === total)
     return `Bring back the volumes themselves, or restore a backup as ${RESTORE_GUIDE} says. ${howToBeginAgain(facts)}`;
   if (total - lost < needed)
-    return "The others are not a quorum: bring back the volumes themselves, or follow docs/operations/recovery.md#the-quorum-is-lost";
-  return "For one validator at a time, run a Restore task with source Peers, or make an empty claim as docs/operations/recovery.md#a-claim-that-is-gone says";
+    return "The others are not a quorum: bring back the volumes themselves, or follow docs/incidents/recovery.md#the-quorum-is-lost";
+  return "For one validator at a time, run a Restore task with source Peers, or make an empty claim as docs/incidents/recovery.md#a-claim-that-is-gone says";
 }
 
 function claimsOfThisChain(facts: Facts): ConditionState | undefined {

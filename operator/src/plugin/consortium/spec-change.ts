@@ -13,7 +13,7 @@ import type { Kubectl } from "../kubectl.ts";
 
 /** The genesis of a network cannot change, and neither can the blocks on its claims. */
 export const howToBeginAgain = (name: string): string =>
-  `To begin again, delete the network, its claims and ConfigMap ${genesisName(name)}, apply the spec that awaits a genesis, and follow its status (docs/operations/consortium-founding.md#begin-again)`;
+  `To begin again, delete the network, its claims and ConfigMap ${genesisName(name)}, apply the spec that awaits a genesis, and follow its status (docs/guides/consortium/consortium-founding.md#begin-again)`;
 
 export interface SpecChange {
   /** The ConfigMap that the patched spec names. */

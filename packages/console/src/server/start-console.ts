@@ -1,4 +1,4 @@
-// Serves the console on loopback (docs/operations/console.md). It keeps no data, and reads nothing while no page is open.
+// Serves the console on loopback (docs/guides/production/console.md). It keeps no data, and reads nothing while no page is open.
 
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";

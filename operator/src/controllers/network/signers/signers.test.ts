@@ -459,7 +459,7 @@ describe("a lost keys Secret", () => {
 
   function followGuide(cwd: string) {
     const guide = readFileSync(
-      new URL("../../../../../docs/operations/recovery.md", import.meta.url),
+      new URL("../../../../../docs/incidents/recovery.md", import.meta.url),
       "utf8",
     );
     const [, block] = /^## A key$.*?^```sh$(.*?)^```$/ms.exec(guide) ?? [];

@@ -165,7 +165,7 @@ export const API_ERRORS = {
   ),
   VOTE_REFUSED: entry(
     "The chain does not accept this approval now. Nothing was paid.",
-    "`time-cli governance status` shows the active rules, the open proposals and what a first vote waits for (docs/operations/rules.md).",
+    "`time-cli governance status` shows the active rules, the open proposals and what a first vote waits for (docs/guides/standalone/rules.md).",
   ),
   PROPOSAL_UNKNOWN: entry(
     "No open proposal has this id. It may have won the vote, or its approvals may have ended.",

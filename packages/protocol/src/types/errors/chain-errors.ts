@@ -230,6 +230,6 @@ export const CHAIN_ERRORS = {
   ),
   STORE_VERSION: entry(
     "The chain database was written in another format, or its migration was interrupted.",
-    "For format 2, run `timed migrate --data-dir DIR --genesis-file FILE`, or `timed migrate --backup DIR` (docs/operations/migrating.md). For any other, run the build that wrote it. Do not move the `chain` folder away.",
+    "For format 2, run `timed migrate --data-dir DIR --genesis-file FILE`, or `timed migrate --backup DIR` (docs/guides/standalone/migrating.md). For any other, run the build that wrote it. Do not move the `chain` folder away.",
   ),
 } as const satisfies Record<string, ErrorEntry>;

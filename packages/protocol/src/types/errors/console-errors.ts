@@ -17,6 +17,6 @@ export const CONSOLE_ERRORS = {
   ),
   CONSOLE_SOURCE: entry(
     "The console could not read from the cluster or the devnet.",
-    "Check the connection to the cluster, and your permissions: docs/operations/console.md lists them.",
+    "Check the connection to the cluster, and your permissions: docs/guides/production/console.md lists them.",
   ),
 } as const;

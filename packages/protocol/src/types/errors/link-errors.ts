@@ -10,7 +10,7 @@ export const LINK_ERRORS = {
   ),
   PEER_GENESIS_MISMATCH: entry(
     "The peer has a different genesis file for the same chain id.",
-    "Compare `time-cli genesis hash` on both nodes; replace the wrong genesis file. The file of a network that began with rules version 0 needs a type (docs/operations/migrating.md).",
+    "Compare `time-cli genesis hash` on both nodes; replace the wrong genesis file. The file of a network that began with rules version 0 needs a type (docs/guides/standalone/migrating.md).",
   ),
   PEER_CHAIN_MISMATCH: entry(
     "The peer belongs to another chain.",

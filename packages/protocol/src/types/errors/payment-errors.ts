@@ -1,4 +1,4 @@
-// Errors that say what happened to a payment (docs/develop/payments.md).
+// Errors that say what happened to a payment (docs/guides/applications/payments.md).
 
 import { entry } from "./error-entry.ts";
 
@@ -36,7 +36,7 @@ export const PAYMENT_ERRORS = {
   ),
   PAYMENT_STORE: entry(
     "The record of a payment with an idempotency key cannot be read or written, or is damaged.",
-    "An earlier run may have paid, so do not delete the record or use another key. Restore the directory from a backup, or make it writable, and run the same command again (docs/develop/payments.md#if-the-store-fails).",
+    "An earlier run may have paid, so do not delete the record or use another key. Restore the directory from a backup, or make it writable, and run the same command again (docs/guides/applications/payments.md#if-the-store-fails).",
   ),
   IDEMPOTENCY_MISMATCH: entry(
     "The idempotency key belongs to a payment with other receivers or amounts, or on another network.",
