@@ -15,7 +15,7 @@ export interface ReleaseCheck {
   readonly knownMisses?: readonly string[];
 }
 
-const RECOVERY = "operations/recovery.md";
+const RECOVERY = "incidents/recovery.md";
 
 const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "net.versions", minutes: 15 },
@@ -23,11 +23,11 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "cluster.upgrade", minutes: 25 },
   { name: "operator.upgrade", minutes: 20 },
   { name: "chain.rules-upgrade", minutes: 45 },
-  { name: "release.rehearsal", minutes: 20, guides: ["operations/install.md"] },
+  { name: "release.rehearsal", minutes: 20, guides: ["start/install.md"] },
   { name: "chaos.mutation", minutes: 15 },
   { name: "net.fuzz", minutes: 20 },
   { name: "net.strangers", minutes: 20, knownMisses: ["p99 block interval, against no attack"] },
-  { name: "operator.drain", minutes: 20, guides: [RECOVERY, "operations/drain.md"] },
+  { name: "operator.drain", minutes: 20, guides: [RECOVERY, "guides/kubernetes/drain.md"] },
   { name: "operator.races", minutes: 25, guides: [RECOVERY] },
   { name: "operator.control-plane", minutes: 30 },
   {
@@ -35,8 +35,8 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
     minutes: 25,
     guides: [
       RECOVERY,
-      "operations/lifecycle.md",
-      "operations/tasks.md",
+      "guides/kubernetes/lifecycle.md",
+      "guides/kubernetes/tasks.md",
       "runbooks/member-halted.md",
     ],
     knownMisses: ["p99 of a scrape"],
