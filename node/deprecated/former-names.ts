@@ -1,6 +1,10 @@
 // The names that modules exported before they were renamed or merged. package.json maps each former module here.
 
 import { LogThrottle } from "@timecoin/runtime/pure/log-throttle";
+import {
+  type BufferShare,
+  UntrustedBuffer,
+} from "../src/adapters/ws-transport/links/untrusted-budget.ts";
 import type { Clock, Log, LogFields } from "../src/ports.ts";
 
 export * from "@timecoin/chaos/plan/changes";
@@ -14,13 +18,34 @@ export {
   AdvertisementRate as ToldRate,
   addressesToShare as worthTelling,
 } from "../src/adapters/ws-transport/addresses/known-addresses.ts";
-export { slotToEvict as placeToGive } from "../src/adapters/ws-transport/admission/eviction.ts";
-export { settleDuplicate } from "../src/adapters/ws-transport/links/link-table.ts";
+export {
+  type Slot as Place,
+  slotToEvict as placeToGive,
+} from "../src/adapters/ws-transport/admission/eviction.ts";
+export {
+  type LinkFacts,
+  type Settlement,
+  settleDuplicate,
+} from "../src/adapters/ws-transport/links/link-table.ts";
 export {
   PIECE_MS,
-  UntrustedBuffer as StrangerRoom,
   UntrustedWork as StrangerWork,
+  type WorkShare,
 } from "../src/adapters/ws-transport/links/untrusted-budget.ts";
+
+/** @deprecated Use BufferShare. */
+export interface RoomPart {
+  came(bytes: number): void;
+  emptied(): void;
+}
+
+/** @deprecated Use UntrustedBuffer. */
+export class StrangerRoom extends UntrustedBuffer {
+  override newPart(giveUp: () => void): BufferShare & RoomPart {
+    const share = super.newPart(giveUp);
+    return { ...share, came: share.received };
+  }
+}
 
 /** @deprecated Use LogThrottle. */
 export class RefusalLog {

@@ -24,12 +24,11 @@ export interface MemoryCli {
   readonly io?: Partial<CliIo>;
 }
 
-export async function runInMemory(args: readonly string[], setup: MemoryCli) {
-  let [out, err, monotonicMs] = ["", "", 0];
-  const wait = (delayMs: number): void => {
-    monotonicMs += delayMs;
-    setup.onWait?.();
-  };
+/** A `fetch` that the node serves. A call that would wait calls `wait` instead. */
+export function memoryFetch(
+  setup: Pick<MemoryCli, "node" | "intercept">,
+  wait: (delayMs: number) => void,
+): typeof fetch {
   const respond = async ({ id, method, params }: Request) => {
     const isWait = method === "waitfortransaction";
     if (isWait) wait(Number(params["timeoutMs"]));
@@ -52,12 +51,21 @@ export async function runInMemory(args: readonly string[], setup: MemoryCli) {
     const responses = await Promise.all([requests].flat().map(respond));
     return Response.json(Array.isArray(requests) ? responses : responses[0]);
   };
+  return serve as unknown as typeof fetch;
+}
+
+export async function runInMemory(args: readonly string[], setup: MemoryCli) {
+  let [out, err, monotonicMs] = ["", "", 0];
+  const wait = (delayMs: number): void => {
+    monotonicMs += delayMs;
+    setup.onWait?.();
+  };
   const io: CliIo = {
     env: {},
     out: (text) => void (out += text),
     err: (text) => void (err += text),
     handedOver: () => undefined,
-    fetch: serve as unknown as typeof fetch,
+    fetch: memoryFetch(setup, wait),
     randomBytes,
     nowMs: () => 0,
     monotonicMs: () => monotonicMs,

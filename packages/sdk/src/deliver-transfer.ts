@@ -1,14 +1,24 @@
 // Takes one signed payment to its result: final, excluded by another final transaction, or still open. No response to a
-// submission decides anything: a request may arrive twice, and a rejection may be false. Only the chain does. So this
-// never throws, and whatever fails, only the same bytes are sent again.
+// submission decides anything: a request may arrive twice, and a rejection may be false. Only the chain does. So a
+// failure is a result, and whatever fails, only the same bytes are sent again.
 
+import { advised } from "./advice.ts";
 import { codeOf } from "./error-code.ts";
 import { type Conflict, ConflictSearch, type ConflictSource } from "./find-conflict.ts";
 import { type FinalTransfer, finalIfPruned, pollOnce } from "./follow-transfer.ts";
-import { isOperatingError, isPassing } from "./node-pool.ts";
+import type { Delivered, OpenDelivery } from "./internal/payment-result.ts";
+import { routeOver } from "./internal/pool-route.ts";
+import { type Budget, isOperatingError, isPassing, type NodePool } from "./node-pool.ts";
+import { errorOfPayment } from "./payment-errors.ts";
 import { type BusyRetry, busyDelayMs } from "./retry-busy.ts";
 import { RemoteError } from "./rpc-client.ts";
 import { lineageOf, type SignedPayment } from "./signed-payment.ts";
+
+/**
+ * @deprecated Import it from the main entry.
+ * @public
+ */
+export { isPaymentOpen } from "./payment-errors.ts";
 
 /** The network, and the time that a payment has on it. */
 export interface PaymentRoute extends ConflictSource, BusyRetry {
@@ -23,20 +33,7 @@ export interface PaymentRoute extends ConflictSource, BusyRetry {
   readonly onSilence?: (reason: string | undefined) => void;
 }
 
-export interface OpenDelivery {
-  readonly status: "open";
-  /** Whether a node has reported that it has the payment. */
-  readonly wasSeen: boolean;
-  /** What went wrong last. */
-  readonly problem: Error | undefined;
-  /** Whether it ended before its time, because the problem kept recurring and waiting does not help. */
-  readonly isStuck: boolean;
-}
-
-export type Delivered =
-  | ({ readonly status: "final"; readonly wasKnown: boolean } & FinalTransfer)
-  | ({ readonly status: "conflict" } & Conflict)
-  | OpenDelivery;
+export type { Delivered, OpenDelivery };
 
 export interface DeliveryTerms {
   /** With "accepted", it ends as open once a node has the payment. */
@@ -78,7 +75,7 @@ function operating(error: unknown): Error {
   throw error;
 }
 
-class Delivery {
+class DeliveryRun {
   readonly #route: PaymentRoute;
   readonly #payment: SignedPayment;
   readonly #terms: DeliveryTerms;
@@ -234,12 +231,67 @@ class Delivery {
   }
 }
 
-/** Submits at least once, unless a resumed payment has its result already. */
+/** @deprecated Use SignedPayment. */
+export interface Delivery {
+  readonly txid: string;
+  readonly hex: string;
+  /** Whether a node is known to have accepted it. */
+  readonly isAccepted: boolean;
+}
+
+async function deliverOrThrow(
+  pool: NodePool,
+  transfer: Delivery,
+  budget: Budget,
+): Promise<FinalTransfer> {
+  const route: PaymentRoute = {
+    ...routeOver(pool, budget),
+    genesis: undefined,
+    isNodeTrusted: false,
+    // A pool may learn it only from its first response.
+    get genesisHash() {
+      return pool.genesisHash ?? "";
+    },
+  };
+  const delivered = await deliverTransfer(route, transfer, { until: "final", isResumed: true });
+  if (delivered.status === "final") {
+    pool.noteFinal(delivered.height);
+    return { height: delivered.height, blockhash: delivered.blockhash };
+  }
+  const seen = transfer.isAccepted && { wasSeen: true };
+  const result = { ...delivered, ...seen, transfer, isCancelled: false, isResumed: true };
+  const when = budget.signal?.aborted === true ? "before the wait was aborted" : "in time";
+  throw advised(errorOfPayment(result, { when }));
+}
+
+type PoolArguments = Parameters<typeof deliverOrThrow>;
+type RouteArguments = ConstructorParameters<typeof DeliveryRun>;
+
+/** A pool has a method `client`, and a route has an object of that name. */
+const hasPool = (args: PoolArguments | RouteArguments): args is PoolArguments =>
+  typeof args[0].client === "function";
+
+/**
+ * Resolves only if the payment is final.
+ * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if the payment may still become final, with its txid and hex in
+ * `details`; PAYMENT_CONFLICT if it never can.
+ * @deprecated Use Network.submit, or pass a PaymentRoute.
+ */
+export function deliverTransfer(
+  pool: NodePool,
+  delivery: Delivery,
+  budget: Budget,
+): Promise<FinalTransfer>;
+/** Submits at least once, unless a resumed payment has its result already. It never throws. */
 export function deliverTransfer(
   route: PaymentRoute,
   payment: SignedPayment,
   terms: DeliveryTerms,
-): Promise<Delivered> {
-  const delivery = new Delivery(route, payment, terms);
+): Promise<Delivered>;
+export function deliverTransfer(
+  ...args: PoolArguments | RouteArguments
+): Promise<FinalTransfer | Delivered> {
+  if (hasPool(args)) return deliverOrThrow(...args);
+  const delivery = new DeliveryRun(...args);
   return delivery.run().catch((thrown: unknown) => delivery.open(thrown));
 }

@@ -61,3 +61,59 @@ export async function finalIfPruned(
   );
   return typeof blockhash === "string" ? { height, blockhash } : undefined;
 }
+
+/**
+ * The block that contains the payment; without one, whether the node has ever reported the payment.
+ * @deprecated Use Delivered.
+ */
+export interface Followed {
+  readonly final: FinalTransfer | undefined;
+  readonly wasSeen: boolean;
+  /** Why the last request got no response; absent if it got one. */
+  readonly silence?: string | undefined;
+}
+
+/** @deprecated Use PaymentRoute. */
+export interface FollowOptions {
+  readonly monotonicMs: () => number;
+  readonly pause: (delayMs: number) => Promise<void>;
+  /** Called with a reason when the node stops responding, and with undefined when it responds again. */
+  readonly onSilence: (reason: string | undefined) => void;
+  /**
+   * Submits the same bytes. Called if the node does not know the payment: few nodes hold a pending one, and the node
+   * that accepted it may have been replaced by another at the same address.
+   */
+  readonly sendAgain: (() => Promise<void>) | undefined;
+}
+
+/** One waiting call; the node allows at most two minutes. */
+const WAIT_CALL_MS = 15_000;
+const PAUSE_MS = 1_000;
+
+/**
+ * Polls at least once, and then until `timeoutMs` are over. It signs nothing, so it cannot pay twice.
+ * @deprecated Use Network.submit or deliverTransfer, which also detect that a payment can never be final.
+ */
+export async function followTransfer(
+  client: RpcClient,
+  txid: string,
+  timeoutMs: number,
+  { monotonicMs, pause, onSilence, sendAgain }: FollowOptions,
+): Promise<Followed> {
+  const deadlineMs = monotonicMs() + timeoutMs;
+  let wasSeen = false;
+  let wasSilent = false;
+  for (;;) {
+    const leftMs = Math.max(0, Math.ceil(deadlineMs - monotonicMs()));
+    const seen = await pollOnce(client, txid, Math.min(leftMs, WAIT_CALL_MS));
+    const isSilent = seen instanceof CodedError;
+    if (typeof seen === "object" && !isSilent) return { final: seen, wasSeen: true };
+    const silence = isSilent ? seen.message : undefined;
+    wasSeen ||= seen === "pending";
+    if (monotonicMs() >= deadlineMs) return { final: undefined, wasSeen, silence };
+    if (isSilent !== wasSilent) onSilence(silence);
+    wasSilent = isSilent;
+    if (seen === "absent") await sendAgain?.().catch(noResponse);
+    await pause(Math.min(PAUSE_MS, Math.max(0, deadlineMs - monotonicMs())));
+  }
+}

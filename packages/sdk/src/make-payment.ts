@@ -13,6 +13,7 @@ import {
 } from "./deliver-transfer.ts";
 import type { Conflict } from "./find-conflict.ts";
 import type { FinalTransfer } from "./follow-transfer.ts";
+import type { PaymentResult } from "./internal/payment-result.ts";
 import { isOperatingError, isPassing } from "./node-pool.ts";
 import type { SignedPayment } from "./signed-payment.ts";
 
@@ -60,12 +61,7 @@ export interface PaymentPlan<T extends SignedPayment> extends Pick<DeliveryTerms
   readonly onDelivery?: (transfer: T) => void;
 }
 
-export type PaymentResult<T> = Delivered & {
-  readonly transfer: T;
-  readonly isCancelled: boolean;
-  /** Whether the journal had this transaction before this run. */
-  readonly isResumed: boolean;
-};
+export type { PaymentResult };
 
 /** Before a payment that has lost its coin again is built once more. */
 const REBUILD_MS = 100;

@@ -16,6 +16,7 @@ import {
 import type { DraftTerms } from "./draft-transfer.ts";
 import { codeOf } from "./error-code.ts";
 import type { FinalTransfer } from "./follow-transfer.ts";
+import { routeOver } from "./internal/pool-route.ts";
 import {
   type Attempt,
   makePayment,
@@ -201,19 +202,11 @@ export class Payer {
     onSubmitted?: () => void,
   ): Promise<PaymentResult<T>> {
     const { pool, genesis, genesisHash, isNodeTrusted } = this.#options;
-    // The delivery does the waiting, so each of its requests passes over the nodes only once.
-    const client = pool.client({ ...call, leftMs: () => 0 });
     const route: PaymentRoute = {
-      client,
+      ...routeOver(pool, call),
       genesis,
       genesisHash,
       isNodeTrusted,
-      leftMs: call.leftMs,
-      pause: call.pause,
-      nowMs: () => Date.now(),
-      monotonicMs: () => performance.now(),
-      onFinal: (height) => pool.noteFinal(height),
-      leaveNode: () => pool.leave(client.url),
       ...(onSubmitted && { onSubmitted }),
     };
     const onDelivery = (transfer: T): void => {

@@ -2,7 +2,8 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { codeOf } from "./error-code.ts";
-import type { PaymentResult } from "./make-payment.ts";
+import type { PaymentResult } from "./internal/payment-result.ts";
+import { RemoteError } from "./rpc-client.ts";
 import type { SignedPayment } from "./signed-payment.ts";
 
 type Result = PaymentResult<SignedPayment>;
@@ -17,6 +18,8 @@ export interface OpenPayment {
   readonly idempotencyKey?: string;
   /** The code of the last error that a node returned, or that kept it from responding. */
   readonly lastError?: string;
+  /** The same code, if it is that of a node's response and no node was seen to accept the payment. */
+  readonly replacedCode?: string;
   /** Set if its cancellation is under way. */
   readonly isCancelling?: true;
 }
@@ -52,6 +55,7 @@ function openError(
     ...(ancestors.length === 0 ? {} : { ancestors: ancestors.join(" ") }),
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
     ...(lastError === undefined ? {} : { lastError }),
+    ...(!wasSeen && problem instanceof RemoteError && { replacedCode: problem.code }),
     ...(isCancelled && { isCancelling: true }),
   };
   const state = isCancelled
@@ -78,5 +82,7 @@ export function errorOfPayment(
   const details = { txid, conflictTxid };
   return isCancelled
     ? new CodedError("PAYMENT_CANCELLED", `payment ${txid} is cancelled: ${why}`, { details })
-    : new CodedError("PAYMENT_CONFLICT", `payment ${txid} can never be final: ${why}`, { details });
+    : new CodedError("PAYMENT_CONFLICT", `payment ${txid} can never be final: ${why}`, {
+        details: { ...details, replacedCode: "TX_INPUT_MISSING" },
+      });
 }

@@ -305,7 +305,7 @@ export function advertisedAddress(candidate: Candidate): string | undefined {
 // - Both sides dialled at once: the link dialled by the lower node id is kept. The links are
 //   swapped, so the peer stays connected throughout.
 
-interface LinkFacts {
+export interface LinkFacts {
   /** This node dialled. */
   readonly outbound: boolean;
   readonly sameSession: boolean;
@@ -315,7 +315,7 @@ interface LinkFacts {
  * replace: the peer reconnected; swap: same connection on another link; refuse: keep the current
  * link.
  */
-type Settlement = "replace" | "swap" | "refuse";
+export type Settlement = "replace" | "swap" | "refuse";
 
 export function settleDuplicate(
   current: Pick<LinkFacts, "outbound">,
