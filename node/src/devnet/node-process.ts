@@ -3,24 +3,30 @@
 
 import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import type { VersionedMembers } from "@timecoin/protocol/types/versioned-members";
 
 export interface NodeExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
-export interface NodeProcess {
+/** A process that is never held needs neither `loaded` nor `release`. */
+export interface NodeProcess extends VersionedMembers<"loaded" | "release"> {
   readonly name: string;
   readonly logPath: string;
   /** Undefined if the program could not be started. */
   readonly pid: number | undefined;
   readonly exited: Promise<NodeExit>;
+  isRunning(): boolean;
+  kill(signal: NodeJS.Signals): void;
+}
+
+/** A process that startNode has started. */
+export interface StartedNode extends NodeProcess {
   /** A held node is ready to dial, or has exited. */
   readonly loaded: Promise<unknown>;
   /** Lets a held node dial. */
   release(): void;
-  isRunning(): boolean;
-  kill(signal: NodeJS.Signals): void;
 }
 
 export interface NodeProcessOptions {
@@ -42,7 +48,7 @@ export const endOf = ({ code, signal }: NodeExit): string =>
   `ended with ${signal === null ? `exit code ${code ?? "unknown"}` : `signal ${signal}`}`;
 
 /** A program that cannot be started is reported like one that exited immediately. */
-export function startNode(options: NodeProcessOptions): NodeProcess & { child: ChildProcess } {
+export function startNode(options: NodeProcessOptions): StartedNode & { child: ChildProcess } {
   const { name, logPath, command = process.execPath, args, env, isSupervised = true } = options;
   const log = openSync(logPath, "a");
   let child: ChildProcess;

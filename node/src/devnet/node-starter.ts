@@ -4,7 +4,12 @@ import { HELD_VARIABLE } from "../daemon/held-start.ts";
 import { compileCacheDirectory } from "./compile-cache.ts";
 import { type DevnetPlan, devnetPaths } from "./devnet-plan.ts";
 import { memoryFlags } from "./memory-flags.ts";
-import { type NodeProcess, type NodeProcessOptions, startNode } from "./node-process.ts";
+import {
+  type NodeProcess,
+  type NodeProcessOptions,
+  type StartedNode,
+  startNode,
+} from "./node-process.ts";
 import { limitForAllMs, sharedMachineFlags } from "./shared-machine.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -38,7 +43,7 @@ export function nodeCommand(
 /** @public */
 export const nodeStarter =
   (directory: string, options: StarterOptions, flags: readonly string[] = []) =>
-  (name: string): NodeProcess => {
+  (name: string): StartedNode => {
     const command = nodeCommand(directory, name, options);
     return startNode({ ...command, args: [...flags, ...command.args] });
   };
@@ -48,7 +53,7 @@ export function heldStarter(
   directory: string,
   { nodes }: DevnetPlan,
   options: StarterOptions,
-): (name: string) => NodeProcess {
+): (name: string) => StartedNode {
   const started = new Set<string>();
   return (name) => {
     const env = { ...options.env, [HELD_VARIABLE]: started.has(name) ? "0" : "1" };

@@ -8,9 +8,10 @@
 // Bounds: one report is kept per validator. Each link gets at most one frame per call of check().
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { completeHeightReport } from "@timecoin/protocol/codec/peer-frames";
 import { heightReportSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
-import type { HeightReport } from "@timecoin/protocol/types/consensus";
+import type { CompleteHeightReport, HeightReport } from "@timecoin/protocol/types/consensus";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Log, NodeSigner, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
@@ -51,7 +52,7 @@ export interface HeightReportsOptions {
 export class HeightReports {
   readonly #options: HeightReportsOptions;
   /** The newest report of each validator, by node key. */
-  readonly #reports = new Map<HashHex, HeightReport>();
+  readonly #reports = new Map<HashHex, CompleteHeightReport>();
   readonly #unsent = new Map<HashHex, HeightReport>();
   /** The heights in the responses to this node's challenge, by node key. */
   readonly #responseHeights = new Map<HashHex, Height>();
@@ -92,7 +93,9 @@ export class HeightReports {
     const { chain, penalize, startNonce } = this.#options;
     if (chain.selfIndex === undefined || !this.#admits(peer)) return;
     const { verify, genesisHash } = chain.verifyContext;
-    const byKey = new Map(reports.map((report) => [toHex(report.nodeKey), report]));
+    const byKey = new Map(
+      reports.map((report) => [toHex(report.nodeKey), completeHeightReport(report)]),
+    );
     for (const [index, { nodeKey }] of chain.validators.entries()) {
       const key = toHex(nodeKey);
       const report = byKey.get(key);

@@ -2,7 +2,12 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MESSAGES } from "../../test/sample-messages.ts";
 import type { Block, BlockHeader, Certificate, Transaction, VoteType } from "../types/chain.ts";
-import type { ProposalMessage, RoundCertificate, RoundReason } from "../types/consensus.ts";
+import type {
+  HeightReport,
+  ProposalMessage,
+  RoundCertificate,
+  RoundReason,
+} from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import type { Evidence, EvidenceKind, SignedStatement } from "../types/evidence.ts";
 import { MAX_FRAME_BYTES } from "../types/limits.ts";
@@ -402,10 +407,17 @@ it("reads and writes a height report by the deprecated names of its nonces", () 
   const frame = encodeFrame(MESSAGES.heightReports);
   const { reports } = decodeFrame(frame) as Extract<Message, { type: "heightReports" }>;
   expect(reports.map(({ question, answers }) => [question, answers])).toEqual([[7n, [8n, 9n]]]);
-  const former = reports.map(({ requestNonce, responseNonces, ...rest }) => ({
+  const former: HeightReport[] = reports.map(({ requestNonce, responseNonces, ...rest }) => ({
     ...rest,
     question: requestNonce,
     answers: responseNonces,
   }));
-  expect(encodeFrame({ type: "heightReports", reports: former as never })).toEqual(frame);
+  expect(encodeFrame({ type: "heightReports", reports: former })).toEqual(frame);
+  const nonces = (report: HeightReport): bigint[] => [
+    report.question,
+    report.requestNonce,
+    ...report.answers,
+    ...report.responseNonces,
+  ];
+  expect(reports.flatMap(nonces)).toEqual([7n, 7n, 8n, 9n, 8n, 9n]);
 });

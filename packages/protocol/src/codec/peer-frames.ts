@@ -1,7 +1,7 @@
 // Frames about other nodes: peer addresses, unreachable validators, height reports and support for rule changes.
 
 import { BooleanType, ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
-import type { HeightReport } from "../types/consensus.ts";
+import type { CompleteHeightReport, HeightReport } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import { MAX_PEER_ADDRESS_BYTES, MAX_PEER_ADDRESSES, MAX_VALIDATORS } from "../types/limits.ts";
 import { safeInteger } from "./decode.ts";
@@ -66,7 +66,7 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
     { byte: 0x1a, name: "height reports", maxBytes: 576 * 1024 },
     HeightReportsSchema,
     ({ reports }) => ({ reports: reports.map(heightReportToWire) }),
-    ({ reports }) => ({ type: "heightReports", reports: reports.map(reportFromWire) }),
+    ({ reports }) => ({ type: "heightReports", reports: reports.map(completeHeightReport) }),
   ),
   ruleSupport: frameCodec(
     { byte: 0x1c, name: "rule support", maxBytes: SMALL_BYTES },
@@ -82,20 +82,22 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
   ),
 };
 
-type WireReport = ReturnType<typeof HeightReportsSchema.deserialize>["reports"][number];
-
-function reportFromWire({ question, answers, ...rest }: WireReport): HeightReport {
+/** The report with its nonces under both names. @throws CodedError CODEC_MALFORMED if a number is too large. */
+export function completeHeightReport(written: HeightReport): CompleteHeightReport {
+  const { question, answers, ...rest } = heightReportToWire(written);
   const report = {
     ...rest,
     height: safeInteger(rest.height, "height of a report"),
     timeMs: safeInteger(rest.timeMs, "time of a report"),
     requestNonce: question,
     responseNonces: answers,
+    question,
+    answers,
   };
   // The deprecated names can be read, but are not enumerable: a changed copy must not carry their old values.
   return Object.defineProperties(report, {
-    question: { value: question },
-    answers: { value: answers },
+    question: { enumerable: false },
+    answers: { enumerable: false },
   });
 }
 

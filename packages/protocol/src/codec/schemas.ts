@@ -332,7 +332,9 @@ export const HeightReportBodySchema = new ContainerType({
 });
 
 /** A report with the field names of its schema. One that uses the deprecated names has them already. */
-export const heightReportToWire = <T extends Pick<HeightReport, "requestNonce" | "responseNonces">>(
+export const heightReportToWire = <
+  T extends Pick<HeightReport, "requestNonce" | "responseNonces" | "question" | "answers">,
+>(
   report: T,
 ): T & { question: bigint; answers: bigint[] } => ({
   question: report.requestNonce,

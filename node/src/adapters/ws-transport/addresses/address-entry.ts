@@ -1,5 +1,6 @@
 // One node id's entry in the address book: its address, who advertised it, and its dial history.
 
+import type { VersionedMembers } from "@timecoin/protocol/types/versioned-members";
 import type { PeerAddress } from "@timecoin/runtime/peer-address";
 
 /** What the configuration says of a peer that is dialled. */
@@ -13,7 +14,8 @@ export interface Listing {
   readonly isFromFile?: boolean;
 }
 
-export interface AddressEntry {
+/** The member `isConfigured` is deprecated: use the function of that name. */
+export interface AddressEntry extends VersionedMembers<"isConfigured"> {
   /** The address of the next dial. */
   address: PeerAddress;
   /** Set for a configured peer. */
@@ -59,13 +61,28 @@ export const isFromFile = ({ listing }: AddressEntry): boolean => listing?.isFro
 export const isListedAt = (entry: AddressEntry | undefined, { text }: PeerAddress): boolean =>
   entry?.listing?.address.text === text;
 
+type Configuration =
+  | { listing: Listing | undefined }
+  | {
+      /** @deprecated Use `listing`. True stands for a listing of the entry's address. */
+      isConfigured: boolean;
+    };
+
+function listingOf(address: PeerAddress, about: Configuration): Listing | undefined {
+  if ("listing" in about) return about.listing;
+  return about.isConfigured ? { address } : undefined;
+}
+
 export function newEntry(
   address: PeerAddress,
-  about: { listing: Listing | undefined; source: string; group: string },
-): AddressEntry {
+  about: Configuration & { source: string; group: string },
+): AddressEntry & { readonly isConfigured: boolean } {
+  const listing = listingOf(address, about);
   return {
     address,
     ...about,
+    listing,
+    isConfigured: listing !== undefined,
     ownAddress: undefined,
     isTried: false,
     isAnchor: false,
