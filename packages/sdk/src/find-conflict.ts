@@ -17,7 +17,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { codeOf } from "./error-code.ts";
 import { blockAt, decodeShown } from "./follow-chain.ts";
-import { MAX_PARTIES } from "./node/payment-schema.ts";
+import { cursorOn, MAX_PARTIES } from "./node/payment-schema.ts";
 import { anchorOfGenesis, proveFinality } from "./prove-finality.ts";
 import { ask, boundedArray, type RpcClient } from "./rpc-client.ts";
 import { isSignedFor, lineageOf, type SignedPayment } from "./signed-payment.ts";
@@ -54,6 +54,8 @@ const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const Chain = z.object({ profile: z.enum(["Mainnet", "Testnet", "Devnet"]), blocks: z.int() });
 const Entry = z.object({
   txid: hash,
+  /** A node before version 0.2.0 has none. */
+  networkCursor: z.string().default(""),
   kind: z.string(),
   height: z.int().min(0),
   satoshi: z
@@ -192,9 +194,11 @@ export class ConflictSearch {
     return { spends };
   }
 
-  /** A reward is in no block, so no signature proves it. */
-  #believed({ txid, height }: Entry): Conflict {
-    const { client, genesis, isNodeTrusted } = this.#source;
+  /** A reward is in no block, so no signature proves it. @throws CodedError CHAIN_UNPROVEN or CURSOR_NETWORK. */
+  #believed({ txid, height, networkCursor }: Entry): Conflict {
+    const { client, genesis, genesisHash, isNodeTrusted } = this.#source;
+    // Without batches, a load balancer may pass on the history of another network, whose rewards can have the same ids.
+    cursorOn(networkCursor, genesisHash);
     if (genesis === undefined || isNodeTrusted)
       return { conflictTxid: txid, conflictHeight: height };
     const reason = `${client.url} reports that the reward ${txid} has replaced a coin of this payment, which no signature proves. Resume it without the genesis if you trust that node`;

@@ -1,10 +1,14 @@
 // A client that takes results only from one network, and only from a node that has reached a height
 // (docs/design/payments.md#network-check). Each call travels in a batch behind getblockchaininfo. One node runs a
 // batch, in order, so the result is from the network that the first response names, and at least as new as its height.
+//
+// If a proxy refuses batches, getblockchaininfo is called before and after each call. That gives the same guarantee
+// unless a load balancer sends the call to another node than both checks.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import type { Endpoint } from "./endpoint.ts";
+import { postBatch } from "./internal/post-batch.ts";
 import { pause } from "./pause.ts";
 import {
   outcomeOf,
@@ -80,24 +84,75 @@ export function chainIn(result: unknown, name: string): Chain {
   throw new CodedError("RPC_BAD_ANSWER", `${name}: ${IDENTITY}: ${faultsOf(chain.error)}`);
 }
 
-/** The outcomes of the identity call and of the call itself. */
-async function exchange(
-  endpoint: Endpoint,
-  call: ReturnType<typeof requestOf>,
-  options: RpcClientOptions,
-): Promise<readonly [Outcome, Outcome]> {
-  const isIdentity = call.method === IDENTITY;
-  const body = isIdentity ? call : [requestOf(IDENTITY, {}, 0), call];
-  const json = await postJson(endpoint, body, options);
-  const pair = isIdentity ? undefined : Pair.safeParse(json).data;
-  if (pair !== undefined) {
-    const [first, second] = pair[0].id === 0 ? pair : [pair[1], pair[0]];
-    return [outcomeOf(first, endpoint, 0), outcomeOf(second, endpoint)];
+/** The outcome of a call, and the state of the node that ran it. */
+interface Checked {
+  readonly chain: Chain;
+  readonly outcome: Outcome;
+}
+
+interface CallContext {
+  readonly endpoint: Endpoint;
+  readonly guard: NetworkGuard;
+  readonly options: RpcClientOptions;
+}
+
+type Call = ReturnType<typeof requestOf>;
+
+/** The call may have run, so a failed check must not look like its rejection. */
+const failedCheck = ({ name }: Endpoint, { message }: Error): CodedError =>
+  new CodedError("RPC_BAD_ANSWER", `${name}: ${IDENTITY}: ${message}`);
+
+function checkedChain(result: unknown, { endpoint, guard }: CallContext): Chain {
+  const chain = chainIn(result, endpoint.name);
+  guard.requireNetwork(endpoint.name, chain);
+  return chain;
+}
+
+function throwIfBusy(outcome: Outcome): void {
+  if (outcome instanceof RemoteError && outcome.code === "RPC_BUSY") throw outcome;
+}
+
+async function callIdentity(
+  context: CallContext,
+  call: Call = requestOf(IDENTITY, {}),
+): Promise<Checked> {
+  const { endpoint, options } = context;
+  const outcome = outcomeOf(await postJson(endpoint, call, options), endpoint);
+  if (outcome instanceof RemoteError) throw outcome;
+  return { chain: checkedChain(outcome.result, context), outcome };
+}
+
+/** Undefined if a proxy refuses batches. */
+async function callInBatch(context: CallContext, call: Call): Promise<Checked | undefined> {
+  const { endpoint, options } = context;
+  const calls = [requestOf(IDENTITY, {}, 0), call];
+  const json = await postBatch(endpoint, calls, (body) => postJson(endpoint, body, options));
+  if (json === undefined) return undefined;
+  const pair = Pair.safeParse(json).data;
+  if (pair === undefined) {
+    const whole = outcomeOf(json, endpoint);
+    if (whole instanceof RemoteError) throw whole;
+    throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: one result for a batch of two calls`);
   }
-  const whole = outcomeOf(json, endpoint);
-  if (whole instanceof RemoteError) throw whole;
-  if (isIdentity) return [whole, whole];
-  throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: one result for a batch of two calls`);
+  const [first, second] = pair[0].id === 0 ? pair : [pair[1], pair[0]];
+  const [identity, outcome] = [outcomeOf(first, endpoint, 0), outcomeOf(second, endpoint)];
+  throwIfBusy(outcome);
+  if (identity instanceof RemoteError) throw failedCheck(endpoint, identity);
+  return { chain: checkedChain(identity.result, context), outcome };
+}
+
+async function callBetweenChecks(context: CallContext, call: Call): Promise<Checked> {
+  const { endpoint, options } = context;
+  const { chain: before } = await callIdentity(context);
+  const outcome = outcomeOf(await postJson(endpoint, call, options), endpoint);
+  throwIfBusy(outcome);
+  // After a 429 only this check is repeated, because all three requests would meet the rate limit again.
+  const check = repeatWhileBusy(() => callIdentity(context), { ...options, busy: undefined });
+  const { chain: after } = await check.catch((error: unknown) => {
+    throw error instanceof RemoteError ? failedCheck(endpoint, error) : error;
+  });
+  const blocks = Math.min(before.blocks, after.blocks);
+  return { chain: { ...before, blocks, caughtUp: before.caughtUp && after.caughtUp }, outcome };
 }
 
 /** Why the outcome may lack a final payment. */
@@ -121,16 +176,11 @@ export function createNetworkClient(
   options: RpcClientOptions,
 ): RpcClient {
   const { name } = endpoint;
-  const once = async (method: string, params: Params, timeoutMs: number) => {
+  const once = async (method: string, params: Params, timeoutMs: number): Promise<Checked> => {
     const call = requestOf(method, params);
-    const [identity, outcome] = await exchange(endpoint, call, { ...options, timeoutMs });
-    if (outcome instanceof RemoteError && outcome.code === "RPC_BUSY") throw outcome;
-    // The call may have run, so this must not look like its rejection.
-    if (identity instanceof RemoteError)
-      throw new CodedError("RPC_BAD_ANSWER", `${name}: ${IDENTITY}: ${identity.message}`);
-    const chain = chainIn(identity.result, name);
-    guard.requireNetwork(name, chain);
-    return { chain, outcome };
+    const context = { endpoint, guard, options: { ...options, timeoutMs } };
+    if (method === IDENTITY) return await callIdentity(context, call);
+    return (await callInBatch(context, call)) ?? (await callBetweenChecks(context, call));
   };
   return {
     url: name,

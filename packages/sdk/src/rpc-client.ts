@@ -7,6 +7,7 @@ import * as z from "zod";
 import { type Endpoint, endpointAt, type Target } from "./endpoint.ts";
 import { type HttpOptions, parseJson } from "./http-request.ts";
 import { actionFor, detailsOf, statusError, statusOf } from "./http-status.ts";
+import { postBatch } from "./internal/post-batch.ts";
 import { type BusyRetry, pauseWhileBusy, RetryAfterMs, retryFor } from "./retry-busy.ts";
 
 export { boundedText, type Fetch } from "./http-request.ts";
@@ -18,7 +19,7 @@ export class RemoteError extends Error {
   readonly action: string;
   /** Set if a payment or a whole request was refused with RPC_BUSY. */
   readonly retryAfterMs: number | undefined;
-  /** Has `status` if the response had an HTTP error status. */
+  /** Has `status` if the response had an HTTP error status, and `replacedCode` if the node sent one. */
   details: CodedError["details"] = {};
 
   constructor(code: string, message: string, action: string, retryAfterMs?: number) {
@@ -42,6 +43,8 @@ export interface RpcClient {
 
 const ID = 1;
 
+const Details = z.object({ replacedCode: z.string() }).optional().catch(undefined);
+
 /** A result or an error. The id is null if the node could not read the request. */
 const RpcResponse = z.union([
   z.object({
@@ -58,7 +61,12 @@ const RpcResponse = z.union([
       code: z.number(),
       message: z.string(),
       data: z
-        .object({ code: z.string(), action: z.string(), retryAfterMs: RetryAfterMs })
+        .object({
+          code: z.string(),
+          action: z.string(),
+          retryAfterMs: RetryAfterMs,
+          details: Details,
+        })
         .optional(),
     }),
   }),
@@ -72,7 +80,14 @@ function remoteErrorIn(json: unknown, endpoint: Endpoint, fallback = ""): Remote
   if (error === undefined) return undefined;
   const { code = `RPC ${error.code}`, action = fallback, retryAfterMs } = error.data ?? {};
   const message = endpoint.hide(error.message);
-  return new RemoteError(code, message, action, code === "RPC_BUSY" ? retryAfterMs : undefined);
+  const remote = new RemoteError(
+    code,
+    message,
+    action,
+    code === "RPC_BUSY" ? retryAfterMs : undefined,
+  );
+  remote.details = error.data?.details ?? {};
+  return remote;
 }
 
 /** What a response says about the call with this id. @throws CodedError RPC_BAD_ANSWER. */
@@ -116,7 +131,7 @@ export async function postJson(
   if (status < 400) return jsonOf(text, endpoint);
   const remote = remoteErrorIn(parseJson(text), endpoint, actionFor(status));
   if (remote === undefined) throw statusError(endpoint.name, response);
-  remote.details = detailsOf(response);
+  remote.details = { ...remote.details, ...detailsOf(response) };
   throw remote;
 }
 
@@ -238,8 +253,25 @@ function badBatch(endpoint: Endpoint, calls: readonly RpcCall[], json: unknown):
   return new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: ${methods}: ${start}`);
 }
 
+/** Keeps the order, because a transaction may spend the change of the one before it. The calls share the timeout. */
+async function postInOrder(
+  endpoint: Endpoint,
+  requests: readonly object[],
+  options: HttpOptions,
+): Promise<readonly unknown[]> {
+  const { leftMs } = retryFor(options.timeoutMs);
+  const responses: unknown[] = [];
+  for (const request of requests) {
+    const attempt = (timeoutMs: number): Promise<unknown> =>
+      postJson(endpoint, request, { ...options, timeoutMs });
+    responses.push(await repeatWhileBusy(attempt, { timeoutMs: Math.max(1, leftMs()) }));
+  }
+  return responses;
+}
+
 /**
- * Sends one batch. Returns its responses in the order of the calls, each with a result or an error.
+ * Sends one batch, or single calls if a proxy refuses batches. Returns the responses in the order of the calls, each
+ * with a result or an error.
  * @throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
  */
 export async function callBatch(
@@ -249,13 +281,18 @@ export async function callBatch(
 ): Promise<readonly z.output<typeof Numbered>[]> {
   const endpoint = endpointAt(target);
   const body = calls.map(({ method, params }, id) => requestOf(method, params, id));
+  const options = { timeoutMs, maxAnswerBytes: MAX_BATCH_BYTES };
   const attempt = (attemptMs: number): Promise<unknown> =>
-    postJson(endpoint, body, { timeoutMs: attemptMs, maxAnswerBytes: MAX_BATCH_BYTES });
-  const json = await repeatWhileBusy(attempt, { timeoutMs }).catch((error: unknown) => {
-    if (!(error instanceof RemoteError)) throw error;
-    const { message, details, action } = error;
-    throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: ${message}`, { details, action });
-  });
+    postBatch(endpoint, body, (sent) =>
+      postJson(endpoint, sent, { ...options, timeoutMs: attemptMs }),
+    );
+  const json = await repeatWhileBusy(attempt, { timeoutMs })
+    .then((batch) => (batch === undefined ? postInOrder(endpoint, body, options) : batch))
+    .catch((error: unknown) => {
+      if (!(error instanceof RemoteError)) throw error;
+      const { message, details, action } = error;
+      throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: ${message}`, { details, action });
+    });
   const responses = boundedArray(Numbered, calls.length).safeParse(json).data;
   if (responses?.length !== calls.length) throw badBatch(endpoint, calls, json);
   return responses.toSorted((a, b) => a.id - b.id);

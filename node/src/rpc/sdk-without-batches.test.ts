@@ -1,0 +1,147 @@
+// The SDK and time-cli behind a proxy that refuses JSON-RPC batches.
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { connect } from "@timecoin/sdk";
+import { Endpoint } from "@timecoin/sdk/endpoint";
+import { createNetworkClient, NetworkGuard } from "@timecoin/sdk/network-client";
+import { networkCursorOf } from "@timecoin/sdk/node/payment-schema";
+import { callBatch, rpcCall } from "@timecoin/sdk/rpc-client";
+import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { NODE, RICH } from "../../test/fake-node.ts";
+import { LedgerNode } from "../../test/ledger-node.ts";
+import { memoryFetch, runInMemory } from "../../test/memory-cli.ts";
+import { errorObject } from "./error-numbers.ts";
+
+const PROXY_URL = "http://proxy.invalid";
+const TO = addressOf(NODE.publicKey, "testnet");
+
+let node: LedgerNode;
+/** The bodies of all requests. */
+let bodies: string[];
+/** Responds in place of the node, unless it returns undefined. */
+let filter: (body: string) => Response | undefined;
+
+const proxy: typeof fetch = async (url, request) => {
+  const body = String(request?.body);
+  bodies.push(body);
+  return filter(body) ?? (await memoryFetch({ node }, () => node.settle())(url, request));
+};
+const isBatch = (body: string): boolean => body.startsWith("[");
+const page = (status: number): Response => new Response("refused", { status });
+const rpcError = (id: number | null, error = { code: -32600, message: "no batches" }) => ({
+  jsonrpc: "2.0",
+  id,
+  error,
+});
+const endpoint = (): Endpoint => new Endpoint(PROXY_URL, { fetch: proxy });
+const clientWith = (guard = new NetworkGuard()) =>
+  createNetworkClient(endpoint(), guard, { timeoutMs: 60_000 });
+
+beforeEach(() => {
+  [node, bodies] = [new LedgerNode(), []];
+  node.reward(RICH, 500_000_000n, 900_000_000n);
+  filter = (body) => (isBatch(body) ? page(400) : undefined);
+});
+
+it.each<[string, () => Response]>([
+  ["status 400", () => page(400)],
+  ["status 403", () => page(403)],
+  ["status 500", () => page(500)],
+  ["a page with status 200", () => page(200)],
+  ["one error", () => Response.json(rpcError(null))],
+  ["one error with status 400", () => Response.json(rpcError(null), { status: 400 })],
+  ["a list of one error", () => Response.json([rpcError(0)])],
+  ["an error for each call", () => Response.json([rpcError(0), rpcError(1)])],
+  [
+    "the limit of an older node",
+    () => Response.json(rpcError(null, errorObject("RPC_BATCH_TOO_LARGE", "at most 1"))),
+  ],
+])("pays once if batches are refused with %s, and remembers the refusal", async (_, refusal) => {
+  filter = (body) => (isBatch(body) ? refusal() : undefined);
+  const network = await connect(PROXY_URL, { fetch: proxy });
+  await network.send({ from: RICH, to: TO, amount: "1" });
+  bodies = [];
+  expect(await network.balance(TO)).toBe("1");
+  expect(bodies.map(isBatch)).toEqual([false, false, false]);
+});
+
+it("pays once with time-cli, although the check after the submission fails", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "timecoin-single-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const key = join(directory, "key");
+  writeFileSync(key, formatSeed(RICH.seed), { mode: 0o600 });
+  filter = (body) =>
+    isBatch(body) || /^{.*sendrawtransaction/.test(bodies.at(-2) ?? "") ? page(400) : undefined;
+  const setup = { node, io: { fetch: proxy }, onWait: () => node.settle() };
+  expect(await runInMemory(["send", TO, "1", "--key", key], setup)).toMatchObject({ code: 0 });
+  node.settle();
+  expect(await (await connect(PROXY_URL, { fetch: proxy })).balance(TO)).toBe("1");
+});
+
+it("returns the result or error of each call of callBatch", async () => {
+  const responses = await callBatch(endpoint(), [rpcCall("nothing"), rpcCall("getblockcount")]);
+  expect(responses).toMatchObject([{ error: { code: -32601 } }, { result: node.blocks.length }]);
+});
+
+it.each<[string, typeof filter]>([
+  ["a blocked method", (body) => (body.includes("getblockcount") ? page(403) : undefined)],
+  ["one failed request", () => (bodies.length === 1 ? page(500) : undefined)],
+  ["a refusal of every request", () => page(400)],
+  ["a gateway's timeout", (body) => (isBatch(body) ? page(504) : undefined)],
+])("keeps sending batches after %s", async (_, fault) => {
+  filter = fault;
+  const client = clientWith();
+  await expect(client.call("getblockcount", {})).rejects.toMatchObject({ code: "RPC_BAD_ANSWER" });
+  [filter, bodies] = [() => undefined, []];
+  await client.call("getblockcount", {});
+  expect(bodies.map(isBatch)).toEqual([true]);
+});
+
+it.each([
+  ["before", { genesisHash: "ab".repeat(32) }, "CLI_CHAIN_MISMATCH"],
+  ["after", { genesisHash: "ab".repeat(32) }, "CLI_CHAIN_MISMATCH"],
+  ["before", { caughtUp: false }, "NODE_BEHIND"],
+  ["after", { blocks: 0 }, "NODE_BEHIND"],
+])("refuses a result if the check %s the call has %o", async (when, change, code) => {
+  node.settle();
+  const guard = new NetworkGuard();
+  guard.noteFinal(1);
+  const client = clientWith(guard);
+  const result = { ...((await client.call("getblockchaininfo", {})) as object), ...change };
+  await client.call("getblockcount", {});
+  bodies = [];
+  const position = when === "before" ? 0 : 2;
+  filter = () =>
+    (bodies.length - 1) % 3 === position
+      ? Response.json({ jsonrpc: "2.0", id: 1, result })
+      : undefined;
+  await expect(client.call("getblockcount", {})).rejects.toMatchObject({ code });
+});
+
+it.each([
+  ["this network", true, "PAYMENT_CONFLICT"],
+  ["another network", false, "PAYMENT_UNKNOWN"],
+])("checks the network of a replaced reward that %s reports", async (_, isOwn, code) => {
+  const network = await connect(PROXY_URL, { fetch: proxy });
+  const prepared = await network.prepare({ from: RICH, to: TO, amount: "8" });
+  // The last coin is a reward of 9 TIME. A reward of 10 TIME replaces it.
+  node.reward(RICH, 1_000_000_000n);
+  const networkCursor = networkCursorOf("1:0", isOwn ? network.genesisHash : "ab".repeat(32));
+  const payments = node.utxos.splice(-2).map(({ outPoint, height }, index) => ({
+    kind: "payout",
+    txid: toHex(outPoint.txid),
+    height,
+    satoshi: index === 0 ? "900000000" : "100000000",
+    from: [],
+    networkCursor,
+  }));
+  const result = { payments: payments.toReversed(), next: null, completeFrom: 0 };
+  filter = (body) =>
+    body.includes("listpayments") ? Response.json({ jsonrpc: "2.0", id: 1, result }) : undefined;
+  await expect(network.submit(prepared, { timeoutMs: 0 })).rejects.toMatchObject({ code });
+});
