@@ -81,7 +81,11 @@ function report(error: unknown): number {
     return DAEMON_EXITS.usage.number;
   }
   if (error instanceof CodedError) {
-    process.stderr.write(`error ${error.code}: ${error.message}\nnext: ${error.action}\n`);
+    const { replacedCode } = error.details;
+    const replaced = replacedCode === undefined ? "" : ` (in place of ${replacedCode})`;
+    process.stderr.write(
+      `error ${error.code}: ${error.message}${replaced}\nnext: ${error.action}\n`,
+    );
     // The pod of a task or of a check reports its whole output instead.
     if (["run", "faucet", "signer"].includes(process.argv[2] ?? ""))
       writeTerminationMessage(error.code);

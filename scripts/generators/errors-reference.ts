@@ -10,6 +10,7 @@ import { code, pageHead, table } from "./markdown.ts";
 
 const INTRO =
   "Every failure has a code with a meaning and a next step. A code never changes its meaning. " +
+  "If a code takes the place of another, as `STORE_DISK_FULL` does for `SIGN_DISK` on a full disk, `details.replacedCode` has the other code. " +
   "`time-cli` passes on the code that a node returned.\n";
 
 const SECTIONS: readonly (readonly [string, string, Readonly<Record<string, ErrorEntry>>])[] = [

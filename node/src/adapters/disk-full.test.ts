@@ -11,10 +11,11 @@ it.each([
   new CodedError("SIGN_DISK", "/d/sign-state", { cause: ofSystem("EDQUOT") }),
   new CodedError("DATA_DIR_UNUSABLE", "/d", { cause: ofLevel("No space left on device") }),
   ofLevel("Quota exceeded"),
-])("names a full disk behind %s, and keeps the message", (error) => {
+])("names a full disk behind %s, and keeps the message and the code", (error) => {
   expect(namingFullDisk(error)).toMatchObject({
     code: "STORE_DISK_FULL",
     message: expect.stringContaining(error.message),
+    details: { replacedCode: error instanceof CodedError ? error.code : "NODE_FATAL" },
   });
 });
 

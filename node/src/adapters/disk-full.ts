@@ -22,12 +22,19 @@ function fullDiskIn(error: unknown): Error | undefined {
 
 export const isCausedByFullDisk = (error: unknown): boolean => fullDiskIn(error) !== undefined;
 
-/** STORE_DISK_FULL if a full disk caused `error` and its code does not say so; otherwise `error`. */
+/**
+ * STORE_DISK_FULL if a full disk caused `error` and its code does not say so; otherwise `error`. The code that `error`
+ * would be reported with is kept in `details.replacedCode`.
+ */
 export function namingFullDisk<T>(error: T): T | CodedError {
   const found = fullDiskIn(error);
   if (found === undefined) return error;
   if (error instanceof CodedError && error.code.endsWith("_DISK_FULL")) return error;
   const outer = reasonOf(error);
   const message = outer.includes(found.message) ? outer : `${outer}: ${found.message}`;
-  return new CodedError("STORE_DISK_FULL", message, { cause: error });
+  const details =
+    error instanceof CodedError
+      ? { ...error.details, replacedCode: error.code }
+      : { replacedCode: "NODE_FATAL" };
+  return new CodedError("STORE_DISK_FULL", message, { cause: error, details });
 }

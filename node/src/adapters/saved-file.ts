@@ -84,8 +84,11 @@ export class SavedFile<S extends z.ZodType> {
           // Warn once per run of failures: a full disk causes more important errors.
           if (!this.#hasFailed) {
             const detail = reasonOf(error);
-            const code = isDiskFull(error) ? "STORE_DISK_FULL" : "P2P_FILE_UNWRITABLE";
-            log.warn({ code, path, detail }, "not saved");
+            const code = "P2P_FILE_UNWRITABLE";
+            const named = isDiskFull(error)
+              ? { code: "STORE_DISK_FULL", details: { replacedCode: code } }
+              : { code };
+            log.warn({ ...named, path, detail }, "not saved");
           }
           this.#hasFailed = true;
         },

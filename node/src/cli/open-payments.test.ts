@@ -112,6 +112,7 @@ describe("a rejection", () => {
     const open = await run(SEND, { onWait: () => void waits++ });
     expect([open.status, waits]).toEqual(["open", 2]);
     expect(open.error.message).toMatch(/may still become final.*TX_FEE_TOO_LOW/);
+    expect(open.error.details).toMatchObject({ replacedCode: "TX_FEE_TOO_LOW" });
     expect(open.error.action).toMatch(/^Do not pay again.*resume-payment/);
   });
 });
@@ -137,7 +138,12 @@ describe("a payment that loses its coin", () => {
   it("is reported with the transaction that took it", async () => {
     const { txid, hex } = await openPayment();
     const conflictTxid = commit(rivalOf(decode(hex)));
-    const expected = { code: 5, errorCode: "PAYMENT_CONFLICT", status: "conflict" };
+    const expected = {
+      code: 5,
+      errorCode: "PAYMENT_CONFLICT",
+      status: "conflict",
+      error: { details: { replacedCode: "TX_INPUT_MISSING" } },
+    };
     for (const payment of [hex, "@open.json"])
       expect(await run(`resume-payment ${payment}`)).toMatchObject({
         ...expected,

@@ -3,7 +3,7 @@
 
 import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
 import { printable } from "@timecoin/runtime/pure/print";
-import { HOW_TO_LOG_IN, statusOf } from "@timecoin/sdk/http-status";
+import { HOW_TO_LOG_IN } from "@timecoin/sdk/http-status";
 import { EXIT_CODES, exitCodeOf } from "@timecoin/sdk/node/cli-exit-codes";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError } from "commander";
@@ -87,7 +87,7 @@ interface Failure {
   readonly code: string;
   readonly message: string;
   readonly action: string;
-  /** Of an HTTP error. */
+  /** Of an HTTP error, or of an error that has another code behind it. */
   readonly details?: CodedError["details"];
 }
 
@@ -98,7 +98,8 @@ function failureOf(error: unknown): Failure | undefined {
     return failureOf(error.cause);
   const { code, message, details } = error;
   const action = error.action.replace(HOW_TO_LOG_IN, "in --rpc-headers-file or TIME_RPC_HEADERS");
-  return { code, message, action, ...(statusOf(error) === undefined ? {} : { details }) };
+  const hasDetails = ["status", "replacedCode", "lastError"].some((name) => name in details);
+  return { code, message, action, ...(hasDetails && { details }) };
 }
 
 function report(io: CliIo, failure: Failure, json: boolean): void {

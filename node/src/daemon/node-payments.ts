@@ -150,7 +150,8 @@ async function deliver(
   if (result.status === "conflict") throw error;
   const { requestId } = result.transfer;
   const named = requestId === undefined ? "" : `--request-id ${requestId}: `;
-  throw new CodedError("NODE_PAYMENT_UNKNOWN", named + error.message, { cause: error });
+  const details = result.problem instanceof CodedError ? { replacedCode: result.problem.code } : {};
+  throw new CodedError("NODE_PAYMENT_UNKNOWN", named + error.message, { cause: error, details });
 }
 
 const isUnfinished = (sent: SentPayment): sent is Unfinished => sent.hex !== undefined;

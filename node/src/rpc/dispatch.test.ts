@@ -5,10 +5,12 @@ import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { DOUBLE_PRECOMMIT, VALIDATORS } from "@timecoin/protocol/test/sample-messages";
 import type { Transaction } from "@timecoin/protocol/types/chain";
-import { fail, InvariantError } from "@timecoin/protocol/types/errors";
+import { CodedError, fail, InvariantError } from "@timecoin/protocol/types/errors";
+import { resultOf } from "@timecoin/sdk/rpc-client";
 import * as fc from "fast-check";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { FakeNode, fakeHash, RICH } from "../../test/fake-node.ts";
+import { namingFullDisk } from "../adapters/disk-full.ts";
 import { CallScheduler } from "./call-scheduler.ts";
 import { dispatch } from "./dispatch.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
@@ -281,6 +283,19 @@ describe("JSON-RPC 2.0", () => {
     expect(reply.error).toMatchObject({ code: -32603, data: { code: "RPC_INTERNAL" } });
     expect(JSON.stringify(reply)).not.toContain("fire");
     expect(logged).toEqual(["RPC method failed"]);
+  });
+
+  it("reports a full disk with the number and the name of the code that it replaces", async () => {
+    const cause = Object.assign(new Error("write"), { code: "ENOSPC" });
+    (node.api as { head: unknown }).head = () => {
+      throw namingFullDisk(new CodedError("WALLET_RECORD", "not saved", { cause }));
+    };
+    const reply = await call("getblockcount");
+    const data = { code: "STORE_DISK_FULL", details: { replacedCode: "WALLET_RECORD" } };
+    expect(reply.error).toMatchObject({ code: -4, data });
+    expect(() => resultOf(JSON.stringify({ ...reply, id: 1 }), "node")).toThrow(
+      expect.objectContaining(data),
+    );
   });
 
   it("lets a broken invariant through: it ends the process", async () => {

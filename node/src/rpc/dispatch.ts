@@ -8,7 +8,7 @@ import { CodedError, type ErrorCode, InvariantError } from "@timecoin/protocol/t
 import { closest } from "@timecoin/protocol/types/errors/closest";
 import type { Log, Metrics } from "../ports.ts";
 import type { CallScheduler } from "./call-scheduler.ts";
-import { busyError, errorObject, type RpcErrorObject } from "./error-numbers.ts";
+import { busyError, errorObject, errorObjectOf, type RpcErrorObject } from "./error-numbers.ts";
 import type { CallContext, RpcMethod } from "./method.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
 import type { NodeApi } from "./node-api.ts";
@@ -87,8 +87,7 @@ function unknownMethod(name: string): Outcome {
 /** @throws InvariantError, which must end the process. */
 function failureOf(cause: unknown, method: string, log: Log): Outcome {
   if (cause instanceof InvariantError) throw cause;
-  const coded = cause instanceof CodedError ? cause : undefined;
-  const error = coded === undefined ? undefined : errorObject(coded.code, coded.message);
+  const error = cause instanceof CodedError ? errorObjectOf(cause) : undefined;
   if (error !== undefined && error.code !== -32603) return { error };
   log.error({ method, cause }, "RPC method failed");
   return refusal("RPC_INTERNAL", `${method} failed; the node's log has the cause`);

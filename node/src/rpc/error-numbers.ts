@@ -59,6 +59,7 @@ export interface RpcErrorObject {
     readonly action: string;
     /** Set if a payment or a whole request was refused with RPC_BUSY. */
     readonly retryAfterMs?: number;
+    readonly details?: { readonly replacedCode: ErrorCode };
   };
 }
 
@@ -71,6 +72,15 @@ export const errorObject = (code: ErrorCode, message: string): RpcErrorObject =>
   message,
   data: { code, action: ERRORS[code].action },
 });
+
+/** A code without a number of its own, such as STORE_DISK_FULL, takes the number of the code that it replaces. */
+export function errorObjectOf({ code, message, details }: CodedError): RpcErrorObject {
+  const error = errorObject(code, message);
+  const replacedCode = details["replacedCode"] as ErrorCode | undefined;
+  if (replacedCode === undefined) return error;
+  const data = { ...error.data, details: { replacedCode } };
+  return { code: NUMBERS[code] ?? numberOf(replacedCode), message, data };
+}
 
 export function busyError(message: string, retryAfterMs: number): RpcErrorObject {
   const error = errorObject("RPC_BUSY", message);

@@ -49,7 +49,10 @@ it("reports a connection that breaks after the request as perhaps paid, and a re
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const ask = () => requestFunds(url, { address: "TIME0" }, { timeoutMs: 60_000 });
-  await expect(ask()).rejects.toMatchObject({ code: "FAUCET_PENDING" });
+  await expect(ask()).rejects.toMatchObject({
+    code: "FAUCET_PENDING",
+    details: { replacedCode: "FAUCET_UNREACHABLE" },
+  });
   await once(server.close(), "close");
   await expect(ask()).rejects.toMatchObject({ code: "FAUCET_UNREACHABLE" });
 });

@@ -86,15 +86,20 @@ async function post(target: Target, request: object, options: HttpOptions): Prom
   }
 }
 
+/** Both codes are special cases of FAUCET_UNREACHABLE, which they keep in `details.replacedCode`. */
+function specificError(code: "FAUCET_BUSY" | "FAUCET_PENDING", cause: CodedError): CodedError {
+  const details = { ...cause.details, replacedCode: "FAUCET_UNREACHABLE" };
+  return new CodedError(code, cause.message, { cause, details });
+}
+
 /** The response of something other than a faucet. */
 function foreignError(name: string, response: HttpResponse): CodedError {
   const { status } = response;
   const details = detailsOf(response);
-  if (status === 429)
-    return new CodedError("FAUCET_BUSY", statusError(name, response).message, { details });
+  if (status === 429) return specificError("FAUCET_BUSY", statusError(name, response));
   // A proxy may have passed the request on before it gave up.
   if (status === 502 || status === 504)
-    return new CodedError("FAUCET_PENDING", statusError(name, response).message, { details });
+    return specificError("FAUCET_PENDING", statusError(name, response));
   const reason = `${name} is not a faucet: it responds with HTTP ${status}`;
   return new CodedError("FAUCET_UNREACHABLE", reason, { details });
 }
@@ -110,8 +115,8 @@ async function postOnce(faucet: Endpoint, request: object, options: HttpOptions)
   const bounded = { maxAnswerBytes: MAX_RESPONSE_BYTES, ...options };
   const response = await faucet.post(JSON.stringify(request), bounded).catch((cause: unknown) => {
     if (!(cause instanceof CodedError)) throw cause;
-    const code = mayHaveArrived(cause.cause) ? "FAUCET_PENDING" : "FAUCET_UNREACHABLE";
-    throw new CodedError(code, cause.message, { cause, details: cause.details });
+    if (mayHaveArrived(cause.cause)) throw specificError("FAUCET_PENDING", cause);
+    throw new CodedError("FAUCET_UNREACHABLE", cause.message, { cause, details: cause.details });
   });
   const json = parseJson(response.text);
   const funding = FundingSchema.safeParse(json);

@@ -32,7 +32,8 @@ export function storeError(error: unknown, directory: string): CodedError {
     });
   }
   if (isCausedByFullDisk(error)) {
-    return new CodedError("STORE_DISK_FULL", `${at}: ${message}`, { cause: error });
+    const details = { replacedCode: "STORE_IO" };
+    return new CodedError("STORE_DISK_FULL", `${at}: ${message}`, { cause: error, details });
   }
   // "No such file" means that a database file is missing: the directory itself was just found or
   // created.

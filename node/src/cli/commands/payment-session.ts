@@ -258,9 +258,11 @@ export class PaymentSession {
     const error = errorOfPayment(result, { idempotencyKey, when: `within ${timeout} s` });
     if (result.status !== "open") return error;
     const { code, message } = error;
+    // The signed bytes belong in the result, not in the error.
+    const { hex: _hex, ancestors: _ancestors, ...details } = error.details;
     const resume = idempotencyKey === undefined ? error.action : RERUN;
     const action = result.isCancelled ? CANCEL_AGAIN : resume;
-    return new CodedError(code, message + hintOf(result), { action });
+    return new CodedError(code, message + hintOf(result), { action, details });
   }
 }
 
