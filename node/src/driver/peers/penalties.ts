@@ -53,7 +53,10 @@ export function isRefused(penalize: Penalize, peer: Peer, refusal: Refusal): boo
 
 /** The message of a frame. A frame that does not decode is a violation. */
 export function decodeOrPenalize(
-  options: { readonly penalize: Penalize; readonly decode?: typeof decodeFrame | undefined },
+  options: {
+    readonly penalize: Penalize;
+    readonly decode?: ((frame: Uint8Array) => Message) | undefined;
+  },
   peer: Peer,
   frame: Uint8Array,
 ): Message | undefined {
