@@ -152,6 +152,8 @@ describe("the pages that programs name", () => {
   it("are current pages in today's sources, charts and manifests", () => {
     const links = files
       .filter((path) => /^(?!fixtures\/).*\.(tsx?|json|yaml|txt|tpl)$/.test(path))
+      // A unit test may invent a page for its own temporary folder.
+      .filter((path) => !path.endsWith(".test.ts") || /^e2e\/(cluster|image|process)\//.test(path))
       .flatMap((path) => read(path).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []);
     expect(links.length).toBeGreaterThan(50);
     expect(links.filter((link) => !resolves(link) || forwarding.has(pageOf(link)))).toEqual([]);
