@@ -6,6 +6,8 @@ import { type Delivery, deliverTransfer, isPaymentOpen } from "@timecoin/sdk/del
 import { Endpoint } from "@timecoin/sdk/endpoint";
 import { type Followed, type FollowOptions, followTransfer } from "@timecoin/sdk/follow-transfer";
 import { NodePool } from "@timecoin/sdk/node-pool";
+import { Payer } from "@timecoin/sdk/payer";
+import { checkOrder } from "@timecoin/sdk/payment-order";
 import { createRpcClient, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type PreparedTransfer, prepareTransfer } from "@timecoin/sdk/send-transfer";
 import { type Submitted, saltOf, submitNew, type Unclear } from "@timecoin/sdk/submit-transfer";
@@ -173,4 +175,13 @@ it("followTransfer reports silence, and sends the same bytes to a node that lack
   const followed: Followed = await followTransfer(client, prepared.txid, 60_000, options);
   expect(followed).toMatchObject({ wasSeen: true, final: { height: expect.any(Number) } });
   expect(silences).toEqual([true, false]);
+});
+
+it("a Payer takes a pool and budgets, and submits hex", async () => {
+  const pool = new NodePool({ urls: [endpoint], genesisHash: undefined, requestTimeoutMs: 60_000 });
+  const payer = new Payer(pool, { genesis: undefined, isNodeTrusted: false });
+  const budget = { leftMs: () => 60_000, pause, signal: undefined };
+  const order = checkOrder({ from: RICH, to: addressOf(NODE.publicKey, "testnet"), amount: "1" });
+  const { txid, hex, height } = await payer.send(order, budget);
+  expect(await payer.submit(hex, budget)).toMatchObject({ txid, height });
 });

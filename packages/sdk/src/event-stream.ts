@@ -4,7 +4,7 @@
 
 import { CodedError, type ErrorCode, faultsOf } from "@timecoin/protocol/types/errors";
 import type * as z from "zod";
-import type { Endpoint, OpenedSocket } from "./endpoint.ts";
+import { Endpoint, type OpenedSocket } from "./endpoint.ts";
 import { parseJson } from "./http-request.ts";
 import type { Chain } from "./network-client.ts";
 import {
@@ -44,8 +44,10 @@ const NO_SOCKET =
 const NO_HEADERS =
   "no WebSocket opens, and a browser sends no headers with one. Log in by a cookie, by a key in the URL's query string, or with the option webSocket";
 
+type ParamsOf<T extends Topic> = SubscribeParams & { readonly topic: T };
+
 export class EventStream<T extends Topic> {
-  readonly #options: StreamOptions;
+  readonly #options: Omit<StreamOptions, "chain"> & { readonly chain?: Chain };
   readonly #schema: z.ZodType;
   readonly #queue: EventOf<T>[] = [];
   #socket: WebSocket | undefined;
@@ -56,7 +58,14 @@ export class EventStream<T extends Topic> {
   #isOfNetwork = false;
   #end: StreamEnd | undefined;
 
-  constructor(params: SubscribeParams & { readonly topic: T }, options: StreamOptions) {
+  /** @deprecated Pass StreamOptions. With only a URL, the stream accepts a node of any network. */
+  constructor(url: string, params: ParamsOf<T>, signal: AbortSignal | undefined);
+  constructor(params: ParamsOf<T>, options: StreamOptions);
+  constructor(
+    ...args: [string, ParamsOf<T>, AbortSignal | undefined] | [ParamsOf<T>, StreamOptions]
+  ) {
+    const [params, options] =
+      args.length === 2 ? args : [args[1], { endpoint: new Endpoint(args[0]), signal: args[2] }];
     const { endpoint, signal } = options;
     this.#options = options;
     this.#schema = EVENTS[params.topic];
@@ -175,14 +184,15 @@ export class EventStream<T extends Topic> {
 
   /** An older node shows its network by a block that the client knows: block 1 follows the genesis. */
   get #probeHeight(): number {
-    return Math.max(1, this.#options.chain.blocks);
+    return Math.max(1, this.#options.chain?.blocks ?? 0);
   }
 
   #onResult(id: unknown, result: Extract<Message, { result: unknown }>["result"]): void {
     if (id === REQUEST_ID) this.#onResponse?.(true);
     if (id !== SUBSCRIBE_ID || result === true) return;
     this.#subscription = result.subscription;
-    if (result.genesisHash !== undefined)
+    if (this.#options.chain === undefined) this.#admit(true);
+    else if (result.genesisHash !== undefined)
       this.#admit(result.genesisHash === this.#options.chain.genesisHash);
     else this.#send(PROBE_ID, "subscribe", { topic: "blocks", fromHeight: this.#probeHeight });
   }
@@ -194,7 +204,7 @@ export class EventStream<T extends Topic> {
     readonly subscription: number;
     readonly data?: unknown;
   }): void {
-    if (this.#isOfNetwork) return;
+    if (this.#isOfNetwork || this.#options.chain === undefined) return;
     const { blocks, bestblockhash, genesisHash } = this.#options.chain;
     const block = EVENTS.blocks.safeParse(data).data;
     if (block?.height !== this.#probeHeight)
@@ -206,7 +216,7 @@ export class EventStream<T extends Topic> {
   }
 
   #admit(isOfNetwork: boolean): void {
-    const { genesisHash } = this.#options.chain;
+    const genesisHash = this.#options.chain?.genesisHash;
     this.#isOfNetwork = isOfNetwork;
     if (!isOfNetwork)
       this.#fail("CLI_CHAIN_MISMATCH", `its WebSocket serves another network than ${genesisHash}`);

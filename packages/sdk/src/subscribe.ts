@@ -46,18 +46,26 @@ export const isBeyond = (
 ): boolean =>
   "after" in start ? compareCursors(cursor, start.after) > 0 : height >= start.fromHeight;
 
+/** @deprecated Pass the genesis hash, so that every payment has a `networkCursor`. */
+export function paymentsFrom(address: string, first: PaymentsStart): Position<"address">;
 /** The stream has shown its network, so cursors go to the node without it, and come to the reader with it. */
 export function paymentsFrom(
   address: string,
   first: PaymentsStart,
   genesisHash: string,
-): Position<"address", Payment> {
+): Position<"address", Payment>;
+export function paymentsFrom(
+  address: string,
+  first: PaymentsStart,
+  genesisHash?: string,
+): Position<"address"> {
   let start = first;
   return {
     params: () => ({ topic: "address", address, ...start }),
     advance(payment) {
       if (!isBeyond(payment, start)) return undefined;
       start = { after: payment.cursor };
+      if (genesisHash === undefined) return payment;
       return { ...payment, networkCursor: networkCursorOf(payment.cursor, genesisHash) };
     },
   };
@@ -105,11 +113,20 @@ export function interruptible<T>(
   return events;
 }
 
+/** @deprecated Let `advance` return the event or undefined, in place of true or false. */
+export function subscribe<T extends Topic>(
+  position: Position<T, boolean>,
+  options: SubscribeOptions,
+): AsyncGenerator<EventOf<T>, void>;
 /** Ends when the budget's signal is aborted. @throws if no node serves the subscription within a budget. */
+export function subscribe<T extends Topic, Event = EventOf<T>>(
+  position: Position<T, Event>,
+  options: SubscribeOptions,
+): AsyncGenerator<Event, void>;
 export async function* subscribe<T extends Topic, Event>(
   position: Position<T, Event>,
   { pool, newBudget }: SubscribeOptions,
-): AsyncGenerator<Event, void> {
+): AsyncGenerator<Event | EventOf<T>, void> {
   let budget = newBudget();
   const { signal } = budget;
   const open = async ({ url, chain }: PoolNode) => {
@@ -140,7 +157,10 @@ async function* eventsOf<T extends Topic, Event>(
   stream: EventStream<T>,
   position: Position<T, Event>,
   { url, isAborted }: { readonly url: string; readonly isAborted: () => boolean },
-): AsyncGenerator<Event, { readonly error: Error | undefined; readonly hasWorked: boolean }> {
+): AsyncGenerator<
+  Event | EventOf<T>,
+  { readonly error: Error | undefined; readonly hasWorked: boolean }
+> {
   const broken = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${url}: ${reason}`);
   try {
     for (let hasWorked = false; ; hasWorked = true) {
@@ -148,8 +168,9 @@ async function* eventsOf<T extends Topic, Event>(
       if (isAborted()) return { error: undefined, hasWorked };
       if ("event" in next) {
         const event = position.advance(next.event);
-        if (event === undefined) return { error: broken("an event is out of order"), hasWorked };
-        yield event;
+        if (event === undefined || event === false)
+          return { error: broken("an event is out of order"), hasWorked };
+        yield event === true ? next.event : event;
       } else if (next.end === "overflow") return { error: undefined, hasWorked };
       else if (next.end === "complete")
         return { error: broken("the subscription ended"), hasWorked };
