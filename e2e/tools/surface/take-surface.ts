@@ -7,6 +7,7 @@ import type { Entry, Surface } from "./surface.ts";
 import { takeCommands } from "./take-commands.ts";
 import { takeExperiment } from "./take-experiment.ts";
 import { takeFiles } from "./take-files.ts";
+import { takeInMemory } from "./take-in-memory.ts";
 import { takeNode } from "./take-node.ts";
 import { takeOperator, takePlugin } from "./take-operator.ts";
 import { takeReference } from "./take-reference.ts";
@@ -19,6 +20,7 @@ export async function takeSurface(): Promise<Surface> {
     takeExperiment(folder),
     takeOperator(folder),
     takeCommands(folder),
+    takeInMemory(folder),
   ]);
   rmSync(folder, { recursive: true });
   const observed = parts.flatMap((part) => {
