@@ -1,17 +1,20 @@
-// Every module that a release exported still resolves, with all its names (docs/compatibility.md). No package exports a
-// module by accident.
+// The stable modules keep their declarations, and no package exports a module by accident (docs/compatibility.md).
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, it } from "vitest";
-import released from "../fixtures/package-exports.json" with { type: "json" };
-import root from "../package.json" with { type: "json" };
+import { brokenRecords, readRecords } from "../e2e/tools/surface/declarations/records.ts";
+import {
+  stableModules,
+  takeDeclarations,
+} from "../e2e/tools/surface/declarations/take-declarations.ts";
 
-const importsOf = async (specifier: string): Promise<string[]> =>
-  Object.keys((await import(specifier)) as object);
+it("keeps the declarations of every recorded version", () => {
+  expect([...readRecords().keys()]).toContain("0.2.0");
+  const changes = brokenRecords(takeDeclarations(stableModules()));
+  expect(changes, "see e2e/tools/surface/declarations/README.md").toEqual([]);
+});
 
-it.each(Object.entries(released))("%s keeps its exports", async (specifier, names) => {
-  expect(await importsOf(specifier)).toEqual(expect.arrayContaining(names));
+it("exports no stable module by a wildcard, so that a new file is private", () => {
+  expect([...stableModules().keys()].filter((path) => path.includes("*"))).toEqual([]);
 });
 
 it.each([
@@ -19,14 +22,6 @@ it.each([
   ["@timecoin/node/internal/daemon/rpc-facts", "rpcFacts"],
   ["@timecoin/node/internal/rpc/node-facts", "currentParams"],
   ["@timecoin/node/test/fake-node-facts", "FakeNode"],
-  ["@timecoin/sdk/send-transfer", "backOf"],
 ])("%s keeps %s after a rename", async (specifier, name) => {
-  expect(await importsOf(specifier)).toContain(name);
-});
-
-it.each(root.workspaces)("%s lists each public module, so that a new file is private", (folder) => {
-  const manifest = readFileSync(join(import.meta.dirname, "..", folder, "package.json"), "utf8");
-  const { exports = {} } = JSON.parse(manifest) as { exports?: object };
-  const wildcards = Object.keys(exports).filter((path) => path.includes("*"));
-  expect(wildcards.filter((path) => !/^\.\/(internal|sim|test)\//.test(path))).toEqual([]);
+  expect(Object.keys((await import(specifier)) as object)).toContain(name);
 });

@@ -3,6 +3,7 @@
 import {
   cpSync,
   existsSync,
+  linkSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -17,10 +18,11 @@ import { devnetPaths, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { FakeApiServer } from "@timecoin/operator/test/fake-apiserver/server";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import releasedExports from "../../fixtures/package-exports.json" with { type: "json" };
 import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { freePort } from "../tools/processes/free-port.ts";
+import { readRecords } from "../tools/surface/declarations/records.ts";
+import { modulesOf, TYPE_PREFIX } from "../tools/surface/declarations/shape.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "timecoin-npm-"));
 const clone = join(scratch, "a clone");
@@ -104,8 +106,38 @@ async function commitWorkingTree(): Promise<void> {
   }
   const git = shell(clone);
   await git`git init --quiet`;
+  // Otherwise git compresses all files, and searches for similar ones, when npm clones the repository.
+  await git`git config core.compression 0`;
+  await git`git config pack.window 0`;
   await git`git add --all`;
   await git`git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit --quiet --message test`;
+}
+
+/**
+ * Gives the clone this checkout's dependencies, because installing them takes longer than the build.
+ * scripts/packaging/npm-hook.test.ts checks that `npm pack` installs missing ones.
+ */
+function shareDependencies(folder = "node_modules"): void {
+  mkdirSync(join(clone, folder));
+  for (const entry of readdirSync(fromRoot(folder), { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    // Other tests write to these caches meanwhile.
+    if (/^node_modules\/\.(cache|vite)/.test(path)) continue;
+    if (entry.isDirectory()) shareDependencies(path);
+    // The setup may rewrite the files at the top, so they are copied.
+    else if (entry.isFile() && folder !== "node_modules")
+      linkOrCopy(fromRoot(path), join(clone, path));
+    else cpSync(fromRoot(path), join(clone, path), { recursive: true, verbatimSymlinks: true });
+  }
+}
+
+/** A hard link fails across file systems, and for a file of another user. */
+function linkOrCopy(from: string, to: string): void {
+  try {
+    linkSync(from, to);
+  } catch {
+    cpSync(from, to);
+  }
 }
 
 const fromGit = newProject("from git");
@@ -115,6 +147,7 @@ let outputOfGitInstall = "";
 // Side by side, because one after the other they would outlast all other process tests.
 beforeAll(async () => {
   await commitWorkingTree();
+  shareDependencies();
   const installTarballs = async () => {
     await follow("Build the tarballs", clone);
     await follow("Install the tarballs", fromTarballs, NODE_24_ENV);
@@ -131,7 +164,7 @@ it("installs three programs from git, whatever Node the machine has", async () =
   expect(await payOnDevnet(fromGit, USER_ENV)).toContain("1000002.5");
 });
 
-describe("the tarballs of a fresh clone", () => {
+describe("the tarballs of a clone", () => {
   const project = fromTarballs;
   const inProject = shell(project, NODE_24_ENV);
 
@@ -220,14 +253,19 @@ describe("the tarballs of a fresh clone", () => {
     expect(JSON.parse(readFileSync(report, "utf8"))).toMatchObject({ steps: [{ name: "slow" }] });
   });
 
-  it("keep every released export", async () => {
+  it("keep every recorded export", async () => {
+    // The console's tarball is empty, and the client is not a workspace.
+    const modules = [...modulesOf([...readRecords().values()].at(-1) ?? {})].filter(
+      ([path]) => !/^@timecoin\/(console|client)/.test(path),
+    );
+    expect(modules.length).toBeGreaterThan(400);
     const script = `const names = {};
-      for (const each of ${JSON.stringify(Object.keys(releasedExports))}) names[each] = Object.keys(await import(each));
+      for (const each of ${JSON.stringify(modules.map(([path]) => path))}) names[each] = Object.keys(await import(each));
       console.log(JSON.stringify(names));`;
-    const { stdout } = await inProject`node --input-type=module --eval ${script}`;
-    const expected = Object.entries(releasedExports).map(([name, names]) => [
-      name,
-      expect.arrayContaining(names),
+    const { stdout } = await inProject({ input: script })`node --input-type=module`;
+    const expected = modules.map(([path, exports]) => [
+      path,
+      expect.arrayContaining(Object.keys(exports).filter((name) => !name.startsWith(TYPE_PREFIX))),
     ]);
     expect(JSON.parse(stdout)).toEqual(Object.fromEntries(expected));
   });

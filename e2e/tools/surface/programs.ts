@@ -15,7 +15,7 @@ export interface Manifest {
   readonly workspaces?: readonly string[];
   readonly scripts?: Readonly<Record<string, string>>;
   readonly bin?: Readonly<Record<string, string>>;
-  readonly exports?: Readonly<Record<string, string | null>>;
+  readonly exports?: Readonly<Record<string, string>>;
 }
 
 export const manifestOf = (folder: string): Manifest =>

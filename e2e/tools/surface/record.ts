@@ -2,6 +2,9 @@
 // changes, writes nothing, and ends with exit code 1.
 
 import { CORRECTED_DEFAULTS } from "./corrected-defaults.ts";
+import { recordDeclarations } from "./declarations/records.ts";
+import { stableModules, takeDeclarations } from "./declarations/take-declarations.ts";
+import { manifestOf } from "./programs.ts";
 import { readSnapshot, writeSnapshot } from "./snapshot.ts";
 import { breakingChanges, withAdditions } from "./surface.ts";
 import { takeSurface } from "./take-surface.ts";
@@ -13,6 +16,8 @@ if (process.argv.length > 2) {
 const snapshot = readSnapshot();
 const current = await takeSurface();
 const changes = breakingChanges(snapshot, current, CORRECTED_DEFAULTS);
+if (changes.length === 0)
+  changes.push(...recordDeclarations(takeDeclarations(stableModules()), manifestOf(".").version));
 if (changes.length > 0) {
   console.error(changes.join("\n"));
   console.error("next: undo these changes, or see e2e/tools/surface/README.md");

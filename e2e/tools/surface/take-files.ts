@@ -1,20 +1,14 @@
-// What the checkout's files declare: CRDs, chart values, npm scripts, package exports, and the schemas of the files
+// What the checkout's files declare: CRDs, chart values, npm scripts, programs, and the schemas of the files
 // that users write. Schemas are imported through the package exports.
 
 import { existsSync, readdirSync } from "node:fs";
-import { dirname, join } from "node:path";
-import * as chaosBuilder from "@timecoin/chaos/plan/builder";
+import { join } from "node:path";
 import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
-import * as client from "@timecoin/operator/internal/client/client";
 import { GenesisFileSchema } from "@timecoin/protocol/genesis";
-import * as sdk from "@timecoin/sdk";
-import * as sdkFileStore from "@timecoin/sdk/file-store";
-import { Network } from "@timecoin/sdk/network";
 import * as backup from "@timecoin/sdk/node/backup";
 import { NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { EVENTS } from "@timecoin/sdk/node/subscription-schema";
-import * as sdkTesting from "@timecoin/sdk/testing";
 import { parse } from "yaml";
 import * as z from "zod";
 import { manifestOf, ROOT, readText } from "./programs.ts";
@@ -83,27 +77,9 @@ function* packageEntries(): Generator<NamedEntry> {
   const { scripts = {}, workspaces = [] } = manifestOf(".");
   for (const script of Object.keys(scripts)) yield [`packages npm run ${script}`, {}];
   for (const folder of workspaces) {
-    const { name, bin = {}, exports = {} } = manifestOf(folder);
+    const { name, bin = {} } = manifestOf(folder);
     for (const program of Object.keys(bin)) yield [`packages ${name} bin ${program}`, {}];
-    for (const [subpath, target] of Object.entries(exports)) {
-      if (target === null) continue;
-      if (existsSync(join(ROOT, folder, target.includes("*") ? dirname(target) : target)))
-        yield [`packages ${name}${subpath.slice(1)}`, {}];
-    }
   }
-  const documented = {
-    "@timecoin/client": client,
-    "@timecoin/node/chaos-builder": chaosBuilder,
-    "@timecoin/sdk": sdk,
-    "@timecoin/sdk/file-store": sdkFileStore,
-    "@timecoin/sdk/testing": sdkTesting,
-  };
-  for (const [name, module] of Object.entries(documented)) {
-    for (const [key, value] of Object.entries(module))
-      yield [`packages ${name} exports ${key}`, { type: typeof value }];
-  }
-  for (const method of Object.getOwnPropertyNames(Network.prototype))
-    yield [`packages @timecoin/sdk Network.${method}`, {}];
 }
 
 function zodEntries(name: string, schema: z.ZodType, io: Direction): Generator<NamedEntry> {
