@@ -3,7 +3,7 @@
 
 import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import type { VersionedMembers } from "@timecoin/protocol/types/versioned-members";
+import type { VersionedMembers } from "@timecoin/protocol/internal/types/versioned-members";
 
 export interface NodeExit {
   readonly code: number | null;

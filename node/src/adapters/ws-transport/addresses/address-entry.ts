@@ -1,6 +1,6 @@
 // One node id's entry in the address book: its address, who advertised it, and its dial history.
 
-import type { VersionedMembers } from "@timecoin/protocol/types/versioned-members";
+import type { VersionedMembers } from "@timecoin/protocol/internal/types/versioned-members";
 import type { PeerAddress } from "@timecoin/runtime/peer-address";
 
 /** What the configuration says of a peer that is dialled. */
