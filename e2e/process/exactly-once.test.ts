@@ -1,8 +1,6 @@
-// Payments through a proxy with seeded faults, by clients that are aborted, killed and run again
+// Payments through a proxy with seeded and scripted faults, by clients that are aborted, killed and run again
 // (e2e/tools/payments/README.md). The benchmark sdk.exactly-once is the long form.
 
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import * as sdk from "@timecoin/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { launchBrowser } from "../tools/browser.ts";
@@ -18,10 +16,34 @@ import {
   eventCounts,
   runTrials,
   type TrialRange,
-  type TrialResult,
 } from "../tools/payments/payment-trial.ts";
-import { bundleSdk, PLANTED_BUGS } from "../tools/payments/planted-bugs.ts";
+import { bundleSdk, clientWithBug, PLANTED_BUGS } from "../tools/payments/planted-bugs.ts";
+import { LOST_SEND, runScript, type Script } from "../tools/payments/scripted-trial.ts";
 import { startTrialNetwork, type TrialNetwork } from "../tools/payments/trial-network.ts";
+
+/** Every client runs these, because a few seeds may reach none of these results. */
+const BASIC_SCRIPTS: readonly (Script & { readonly results: readonly string[] })[] = [
+  {
+    hasIdempotencyKey: true,
+    steps: [{ action: "send", isKilled: true }],
+    results: ["killed", "final"],
+  },
+  {
+    hasIdempotencyKey: false,
+    steps: [{ action: "send", fault: "drop responses to submissions" }],
+    results: ["final"],
+  },
+  {
+    hasIdempotencyKey: false,
+    steps: [LOST_SEND, { action: "submit" }],
+    results: ["open", "final"],
+  },
+  {
+    hasIdempotencyKey: true,
+    steps: [LOST_SEND, { action: "cancel" }],
+    results: ["open", "cancelled"],
+  },
+];
 
 let network: TrialNetwork;
 let proxy: FaultProxy;
@@ -42,13 +64,26 @@ async function eventsOf(client: Client, range: TrialRange): Promise<readonly str
   return Object.keys(eventCounts(results));
 }
 
+/** Runs a script with a real client, which must pass every check. */
+async function eventsOfScript(
+  script: Script,
+  client: Client = inProcessClient(sdk, network),
+): Promise<readonly string[]> {
+  const { violations, events, log } = await runScript({ network, proxy, client }, script);
+  expect(violations, log.join("\n")).toEqual([]);
+  return events;
+}
+
+async function expectBasicResults(client: Client): Promise<void> {
+  const events = await Promise.all(BASIC_SCRIPTS.map((script) => eventsOfScript(script, client)));
+  expect(events).toEqual(BASIC_SCRIPTS.map(({ results }) => results));
+}
+
 it("pays once with the SDK, and every result is true", async () => {
-  const events = await eventsOf(inProcessClient(sdk, network), {
-    firstSeed: 1,
-    count: 250,
-    atOnce: 16,
-  });
-  const reached = ["final", "open", "cancelled", "killed", "built again", "two runs at once"];
+  const client = inProcessClient(sdk, network);
+  await expectBasicResults(client);
+  const events = await eventsOf(client, { firstSeed: 1, count: 96, atOnce: 16 });
+  const reached = ["final", "open", "killed", "two runs at once"];
   expect(events).toEqual(expect.arrayContaining([...FAULTS, ...reached]));
 });
 
@@ -57,25 +92,33 @@ it("pays once in Chromium, which repeats a request by itself", async () => {
   proxy.pages.set("/", { type: "text/html", text: "<!doctype html><title>Pay</title>" });
   proxy.pages.set("/sdk.js", { type: "text/javascript", text: await bundleSdk() });
   const client = browserClient(await browser.newContext(), proxy.url);
-  const events = await eventsOf(client, { firstSeed: 1_001, count: 12, atOnce: 3 });
+  await expectBasicResults(client);
+  const events = await eventsOf(client, { firstSeed: 1_001, count: 3, atOnce: 3 });
   expect(events).toContain("final");
 });
 
 it("pays once with time-cli", async () => {
-  const events = await eventsOf(cliClient(network), { firstSeed: 2_001, count: 12, atOnce: 4 });
+  const client = cliClient(network);
+  await expectBasicResults(client);
+  const events = await eventsOf(client, { firstSeed: 2_001, count: 3, atOnce: 3 });
   expect(events).toContain("final");
 });
 
-it.each(PLANTED_BUGS.map((bug, index) => ({ ...bug, index })))(
-  "catches a planted bug: $name",
-  async ({ edits, causes, bias, index }) => {
-    const file = join(network.directory, `planted-${index}.mjs`);
-    writeFileSync(file, await bundleSdk(edits));
-    const client = inProcessClient(await import(file), network);
-    const isCaught = ({ violations }: TrialResult) =>
-      causes.some((one) => violations.includes(one));
-    const range = { firstSeed: 10_000 * (index + 1), count: 900, atOnce: 16, onResult: isCaught };
-    const setup = { network, proxy, client, calmTimeoutMs: 3_000, bias };
-    expect((await runTrials(setup, range)).some(isCaught)).toBe(true);
+it.concurrent.each(PLANTED_BUGS)(
+  "passes the script that exposes a planted bug: $name",
+  async (bug) => {
+    expect(await eventsOfScript(bug.script)).toContain("final");
+    const client = await clientWithBug(bug, network);
+    const { violations, log } = await runScript({ network, proxy, client }, bug.script);
+    expect(violations, log.join("\n")).toContain(bug.violation);
   },
 );
+
+it.concurrent("builds a payment again after another process has spent its coin", async () => {
+  const steps = [LOST_SEND, "another process spends the coin"] as const;
+  expect(await eventsOfScript({ hasIdempotencyKey: true, steps })).toEqual([
+    "open",
+    "final",
+    "built again",
+  ]);
+});

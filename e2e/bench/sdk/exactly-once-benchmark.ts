@@ -1,20 +1,18 @@
 // sdk.exactly-once: the trials of e2e/process/exactly-once.test.ts with other seeds, and the SDK in this process.
 
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import * as sdk from "@timecoin/sdk";
 import { FaultProxy } from "../../tools/payments/fault-proxy.ts";
 import { inProcessClient } from "../../tools/payments/payment-clients.ts";
+import { type Verdict, VIOLATIONS, type Violation } from "../../tools/payments/payment-history.ts";
 import {
   describeFailure,
   eventCounts,
   runTrials,
   type TrialResult,
   type TrialSetup,
-  VIOLATIONS,
-  type Violation,
 } from "../../tools/payments/payment-trial.ts";
-import { bundleSdk, PLANTED_BUGS } from "../../tools/payments/planted-bugs.ts";
+import { clientWithBug, PLANTED_BUGS } from "../../tools/payments/planted-bugs.ts";
+import { runScript } from "../../tools/payments/scripted-trial.ts";
 import { startTrialNetwork } from "../../tools/payments/trial-network.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { exactly, type Figure, figure } from "../figure.ts";
@@ -23,7 +21,7 @@ const AT_ONCE = 30;
 const FIRST_SEED = 1_000_000;
 const REPORT_EVERY = 500;
 
-const violationFigure = (results: readonly TrialResult[], kind: Violation): Figure =>
+const violationFigure = (results: readonly Verdict[], kind: Violation): Figure =>
   figure(kind, results.filter(({ violations }) => violations.includes(kind)).length, exactly(0));
 
 async function withSetup<T>(use: (setup: TrialSetup) => Promise<T>): Promise<T> {
@@ -34,7 +32,7 @@ async function withSetup<T>(use: (setup: TrialSetup) => Promise<T>): Promise<T> 
 
 async function pay(setup: TrialSetup, say: Say, count: number): Promise<Measurement> {
   let done = 0;
-  const onResult = (result: TrialResult): undefined => {
+  const onResult = (result: TrialResult): void => {
     if (result.violations.length > 0) say(describeFailure(result));
     if (++done % REPORT_EVERY === 0) say(`${done} of ${count} payments`);
   };
@@ -63,16 +61,12 @@ export const EXACTLY_ONCE_BENCHMARK: Benchmark = {
   small: (say) =>
     withSetup(async (setup) => {
       const measured = await pay(setup, say, 10);
-      const [{ name, edits }] = PLANTED_BUGS;
-      const file = join(setup.network.directory, "planted.mjs");
-      writeFileSync(file, await bundleSdk(edits));
-      const client = inProcessClient(await import(file), setup.network);
-      const onResult = ({ violations }: TrialResult) => violations.includes("paid twice");
-      const range = { firstSeed: 10_000, count: 900, atOnce: 16, onResult };
-      const results = await runTrials({ ...setup, client, calmTimeoutMs: 3_000 }, range);
+      const [bug] = PLANTED_BUGS;
+      const client = await clientWithBug(bug, setup.network);
+      const verdict = await runScript({ ...setup, client }, bug.script);
       const control = {
-        fault: `the bug "${name}"`,
-        figure: violationFigure(results, "paid twice"),
+        fault: `the bug "${bug.name}"`,
+        figure: violationFigure([verdict], bug.violation),
       };
       return { ...measured, control };
     }),

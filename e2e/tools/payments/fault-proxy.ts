@@ -1,5 +1,5 @@
 // A proxy between clients and real nodes that does all that a network, a load balancer or a browser can do to a request,
-// and more. Each trial has a route of its own, whose seed chooses the faults.
+// and more. Each trial has a route of its own, whose seed or script chooses the faults.
 
 import { once } from "node:events";
 import { Agent, createServer, type ServerResponse } from "node:http";
@@ -23,7 +23,14 @@ export const FAULTS = [
   "lagging node",
   "other chain",
 ] as const;
-export type Fault = (typeof FAULTS)[number];
+type Fault = (typeof FAULTS)[number];
+
+/** A fault that leaves nothing to chance. It lasts for one call of a client. */
+export type ScriptedFault =
+  | "drop submissions"
+  | "drop responses to submissions"
+  | "deliver the first submission, and report a rejection"
+  | "switch to the other chain after the first request";
 
 const REJECTIONS = [
   "TX_CONFLICT",
@@ -68,8 +75,6 @@ export interface Connection {
 export class Route {
   /** Of the requests that meet a fault. */
   faultPermille = 0;
-  /** If set, every submission meets this fault until the faults end. */
-  submissionFault: Fault | undefined;
   /** Runs before a request is passed on. */
   beforeRequest: (method: string) => Promise<void> | void = () => undefined;
   /** The hex of every transaction that has left the client. */
@@ -83,6 +88,7 @@ export class Route {
   readonly #late: string[] = [];
   readonly #underWay = new Set<Promise<unknown>>();
   #detour = { url: "", requests: 0 };
+  #scripted: { readonly fault: ScriptedFault; requests: number } | undefined;
 
   constructor(
     random: SeededRandom,
@@ -100,7 +106,12 @@ export class Route {
 
   /** Ends the faults. Requests that were held back stay so. */
   heal(): void {
-    [this.faultPermille, this.submissionFault] = [0, undefined];
+    this.faultPermille = 0;
+  }
+
+  /** Sets the fault of the next call. */
+  script(fault: ScriptedFault | undefined): void {
+    this.#scripted = fault && { fault, requests: 0 };
   }
 
   /** Resolves when no submission is on its way to a node. */
@@ -122,17 +133,33 @@ export class Route {
     const { method, params } = request;
     const weight = params.hex === undefined ? 1 : SUBMISSION_WEIGHT;
     const isFaulty = this.#random.chance(Math.min(this.faultPermille * weight, 900));
-    const drawn = isFaulty ? pick(this.#random, FAULTS) : undefined;
-    const fault = (params.hex === undefined ? undefined : this.submissionFault) ?? drawn;
+    const fault = isFaulty ? pick(this.#random, FAULTS) : undefined;
     if (fault !== undefined) this.faults.push(fault);
     await this.beforeRequest(method);
     const late = this.#random.chance(200) ? this.#late.shift() : undefined;
     if (late !== undefined) await this.#forward(pick(this.#random, this.#urls.validators), late);
-    const reply = await (fault === undefined ? this.#pass(body) : this.#fail(fault, body, request));
+    const reply = await (fault === undefined
+      ? this.#followScript(body, request)
+      : this.#fail(fault, body, request));
     if (typeof reply === "string" && fault === undefined) this.#responses.set(method, reply);
     const code = typeof reply === "string" ? (/"code":"(\w+)"/.exec(reply)?.[1] ?? "ok") : reply;
     this.#log(`${method}${fault === undefined ? "" : ` (${fault})`}: ${code ?? "closed"}`);
     return reply;
+  }
+
+  /** Passes the request on, unless a scripted fault applies to it. */
+  async #followScript(body: string, request: RpcRequest): Promise<Reply> {
+    const scripted = this.#scripted;
+    if (scripted?.fault === "switch to the other chain after the first request")
+      return await (scripted.requests++ === 0
+        ? this.#pass(body)
+        : this.#forward(this.#urls.otherChain, body));
+    if (scripted === undefined || request.params.hex === undefined) return await this.#pass(body);
+    if (scripted.fault === "drop submissions") return undefined;
+    await this.#pass(body);
+    if (scripted.fault === "drop responses to submissions") return undefined;
+    this.#scripted = undefined;
+    return await this.#reject(body, request, "TX_CONFLICT");
   }
 
   #pass(body: string): Promise<string | undefined> {
@@ -160,12 +187,15 @@ export class Route {
     if (fault === "drop response") return undefined;
     if (fault === "HTTP error") return pick(random, STATUSES);
     if (fault === "return an earlier response") return this.#responses.get(request.method);
-    if (fault === "false rejection") {
-      const data = { code: pick(random, REJECTIONS), action: "", retryAfterMs: 50 };
-      return await this.#falsify(body, request, { error: { code: -26, message: "no", data } });
-    }
+    if (fault === "false rejection")
+      return await this.#reject(body, request, pick(random, REJECTIONS));
     await sleep(random.below(MAX_DELAY_MS));
     return fault === "repeat request" ? await this.#pass(body) : response;
+  }
+
+  #reject(body: string, request: RpcRequest, code: string): Promise<Reply> {
+    const data = { code, action: "", retryAfterMs: 50 };
+    return this.#falsify(body, request, { error: { code: -26, message: "no", data } });
   }
 
   /** Invents the response to the last call. The calls before it, in a batch, get true ones. */

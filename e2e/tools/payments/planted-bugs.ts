@@ -1,10 +1,14 @@
-// Builds of the SDK with one bug each. The trials must catch every one, or their silence would prove nothing.
+// Builds of the SDK with one bug each, and the script of faults that exposes each bug. They prove that the checks of the
+// trials can fail.
 
-import { readFile } from "node:fs/promises";
-import { basename } from "node:path";
+import { mkdtemp, readFile, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { BROWSER_BUILD } from "../../../scripts/packaging/browser-build.ts";
-import type { Bias, Violation } from "./payment-trial.ts";
+import { type Client, inProcessClient } from "./payment-clients.ts";
+import type { Violation } from "./payment-history.ts";
+import { LOST_SEND, type Script } from "./scripted-trial.ts";
+import type { TrialNetwork } from "./trial-network.ts";
 
 /** A file of the SDK, a text in it, and what replaces that. */
 type Edit = readonly [file: string, from: string, to: string];
@@ -12,10 +16,9 @@ type Edit = readonly [file: string, from: string, to: string];
 export interface PlantedBug {
   readonly name: string;
   readonly edits: readonly Edit[];
-  /** Any of these shows it. */
-  readonly causes: readonly Violation[];
-  /** For a bug that only one trial in hundreds shows. Timing decides which, so no seed shows it reliably. */
-  readonly bias?: Bias;
+  readonly script: Script;
+  /** What the bug causes under that script. */
+  readonly violation: Violation;
 }
 
 export const PLANTED_BUGS: readonly [PlantedBug, ...PlantedBug[]] = [
@@ -28,21 +31,33 @@ export const PLANTED_BUGS: readonly [PlantedBug, ...PlantedBug[]] = [
         `$& if (/^TX_|^MEMPOOL_/.test(codeOf(refusal) ?? "")) return { status: "conflict", conflictTxid: "0".repeat(64), conflictHeight: 0 };`,
       ],
     ],
-    causes: ["paid twice"],
+    script: {
+      hasIdempotencyKey: false,
+      steps: [{ action: "send", fault: "deliver the first submission, and report a rejection" }],
+    },
+    violation: "paid twice",
   },
   {
     name: "a run ignores the transaction that an earlier run has saved",
     edits: [
       ["make-payment.ts", "const state = this.#state;", "const state = this.#own && this.#state;"],
     ],
-    causes: ["paid twice"],
+    script: {
+      hasIdempotencyKey: true,
+      steps: [
+        { action: "send", fault: "drop responses to submissions", triesOnce: true },
+        { action: "send" },
+      ],
+    },
+    violation: "paid twice",
   },
   {
     name: "a payment that no node was seen to accept is reported as not paid",
     edits: [
       ["payment-errors.ts", "{ details, cause: problem }", "{ details: wasSeen ? details : {} }"],
     ],
-    causes: ["untrue result"],
+    script: { hasIdempotencyKey: false, steps: [LOST_SEND] },
+    violation: "untrue result",
   },
   {
     name: "a cancellation counts as soon as it is signed",
@@ -53,17 +68,23 @@ export const PLANTED_BUGS: readonly [PlantedBug, ...PlantedBug[]] = [
         "$& return { conflictTxid: txid, conflictHeight: 0 };",
       ],
     ],
-    causes: ["untrue result"],
-    // Both the payment and its cancellation must be lost on their way.
-    bias: { submissionFault: "drop request", cancelPermille: 1_000 },
+    script: {
+      hasIdempotencyKey: false,
+      steps: [LOST_SEND, { action: "cancel", fault: "drop submissions", triesOnce: true }],
+    },
+    violation: "untrue result",
   },
   {
     name: "the network is checked only when a node is first used",
     edits: [
-      ["network-client.ts", "guard.requireNetwork(name, chain);", ""],
+      ["network-client.ts", "genesisHash === this.#genesisHash", "true"],
       ["draft-transfer.ts", "pinned !== undefined && pinned !== chain.genesisHash", "false"],
     ],
-    causes: ["wrong network"],
+    script: {
+      hasIdempotencyKey: false,
+      steps: [{ action: "send", fault: "switch to the other chain after the first request" }],
+    },
+    violation: "wrong network",
   },
 ];
 
@@ -93,4 +114,10 @@ export async function bundleSdk(edits: readonly Edit[] = []): Promise<string> {
   const missed = edits.find((edit) => !applied.has(edit));
   if (missed !== undefined) throw new Error(`${missed[0]} no longer has "${missed[1]}"`);
   return outputFiles[0]?.text ?? "";
+}
+
+export async function clientWithBug({ edits }: PlantedBug, network: TrialNetwork): Promise<Client> {
+  const file = join(await mkdtemp(join(network.directory, "planted-")), "sdk.mjs");
+  await writeFile(file, await bundleSdk(edits));
+  return inProcessClient(await import(file), network);
 }
