@@ -1,6 +1,6 @@
 // Where the fixtures of the releases are (fixtures/README.md), and what is known of a stored devnet.
 
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import type { KubeJson } from "../tools/network/kube-access.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
@@ -31,6 +31,21 @@ export interface DevnetFacts extends ChainFacts {
   readonly waitingTxid: string;
   /** Absent for the rules-1 build, which has neither wallets nor an SDK. */
   readonly clients?: ClientFacts;
+  /** From 0.2.0 on: the chain and the last signature that the signer of the third node reported. */
+  readonly remoteSigner?: { readonly genesisHash: unknown; readonly last: unknown };
+  /** From 0.2.0 on: the arguments of `time-cli send` with an idempotency key, for a final payment and an open one. */
+  readonly keyedPayments?: readonly KeyedPayment[];
+}
+
+export interface KeyedPayment {
+  readonly args: readonly string[];
+  readonly txid: string;
+}
+
+/** A payment in the backup that the operator has made. It is the only one to this receiver. */
+export interface BucketFacts {
+  readonly receiver: string;
+  readonly amount: string;
 }
 
 /** What wallets and programs had stored when the devnet stopped. */
@@ -48,7 +63,7 @@ export interface ClientFacts {
     readonly rest: readonly string[];
   };
   /** The arguments of `send-to-address` with which the first node's wallet paid, and that payment. */
-  readonly request: { readonly args: readonly string[]; readonly txid: string };
+  readonly request: KeyedPayment;
 }
 
 export const WALLET = ["my.wallet", "--passphrase-file", "passphrase"] as const;
@@ -61,6 +76,10 @@ export const fixturePaths = (release: string) => ({
   devnet: fromRoot("fixtures", release, "devnet.tar.gz"),
   facts: fromRoot("fixtures", release, "devnet-facts.json"),
   resources: fromRoot("fixtures", release, "resources.json.gz"),
+  signers: fromRoot("fixtures", release, "signers.json.gz"),
+  consortium: fromRoot("fixtures", release, "consortium.json.gz"),
+  bucket: fromRoot("fixtures", release, "bucket.tar.gz"),
+  bucketFacts: fromRoot("fixtures", release, "bucket-facts.json"),
 });
 
 /** All but the first. */
@@ -69,8 +88,14 @@ export const releases = (): readonly string[] =>
     .filter((entry) => entry.isDirectory() && entry.name !== FIRST_RELEASE)
     .map(({ name }) => name);
 
+function objectsIn(recording: string): readonly KubeJson[] {
+  const text = gunzipSync(readFileSync(recording)).toString();
+  return (JSON.parse(text) as { readonly objects: readonly KubeJson[] }).objects;
+}
+
+/** From all recordings of the release. */
 export function customResourcesOf(release: string): readonly KubeJson[] {
-  const text = gunzipSync(readFileSync(fixturePaths(release).resources)).toString();
-  const { objects } = JSON.parse(text) as { readonly objects: readonly KubeJson[] };
+  const { resources, signers, consortium } = fixturePaths(release);
+  const objects = [resources, ...[signers, consortium].filter(existsSync)].flatMap(objectsIn);
   return objects.filter(({ apiVersion }) => String(apiVersion).startsWith("timecoin.dev/"));
 }

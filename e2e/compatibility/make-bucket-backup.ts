@@ -1,15 +1,13 @@
 // Makes fixtures/bucket-backup-1.tar.gz: the objects of a backup in a bucket, of the chain in rules-2-backup.tar.gz.
 
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync } from "node:fs";
 import { openRepository } from "@timecoin/node/internal/backup/bucket-options";
 import { createBackup } from "@timecoin/node/internal/backup/create";
-import { disposableFolder } from "../tools/cluster/cache.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
 import { serveChain } from "../tools/processes/served-chain.ts";
 import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
+import { packBucket } from "./bucket-archive.ts";
 
 const BUCKET = "backups";
 const archive = fromRoot("fixtures", "bucket-backup-1.tar.gz");
@@ -17,7 +15,6 @@ if (existsSync(archive)) throw new Error(`${archive} exists, and a fixture is ne
 
 await using store = await Seaweed.start({ weed: await ensureSeaweed(new Progress()) });
 await using chain = await serveChain("fixtures/rules-2-backup.tar.gz");
-using folder = disposableFolder("bucket-fixture");
 await store.createBucket(BUCKET);
 const { signal } = new AbortController();
 const flags = { bucket: `s3://${BUCKET}`, endpoint: store.url, genesisHash: chain.genesisHash };
@@ -29,8 +26,4 @@ await createBackup(repository, {
   note: "a note\n",
   partBytes: 20_000,
 });
-for (const key of await store.keys(BUCKET)) {
-  mkdirSync(dirname(join(folder.path, key)), { recursive: true });
-  writeFileSync(join(folder.path, key), await store.read(BUCKET, key));
-}
-await run("tar", ["-czf", archive, "-C", folder.path, chain.genesisHash], { timeoutMs: 60_000 });
+await packBucket(store, BUCKET, archive);

@@ -1,19 +1,22 @@
 // Makes a stopped devnet with the command lines and the SDK of a checkout, and notes what they reported.
 // It has two validators of the genesis and one that joined, so no block is decided unless all three sign.
+// The one that joined has its key in a signer.
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
+import { basename, join } from "node:path";
 import { adminUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import type * as Sdk from "@timecoin/sdk";
 import { parse, stringify } from "yaml";
 import type { LocalNode } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { CheckoutDevnet, WAIT_MS } from "./checkout-devnet.ts";
-import { type ClientFacts, type DevnetFacts, WALLET } from "./fixtures.ts";
+import { DevnetSigner, SIGNER_FILES } from "./devnet-signer.ts";
+import { type ClientFacts, type DevnetFacts, type KeyedPayment, WALLET } from "./fixtures.ts";
+import { importFrom } from "./other-checkout.ts";
 
 /** Below the ports that devnets choose: the saved addresses of peers must not lead to the nodes of another test. */
-const BASE_PORT = 23_100;
+const BASE_PORT = 23_200;
+const SIGNER_PORT = BASE_PORT + 6;
 const TEN_YEARS_SECONDS = 10 * 365 * 86_400;
 
 interface Config {
@@ -25,24 +28,28 @@ interface Config {
 }
 
 class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
+  readonly #signer = new DevnetSigner(this.directory, SIGNER_PORT);
+
   async make(): Promise<DevnetFacts> {
     try {
       const flags = `-n 2 --block-interval 1500 --base-port ${BASE_PORT}`;
       const addresses = await this.begin(flags, () => this.nodes[0].waitForHeight(2, WAIT_MS));
       await this.#prepare();
+      await this.#startSigner();
       for (const node of this.nodes) node.start();
       await Promise.all(this.nodes.map((node) => node.waitForHeight(2, WAIT_MS)));
       const txids = [];
       for (const amount of ["12.5", "0.001"])
         txids.push(await this.pay(addresses[1] ?? "", amount));
       await this.#vote();
-      txids.push(await this.pay(addresses[1] ?? "", "7"));
+      const final = await this.#payWithKey(addresses[1] ?? "", "7");
+      txids.push(final.txid);
       await this.#changeValidators();
       await this.#ban();
       const clients = await this.#useClients(addresses[1] ?? "");
-      return { ...(await this.#stop(addresses, txids)), clients };
+      return { ...(await this.#stop(addresses, txids, final)), clients };
     } finally {
-      await Promise.all(this.nodes.map((node) => node.end("SIGKILL")));
+      await Promise.all([...this.nodes, this.#signer].map((each) => each.end("SIGKILL")));
     }
   }
 
@@ -52,12 +59,7 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
     const configOf = (name: string) =>
       parse(readFileSync(path(`${name}/config.yaml`), "utf8")) as Config;
     mkdirSync(path("node-3"));
-    for (const file of [
-      "node-1/next-key",
-      "node-3/validator-key",
-      "node-3/node-key",
-      "node-1/wallet-key",
-    ])
+    for (const file of ["node-1/next-key", "node-3/node-key", "node-1/wallet-key"])
       await this.timeCli("keys", "generate", `${file}.json`);
     const first = configOf("node-1");
     first.keys["nextValidatorKeyFile"] = "next-key.json";
@@ -68,8 +70,38 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
     third.p2p = { ...third.p2p, host, advertise: `${host}:${p2pPort}` };
     third.rpc = { ...third.rpc, host };
     third.ops = { ...third.ops, host };
+    third.keys["validatorKeyFile"] = basename(SIGNER_FILES.reference);
     delete third.admin;
     writeFileSync(path("node-3/config.yaml"), stringify(third));
+  }
+
+  async #startSigner(): Promise<void> {
+    const { identity, admin, key, reference } = SIGNER_FILES;
+    mkdirSync(join(this.directory, "signer"));
+    for (const file of [identity, admin, key]) await this.timeCli("keys", "generate", file);
+    this.#signer.start(join(this.checkout, "node/src/timed.ts"));
+    const write = ["signer", "key", ...this.#signer.adminFlags, "--out", reference];
+    await waitFor("the signer responds", WAIT_MS, async () => ({
+      done: await this.program("time-cli", write),
+    }));
+  }
+
+  /** Pays with an idempotency key, so `time-cli` leaves a record of the payment beside the account's key. */
+  async #payWithKey(
+    address: string,
+    amount: string,
+    ...more: readonly string[]
+  ): Promise<KeyedPayment> {
+    const args = [
+      address,
+      amount,
+      "--key",
+      "accounts/account-1.json",
+      "--idempotency-key",
+      `order of ${amount}`,
+    ];
+    const { txid = "" } = await this.timeCli("send", ...args, ...more);
+    return { args, txid };
   }
 
   /** One change takes effect, and another keeps an open approval. */
@@ -109,8 +141,7 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
     const { txid = "" } = await this.timeCli("send-to-address", ...args, ...this.#admin());
     await first.rpc("waitfortransaction", [txid, 20_000]);
 
-    const sdkUrl = pathToFileURL(join(this.checkout, "packages/sdk/src/index.ts"));
-    const sdk = (await import(sdkUrl.href)) as typeof Sdk;
+    const sdk = await importFrom<typeof Sdk>(this.checkout, "packages/sdk/src/index.ts");
     const network = await sdk.connect(rpcUrlOf(first.plan));
     const key = sdk.parseKey(readFileSync(join(this.directory, "accounts/account-2.json"), "utf8"));
     const prepared = await network.prepare({ from: key, to: testnetAddress, amount: "1.5" });
@@ -130,7 +161,7 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
   }
 
   async #changeValidators(): Promise<void> {
-    const request = (verb: string, node: string, ...more: readonly string[]) =>
+    const request = (verb: string, keyFile: string, ...more: readonly string[]) =>
       this.timeCli(
         "validator",
         verb,
@@ -139,12 +170,12 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
         "--max-fee",
         "100",
         "--validator-key",
-        `${node}/validator-key.json`,
+        keyFile,
         ...more,
       );
-    await request("rotate", "node-1", "--new-key", "node-1/next-key.json");
-    await request("register", "node-3", "--node-key", "node-3/node-key.json");
-    await request("ready", "node-3");
+    await request("rotate", "node-1/validator-key.json", "--new-key", "node-1/next-key.json");
+    await request("register", SIGNER_FILES.key, "--node-key", "node-3/node-key.json");
+    await request("ready", SIGNER_FILES.key);
     const [first] = this.nodes;
     await waitFor("three validators sign", WAIT_MS, async () => {
       const height = await first.rpc<number>("getblockcount");
@@ -165,7 +196,11 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
   }
 
   /** The first node stops last, with a payment that can no longer become final. */
-  async #stop(addresses: readonly string[], txids: readonly string[]): Promise<DevnetFacts> {
+  async #stop(
+    addresses: readonly string[],
+    txids: readonly string[],
+    final: KeyedPayment,
+  ): Promise<DevnetFacts> {
     const [first, ...others] = this.nodes;
     const signers = await Promise.all(
       this.nodes.map(async (node) => {
@@ -174,7 +209,9 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
       }),
     );
     for (const node of others) await node.end("SIGTERM");
-    const waitingTxid = await this.pay(addresses[1] ?? "", "3", "--no-wait");
+    const signer = await this.timeCli("signer", "status", ...this.#signer.adminFlags);
+    await this.#signer.end("SIGTERM");
+    const open = await this.#payWithKey(addresses[1] ?? "", "3", "--no-wait");
     const { height, genesisHash } = await first.answer();
     const answers = await this.responses([
       ["getvalidators"],
@@ -196,7 +233,9 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
       height,
       blockHash,
       signers,
-      waitingTxid,
+      waitingTxid: open.txid,
+      remoteSigner: { genesisHash: signer["genesisHash"], last: signer["last"] },
+      keyedPayments: [final, open],
       answers,
     };
   }

@@ -1,26 +1,25 @@
-// Records what the operator of a checkout leaves in a real cluster: custom resources of every kind with their status,
-// the objects made for them, and the members' responses. All keys in the result are throwaway keys.
+// Records three networks with custom resources of every kind: among them a vote, an experiment and tasks.
 
-import { ensureCluster } from "../tools/cluster/cluster.ts";
 import { Faucet } from "../tools/network/faucet.ts";
-import { KubeAccess, type KubeJson } from "../tools/network/kube-access.ts";
+import type { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../tools/network/operator-release.ts";
-import { Progress } from "../tools/progress.ts";
-import { installOperatorOf } from "./other-checkout.ts";
+import { fixturePaths } from "./fixtures.ts";
+import {
+  API_VERSION,
+  deleteNamespace,
+  emptyNamespace,
+  type InstalledRelease,
+  untilAtRest,
+  WAIT_MS,
+  writeRecording,
+} from "./recording.ts";
 
-const NAMESPACE = "fixture";
-const WAIT_MS = 480_000;
-const API_VERSION = "timecoin.dev/v1alpha1";
-const KINDS = [
-  "timecoinnetworks,timecoinnodes,timecoingroups,timecointasks,timecoinchaos,timecoinkeyreservations",
-  "statefulsets,deployments,pods,persistentvolumeclaims,secrets,configmaps,services,serviceaccounts",
-  "poddisruptionbudgets,networkpolicies,ingresses",
-].join(",");
-
-/** Together they use every builder of pods, and the ports of both kinds of profile. */
+/** Together they have members of every role, a faucet, and the ports of both kinds of profile. */
 function networkSpecs(faucet: Faucet): Readonly<Record<string, object>> {
-  const create = { faultInjection: true, allocations: faucet.allocations("1000") };
+  // A vote takes effect after a number of blocks, so they come faster than by default.
+  const pace = { blockInterval: "500ms", emptyBlockInterval: "500ms" };
+  const create = { ...pace, faultInjection: true, allocations: faucet.allocations("1000") };
   return {
     busy: {
       chain: { id: "busy-1", profile: "Devnet", genesis: { create } },
@@ -30,7 +29,7 @@ function networkSpecs(faucet: Faucet): Readonly<Record<string, object>> {
     },
     plain: {
       chain: { id: "plain-1", profile: "Mainnet" },
-      validators: { replicas: 4 },
+      validators: { replicas: 1, allowNoFaultTolerance: true },
     },
     shaped: {
       chain: { id: "shaped-1", profile: "Testnet" },
@@ -58,19 +57,14 @@ function networkSpecs(faucet: Faucet): Readonly<Record<string, object>> {
   };
 }
 
-export async function makeResources(checkout: string): Promise<object> {
-  const progress = new Progress();
-  const cluster = await ensureCluster({ yes: true, progress });
-  const product = await installOperatorOf(checkout, cluster, progress);
-  const kube = new KubeAccess(cluster, NAMESPACE);
-  await kube.ensureNamespace();
-  const networks = await progress.step("fixture", "running networks", () => run(kube, product));
-  const recording = { objects: await objectsIn(kube), members: await responsesOf(networks) };
-  await kube.run(["delete", "namespace", NAMESPACE], { timeoutMs: WAIT_MS });
-  return recording;
+export async function makeResources({ release, cluster, image }: InstalledRelease): Promise<void> {
+  const kube = await emptyNamespace(cluster, "fixture");
+  await run(kube, image);
+  await writeRecording(kube, fixturePaths(release).resources);
+  await deleteNamespace(kube);
 }
 
-async function run(kube: KubeAccess, image: InstalledProduct): Promise<readonly NetworkHandle[]> {
+async function run(kube: KubeAccess, image: InstalledProduct): Promise<void> {
   const create = (kind: string, name: string, spec: object) =>
     kube.apply({ apiVersion: API_VERSION, kind, metadata: { name }, spec });
   const wait = (object: string, condition: string) =>
@@ -107,47 +101,9 @@ async function run(kube: KubeAccess, image: InstalledProduct): Promise<readonly 
     await create("TimeCoinTask", name, { networkRef, ...spec });
     await wait(`tct/${name}`, "condition=Succeeded");
   }
-  const networks = specs.map(([name]) => new NetworkHandle(kube, name));
-  for (const network of networks) {
-    await network.waitForCondition("Ready", "True", WAIT_MS);
-    await network.waitForRest(WAIT_MS);
-  }
+  for (const [name] of specs) await untilAtRest(new NetworkHandle(kube, name));
   // Left unapproved: a plan must outlive the operator that made it.
   const restore = { action: "Restore", member: "val-2", source: "Backup", backup };
   await create("TimeCoinTask", "restore", { networkRef, ...restore });
   await wait("tct/restore", "jsonpath={.status.plan}");
-  return networks;
-}
-
-async function objectsIn(kube: KubeAccess): Promise<readonly KubeJson[]> {
-  const { stdout } = await kube.run(["get", KINDS, "--show-managed-fields", "-o", "json"]);
-  const isOurs = (object: KubeJson): boolean =>
-    object["kind"] === "TimeCoinKeyReservation"
-      ? JSON.stringify(object.spec).includes(`"${NAMESPACE}"`)
-      : object["apiVersion"] === API_VERSION ||
-        Object.keys(object.metadata.labels ?? {}).some((name) => name.startsWith("timecoin.dev/"));
-  return (JSON.parse(stdout) as { items: readonly KubeJson[] }).items.filter(isOurs);
-}
-
-/** By pod: the body of /status, and the responses to the RPC requests that a reconcile makes. */
-async function responsesOf(networks: readonly NetworkHandle[]): Promise<object> {
-  const responses: Record<string, object> = {};
-  for (const network of networks) {
-    const port = network.name === "plain" ? 24000 : 24100;
-    const call = (method: string, ...params: readonly unknown[]) =>
-      network.kube.rpc(network.name, port + 1, method, params);
-    const path = "jsonpath={.status.faucet.address}";
-    const { stdout: faucet } = await network.kube.run(["get", `tcn/${network.name}`, "-o", path]);
-    const rpc = {
-      ...(faucet === "" ? {} : { getbalance: await call("getbalance", faucet) }),
-      getrules: await call("getrules"),
-      getvalidators: await call("getvalidators"),
-      getblockhash: await call("getblockhash", 1),
-    };
-    for (const { metadata } of await network.pods()) {
-      const body = await network.kube.proxyGet(`pods/${metadata.name}:${port + 3}`, "/status");
-      responses[metadata.name] = { status: JSON.parse(body) as unknown, rpc };
-    }
-  }
-  return responses;
 }

@@ -25,7 +25,7 @@ export function clockAt(nowMs: number): string {
 
 /** The fixture's own ports may be taken. */
 export const addressFlags = ({ host, p2pPort, rpcPort, opsPort }: NodePlan): readonly string[] => [
-  ...["p2p", "rpc", "ops"].map((listener) => `--${listener}-host=${host}`),
+  ...["p2p", "rpc", "ops", "admin"].map((listener) => `--${listener}-host=${host}`),
   `--p2p-port=${p2pPort}`,
   `--p2p-advertise=${host}:${p2pPort}`,
   `--rpc-port=${rpcPort}`,

@@ -9,8 +9,10 @@ import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
 import { connect } from "@timecoin/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { DevnetSigner, SIGNER_FILES } from "../compatibility/devnet-signer.ts";
 import { type DevnetFacts, fixturePaths, releases, WALLET } from "../compatibility/fixtures.ts";
 import { addressFlags, clockAt, YEAR_MS } from "../compatibility/stored-devnet.ts";
+import { freePort } from "../tools/processes/free-port.ts";
 import { LocalNode, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 import { run } from "../tools/run-command.ts";
 import { waitFor } from "../tools/wait-for.ts";
@@ -26,11 +28,18 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
   let claim: PortClaim;
   let first: LocalNode;
   let others: readonly LocalNode[] = [];
+  let signer: DevnetSigner | undefined;
 
   async function program(entry: string, ...args: readonly string[]): Promise<string> {
     const options = { cwd: directory, timeoutMs: WAIT_MS, allowFailure: true };
     const { stdout, stderr } = await run(process.execPath, [clock, entry, ...args], options);
     return stdout + stderr;
+  }
+
+  async function cli(...args: readonly string[]): Promise<unknown> {
+    const all = [clock, TIME_CLI, "--json", "-r", rpcUrlOf(first.plan), ...args];
+    const { stdout } = await run(process.execPath, all, { cwd: directory, timeoutMs: WAIT_MS });
+    return JSON.parse(stdout);
   }
 
   beforeAll(async () => {
@@ -43,6 +52,7 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
   });
   afterAll(async () => {
     await Promise.all([first, ...others].map((node) => node.end("SIGKILL")));
+    await signer?.end("SIGKILL");
     rmSync(directory, { recursive: true, force: true });
     claim.release();
   });
@@ -101,6 +111,23 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
     expect(await first.rpc("getrawmempool")).toEqual([facts.waitingTxid]);
   });
 
+  it.each(facts.remoteSigner === undefined ? [] : [facts.remoteSigner])(
+    "has a signer that remembers its chain and its last signature",
+    async (reported) => {
+      signer = new DevnetSigner(directory, await freePort());
+      signer.start(clock, TIMED);
+      const ask = ["signer", "status", ...signer.adminFlags];
+      const status = await waitFor("the signer responds", WAIT_MS, async () => ({
+        done: await cli(...ask),
+      }));
+      expect(status).toMatchObject(reported);
+      // The third node must find the signer on its new port.
+      const path = join(directory, SIGNER_FILES.reference);
+      const reference = JSON.parse(readFileSync(path, "utf8")) as object;
+      writeFileSync(path, JSON.stringify({ ...reference, signer: signer.address }));
+    },
+  );
+
   it("continues with every sign state, and the payment that waited becomes final", async () => {
     const { nodeId } = (await first.answer()).self;
     const peer = `--p2p-peers=${nodeId}@${first.plan.host}:${first.plan.p2pPort}`;
@@ -115,13 +142,14 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
     expect(waited).toMatchObject({ finality: { final: true } });
   });
 
-  describe.each(facts.clients === undefined ? [] : [facts.clients])("its clients", (clients) => {
-    async function cli(...args: readonly string[]): Promise<unknown> {
-      const all = [clock, TIME_CLI, "--json", "-r", rpcUrlOf(first.plan), ...args];
-      const { stdout } = await run(process.execPath, all, { cwd: directory, timeoutMs: WAIT_MS });
-      return JSON.parse(stdout);
-    }
+  it.each(facts.keyedPayments ?? [])(
+    "does not pay again for the idempotency key $args.5",
+    async ({ args, txid }) => {
+      expect(await cli("send", ...args)).toMatchObject({ txid, status: "final" });
+    },
+  );
 
+  describe.each(facts.clients === undefined ? [] : [facts.clients])("its clients", (clients) => {
     it("continue after a stored cursor, and submit a prepared payment", async () => {
       const { follower, prepared } = clients;
       const network = await connect(rpcUrlOf(first.plan));

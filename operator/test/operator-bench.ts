@@ -68,6 +68,8 @@ export class Crash extends Error {}
 /** Overrides for objects recorded from a real cluster. */
 export interface BenchOptions {
   readonly namespace?: string;
+  readonly operatorClass?: string;
+  readonly operatorNamespace?: string;
   readonly probe?: NodeProbe;
   readonly epochMs?: () => number;
 }
@@ -100,6 +102,8 @@ export class OperatorBench {
   /** By factory. As in production, a controller lives as long as its operator. */
   #controllers = new WeakMap<object, Reconcile>();
   readonly #namespace: string;
+  readonly #operatorClass: string;
+  readonly #operatorNamespace: string;
   readonly #probe: NodeProbe;
   readonly #epochMs: () => number;
 
@@ -107,6 +111,8 @@ export class OperatorBench {
     this.fake = fake;
     this.cluster = new FakeCluster(fake);
     this.#namespace = options.namespace ?? NAMESPACE;
+    this.#operatorClass = options.operatorClass ?? "default";
+    this.#operatorNamespace = options.operatorNamespace ?? "timecoin-system";
     this.#probe = options.probe ?? this.cluster;
     this.#epochMs = options.epochMs ?? (() => Date.now());
     [this.#reflectors, this.#options] = this.#operator();
@@ -353,8 +359,8 @@ export class OperatorBench {
         }),
         events: { record: (event) => this.events.push(event) },
         observer: { planned: () => undefined, forgotten: () => undefined },
-        operator: { namespace: "timecoin-system", clusterDomain: "cluster.local" },
-        operatorClass: "default",
+        operator: { namespace: this.#operatorNamespace, clusterDomain: "cluster.local" },
+        operatorClass: this.#operatorClass,
         isPossessed: verifyPossessionNative,
         connectSigner: this.cluster.signers.connect,
         randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),

@@ -18,6 +18,7 @@ import { type Ownership, SEPARATOR } from "./fake-apiserver/managed-fields.ts";
 import { OperatorBench } from "./operator-bench.ts";
 
 const FIXTURES = new URL("../../fixtures/", import.meta.url);
+const EXTENSION = ".json.gz";
 const TIMEOUT_MS = 60_000;
 
 interface MemberResponses {
@@ -32,16 +33,17 @@ export interface Recording {
   readonly members: Readonly<Record<string, MemberResponses>>;
 }
 
-export const RELEASES: readonly string[] = readdirSync(FIXTURES, { withFileTypes: true })
-  .filter(
-    (entry) =>
-      entry.isDirectory() &&
-      readdirSync(new URL(`${entry.name}/`, FIXTURES)).includes("resources.json.gz"),
-  )
-  .map(({ name }) => name);
+/** Each is named by its release and its file, such as `RELEASE/signers`. */
+export const RECORDINGS: readonly string[] = readdirSync(FIXTURES, {
+  recursive: true,
+  encoding: "utf8",
+})
+  .filter((path) => path.endsWith(EXTENSION))
+  .map((path) => path.slice(0, -EXTENSION.length))
+  .toSorted();
 
-export function recordingOf(release: string): Recording {
-  const packed = readFileSync(new URL(`${release}/resources.json.gz`, FIXTURES));
+export function recordingOf(name: string): Recording {
+  const packed = readFileSync(new URL(name + EXTENSION, FIXTURES));
   return JSON.parse(gunzipSync(packed).toString("utf8")) as Recording;
 }
 
@@ -61,8 +63,16 @@ export async function replay({ objects, members }: Recording): Promise<RecordedC
   const recordedAtMs = Math.min(
     ...Object.values(members).map(({ status }) => status.lastCommitAtMs),
   );
+  const network = objects.find(({ kind }) => kind === "TimeCoinNetwork");
+  const namespace = network?.metadata.namespace ?? "";
+  const operatorClass = textIn(network?.spec, "operatorClass");
   const bench = await OperatorBench.start({
-    namespace: pods[0]?.metadata.namespace ?? "",
+    namespace,
+    // A party of the consortium has its own operator, in the namespace of its network.
+    ...(network?.spec?.["consortium"] !== undefined && {
+      operatorClass,
+      operatorNamespace: namespace,
+    }),
     probe: probeOf(servers),
     epochMs: () => recordedAtMs,
   });

@@ -18,7 +18,7 @@ import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
 import { podFactsOf, textIn } from "../src/observe/object-facts.ts";
 import {
-  RELEASES,
+  RECORDINGS,
   type RecordedCluster,
   type Recording,
   recordingOf,
@@ -58,8 +58,15 @@ function withoutFirstPods({ objects, members }: Recording): Recording {
   return { members, objects: objects.map((each) => (hasInit(each) ? replaced(each) : each)) };
 }
 
-it.each(RELEASES)("of the pods of %s, those with --init are replaced in turn", async (release) => {
-  const recording = recordingOf(release);
+/** Releases before 0.2.0 started each validator for the first time with --init. */
+const WITH_INIT = RECORDINGS.filter((source) => recordingOf(source).objects.some(hasInit));
+
+it("finds pods with --init in the recordings of two releases", () => {
+  expect(WITH_INIT).toHaveLength(2);
+});
+
+it.each(WITH_INIT)("of the pods of %s, those with --init are replaced in turn", async (source) => {
+  const recording = recordingOf(source);
   const cluster = await replay(recording);
   const { bench } = cluster;
   const firstPods = recording.objects.filter(hasInit).map(({ metadata }) => metadata.name);
@@ -75,11 +82,17 @@ it.each(RELEASES)("of the pods of %s, those with --init are replaced in turn", a
     expect(metadata.labels).toMatchObject(NOT_BACKED_UP);
 });
 
-describe.each(RELEASES)("the custom resources of %s", (release) => {
-  const recording = withoutFirstPods(recordingOf(release));
+describe.each(RECORDINGS)("the custom resources of %s", (source) => {
+  const recording = withoutFirstPods(recordingOf(source));
   const recorded = (kind: string) => recording.objects.filter((each) => each.kind === kind);
+  // The recording `resources` has every kind. The others have no experiment, and may have no task.
+  const isExpected = (kind: string) =>
+    source.endsWith("/resources") ||
+    !["TimeCoinTask", "TimeCoinChaos", "TimeCoinGroup"].includes(kind) ||
+    recorded(kind).length > 0;
+  const schemas = Object.entries(SCHEMAS).filter(([kind]) => isExpected(kind));
 
-  it.each(Object.entries(SCHEMAS))("are read whole: %s", (kind, schema) => {
+  it.each(schemas)("are read whole: %s", (kind, schema) => {
     expect(recorded(kind)).not.toEqual([]);
     for (const { spec, status } of recorded(kind)) {
       const stored = status === undefined ? { spec } : { spec, status };
@@ -95,7 +108,7 @@ describe.each(RELEASES)("the custom resources of %s", (release) => {
     function expectKept(kind: string, part: (object: KubeObject) => unknown): void {
       const view = (objects: readonly KubeObject[]) =>
         Object.fromEntries(objects.map((each) => [each.metadata.name, part(each)]));
-      expect(recorded(kind)).not.toEqual([]);
+      if (isExpected(kind)) expect(recorded(kind)).not.toEqual([]);
       expect(view(all(kind))).toEqual(view(recorded(kind)));
     }
 
@@ -133,7 +146,7 @@ describe.each(RELEASES)("the custom resources of %s", (release) => {
         }));
     });
 
-    it("no member restarts: pod templates, their intent hashes and the pods are unchanged", () => {
+    it("no member or signer restarts: pod templates, their intent hashes and the pods are unchanged", () => {
       expectKept("StatefulSet", (each) => each.spec);
       expectKept("StatefulSet", intentOf);
       expectKept("Pod", ({ metadata }) => metadata.uid);
@@ -152,6 +165,13 @@ describe.each(RELEASES)("the custom resources of %s", (release) => {
         ({ status }) => NetworkStatusSchema.parse(status).chain?.genesisHash,
       );
       expect(bench.events.filter(({ type }) => type === "Warning")).toEqual([]);
+    });
+
+    it("each network reports the same last backup, signers and parties", () => {
+      expectKept("TimeCoinNetwork", ({ status }) => {
+        const { backup, signers, consortium } = NetworkStatusSchema.parse(status);
+        return { backup, signers, parties: consortium?.parties };
+      });
     });
 
     it("nothing that has finished runs again, and a plan that awaits approval keeps its hash", () => {

@@ -2,7 +2,7 @@
 // loses its namespace, and comes back by docs/incidents/restore.md. backup-growth.ts measures ten times the data.
 
 import { NetworkStatusSchema } from "@timecoin/operator/internal/api/network-status";
-import { docker } from "../../tools/cluster/docker.ts";
+import { bridgeAddress } from "../../tools/cluster/kind/bridge-address.ts";
 import { Faucet } from "../../tools/network/faucet.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
@@ -40,13 +40,6 @@ interface Trial {
   readonly faucet: Faucet;
   readonly receiver: string;
   readonly say: Say;
-}
-
-/** This machine's address on the bridge of the kind nodes, which only they and this machine reach. */
-async function bridgeAddress({ cluster }: KubeAccess): Promise<string> {
-  const format = "--format={{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}";
-  const inspect = ["inspect", format, `${cluster.name}-control-plane`];
-  return (await docker(inspect, { timeoutMs: WAIT_MS })).stdout.trim();
 }
 
 const statusOf = async (network: NetworkHandle) =>
@@ -183,7 +176,7 @@ async function measure(say: Say, size: Size): Promise<SmallRun> {
   demandKind("ops.backup serves its bucket on the bridge of a kind cluster");
   const weed = await ensureSeaweed(new Progress());
   const run = await onCluster("backed-up", async (kube, product) => {
-    await using store = await Seaweed.start({ weed, host: await bridgeAddress(kube) });
+    await using store = await Seaweed.start({ weed, host: await bridgeAddress(kube.cluster.name) });
     await store.createBucket(BUCKET);
     return await onKind(kube, product, { store, say }, size);
   });
