@@ -101,6 +101,16 @@ describe("run", () => {
     expect(seen.code).toBe("RUN_TIMEOUT");
   });
 
+  it("lets a silent program wait while there is progress, and gives the caller's next step when it ends", async () => {
+    let reads = 0;
+    const stages = async () => [`stage ${Math.min(++reads, 15)}`];
+    const options = { timeoutMs: 300, stages, failure: { code: "CLUSTER_NOT_READY" } } as const;
+    const seen = await failureOf(run(node, ["-e", "setInterval(() => 0, 1e6)"], options));
+    expect(seen.code).toBe("CLUSTER_NOT_READY");
+    // One timeout has at most ten reads.
+    expect(reads).toBeGreaterThanOrEqual(15);
+  });
+
   it("ends its programs when a signal ends this process", async () => {
     const child = join(folder, "child.pid");
     const grandchild = `require('fs').writeFileSync(${JSON.stringify(child)}, String(process.pid)); setInterval(() => 0, 1e6)`;

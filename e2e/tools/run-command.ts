@@ -7,6 +7,7 @@ import { createInterface } from "node:readline";
 import { execa, type Result } from "execa";
 import { type Failure, ToolingError } from "./coded-error.ts";
 import { TOOLING_ERRORS, type ToolingErrorCode } from "./tooling-errors.ts";
+import { type ReadStages, watchStages } from "./wait-for.ts";
 
 const maxCapturedCharacters = 16 * 1024 * 1024;
 const tailLines = 16;
@@ -23,6 +24,8 @@ export interface OutputLine {
 export interface RunOptions {
   /** The program is stopped after this long without output. That detects a hang, but allows a slow machine. */
   readonly timeoutMs: number;
+  /** For a program that waits silently, such as `kubectl wait`: a new stage counts like output. */
+  readonly stages?: ReadStages | undefined;
   readonly cwd?: string | undefined;
   /** Added to the environment of this process; `undefined` removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
@@ -65,7 +68,7 @@ export async function run(
   args: readonly string[],
   options: RunOptions,
 ): Promise<RunResult> {
-  const { logFile, timeoutMs, onLine } = options;
+  const { logFile, timeoutMs, stages, onLine } = options;
   if (logFile !== undefined) openLog(logFile, `$ ${command} ${args.join(" ")}\n`);
   const output =
     logFile === undefined ? "pipe" : (["pipe", { file: logFile, append: true }] as const);
@@ -83,6 +86,7 @@ export async function run(
     reject: false,
   });
   const timer = setTimeout(() => idle.abort(), timeoutMs);
+  using _watch = stages && watchStages(stages, timeoutMs, () => timer.refresh());
   const interrupt = (): void => void subprocess.kill("SIGINT");
   for (const stream of ["stdout", "stderr"] as const) {
     const input = subprocess[stream].on("data", () => timer.refresh());
@@ -92,7 +96,7 @@ export async function run(
   const result = await subprocess;
   clearTimeout(timer);
   const argv = [command, ...args];
-  if (result.isCanceled) throw timeout(command, timeoutMs);
+  if (result.isCanceled) throw timeout(argv, options);
   if (result.isMaxBuffer) throw failureOf(argv, options, "more output than 16 MiB");
   const { exitCode = 128, stdout, stderr } = result;
   if (result.failed && result.exitCode === undefined && !result.isTerminated) {
@@ -155,13 +159,14 @@ function notStarted(
   });
 }
 
-const timeout = (command: string, timeoutMs: number): ToolingError =>
-  new ToolingError({
-    code: "RUN_TIMEOUT",
-    thing: command,
-    place: process.cwd(),
-    reason: `no output for ${Math.round(timeoutMs / 1000)} s, stopped`,
-  });
+function timeout(argv: readonly string[], options: RunOptions): ToolingError {
+  const time = `${Math.round(options.timeoutMs / 1000)} s`;
+  // With stages, what hangs is the work that the program waits for, and the caller knows the next step.
+  if (options.stages !== undefined && options.failure !== undefined)
+    return failureOf(argv, options, `no progress for ${time}`);
+  const [thing = "", reason] = [argv[0], `no output for ${time}, stopped`];
+  return new ToolingError({ code: "RUN_TIMEOUT", thing, place: process.cwd(), reason });
+}
 
 function failureOf(
   argv: readonly string[],

@@ -4,13 +4,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Cluster } from "../cluster/cluster.ts";
+import { clusterStages } from "../cluster/cluster-stages.ts";
 import { type RunResult, run } from "../run-command.ts";
 import { blocksOf } from "./guides.ts";
 import { quoted, writeShellSetup } from "./shell-setup.ts";
 
 const PAGE = "consortium-tutorial";
-/** Longer than any wait of the page. */
-const TIMEOUT_MS = 660_000;
+/** Without progress. A party that has missed its turn to restart waits two minutes for the next one. */
+const TIMEOUT_MS = 300_000;
 
 /** As the page names them. */
 export const FOUNDERS = ["north", "east", "south", "west"] as const;
@@ -104,6 +105,7 @@ export class ConsortiumTutorial {
       env: { PREAMBLE: preamble.join("\n") },
       cwd: this.folder,
       timeoutMs: TIMEOUT_MS,
+      stages: clusterStages(this.cluster),
     });
   }
 

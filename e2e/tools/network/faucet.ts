@@ -18,7 +18,8 @@ import type { NetworkHandle } from "./network-handle.ts";
 const KEY = "key.json";
 /** 1,000,000 TIME, the faucet's whole balance: in effect no limit on the fee. */
 const MAX_FEE = 100_000_000_000_000n;
-const FINAL_MS = 20_000;
+/** Just below the time that a request through the API server may take. */
+const FINAL_MS = 55_000;
 const COINS = 24;
 
 interface Unspent {

@@ -3,6 +3,7 @@
 import { cpSync, globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { clusterStages } from "../cluster/cluster-stages.ts";
 import type { KubectlTarget } from "../cluster/kubectl.ts";
 import { programPath } from "../program-path.ts";
 import { run } from "../run-command.ts";
@@ -98,5 +99,6 @@ export async function runCommands(
   writeFileSync(script, `${lines.join("\n")}\n`, { mode: 0o755 });
   const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${block}`;
   const env = { BACKUP: "demo-backup-1", ...variables, PATH: `${folder}:${process.env["PATH"]}` };
-  return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
+  const stages = clusterStages(cluster, namespace);
+  return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs, stages })).stdout;
 }

@@ -3,11 +3,11 @@
 
 import { requestOf, resultOf } from "@timecoin/sdk/rpc-client";
 import type { Cluster } from "../cluster/cluster.ts";
+import { clusterStages, STALL_MS } from "../cluster/cluster-stages.ts";
 import { type KubectlTarget, kubectl } from "../cluster/kubectl.ts";
 import { parseNodes } from "../cluster/node-facts.ts";
 import { ToolingError } from "../coded-error.ts";
-
-const CALL_MS = 30_000;
+import { type Probe, type ReadStages, waitWhileProgressing } from "../wait-for.ts";
 
 /** A Kubernetes object as JSON, as far as callers need it. */
 export interface KubeJson {
@@ -28,10 +28,17 @@ export interface KubeJson {
 export class KubeAccess {
   readonly cluster: Cluster;
   readonly namespace: string;
+  readonly stages: ReadStages;
 
   constructor(cluster: Cluster, namespace: string) {
     this.cluster = cluster;
     this.namespace = namespace;
+    this.stages = clusterStages(cluster, namespace);
+  }
+
+  /** Polls `probe` until it is done. Fails if the namespace makes no progress for `timeoutMs`. */
+  async waitFor<T>(what: string, timeoutMs: number, probe: Probe<T>): Promise<T> {
+    return await waitWhileProgressing(what, timeoutMs, probe, { stages: this.stages });
   }
 
   async run(
@@ -40,7 +47,8 @@ export class KubeAccess {
   ) {
     const target: KubectlTarget = this.cluster;
     return await kubectl(target, ["--namespace", this.namespace, ...args], {
-      timeoutMs: options.timeoutMs ?? CALL_MS,
+      timeoutMs: options.timeoutMs ?? STALL_MS,
+      stages: this.stages,
       input: options.input,
       allowFailure: options.allowFailure,
     });

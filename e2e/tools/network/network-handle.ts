@@ -1,7 +1,8 @@
 // A handle on one TimeCoinNetwork: wait for conditions, and read its pods and each node's /status.
+// The timeout of each wait is the longest time without progress.
 
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
-import { waitFor } from "../wait-for.ts";
+import { type ReadStages, waitWhileProgressing } from "../wait-for.ts";
 import { type KubeAccess, type KubeJson } from "./kube-access.ts";
 
 /** Operations and RPC ports of testnets and devnets. */
@@ -40,7 +41,7 @@ export class NetworkHandle {
 
   /** Waits until a condition has the wanted status for the current generation of the spec. */
   async waitForCondition(type: string, wanted: string, timeoutMs: number): Promise<Condition> {
-    return await waitFor(`${this.name}: ${type}=${wanted}`, timeoutMs, async () => {
+    return await this.kube.waitFor(`${this.name}: ${type}=${wanted}`, timeoutMs, async () => {
       const object = await this.object();
       const condition = conditionIn(object, type);
       if (condition === undefined) return { waiting: "no such condition" };
@@ -84,7 +85,7 @@ export class NetworkHandle {
   /** Waits for Progressing=False on the current spec. */
   async waitForRest(timeoutMs: number): Promise<Condition> {
     const wait = ["wait", `tcn/${this.name}`, "--for=condition=Progressing=False"];
-    await this.kube.run([...wait, `--timeout=${timeoutMs}ms`], { timeoutMs: 2 * timeoutMs });
+    await this.kube.run([...wait, "--timeout=1h"], { timeoutMs });
     return await this.waitForCondition("Progressing", "False", timeoutMs);
   }
 
@@ -107,21 +108,29 @@ export class NetworkHandle {
 
   /** Waits until there are exactly `count` pods, and each responds. A pod that is stopping still counts. */
   async waitForMembers(count: number, timeoutMs: number): Promise<readonly NodeStatus[]> {
-    return await waitFor(`${this.name}: ${count} members respond`, timeoutMs, async () => {
-      const names = (await this.pods()).map(({ metadata }) => metadata.name);
-      if (names.length !== count) return { waiting: `the pods are ${names.join()}` };
-      return { done: await Promise.all(names.map((name) => this.nodeStatus(name))) };
-    });
+    return await this.kube.waitFor(
+      `${this.name}: ${count} members respond`,
+      timeoutMs,
+      async () => {
+        const names = (await this.pods()).map(({ metadata }) => metadata.name);
+        if (names.length !== count) return { waiting: `the pods are ${names.join()}` };
+        return { done: await Promise.all(names.map((name) => this.nodeStatus(name))) };
+      },
+    );
   }
 
   /** Waits until the node in a pod signs above the current height, and returns its status. */
   async waitForSigning(pod: string, timeoutMs: number): Promise<NodeStatus> {
     const top = await this.waitForHeight(1, timeoutMs);
-    return await waitFor(`${pod} signs above ${top}`, timeoutMs, async () => {
+    let synced = 0;
+    const probe = async () => {
       const status = await this.nodeStatus(pod);
+      synced = Math.min(status.height, top);
       const signed = status.self.lastSignedHeight;
       return signed > top ? { done: status } : { waiting: `signed ${signed}` };
-    });
+    };
+    const stages = this.#stagesWith(() => synced);
+    return await waitWhileProgressing(`${pod} signs above ${top}`, timeoutMs, probe, { stages });
   }
 
   /** The highest of the nodes that respond. */
@@ -131,10 +140,20 @@ export class NetworkHandle {
 
   /** Waits until some node has committed `height`, and returns the highest height. */
   async waitForHeight(height: number, timeoutMs: number): Promise<number> {
-    return await waitFor(`${this.name}: height ${height}`, timeoutMs, async () => {
-      const top = await this.height();
+    let top = 0;
+    const probe = async () => {
+      top = await this.height();
       return top >= height ? { done: top } : { waiting: `height ${top}` };
+    };
+    const stages = this.#stagesWith(() => top);
+    return await waitWhileProgressing(`${this.name}: height ${height}`, timeoutMs, probe, {
+      stages,
     });
+  }
+
+  /** The stages of the namespace, and a height. */
+  #stagesWith(height: () => number): ReadStages {
+    return async () => [...(await this.kube.stages()), `height ${height()}`];
   }
 
   async rpc<T>(method: string, params: readonly unknown[] = []): Promise<T> {
@@ -148,7 +167,7 @@ export class NetworkHandle {
         timeoutMs: 120_000,
       },
     );
-    await waitFor(`${this.name}: its pods are gone`, 120_000, async () => {
+    await this.kube.waitFor(`${this.name}: its pods are gone`, 120_000, async () => {
       const pods = await this.pods();
       return pods.length === 0 ? { done: undefined } : { waiting: `${pods.length} pods left` };
     });

@@ -4,6 +4,7 @@
 import { basename, join } from "node:path";
 import { logPath } from "../cluster/cache.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { clusterStages, stallMsOf } from "../cluster/cluster-stages.ts";
 import { contentKey, keyOfFiles } from "../cluster/content-key.ts";
 import { helm } from "../cluster/helm.ts";
 import { inputFiles } from "../cluster/images/build-image.ts";
@@ -35,7 +36,7 @@ export async function installOperator(
     `image.repository=${image.repository},image.tag=${image.tag},watchNamespace=*`,
     "--wait",
     "--timeout",
-    "180s",
+    "1h",
   ]);
   return product;
 }
@@ -145,7 +146,9 @@ async function installChart(
   const install = ["upgrade", "--install", chart, folder, "--create-namespace", ...args];
   await progress.step("helm", `installing ${chart}`, async () => {
     await helm({ cluster, namespace: OPERATOR_NAMESPACE }, install, {
-      timeoutMs: 240_000,
+      timeoutMs: stallMsOf(cluster),
+      // On a new kind cluster, the operator's pod first waits for the node and its network.
+      stages: clusterStages(cluster, cluster.isKind ? undefined : OPERATOR_NAMESPACE),
       logFile: log,
       failure: { code: "NETWORK_HELM", action },
     });

@@ -4,9 +4,9 @@
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { Cluster } from "../cluster/cluster.ts";
+import { stallMsOf } from "../cluster/cluster-stages.ts";
 import { ToolingError } from "../coded-error.ts";
 import { formatElapsed, type Progress } from "../progress.ts";
-import { waitFor } from "../wait-for.ts";
 import { Faucet } from "./faucet.ts";
 import { KubeAccess } from "./kube-access.ts";
 import { NetworkHandle, RPC_PORT } from "./network-handle.ts";
@@ -14,7 +14,6 @@ import { ensureOperator, type InstalledProduct, OPERATOR_NAMESPACE } from "./ope
 import { fromRoot } from "./product-images.ts";
 
 export const QUICKSTART_NAMESPACE = "timecoin";
-const QUORATE_MS = 180_000;
 const ALLOCATION = "1000000";
 
 interface QuickstartSpec {
@@ -75,10 +74,10 @@ export async function showNetwork(
   const { kube, name } = network;
   await progress.step("network", "waiting until it is Quorate", async () => {
     await untilQuorate(network);
-    await network.waitForCondition("Ready", "True", QUORATE_MS);
+    await network.waitForCondition("Ready", "True", stallMsOf(kube.cluster));
   });
   await progress.step("network", "waiting until all members run this build", async () => {
-    await network.waitForCondition("Progressing", "False", QUORATE_MS);
+    await network.waitForCondition("Progressing", "False", stallMsOf(kube.cluster));
   });
   await progress.step("network", "sending 1 TIME and waiting for finality", async () => {
     const payment = await faucet.send(network, Faucet.newAddress(), "1");
@@ -94,7 +93,8 @@ export async function showNetwork(
 
 /** Waits until blocks are decided. Fails at once with the operator's message if it refuses the spec. */
 async function untilQuorate(network: NetworkHandle): Promise<void> {
-  const refusal = await waitFor(`${network.name}: Quorate=True`, QUORATE_MS, async () => {
+  const { kube, name } = network;
+  const refusal = await kube.waitFor(`${name}: Quorate=True`, stallMsOf(kube.cluster), async () => {
     const quorate = await network.condition("Quorate");
     if (quorate?.status === "True") return { done: undefined };
     const refused = await network.refusal();
@@ -103,8 +103,8 @@ async function untilQuorate(network: NetworkHandle): Promise<void> {
   if (refusal === undefined) return;
   throw new ToolingError({
     code: "NETWORK_REFUSED",
-    thing: `network ${network.name}`,
-    place: network.kube.namespace,
+    thing: `network ${name}`,
+    place: kube.namespace,
     reason: refusal,
   });
 }

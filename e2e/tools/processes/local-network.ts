@@ -25,7 +25,7 @@ import { readStatus } from "@timecoin/sdk/ops-client";
 import { createRpcClient } from "@timecoin/sdk/rpc-client";
 import { parse, stringify } from "yaml";
 import { programPath } from "../program-path.ts";
-import { waitFor } from "../wait-for.ts";
+import { waitFor, waitWhileProgressing } from "../wait-for.ts";
 import { DaemonProcess } from "./daemon-process.ts";
 
 export const TIMED = programPath("timed");
@@ -108,7 +108,7 @@ export class LocalNode extends DaemonProcess {
   }
 
   async waitForHeight(height: number, timeoutMs: number, everyMs?: number): Promise<void> {
-    await waitFor(
+    await waitWhileProgressing(
       `${this.plan.name}: height ${height}`,
       timeoutMs,
       async () => {
@@ -117,7 +117,7 @@ export class LocalNode extends DaemonProcess {
           ? { done: undefined }
           : { waiting: `height ${status?.height ?? "unknown"}` };
       },
-      everyMs,
+      { everyMs },
     );
   }
 

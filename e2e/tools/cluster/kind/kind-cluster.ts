@@ -7,6 +7,7 @@ import { reasonOf, ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
 import { lastLines, run } from "../../run-command.ts";
 import { cachePath, logPath } from "../cache.ts";
+import { clusterStages, STALL_MS } from "../cluster-stages.ts";
 import { contentKey } from "../content-key.ts";
 import { docker, hasCgroupV1 } from "../docker.ts";
 import { type KubectlTarget, kubectl } from "../kubectl.ts";
@@ -239,9 +240,10 @@ async function settle(
 ): Promise<void> {
   await progress.step("cluster", "waiting for nodes, DNS and storage", async () => {
     if (request.ownPodNetwork) await applyPodNetwork(await nodesWithSubnets(request, target));
-    const wait = `--timeout=${readyTimeoutMs / 1000}s`;
+    const wait = "--timeout=1h";
     const options = {
-      timeoutMs: readyTimeoutMs + 10_000,
+      timeoutMs: STALL_MS,
+      stages: clusterStages(target),
       logFile: logPath("kind"),
       failure: {
         code: "CLUSTER_NOT_READY" as const,
