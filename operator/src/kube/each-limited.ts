@@ -10,6 +10,8 @@ export async function eachLimited<T>(
   limit: number,
   work: (item: T) => Promise<unknown>,
 ): Promise<void> {
+  // Most reconciles have nothing to write, and a limiter is costly to create.
+  if (items.length === 0) return;
   const limited = pLimit(limit);
   const ends = await Promise.allSettled(items.map((item) => limited(work, item)));
   const failed = ends.find((end) => end.status === "rejected");

@@ -157,13 +157,13 @@ const idOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) => `${na
 type PossessionCheck = Parameters<typeof parseGenesisFor>[2];
 
 export class GenesisReader {
-  readonly #isPossessed: PossessionCheck;
+  readonly isPossessed: PossessionCheck;
   readonly #kept = lruCache<Parsed>(MAX_KEPT);
 
   readonly #last = lruCache<SeenGenesis>(MAX_KEPT);
 
   constructor(isPossessed?: PossessionCheck) {
-    this.#isPossessed = isPossessed;
+    this.isPossessed = isPossessed;
   }
 
   /** The state of the network's genesis, given its ConfigMap or the lack of one. */
@@ -209,7 +209,7 @@ export class GenesisReader {
       network.status.chain?.genesisHash ??
       [...claims.values()].map((claim) => claimFactsOf(claim).signsFor).find((each) => each !== "");
     const kept = this.#kept.get(`${uid} ${hash}`);
-    const state = kept ?? parsedState({ uid, hash }, configMap.data ?? {}, this.#isPossessed);
+    const state = kept ?? parsedState({ uid, hash }, configMap.data ?? {}, this.isPossessed);
     if (kept === undefined && configMap["immutable"] === true)
       this.#kept.set(`${uid} ${hash}`, state);
     return state;

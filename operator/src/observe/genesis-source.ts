@@ -54,7 +54,7 @@ export async function readSource(
     };
   // The members get the copy without a byte order mark, which an older image refuses.
   const plain = text.replace(/^\uFEFF/, "");
-  const parsed = parseGenesis(plain);
+  const parsed = parseGenesis(plain, options.genesisReader.isPossessed);
   if (!parsed.ok) return { fault: `${file} is not a valid genesis: ${parsed.reason}` };
   const { chainId, profile } = parsed.value;
   if (chainId !== spec.chain.id || profile !== spec.chain.profile)

@@ -78,7 +78,9 @@ export function applied(
     if (!wanted.has(path) && !others.some(([, paths]) => paths.has(path))) erase(object, path);
   }
   for (const [path, value] of wanted) write(object, path, value);
-  next.set(owner, new Set(wanted.keys()));
+  const owned = ownership.get(owner);
+  if (owned?.size !== wanted.size || [...owned].some((path) => !wanted.has(path)))
+    next.set(owner, new Set(wanted.keys()));
   return { object, ownership: next };
 }
 
@@ -101,15 +103,25 @@ export function updated(
   return next;
 }
 
+/** A write changes the paths of few managers, so the trees of the others are kept. */
+const trees = new WeakMap<ReadonlySet<string>, JsonObject>();
+
+function treeOf(paths: ReadonlySet<string>): JsonObject {
+  const known = trees.get(paths);
+  if (known !== undefined) return known;
+  const tree = {};
+  for (const path of paths) write(tree, `f:${path.replaceAll(SEPARATOR, `${SEPARATOR}f:`)}`, {});
+  trees.set(paths, tree);
+  return tree;
+}
+
 /** As metadata.managedFields shows it. */
 export function managedFieldsOf(ownership: Ownership, apiVersion: string): unknown[] {
   return [...ownership]
     .filter(([, paths]) => paths.size > 0)
     .map(([name, paths]) => {
       const [manager, operation, subresource] = name.split(" ");
-      const fieldsV1 = {};
-      for (const path of paths)
-        write(fieldsV1, `f:${path.replaceAll(SEPARATOR, `${SEPARATOR}f:`)}`, {});
+      const fieldsV1 = treeOf(paths);
       const where = subresource === undefined ? {} : { subresource };
       return { manager, operation, apiVersion, fieldsType: "FieldsV1", fieldsV1, ...where };
     });
