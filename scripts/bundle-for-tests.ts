@@ -1,13 +1,13 @@
-// The global setup of the process tests: bundles timed and time-cli as a release does. The folder is inside the
-// checkout, so that the bundles find their native addons in node_modules.
+// The global setup of the process and cluster tests: bundles timed, time-cli and the plugin as a release does. The
+// folder is inside the checkout, so that the bundles find their native addons in node_modules.
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { bundlePrograms } from "./packaging/bundle-programs.ts";
+import { bundlePlugin, bundlePrograms } from "./packaging/bundle-programs.ts";
 
 export const BUNDLES = join(import.meta.dirname, "../e2e/dist");
 
 export async function setup(): Promise<void> {
   rmSync(BUNDLES, { recursive: true, force: true });
-  await bundlePrograms(BUNDLES);
+  await Promise.all([bundlePrograms(BUNDLES), bundlePlugin(join(BUNDLES, "kubectl-timecoin.js"))]);
 }

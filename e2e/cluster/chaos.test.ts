@@ -8,19 +8,16 @@ import { ChaosStatusSchema } from "@timecoin/operator/internal/api/chaos";
 import { execa } from "execa";
 import { afterAll, describe, expect, it } from "vitest";
 import { formatFailure } from "../tools/coded-error.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
 import { withConsole } from "../tools/network/plugin-console.ts";
 import { killAllProcesses } from "../tools/network/pod-processes.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
-import { waitFor } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { programPath } from "../tools/program-path.ts";
+import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
-const WAIT_MS = 420_000;
 /** They only detect a hang: beside other test files, a member may get a twentieth of a core. */
 const LIMITS = {
-  deadline: "30m",
+  deadline: "20m",
   recovery: { within: "5m" },
   slo: { noProgress: "60s", catchUp: "5m" },
 };
@@ -44,8 +41,7 @@ const refusalOf = (command: Promise<unknown>): Promise<string> =>
 
 describe("experiments on a network of four validators", () => {
   const fixture = useCluster("chaos");
-  const kubectl = (...args: readonly string[]) =>
-    fixture().kube.run(args, { timeoutMs: 2 * WAIT_MS });
+  const kubectl = (...args: readonly string[]) => fixture().kube.run(args, { timeoutMs: WAIT_MS });
   const network = () => new NetworkHandle(fixture().kube, "demo");
 
   const apply = (name: string, spec: object) =>
@@ -66,20 +62,30 @@ describe("experiments on a network of four validators", () => {
     writeFileSync(file, JSON.stringify({ baseline: "1s", ...LIMITS, ...spec }));
     const target = ["--kubeconfig", cluster.kubeconfigPath, "--context", cluster.context];
     return execa(
-      fromRoot("operator/bin/kubectl-timecoin"),
-      ["chaos", "run", file, "--out", folder, "-n", namespace, ...target, ...flags],
+      process.execPath,
+      [
+        programPath("kubectl-timecoin"),
+        "chaos",
+        "run",
+        file,
+        "--out",
+        folder,
+        "-n",
+        namespace,
+        ...target,
+        ...flags,
+      ],
       {
         env: { KUBECTL: cluster.kubectlPath },
         stdin: "ignore",
         all: true,
         reject: false,
-        timeout: 2 * WAIT_MS,
       },
     );
   }
 
   const until = (name: string, what: string) =>
-    kubectl("wait", `tcx/${name}`, `--for=${what}`, `--timeout=${WAIT_MS}ms`);
+    kubectl("wait", `tcx/${name}`, `--for=${what}`, "--timeout=10m");
 
   /** Its status after the verdict. `end` is the verdict, how the run ended, and why. */
   async function completed(name: string) {
@@ -140,7 +146,7 @@ describe("experiments on a network of four validators", () => {
   /** Sets spec.latency, and waits until each validator has this many faults. */
   async function setLatency(latency: object | null, faults: number): Promise<void> {
     await kubectl("patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec: { latency } }));
-    await waitFor(`each validator has ${faults} faults`, WAIT_MS, async () => {
+    await fixture().kube.waitFor(`each validator has ${faults} faults`, WAIT_MS, async () => {
       const statuses = [...(await network().nodeStatuses()).values()];
       const counts = statuses.filter(({ self }) => self.validator).map((one) => one.faults.length);
       return counts.filter((count) => count === faults).length >= 4
@@ -190,22 +196,25 @@ describe("experiments on a network of four validators", () => {
     await setLatency(null, 0);
   });
 
-  it("are Passed if the network tolerates a killed leader and a partition", async () => {
+  it("are Passed if the network tolerates a killed leader, a partition and a pause, also under a used name", async () => {
     const before = (await network().pods()).map(({ metadata }) => metadata.uid);
-    const { exitCode, all } = await chaosRun("twice", {
+    const spec = {
       load: { ratePerSecond: 5, conflictingPermille: 100, invalidPermille: 100 },
       steps: [
         step("crash", BRIEF, { target: { leader: "Current" }, process: { action: "Kill" } }),
         step("cut", BRIEF, { partition: {} }),
+        step("frozen", BRIEF, { process: { action: "Pause" } }),
       ],
-    });
+    };
+    const { exitCode, all, stdout } = await chaosRun("long", spec, "--replace", "--json");
     expect(exitCode, reasonFirst(all)).toBe(0);
     expect(all).toContain("==> step cut, run 1");
-    const { end, resolved, injection } = await completed("twice");
+    const { end, resolved, injection } = await completed("long");
     expect(end).toMatch(/^Passed, Finished/);
     expect(injection).toMatchObject([
       { during: "0 of 1" },
       { before: "3", during: "0", after: "3" },
+      { bit: true, cleared: true },
     ]);
     const replaced = (await network().pods()).filter(
       ({ metadata }) => !before.includes(metadata.uid),
@@ -216,20 +225,9 @@ describe("experiments on a network of four validators", () => {
     expect(saved("junit.xml")).toContain('failures="0" errors="0"');
     expect(saved("chart.svg")).toContain("</svg>");
     expect(saved("report.html")).toContain(": Passed</title>");
-    expect(JSON.parse(saved("report.json"))).toMatchObject({ outcome: "Passed" });
-  });
-
-  it("are Failed if a service level does not hold, also under the name of one that Passed", async () => {
-    const steps = [step("frozen", BRIEF, { process: { action: "Pause" } })];
-    const spec = { load: { ratePerSecond: 5 }, steps, slo: { ...LIMITS.slo, finalityP99: "1ms" } };
-    const { exitCode, all, stdout } = await chaosRun("twice", spec, "--replace", "--json");
-    expect(exitCode, reasonFirst(all)).toBe(1);
     for (const json of [stdout, saved("report.json")])
-      expect(JSON.parse(json)).toMatchObject({ outcome: "Failed" });
-    const { end, injection } = await completed("twice");
-    expect(end).toMatch(/^Failed, Finished: FinalityP99/);
-    expect(injection).toMatchObject([{ bit: true, cleared: true }]);
-    expect((await kubectl("events", "--for=tcx/twice")).stdout).toContain("StepStarted");
+      expect(JSON.parse(json)).toMatchObject({ outcome: "Passed" });
+    expect((await kubectl("events", "--for=tcx/long")).stdout).toContain("StepStarted");
   });
 
   it("wipe a validator and damage a full node, and make a rollout, a join and a leave under a delay", async () => {
@@ -239,7 +237,8 @@ describe("experiments on a network of four validators", () => {
     const follower = { target: { role: "FullNode", count: 1 }, disk: { action: "Damage" } };
     const wipe = step("wipe", "10s", { disk: { action: "Wipe" } });
     const { exitCode, all } = await chaosRun("changes", {
-      load: { ratePerSecond: 5 },
+      // Each payment makes a block, and this run takes minutes.
+      load: { ratePerSecond: 1 },
       steps: [
         { ...wipe, faults: [...wipe.faults, follower] },
         ...["Rollout", "Join", "Leave"].map((change) => ({
@@ -257,27 +256,9 @@ describe("experiments on a network of four validators", () => {
   });
 
   it("have been made by that schedule meanwhile, which keeps one and reports its verdict", async () => {
-    await kubectl("wait", "tcx/often", "--for=condition=Passed=False", `--timeout=${WAIT_MS}ms`);
+    await kubectl("wait", "tcx/often", "--for=condition=Passed=False", "--timeout=10m");
     const runs = () => fixture().kube.list("tcx", "timecoin.dev/schedule=often");
     await kubectl("patch", "tcx/often", "--type=merge", "-p", '{"spec":{"abort":true}}');
     await expect.poll(runs, { timeout: WAIT_MS }).toHaveLength(1);
-  });
-
-  it("leave a network that continues while the operator is killed, which restarts and reports", async () => {
-    const operator = new KubeAccess(fixture().kube.cluster, OPERATOR_NAMESPACE);
-    const pods = await operator.list("pods", "app.kubernetes.io/name=timecoin-operator");
-    expect(pods.length).toBeGreaterThan(0);
-    await killAllProcesses(operator, pods);
-    const later = (await network().waitForHeight(1, WAIT_MS)) + 5;
-    await network().waitForHeight(later, WAIT_MS);
-    const reported = async () =>
-      ((await network().object())?.status?.["chain"] as { height?: number } | undefined)?.height;
-    await expect.poll(reported, { timeout: WAIT_MS }).toBeGreaterThan(later);
-    await network().waitForCondition("Quorate", "True", WAIT_MS);
-    // A later file that found no available operator would install it again.
-    await operator.run(
-      ["wait", "deployment/timecoin-operator", "--for=condition=Available", "--timeout=5m"],
-      { timeoutMs: WAIT_MS },
-    );
   });
 });

@@ -12,10 +12,11 @@ import {
   POD,
 } from "../tools/network/consortium-tutorial.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { killAllProcesses } from "../tools/network/pod-processes.ts";
 import { dialedBy } from "../tools/network/pod-sockets.ts";
 import { DirectAccess } from "./direct-access.ts";
 import { outagesDuring } from "./pod-outages.ts";
-import { useCluster } from "./setup.ts";
+import { useCluster, WAIT_MS } from "./setup.ts";
 
 interface Block {
   readonly timeMs: number;
@@ -116,6 +117,14 @@ it("links every two validators through a node port, and in no other way", async 
   await expect.poll(links).toEqual(["0-1", "0-2", "0-3", "1-2", "1-3", "2-3"]);
 });
 
+// The next test needs this operator, so it shows that the operator works again.
+it("continues while a party's operator is killed", async () => {
+  const north = networkOf("north");
+  const pods = await north.kube.list("pods", "app.kubernetes.io/name=timecoin-operator");
+  expect(await killAllProcesses(north.kube, pods)).toBeGreaterThan(0);
+  await north.waitForHeight((await north.height()) + 5, WAIT_MS);
+});
+
 it("restarts all four on one request each, and never has two down together", async () => {
   const north = networkOf("north");
   const first = await north.height();
@@ -124,9 +133,11 @@ it("restarts all four on one request each, and never has two down together", asy
   );
   expect(outages.map(({ namespace }) => namespace).toSorted()).toEqual(FOUNDERS.toSorted());
   expect(outages.filter(({ alsoDown }) => alsoDown.length > 0)).toEqual([]);
+  const reported = (await north.object())?.status?.["chain"] as { height: number };
+  expect(reported.height).toBeGreaterThan(first);
 
   // The commits show the same: three went on without the one that stopped, and it signed again before the next did.
-  const last = await north.waitForHeight((await north.height()) + 2, 60_000);
+  const last = await north.waitForHeight((await north.height()) + 2, WAIT_MS);
   const blocks: Block[] = [];
   for (let height = first; height <= last; height++)
     blocks.push(await north.rpc<Block>("getblock", [height]));

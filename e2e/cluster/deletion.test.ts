@@ -7,10 +7,8 @@ import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { describe, expect, it } from "vitest";
 import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { waitFor } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
-const WAIT_MS = 180_000;
 /** Kubernetes collects the objects of every member alike, so one is enough. */
 const SINGLE = { replicas: 1, allowNoFaultTolerance: true };
 
@@ -41,7 +39,7 @@ describe("deleting a network", () => {
     heightBefore = Math.max(...statuses.map((status) => status.height));
     await network().delete();
     const { kube } = fixture();
-    await waitFor("the owned objects are collected", WAIT_MS, async () => {
+    await fixture().kube.waitFor("the owned objects are collected", WAIT_MS, async () => {
       const kinds = [
         "statefulsets",
         "services",
@@ -129,7 +127,7 @@ describe("deleting a network", () => {
     const membership = { treasurySecretRef: { name: "bank" } };
     const validators = { ...SINGLE, membership };
     await kube.apply(smallNetwork("demo", product, { validators }));
-    await waitFor("the genesis is made", WAIT_MS, async () =>
+    await fixture().kube.waitFor("the genesis is made", WAIT_MS, async () =>
       (await kube.find("configmap", "demo-genesis")) ? { done: undefined } : { waiting: "none" },
     );
     expect(await refusalOf("bank")).toContain("bank is in use by TimeCoinNetwork demo");

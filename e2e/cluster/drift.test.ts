@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import type { KubeAccess, KubeJson } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor, waitWhileProgressing } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 const NETWORK_LABEL = "timecoin.dev/network";
 
@@ -137,11 +137,18 @@ const sorted = (_: string, value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
     : value;
 
-const WAIT_MS = 180_000;
 const REPAIR_MS = 60_000;
 /** This many edits are each repaired before the next. The rest are made at once. */
 const SINGLE_EDITS = longFormCount(0, EDITS.length);
 const LIMITS = IS_LONG_FORM ? { timeout: EDITS.length * WAIT_MS } : {};
+
+/**
+ * An edit of a workload restarts its member. The rollout restarts the members anyway, so the short form makes only one
+ * such edit at rest.
+ */
+const EDITS_AT_REST = EDITS.filter(
+  (args, index) => IS_LONG_FORM || index === 0 || !args.some((word) => /^(sts|pod)\//.test(word)),
+);
 
 /** A part without what a rollout changes. */
 const withoutRollout = (part = ""): string =>
@@ -180,9 +187,12 @@ describe("a network that somebody edits", LIMITS, () => {
     if (failing.length > 0) expect((await network().condition("Ready"))?.status).toBe("False");
   };
 
-  const editAll = async (beforeSingleEdit?: () => Promise<void>): Promise<void> => {
+  const editAll = async (
+    edits: typeof EDITS,
+    beforeSingleEdit?: () => Promise<void>,
+  ): Promise<void> => {
     const edit = (args: readonly string[]) => fixture().kube.run(args, { allowFailure: true });
-    for (const args of EDITS.slice(0, SINGLE_EDITS)) {
+    for (const args of edits.slice(0, SINGLE_EDITS)) {
       await beforeSingleEdit?.();
       // A rollout may have taken the pod away just now.
       const outcome = () => edit(args).then(({ exitCode, stderr }) => exitCode && stderr);
@@ -190,7 +200,7 @@ describe("a network that somebody edits", LIMITS, () => {
       await waitFor(`${args.join(" ")} is repaired`, REPAIR_MS, () => compareParts(withoutRollout));
       await isNotFalselyReady();
     }
-    for (const args of EDITS.slice(SINGLE_EDITS)) await edit(args);
+    for (const args of edits.slice(SINGLE_EDITS)) await edit(args);
   };
 
   beforeAll(async () => {
@@ -210,7 +220,7 @@ describe("a network that somebody edits", LIMITS, () => {
 
   it("is as it was, and has lost nothing", async () => {
     expect(before.size).toBeGreaterThan(20);
-    await editAll();
+    await editAll(EDITS_AT_REST);
     await isAsBefore();
     const events = async () => JSON.stringify(await fixture().kube.list("events"));
     // A busy operator finds several edits at once, and names them in one event.
@@ -264,7 +274,7 @@ describe("a network that somebody edits", LIMITS, () => {
     };
     const height = await network().waitForHeight(1, WAIT_MS);
     await startRollout();
-    await editAll(async () => {
+    await editAll(EDITS, async () => {
       if ((await network().condition("Progressing"))?.status !== "True") await startRollout();
     });
     await change(50);

@@ -1,16 +1,20 @@
 // Groups on a real cluster: their rules and regions, a validator that is replaced, full nodes that are scaled or start from a snapshot, and an
 // upgrade at a height. The commands are those of the guides.
 
+import { STOP_FLAG } from "@timecoin/operator/internal/desired/member-image";
 import { beforeAll, describe, expect, it } from "vitest";
+import { Faucet } from "../tools/network/faucet.ts";
 import { followGuide } from "../tools/network/guides.ts";
 import { loadVariant } from "../tools/network/image-variants.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { waitFor } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { waitWhileProgressing } from "../tools/wait-for.ts";
+import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
-const WAIT_MS = 420_000;
-/** What the guide asks for: a minute for each of five members, at a block a second. */
-const LEAD_BLOCKS = 300;
+/** At a block a second, five members have more than the minute each that the guide asks for. */
+const LEAD_BLOCKS = 400;
+const SETTINGS = { settings: { "rpc.maxBatch": 17, mempool: { maxTxs: "900" } } };
+/** The full nodes keep their settings, because each change restarts them. */
+const RPC = { name: "rpc", template: SETTINGS };
 
 /** The sidecar reports whether it sees the node's keys, and what the init container has left. */
 function withSidecar(image: string): object {
@@ -57,6 +61,7 @@ describe("a network with groups", () => {
   const podsOf = async (selector: string) =>
     (await fixture().kube.list("pods", selector)).map(({ metadata }) => metadata.name);
   let tag = "";
+  let faucet: Faucet;
 
   beforeAll(async () => {
     const { kube, product } = fixture();
@@ -69,7 +74,10 @@ describe("a network with groups", () => {
     const members = [{ name: "val-0", resources: { requests: { cpu: "60m" } } }];
     const validators = { replicas: 4, groups, members };
     const fullNodes = [{ name: "rpc", replicas: 1 }];
-    await kube.apply(smallNetwork("demo", product, { validators, fullNodes }));
+    faucet = await Faucet.ensure(kube, "demo");
+    const genesis = { create: { allocations: faucet.allocations("1000") } };
+    const chain = { id: "demo", profile: "Devnet", genesis };
+    await kube.apply(smallNetwork("demo", product, { chain, validators, fullNodes }));
     tag = await loadVariant(kube.cluster, "snapshots");
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
@@ -103,13 +111,11 @@ describe("a network with groups", () => {
     const { message } = await network().waitForCondition("Accepted", "False", WAIT_MS);
     expect(message).toContain("correct template.serviceAccountName");
     expect(await network().lives()).toEqual(lives);
-    await give({ settings: { "rpc.maxBatch": 17, mempool: { maxTxs: "900" } } });
+    await give(SETTINGS);
     await network().waitForCondition("Accepted", "True", WAIT_MS);
     await network().waitForRest(WAIT_MS);
     const config = await kubectl("exec", "demo-rpc-0-0", "--", "cat", "/etc/timecoin/config.yaml");
     expect(config).toMatch(/maxBatch: 17.*maxTxs: 900/s);
-    await give({});
-    await network().waitForRest(WAIT_MS);
     const { "demo-rpc-0-0": _, ...validators } = lives;
     expect(await network().lives()).toMatchObject(validators);
   });
@@ -123,11 +129,32 @@ describe("a network with groups", () => {
     expect(await network().lives()).toMatchObject(others);
   });
 
+  /** Once all members are set to stop at `height`, payments bring the chain near it: each makes a block at once. */
+  async function hurryTo(height: number): Promise<void> {
+    await fixture().kube.waitFor("all members are set to stop", WAIT_MS, async () => {
+      const set = (await network().pods()).filter(({ spec }) =>
+        JSON.stringify(spec).includes(`${STOP_FLAG}${height}`),
+      );
+      return set.length === 5 ? { done: undefined } : { waiting: `${set.length} of 5` };
+    });
+    await network().waitForMembers(5, WAIT_MS);
+    const pay = async () => {
+      const reached = await network().rpc<number>("getblockcount");
+      if (reached >= height - 5) return { done: undefined };
+      await faucet.send(network(), Faucet.newAddress(), "0.1");
+      return { waiting: `height ${reached}` };
+    };
+    await waitWhileProgressing(`payments up to height ${height}`, WAIT_MS, pay, { everyMs: 10 });
+  }
+
   it("runs the old image up to a height, and the new one above it", async () => {
     const height = (await network().nodeStatus("demo-val-0-0")).height + LEAD_BLOCKS;
-    expect(
-      await follow("upgrading", "Upgrade at a height", { tag, height, timeoutMs: 2 * WAIT_MS }),
-    ).toContain(`until they have reached height ${height}`);
+    const [output] = await Promise.all([
+      // No pod changes while the chain runs up to the height.
+      follow("upgrading", "Upgrade at a height", { tag, height, timeoutMs: 1_000 * LEAD_BLOCKS }),
+      hurryTo(height),
+    ]);
+    expect(output).toContain(`until they have reached height ${height}`);
     const progress = await network().condition("Progressing");
     expect(progress?.reason, progress?.message).toBe("Complete");
     for (const { metadata, spec } of await network().pods()) {
@@ -150,7 +177,7 @@ describe("a network with groups", () => {
       .toBeGreaterThan(0);
     const others = await network().lives();
     const fast = { name: "fast", replicas: 1, startFrom: "Snapshot" };
-    await kubectl(...patch({ fullNodes: [{ name: "rpc", replicas: 1 }, fast] }));
+    await kubectl(...patch({ fullNodes: [{ ...RPC, replicas: 1 }, fast] }));
     await network().waitForRest(WAIT_MS);
     const ready = ["wait", "pod/demo-fast-0-0", "--for=condition=Ready", "--timeout=5m"];
     await fixture().kube.run(ready, { timeoutMs: WAIT_MS });
@@ -170,7 +197,7 @@ describe("a network with groups", () => {
     const scale = (replicas: number) =>
       refusalOf("scale", "tcg/demo-rpc", `--replicas=${replicas}`);
     expect(await scale(2)).toContain("the network's spec sets this number");
-    await kubectl(...patch({ fullNodes: [{ name: "rpc" }] }));
+    await kubectl(...patch({ fullNodes: [RPC] }));
     await network().waitForRest(WAIT_MS);
     expect(await scale(0)).toContain("keeps one full node");
     await follow("scaling", "Full nodes");
@@ -193,7 +220,7 @@ describe("a network with groups", () => {
       metadata: { name: "demo-rpc" },
       spec: { scaleTargetRef, maxReplicas: 1 },
     });
-    await waitFor("one full node is left", WAIT_MS, async () => {
+    await fixture().kube.waitFor("one full node is left", WAIT_MS, async () => {
       const pods = await podsOf(selector);
       return pods.length === 1 ? { done: undefined } : { waiting: pods.join() };
     });

@@ -14,10 +14,9 @@ import type { InstalledProduct } from "../tools/network/operator-release.ts";
 import { run } from "../tools/run-command.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { DirectAccess } from "./direct-access.ts";
-import { emptyNamespace, releaseNamespace, smallNetwork, useCluster } from "./setup.ts";
+import { emptyNamespace, releaseNamespace, smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 const ELSEWHERE = "keys-elsewhere";
-const WAIT_MS = 300_000;
 const JOIN = "Validators of a chain that lives elsewhere";
 
 /** A validator that no operator knows. */
@@ -30,6 +29,7 @@ const barePod = ({ repository, tag }: InstalledProduct, peer: string) => ({
       {
         name: "timed",
         image: `${repository}:${tag}`,
+        resources: { requests: { cpu: "20m" } },
         args: [
           "run",
           "--init",

@@ -13,10 +13,9 @@ import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
 import type { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle, OPS_PORT, RPC_PORT } from "../tools/network/network-handle.ts";
 import { killPodProcesses } from "../tools/network/pod-processes.ts";
-import { emptyNamespace, releaseNamespace, useCluster } from "./setup.ts";
+import { emptyNamespace, releaseNamespace, useCluster, WAIT_MS } from "./setup.ts";
 
 const NAMESPACE = "life";
-const WAIT_MS = 360_000;
 const P2P_PORT = 24100;
 
 /** No load and no time limits, because other test files share the cores. */
@@ -148,7 +147,9 @@ describe("the network of a pipeline", () => {
   ): Promise<(host?: string, ports?: readonly number[]) => Promise<unknown>> {
     const { repository, tag } = fixture().product;
     const command = ["node", "-e", "setInterval(() => {}, 60_000)"];
-    const containers = [{ name: "caller", image: `${repository}:${tag}`, command }];
+    // On a busy node, a pod without a request gets almost no CPU time.
+    const resources = { requests: { cpu: "20m" } };
+    const containers = [{ name: "caller", image: `${repository}:${tag}`, command, resources }];
     const spec = { containers, terminationGracePeriodSeconds: 0 };
     await kube.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "caller" }, spec });
     const ready = ["wait", "--for=condition=Ready", "pod/caller", "--timeout=120s"];

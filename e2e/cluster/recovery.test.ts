@@ -6,18 +6,16 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { holdsKeys } from "../tools/cluster/kind/kind-cluster.ts";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { waitFor } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 const NAMESPACE = "recovery";
-const WAIT_MS = 300_000;
 const CONFIRMED = "timecoin.dev/confirm-deletion=true";
 
 describe("a network that loses parts of itself", () => {
   const fixture = useCluster(NAMESPACE);
   const network = () => new NetworkHandle(fixture().kube, "demo");
   const kubectl = async (...args: readonly string[]) =>
-    await fixture().kube.run(args, { timeoutMs: 60_000, allowFailure: true });
+    await fixture().kube.run(args, { timeoutMs: WAIT_MS, allowFailure: true });
 
   beforeAll(async () => {
     const { kube, product } = fixture();
@@ -30,9 +28,6 @@ describe("a network that loses parts of itself", () => {
 
   const follow = async (heading: string, member: string): Promise<string> =>
     await followGuide(fixture().kube, heading, { member, timeoutMs: WAIT_MS });
-
-  const uidOf = async (pod: string): Promise<string | undefined> =>
-    (await fixture().kube.find("pod", pod))?.metadata.uid;
 
   const signsAgain = (pod: string) => network().waitForSigning(pod, WAIT_MS);
 
@@ -72,36 +67,35 @@ describe("a network that loses parts of itself", () => {
     await expect(followGuide(fixture().kube, "Genesis and treasury", run)).resolves.toBe("");
   });
 
-  it("stops no member whose claim is being deleted, whatever the spec says, and its volume is saved", async () => {
-    const before = await uidOf("demo-val-2-0");
+  it("restarts all members, but none whose claim is being deleted until its volume is saved", async () => {
+    const before = await network().lives();
     await kubectl("annotate", "pvc/demo-val-2-data", CONFIRMED);
     await kubectl("delete", "pvc/demo-val-2-data", "--wait=false");
-    const blocked = await network().waitForCondition("DisruptionBlocked", "True", 60_000);
+    const blocked = await network().waitForCondition("DisruptionBlocked", "True", WAIT_MS);
     expect(blocked.reason).toBe("DataAtRisk");
-    const resources = { requests: { cpu: "51m", memory: "96Mi" }, limits: { memory: "512Mi" } };
-    const patch = JSON.stringify({ spec: { template: { resources } } });
-    await kubectl("patch", "tcn", "demo", "--type=merge", "-p", patch);
-    await waitFor("the three others run the new spec", WAIT_MS, async () => {
-      const { metadata, status = {} } = (await network().object()) ?? {};
-      if (status["observedGeneration"] !== metadata?.generation)
-        return { waiting: "an old status" };
-      const validators = status["validators"] as { updated: number } | undefined;
-      return validators?.updated === 3
-        ? { done: undefined }
-        : { waiting: `${validators?.updated} do` };
-    });
-    expect(await uidOf("demo-val-2-0")).toBe(before);
-    const { height } = await network().nodeStatus("demo-val-2-0");
-    await follow("A claim that is being deleted", "val-2");
-    // Its first pod may still be of the old spec. The operator then replaces it once more.
-    await waitFor("val-2 has a pod of the new spec", WAIT_MS, async () => {
-      const pod = await fixture().kube.find("pod", "demo-val-2-0");
-      return JSON.stringify(pod?.spec ?? {}).includes('"cpu":"51m"')
-        ? { done: undefined }
-        : { waiting: "it has not" };
-    });
+    const restarted = async () =>
+      Object.entries(await network().lives()).flatMap(([pod, life]) =>
+        life === before[pod] ? [] : [pod],
+      );
+    const saveVolume = async (): Promise<number> => {
+      await fixture().kube.waitFor("the three others have restarted", WAIT_MS, async () => {
+        const pods = await restarted();
+        return pods.length >= 3 ? { done: undefined } : { waiting: `only ${pods.join()}` };
+      });
+      for (const pod of await restarted()) await signsAgain(pod);
+      expect(await restarted()).toEqual(["demo-val-0-0", "demo-val-1-0", "demo-val-3-0"]);
+      const { height } = await network().nodeStatus("demo-val-2-0");
+      await follow("A claim that is being deleted", "val-2");
+      return height;
+    };
+    const restart = { page: "configure", member: "", timeoutMs: WAIT_MS };
+    const [height] = await Promise.all([
+      saveVolume(),
+      followGuide(fixture().kube, "Restart", restart),
+    ]);
     expect((await signsAgain("demo-val-2-0")).height).toBeGreaterThan(height);
     await network().waitForRest(WAIT_MS);
+    expect(await restarted()).toHaveLength(4);
     await network().waitForCondition("DisruptionBlocked", "False", WAIT_MS);
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
@@ -109,14 +103,14 @@ describe("a network that loses parts of itself", () => {
   it("gets back a key that only its pod has", async () => {
     await kubectl("annotate", "secret/demo-val-1-keys", CONFIRMED);
     await kubectl("delete", "secret/demo-val-1-keys");
-    const refused = await network().waitForCondition("Accepted", "False", 60_000);
+    const refused = await network().waitForCondition("Accepted", "False", WAIT_MS);
     expect(refused.reason).toBe("KeyMissing");
     await follow("A key", "val-1");
     const secret = await kubectl("get", "secret/demo-val-1-keys", "-o=jsonpath={.immutable}");
     expect(secret.stdout).toBe("true");
     const { stderr } = await kubectl("delete", "secret/demo-val-1-keys", "--dry-run=server");
     expect(stderr).toContain("timecoin.dev/confirm-deletion");
-    await network().waitForCondition("Accepted", "True", 60_000);
+    await network().waitForCondition("Accepted", "True", WAIT_MS);
     await kubectl("delete", "pod/demo-val-1-0");
     await signsAgain("demo-val-1-0");
   });
@@ -126,7 +120,7 @@ describe("a network that loses parts of itself", () => {
       (await fixture().kube.find("configmap", "demo-genesis"))?.data?.["genesis.json"];
     const pause = async (paused: boolean) => {
       await kubectl("patch", "tcn", "demo", "--type=merge", "-p", `{"spec":{"paused":${paused}}}`);
-      await waitFor("the operator has seen it", WAIT_MS, async () => {
+      await fixture().kube.waitFor("the operator has seen it", WAIT_MS, async () => {
         const { metadata, status } = (await network().object()) ?? {};
         return status?.["observedGeneration"] === metadata?.generation
           ? { done: undefined }
@@ -148,7 +142,7 @@ describe("a network that loses parts of itself", () => {
     await kubectl("annotate", "pvc/demo-val-3-data", CONFIRMED);
     await kubectl("delete", "pvc/demo-val-3-data", "--wait=false");
     await kubectl("delete", "pod/demo-val-3-0");
-    const refused = await network().waitForCondition("Accepted", "False", 60_000);
+    const refused = await network().waitForCondition("Accepted", "False", WAIT_MS);
     expect(refused.reason).toBe("StateLost");
     await follow("A claim that is gone", "val-3");
     await signsAgain("demo-val-3-0");

@@ -4,10 +4,9 @@ import { expect, it } from "vitest";
 import { Faucet } from "../tools/network/faucet.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { RestoreGuide } from "../tools/network/restore-guide.ts";
-import { emptyNamespace, smallNetwork, useCluster } from "./setup.ts";
+import { emptyNamespace, smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 const NAMESPACE = "restore";
-const WAIT_MS = 300_000;
 
 const fixture = useCluster(NAMESPACE);
 

@@ -6,20 +6,17 @@ import { ToolingError } from "../tools/coded-error.ts";
 import { Faucet, type FinalPayment } from "../tools/network/faucet.ts";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { waitFor } from "../tools/wait-for.ts";
 import { ApiError } from "./direct-access.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 const NAMESPACE = "scaling";
-const READY_MS = 180_000;
-const SCALED_MS = 300_000;
 
 describe("a network of four validators", () => {
   const fixture = useCluster(NAMESPACE);
   const network = () => new NetworkHandle(fixture().kube, "demo");
   let faucet: Faucet;
   const follow = (heading: string, variables = {}) => {
-    const run = { page: "scaling", member: "val-4", variables, timeoutMs: SCALED_MS };
+    const run = { page: "scaling", member: "val-4", variables, timeoutMs: WAIT_MS };
     return followGuide(fixture().kube, heading, run);
   };
 
@@ -31,7 +28,7 @@ describe("a network of four validators", () => {
     };
     const chain = { id: "demo", profile: "Testnet", genesis };
     await kube.apply(smallNetwork("demo", product, { chain }));
-    await network().waitForCondition("Ready", "True", READY_MS);
+    await network().waitForCondition("Ready", "True", WAIT_MS);
     // The Service gets its endpoints a moment after the pods are Ready.
     await expect.poll(() => network().rpc("getblockchaininfo")).toBeDefined();
     const to = Faucet.newAddress();
@@ -74,15 +71,15 @@ describe("a network of four validators", () => {
 
   async function scaleTo(replicas: number): Promise<void> {
     await follow("Change the number of validators", { REPLICAS: String(replicas) });
-    await waitFor(`${replicas} validators vote`, SCALED_MS, async () => {
-      const statuses = await network().waitForMembers(replicas, SCALED_MS);
+    await fixture().kube.waitFor(`${replicas} validators vote`, WAIT_MS, async () => {
+      const statuses = await network().waitForMembers(replicas, WAIT_MS);
       const voting = statuses.filter(({ self }) => self.validator).length;
       return voting === replicas ? { done: undefined } : { waiting: `${voting} vote` };
     });
   }
 
   const shown = (words: RegExp) =>
-    waitFor(`kubectl get tcn shows ${words.source}`, READY_MS, async () => {
+    fixture().kube.waitFor(`kubectl get tcn shows ${words.source}`, WAIT_MS, async () => {
       const table = await follow("What happens");
       const found = words.exec(table);
       return found === null ? { waiting: table } : { done: found };
@@ -126,6 +123,6 @@ describe("a network of four validators", () => {
     expect(Object.fromEntries(stayed.map(([name]) => [name, after[name]]))).toEqual(
       Object.fromEntries(stayed),
     );
-    await network().waitForCondition("Ready", "True", READY_MS);
+    await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 });

@@ -10,7 +10,10 @@ import { DirectAccess } from "./direct-access.ts";
 
 export { smallNetwork } from "../tools/network/small-network.ts";
 
-const DELETE = { timeoutMs: 180_000 };
+/** The longest time without progress in a test's namespace. A step that only waits for blocks shows none. */
+export const WAIT_MS = 180_000;
+
+const DELETE = { timeoutMs: WAIT_MS };
 
 export interface ClusterFixture {
   readonly kube: KubeAccess;

@@ -3,10 +3,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { waitFor } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
-
-const WAIT_MS = 300_000;
+import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 describe("tasks on a network of four", () => {
   const fixture = useCluster("tasks");
@@ -60,7 +57,7 @@ describe("tasks on a network of four", () => {
     await expect(follow("keys", "Rotate a key", { member: "val-2" })).rejects.toThrow(
       "has changed its key before",
     );
-    await waitFor("val-2 drops its old key", WAIT_MS, async () => {
+    await fixture().kube.waitFor("val-2 drops its old key", WAIT_MS, async () => {
       const now = await self("val-2").catch(() => undefined);
       return now?.nextPublicKey === null ? { done: undefined } : { waiting: JSON.stringify(now) };
     });
@@ -80,11 +77,11 @@ describe("tasks on a network of four", () => {
     for (const signer of [{}, null]) {
       if (signer === null) await network().patch({ validators: { signer } });
       else {
-        await follow("signer", "Move a running network", { timeoutMs: 3 * WAIT_MS });
+        await follow("signer", "Move a running network", { timeoutMs: WAIT_MS });
         const log = await follow("signer", "When a signer fails", { member: "val-2" });
         expect(log).toContain("signer listening");
       }
-      await network().waitForRest(2 * WAIT_MS);
+      await network().waitForRest(WAIT_MS);
       const statuses = await network().waitForMembers(4, WAIT_MS);
       for (const { self: own, validators } of statuses) {
         expect([own.signState, own.notSigning, validators.ejected]).toEqual(["kept", null, []]);
@@ -95,7 +92,7 @@ describe("tasks on a network of four", () => {
         signer === null ? 1 : 0,
       );
     }
-    await waitFor("the signers are removed", WAIT_MS, async () => {
+    await fixture().kube.waitFor("the signers are removed", WAIT_MS, async () => {
       const { stdout } = await kubectl(
         "get",
         "sts,svc,pods",

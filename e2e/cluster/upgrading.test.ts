@@ -6,10 +6,8 @@ import { loadVariant } from "../tools/network/image-variants.ts";
 import { isDebug, memberLogs, runLogLevel, sinceReturn } from "../tools/network/log-levels.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { withConsole } from "../tools/network/plugin-console.ts";
-import { waitFor } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
-const WAIT_MS = 300_000;
 /** Whole blocks are counted. In 3 s, one block fewer would be enough to call a good canary slow. */
 const OBSERVE = "8s";
 
@@ -150,15 +148,10 @@ describe("a network of four validators", () => {
     const life = async () => (await network().lives())["demo-val-2-0"];
     const before = await life();
     await follow("plugin", "Ask for a change");
-    await waitFor("val-2 is replaced", WAIT_MS, async () =>
+    await fixture().kube.waitFor("val-2 is replaced", WAIT_MS, async () =>
       (await life()) === before ? { waiting: "it has its old pod" } : { done: undefined },
     );
     expect((await network().waitForRest(WAIT_MS)).reason).toBe("Complete");
-  });
-
-  it("restarts all members", async () => {
-    const { touched, doing } = await follow("configure", "Restart");
-    expect([touched.length, doing]).toEqual([4, "Complete"]);
   });
 
   it("is suspended, and goes on with its blocks", async () => {

@@ -64,7 +64,7 @@ describe("a node with bad input", () => {
   let network: LocalNetwork;
 
   beforeAll(async () => {
-    network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 200 });
+    network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 500 });
   });
   afterAll(async () => {
     await network.remove();

@@ -33,15 +33,7 @@ async function recentBlock(node: LocalNode): Promise<{ height: number; trust: st
   return { height, trust: `${height}:${await blockHash(node, height)}` };
 }
 
-async function signsAbove(node: LocalNode, height: number): Promise<void> {
-  await waitFor(`${node.plan.name} signs above ${height}`, WAIT_MS, async () => {
-    const status = await node.status();
-    const signed = status?.self.lastSignedHeight ?? 0;
-    return signed > height
-      ? { done: undefined }
-      : { waiting: `signed ${signed} last; ${status?.self.notSigning ?? status?.sync.joining}` };
-  });
-}
+const signsAbove = (node: LocalNode, height: number) => node.waitForSignature(height, WAIT_MS);
 
 beforeAll(async () => {
   network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 150 });

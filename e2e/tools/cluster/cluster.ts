@@ -22,7 +22,7 @@ import {
 } from "./kind/kind-cluster.ts";
 import { kubectl } from "./kubectl.ts";
 import { ensureBaseImages } from "./packages/base-images.ts";
-import { makeFromPackages } from "./packages/from-packages.ts";
+import { ensureNodePrograms, makeFromPackages } from "./packages/from-packages.ts";
 import { ensureTool } from "./tools.ts";
 import { baseImageNames, versions } from "./versions.ts";
 
@@ -75,6 +75,15 @@ export async function ensureImageBuilder(
     // Test files that start together build an image once.
     buildImage: (spec) => withCacheLock(progress, () => buildImage(progress, spec)),
   };
+}
+
+/** Pulls the images of a kind cluster or, without a registry, builds its programs. `ensureCluster` does the rest. */
+export async function fetchClusterParts(progress: Progress): Promise<void> {
+  if (givenCluster(process.env) !== undefined) return;
+  await withCacheLock(progress, async () => {
+    const source = await chooseImageSource(progress, [baseImageNames.node, versions.kindNodeImage]);
+    if (source === "packages") await ensureNodePrograms(progress);
+  });
 }
 
 /** A cluster that is ready for pods. Errors: every CLUSTER_* code. */

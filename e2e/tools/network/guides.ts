@@ -1,6 +1,13 @@
 // Runs the command blocks of a guide in docs exactly as they are printed.
 
-import { cpSync, globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { clusterStages } from "../cluster/cluster-stages.ts";
@@ -34,9 +41,9 @@ export function blocksOf(page: string, heading: string, count = 1): readonly str
   return blocks;
 }
 
-/** Puts `timed` and `time-cli` of this checkout into a folder. */
+/** Puts `timed`, `time-cli` and the kubectl plugin of this checkout into a folder. */
 export function installPrograms(folder: string): void {
-  for (const name of ["timed", "time-cli"] as const) {
+  for (const name of ["timed", "time-cli", "kubectl-timecoin"] as const) {
     const program = `'${process.execPath}' '${programPath(name)}'`;
     writeFileSync(join(folder, name), `#!/bin/sh\nexec ${program} "$@"\n`, { mode: 0o755 });
   }
@@ -84,21 +91,24 @@ export async function runCommands(
   using temporary = mkdtempDisposableSync(join(tmpdir(), "timecoin-guide-"));
   const folder = temporary.path;
   if (atHand !== undefined) cpSync(atHand, folder, { recursive: true });
-  installPrograms(folder);
+  const programs = join(folder, ".programs");
+  mkdirSync(programs);
+  installPrograms(programs);
+  const path = `${programs}:${process.env["PATH"]}`;
   const { kubectlPath, kubeconfigPath, context } = cluster;
   const flags = `--kubeconfig '${kubeconfigPath}' --context '${context}' -n ${namespace}`;
   const script = join(folder, "kubectl");
   // The real kubectl may be looked up in PATH, so PATH must not include this wrapper's folder.
   const lines = [
     "#!/bin/sh",
-    `export PATH='${fromRoot("operator/bin")}:${process.env["PATH"]}' KUBECTL='${kubectlPath}'`,
+    `export PATH='${path}' KUBECTL='${kubectlPath}'`,
     // kubectl takes no option before the name of a plugin.
     `[ "$1" = timecoin ] && exec "$KUBECTL" "$@" ${flags}`,
     `exec "$KUBECTL" ${flags} "$@"`,
   ];
   writeFileSync(script, `${lines.join("\n")}\n`, { mode: 0o755 });
   const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${block}`;
-  const env = { BACKUP: "demo-backup-1", ...variables, PATH: `${folder}:${process.env["PATH"]}` };
+  const env = { BACKUP: "demo-backup-1", ...variables, PATH: `${folder}:${path}` };
   const stages = clusterStages(cluster, namespace);
   return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs, stages })).stdout;
 }

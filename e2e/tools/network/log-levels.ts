@@ -1,8 +1,8 @@
 // Runs `kubectl timecoin log-level` as a user does, and reads from the pods' own logs what it did.
 
+import { programPath } from "../program-path.ts";
 import { run } from "../run-command.ts";
 import type { KubeAccess } from "./kube-access.ts";
-import { fromRoot } from "./product-images.ts";
 
 const SET = "log level port: log level";
 const ENDED = "the temporary log level has ended";
@@ -17,7 +17,7 @@ export async function runLogLevel(
   { cluster, namespace }: KubeAccess,
   args: readonly string[],
 ): Promise<string> {
-  const plugin = fromRoot("operator/src/plugin/main.ts");
+  const plugin = programPath("kubectl-timecoin");
   const { kubeconfigPath, context, kubectlPath } = cluster;
   const target = [
     `--kubeconfig=${kubeconfigPath}`,

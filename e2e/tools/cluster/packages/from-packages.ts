@@ -40,7 +40,10 @@ export async function makeFromPackages(
   progress: Progress,
   request: PackagesRequest,
 ): Promise<string> {
-  const [programs] = await Promise.all([getPrograms(progress), makeImages(progress, request)]);
+  const [programs] = await Promise.all([
+    ensureNodePrograms(progress),
+    makeImages(progress, request),
+  ]);
   const wanted =
     request.isOldest === true ? await withOldestKubernetes(progress, programs) : programs;
   return await ensureNodeImage(progress, wanted);
@@ -63,7 +66,8 @@ async function withOldestKubernetes(
   };
 }
 
-async function getPrograms(progress: Progress): Promise<NodePrograms> {
+/** Fetches or builds the programs of a node, and kind and helm. */
+export async function ensureNodePrograms(progress: Progress): Promise<NodePrograms> {
   // Keep using a Kubernetes that was already built, because switching would recreate the cluster.
   const isFetched = builtProgram("kubeadm") === undefined && (await fetchCondaPrograms(progress));
   const toBuild = nodePrograms.filter((name) => !(isFetched && condaPrograms.includes(name)));
