@@ -74,11 +74,11 @@ export default defineConfig({
       project("integration-simulated", 1_800_000, SHARED),
       project("integration", 180_000, SHARED),
       project("process-alone", 300_000, { ...ALONE, ...BUNDLED, maxConcurrency: 3 }),
-      project("process", 600_000, { ...BUNDLED, maxWorkers: 4 }),
+      project("process", 600_000, { ...BUNDLED, isolate: false, maxWorkers: 3 }),
       project("image", 600_000, { maxWorkers: 3 }),
       // The CPU requests of their pods limit the workers on a cluster (e2e/cluster/README.md).
-      project("cluster-chaos", 900_000, { ...ON_CLUSTER, maxWorkers: 3 }),
-      project("cluster", 900_000, { ...ON_CLUSTER, maxWorkers: 3 }),
+      project("cluster", 1_800_000, { ...ON_CLUSTER, ...BUNDLED, maxWorkers: 3 }),
+      project("api-server", 900_000, ON_CLUSTER),
     ],
   },
 });

@@ -27,7 +27,7 @@ const RULES = [
   {
     rule: "starts only programs that both Linux and macOS have",
     pattern:
-      /\b(execa|execFile|spawn)(Sync)?\(\s*"(?!(bash|docker|git|mkfifo|node|npm|ps|sh|tar)")|\brun\(\s*"(go|helm|ip|jq|kind|kubectl|openssl|sudo|timeout|unshare)",\s*\[/,
+      /\b(execa|execFile|spawn)(Sync)?\(\s*"(?!(bash|docker|git|mkfifo|node|npm|ps|sh|sleep|tar)")|\brun\(\s*"(go|helm|ip|jq|kind|kubectl|openssl|sudo|timeout|unshare)",\s*\[/,
     example: 'spawnSync("openssl", ["version"])',
   },
   {

@@ -6,6 +6,7 @@ import { LEVELS, type Level, LONG_PLAN, type Plan, testPlan } from "./test-runne
 import { summary } from "./test-runner/results.ts";
 import { runPlan } from "./test-runner/run-plan.ts";
 import { runStep, stopBackground } from "./test-runner/run-step.ts";
+import { seedNotice, testSeed } from "./test-runner/seed.ts";
 
 function parseLevels(text: string): readonly Level[] {
   return text.split(",").map((name) => {
@@ -42,6 +43,9 @@ function readPlan(): Plan {
 }
 
 const plan = readPlan();
+const seed = testSeed();
+// A commit during the run must not change the seed of the later steps.
+process.env["TEST_SEED"] = `${seed}`;
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   process.once(signal, () => {
     stopBackground();
@@ -50,5 +54,5 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
 }
 const startedAtMs = performance.now();
 const results = await runPlan(plan, runStep);
-console.log(`\n${summary(results, performance.now() - startedAtMs)}`);
+console.log(`\n${seedNotice(seed)}\n\n${summary(results, performance.now() - startedAtMs)}`);
 process.exitCode = results.every(({ failed }) => failed === 0) ? 0 : 1;

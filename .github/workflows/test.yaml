@@ -23,7 +23,12 @@ jobs:
             }
           - { name: second-tier-integration, script: "test:slow", levels: integration }
           - { name: second-tier-process, script: "test:slow", levels: process, installs: true }
-          - { name: second-tier-cluster, script: "test:slow", levels: "image,cluster", installs: true }
+          - {
+              name: second-tier-cluster,
+              script: "test:slow",
+              levels: "image,cluster",
+              installs: true,
+            }
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

@@ -1,7 +1,9 @@
-// Creates the cluster of `npm test` with every image that its tests need, and installs the operator. The images go in
-// one archive, so their common base is copied once. A test file that runs without this loads what it lacks.
+// Prepares the cluster of `npm test`, in the step that the argument names. A test file that runs without these steps
+// creates and loads what it lacks.
 
-import { ensureCluster } from "../tools/cluster/cluster.ts";
+import { withCacheLock } from "../tools/cluster/cache-lock.ts";
+import { ensureCluster, fetchClusterParts } from "../tools/cluster/cluster.ts";
+import { ensureEngine } from "../tools/cluster/engine.ts";
 import { formatFailure } from "../tools/coded-error.ts";
 import { variantSpec } from "../tools/network/image-variants.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
@@ -14,7 +16,9 @@ import { Progress } from "../tools/progress.ts";
 const VOLUMES = 60;
 
 const progress = new Progress();
-try {
+
+/** With the operator and every image of the tests. The images go in one archive, so their base is copied once. */
+async function createCluster(): Promise<void> {
   const variants = (["snapshots", "pulled", "crashing"] as const).map(variantSpec);
   await ensureCluster({
     name: process.env["TIMECOIN_CLUSTER_NAME"],
@@ -29,6 +33,13 @@ try {
       await PreparedVolumes.make(new KubeAccess(cluster, "default"), VOLUMES, "standard");
     },
   });
+}
+
+try {
+  const step = process.argv[2];
+  if (step === "engine") await withCacheLock(progress, () => ensureEngine(progress, true));
+  else if (step === "parts") await fetchClusterParts(progress);
+  else await createCluster();
 } catch (error) {
   progress.fail(formatFailure(error));
   // This also ends the steps that run beside the failed one.

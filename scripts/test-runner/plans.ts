@@ -39,7 +39,20 @@ function tool(name: string, line: string): Step {
 const clusterDown = (name: string, flags = ""): Step =>
   tool(name, `node e2e/tools/cluster/main.ts down --name ${TEST_CLUSTER}${flags}`);
 
-const CLUSTER_UP = { ...tool("cluster up", "node e2e/cluster/prepare.ts"), env: CLUSTER_ENV };
+const prepare = (name: string, step: string): Step => ({
+  ...tool(name, `node e2e/cluster/prepare.ts ${step}`),
+  env: CLUSTER_ENV,
+});
+
+const OLD_CLUSTER_DOWN = clusterDown("old cluster down");
+/** Not in the background, because every container would inherit the engine's low priority. */
+const ENGINE = prepare("engine", "engine");
+/** It holds the lock of the cache, so the next step that needs these parts waits for it. */
+const CLUSTER_PARTS = prepare("parts of the cluster", "parts");
+const CLUSTER_UP = prepare("cluster up", "cluster");
+
+/** A step of its own, because test files that run side by side cannot both use apt. */
+const BROWSER = tool("browser", "node e2e/tools/browser.ts");
 
 const TOOLS = [
   tool("format", "biome check ."),
@@ -77,18 +90,20 @@ export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
   const tools = tier === "second" ? [] : at("tools", ...TOOLS);
   const simulated = tests("integration", "integration-simulated");
   const needsEngine = levels.includes("image") || levels.includes("cluster");
+  const processes = tests("process", "process-alone", "process");
+  const needsBrowser =
+    tier !== "first" && (levels.includes("process") || levels.includes("cluster"));
   const waiting = [
-    // Test files that run side by side cannot both use apt.
-    ...(needsEngine || levels.includes("process")
-      ? [tool("browser", "node e2e/tools/browser.ts")]
-      : []),
-    ...tests("process", "process-alone", "process"),
+    ...(needsBrowser ? [BROWSER] : []),
     // What an interrupted run left behind may be of another recipe.
-    ...at("cluster", clusterDown("old cluster down"), CLUSTER_UP),
-    // The cluster comes first, because it builds the images while Go builds its programs.
+    ...at("cluster", ENGINE, OLD_CLUSTER_DOWN),
+    ...processes,
+    // The cluster comes first, because it builds the images.
+    ...at("cluster", CLUSTER_UP),
     ...tests("image", "image"),
-    ...tests("cluster", "cluster-chaos", "cluster"),
+    ...tests("cluster", "cluster"),
     ...(needsEngine ? [clusterDown("cluster down", " --stop-engine")] : []),
+    ...tests("cluster", "api-server"),
   ];
   const busy = [...tests("unit", "unit"), ...tests("integration", "integration")];
   const seeds = tools.length > 0 ? [{ steps: [NEW_SEEDS] }] : [];
@@ -96,6 +111,7 @@ export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
     return { foreground: [...tools, ...simulated, ...busy], background: seeds };
   const background = [
     { after: busy.at(-1), steps: tools },
+    { after: OLD_CLUSTER_DOWN, steps: at("cluster", CLUSTER_PARTS) },
     { after: levels.includes("cluster") ? CLUSTER_UP : busy.at(-1), steps: simulated },
     ...seeds,
   ];

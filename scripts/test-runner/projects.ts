@@ -30,14 +30,8 @@ const INTEGRATION = [
 
 /** Its verdicts depend on how long blocks take. */
 const PROCESS_ALONE = ["e2e/process/chaos.test.ts"];
-/**
- * So do those of the cluster's chaos test, which also kills the operator. Beside it run the consortium, which has
- * operators of its own and mostly waits for turns, and one light file at a time.
- * A file that keeps cores busy outside the cluster, as admission.test.ts does, would starve its members.
- */
-const CLUSTER_CHAOS = [
-  "e2e/cluster/{chaos,consortium,deletion,kube-conformance,network-life,scaling}.test.ts",
-];
+/** They start an API server as a process. Beside the cluster's tests, they would starve the members. */
+const API_SERVER = ["e2e/cluster/{admission,watch-namespace}.test.ts"];
 
 export const PROJECTS = {
   unit: {
@@ -55,8 +49,8 @@ export const PROJECTS = {
   "process-alone": { include: PROCESS_ALONE, exclude: [] },
   process: { include: ["e2e/process/**/*.test.ts"], exclude: PROCESS_ALONE },
   image: { include: ["e2e/image/**/*.test.ts"], exclude: [] },
-  "cluster-chaos": { include: CLUSTER_CHAOS, exclude: [] },
-  cluster: { include: ["e2e/cluster/**/*.test.ts"], exclude: CLUSTER_CHAOS },
+  "api-server": { include: API_SERVER, exclude: [] },
+  cluster: { include: ["e2e/cluster/**/*.test.ts"], exclude: API_SERVER },
 } satisfies Record<string, Files>;
 
 export type Project = keyof typeof PROJECTS;
@@ -98,22 +92,13 @@ const filesIn = (folder: string, ...names: string[]): string[] =>
 
 /** The longest files of each project, in the order in which they start. */
 export const LONGEST_E2E = [
-  // These two keep a core busy for minutes, and the next four mostly wait.
-  ...filesIn("process", "npm-install", "exactly-once"),
-  ...filesIn("process", "snapshot", "withheld-blocks", "pruned-chain", "damaged-store"),
-  // One that computes, and one that waits, in turn.
-  ...filesIn("process", "console", "validators-guide", "bucket", "four-daemons"),
-  ...filesIn("process", "sdk-guide", "rules-guide", "surface", "migrating-guide"),
-  ...filesIn(
-    "process",
-    "signer-guide",
-    "wallet-guide",
-    "key-overlap",
-    "backup",
-    "first-start",
-    "alerts",
-  ),
-  ...filesIn("cluster", "chaos", "consortium", "network-life", "scaling", "deletion"),
-  ...filesIn("cluster", "groups", "upgrading", "tasks", "keys", "recovery"),
-  ...filesIn("cluster", "drift", "admission", "restore"),
+  // One that waits, and one that computes, in turn.
+  ...filesIn("process", "snapshot", "npm-install", "damaged-store", "exactly-once"),
+  ...filesIn("process", "withheld-blocks", "bucket", "pruned-chain", "console"),
+  ...filesIn("process", "validators-guide", "sdk-guide", "four-daemons", "surface"),
+  ...filesIn("process", "signer-guide", "alerts", "migrating-guide", "wallet-guide"),
+  ...filesIn("process", "rules-guide", "backup", "key-overlap", "stored-devnet", "first-start"),
+  // network-life requests the most CPU, so it runs beside the consortium, which requests the least.
+  ...filesIn("cluster", "chaos", "consortium", "network-life", "upgrading", "tasks", "groups"),
+  ...filesIn("cluster", "recovery", "keys", "drift", "restore", "deletion", "scaling"),
 ];

@@ -71,10 +71,16 @@ it("starts the background only after the steps that need all cores", async () =>
   expect(before("integration-simulated tests")).toBe("cluster up");
 });
 
+it("asks for a browser only in the second tier", () => {
+  const asks = (tier: Tier) =>
+    stepsOf(testPlan(tier, LEVELS)).some(({ name }) => name === "browser");
+  expect(TIERS.filter(asks)).toEqual(["second", "both"]);
+});
+
 it("starts long files before the others", () => {
   const inOrder = [
     "e2e/process/npm-install.test.ts",
-    "e2e/process/snapshot.test.ts",
+    "e2e/process/backup.test.ts",
     "operator/src/controllers/network/failures/crashes.test.ts",
     "operator/src/controllers/network/reconcile.test.ts",
   ];
