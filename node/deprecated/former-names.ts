@@ -43,7 +43,7 @@ export interface RoomPart {
 export class StrangerRoom extends UntrustedBuffer {
   override newPart(giveUp: () => void): BufferShare & RoomPart {
     const share = super.newPart(giveUp);
-    return { ...share, came: share.received };
+    return { ...share, came: (bytes) => share.received(bytes) };
   }
 }
 

@@ -27,7 +27,7 @@ let bodies: string[];
 let filter: (body: string) => Response | undefined;
 
 const proxy: typeof fetch = async (url, request) => {
-  const body = String(request?.body);
+  const body = request?.body as string;
   bodies.push(body);
   return filter(body) ?? (await memoryFetch({ node }, () => node.settle())(url, request));
 };
