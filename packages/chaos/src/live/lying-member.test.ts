@@ -43,9 +43,10 @@ it("is asked for ten blocks at a time, whatever height it claims", async () => {
   const state = [info, { height, members: [] }].map((result, id) => ({ id, result }));
   const sizes: number[] = [];
   vi.stubGlobal("fetch", (_url: string, { body }: { body: string }) => {
-    sizes.push((JSON.parse(body) as unknown[]).length);
+    sizes.push([JSON.parse(body) as unknown].flat().length);
     return Promise.resolve(Response.json(state));
   });
   const facts = await new ChainReader(sampleGenesis(), []).read([{ member, url: "http://a" }], 0);
-  expect([facts.members, sizes]).toEqual([[], [2, 10]]);
+  // After the wrong response, one single call checks whether a proxy refuses batches.
+  expect([facts.members, sizes]).toEqual([[], [2, 10, 1]]);
 });
