@@ -17,7 +17,7 @@ import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 /** They only detect a hang: beside other test files, a member may get a twentieth of a core. */
 const LIMITS = {
-  deadline: "20m",
+  deadline: "30m",
   recovery: { within: "5m" },
   slo: { noProgress: "60s", catchUp: "5m" },
 };
