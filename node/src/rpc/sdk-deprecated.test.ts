@@ -69,6 +69,8 @@ describe("submitNew", () => {
     expect([unclear, [...node.pending.keys()]]).toEqual([undefined, [prepared.txid]]);
     await expect(submitNew(client, () => Promise.resolve(prepared), pause)).rejects.toMatchObject({
       code: "PAYMENT_KNOWN",
+      details: { txid: prepared.txid, hex: prepared.hex },
+      action: expect.stringContaining("Do not pay again"),
     });
   });
 
@@ -77,6 +79,7 @@ describe("submitNew", () => {
     await expect(submitNew(client, prepare, pause)).rejects.toMatchObject({
       name: "RemoteError",
       code: "TX_FEE_TOO_LOW",
+      details: { txid: expect.any(String), hex: expect.any(String) },
     });
   });
 

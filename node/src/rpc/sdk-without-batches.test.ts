@@ -56,6 +56,10 @@ it.each<[string, () => Response]>([
   ["one error", () => Response.json(rpcError(null))],
   ["one error with status 400", () => Response.json(rpcError(null), { status: 400 })],
   ["a list of one error", () => Response.json([rpcError(0)])],
+  [
+    "an error for each call but the first",
+    () => Response.json([{ jsonrpc: "2.0", id: 0, result: {} }, rpcError(1)]),
+  ],
   ["an error for each call", () => Response.json([rpcError(0), rpcError(1)])],
   [
     "the limit of an older node",

@@ -86,9 +86,10 @@ class SubmissionRoute implements PaymentRoute {
    * The error that leaves the last submission unclear. A coin may have been taken by this very payment, at another node.
    * @throws the node's rejection, if the node also responded to the lookup that followed it.
    */
-  unclearError(): Unclear | undefined {
+  unclearError({ txid, hex }: PreparedTransfer): Unclear | undefined {
     const refusal = this.#refusal;
     if (!isOperatingError(refusal)) return undefined;
+    if (refusal instanceof RemoteError) refusal.details = { ...refusal.details, txid, hex };
     if (this.#isSilent || isCoinTaken(refusal) || isUnclear(refusal)) return refusal;
     throw refusal;
   }
@@ -122,7 +123,8 @@ async function genesisHashAt(client: RpcClient): Promise<string> {
 /**
  * Builds and submits a payment. It calls `prepare` again only after another final transaction has spent one of its coins.
  * @throws RemoteError if the node rejects the payment and does not have it; CodedError PAYMENT_KNOWN if the node already
- * has an identical payment, or PAYMENT_CONFLICT.
+ * has an identical payment, or PAYMENT_CONFLICT. The first two do not prove that nothing was paid, so they have the
+ * txid and hex in `details`.
  * @deprecated Use Network.send or makePayment, which also stay safe if a node's rejection is false.
  */
 export async function submitNew(
@@ -138,11 +140,16 @@ export async function submitNew(
   });
   const prepared = result.transfer;
   if (route.wasKnown) {
-    const { txid, amount, to } = prepared;
+    const { txid, hex, amount, to } = prepared;
     const reason = `payment ${txid} of ${amount} TIME to ${to} is pending or final already; it is not made a second time`;
-    throw new CodedError("PAYMENT_KNOWN", reason);
+    const action =
+      "Do not pay again unless you made an equal payment earlier: a proxy may have sent this request twice. Pass the details of this error to Network.submit to learn the result.";
+    throw new CodedError("PAYMENT_KNOWN", reason, { details: { txid, hex }, action });
   }
   if (result.status === "conflict") throw errorOfPayment(result, { when: "in time" });
   if (result.status === "final" || result.wasSeen) return { prepared, unclear: undefined };
-  return { prepared, unclear: route.unclearError() ?? errorOfPayment(result, { when: "in time" }) };
+  return {
+    prepared,
+    unclear: route.unclearError(prepared) ?? errorOfPayment(result, { when: "in time" }),
+  };
 }

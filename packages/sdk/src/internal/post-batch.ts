@@ -42,7 +42,8 @@ async function looksRefused(response: Promise<unknown>, calls: number): Promise<
   try {
     const json = await response;
     if (!Array.isArray(json)) return !isUnrelatedError(json);
-    return json.length !== calls || !json.some((one) => isSuccess(one) || isUnrelatedError(one));
+    // A proxy may also serve the first call, and refuse the others.
+    return json.length !== calls || !json.every((one) => isSuccess(one) || isUnrelatedError(one));
   } catch (error) {
     const refusal = ThrownRefusal.safeParse(error).data;
     return refusal !== undefined && !UNRELATED_STATUSES.includes(refusal.details.status ?? 200);
