@@ -254,9 +254,9 @@ describe("the tarballs of a clone", () => {
   });
 
   it("keep every recorded export", async () => {
-    // The console's tarball is empty, and the client is not a workspace.
+    // The console's tarball is empty, the client is not a workspace, and the conformance suite needs Vitest.
     const modules = [...modulesOf([...readRecords().values()].at(-1) ?? {})].filter(
-      ([path]) => !/^@timecoin\/(console|client)/.test(path),
+      ([path]) => !/^@timecoin\/(console|client|operator\/conformance$)/.test(path),
     );
     expect(modules.length).toBeGreaterThan(400);
     const script = `const names = {};

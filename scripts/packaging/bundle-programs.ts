@@ -102,12 +102,21 @@ export async function bundlePrograms(outdir: string): Promise<string[]> {
 }
 
 /** Returns the folders of the packages that are in the bundle. */
-export async function bundlePlugin(outfile: string): Promise<string[]> {
+export const bundlePlugin = (outfile: string): Promise<string[]> =>
+  bundleWithPage("operator/src/plugin/main.ts", outfile);
+
+/** The node's module `devnet-console` imports this server. Compiled file by file, the server would lack its page. */
+export function bundleConsoleServer(lib: string): Promise<string[]> {
+  const module = "packages/console/src/server/start-console";
+  return bundleWithPage(`${module}.ts`, join(lib, `${module}.js`));
+}
+
+async function bundleWithPage(entry: string, outfile: string): Promise<string[]> {
   const { plugins, bundled } = await withBuiltPage();
   const { metafile } = await build({
     ...BUNDLE,
     plugins,
-    entryPoints: [join(CHECKOUT, "operator/src/plugin/main.ts")],
+    entryPoints: [join(CHECKOUT, entry)],
     outfile,
     banner: { js: `#!/usr/bin/env node\n${DEFINE_REQUIRE}` },
   });

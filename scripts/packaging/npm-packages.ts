@@ -6,7 +6,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { copyAddons } from "./addons.ts";
-import { bundlePlugin, bundlePrograms } from "./bundle-programs.ts";
+import { bundleConsoleServer, bundlePlugin, bundlePrograms } from "./bundle-programs.ts";
 import { CHECKOUT, writeBundledPackages } from "./bundled-packages.ts";
 import { compileModules } from "./compile-modules.ts";
 import { makeSdkStandalone, SDK } from "./standalone-sdk.ts";
@@ -42,7 +42,10 @@ const PLUGIN: Programs = {
   bundle: (lib) => bundlePlugin(join(lib, "kubectl-timecoin.js")),
 };
 const PROGRAMS: Readonly<Record<string, Programs>> = {
-  node: NODE,
+  node: {
+    ...NODE,
+    bundle: async (lib) => [...(await bundlePrograms(lib)), ...(await bundleConsoleServer(lib))],
+  },
   operator: {
     ...PLUGIN,
     commands: { ...PLUGIN.commands, "timecoin-operator": "operator/src/main.js" },
