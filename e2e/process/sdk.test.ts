@@ -148,6 +148,7 @@ it("names the conflict of the second of two equal prepared payments with a fixed
   expect(isPaymentConflict(error) && error.details).toEqual({
     txid: second.txid,
     conflictTxid: first.txid,
+    replacedCode: "TX_INPUT_MISSING",
   });
 });
 
