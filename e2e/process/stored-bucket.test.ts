@@ -49,6 +49,8 @@ describe.each(withBucket)("the backup that the operator of %s made", (release) =
   const roster =
     parseRoster(genesis.metadata.annotations?.[ROSTER_ANNOTATION]) ?? expect.unreachable();
   const nowMs = Date.parse(verifiedAt) + YEAR_MS;
+  // All nodes share one clock: a validator stops signing if its clock is 500 ms off.
+  const clock = clockAt(nowMs);
   let folder = "";
 
   beforeAll(async () => {
@@ -124,7 +126,7 @@ describe.each(withBucket)("the backup that the operator of %s made", (release) =
     writeFileSync(files.config(plan.name), JSON.stringify(config));
     const init = ["init", "--config", files.config(plan.name), `--signed-up-to=${backup.height}`];
     await run(process.execPath, [TIMED, ...init], { timeoutMs: WAIT_MS });
-    return new LocalNode(plan, folder, { nodeFlags: [clockAt(nowMs)] });
+    return new LocalNode(plan, folder, { nodeFlags: [clock] });
   }
 
   it("continues from its last block with its balances, and the saved treasury pays", async () => {
