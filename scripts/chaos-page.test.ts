@@ -1,7 +1,7 @@
 // The examples of docs/guides/testing, as far as they can be tried without GitHub, Tekton or a cluster.
 
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import type { CliIo } from "@timecoin/node/internal/cli/cli-io";
 import { createProgram } from "@timecoin/node/internal/cli/program";
 import { createPlugin, type PluginIo } from "@timecoin/operator/internal/plugin/program";
@@ -9,11 +9,7 @@ import type { Command } from "commander";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 
-const page = [
-  "docs/guides/testing/tutorial.md",
-  "docs/guides/testing/faults.md",
-  "docs/guides/testing/ci.md",
-]
+const page = globSync(["docs/guides/testing/*.md", "docs/reference/experiments.md"])
   .map((path) => readFileSync(path, "utf8"))
   .join("");
 const blocks = Array.from(page.matchAll(/^```(\w*)\n(.*?)^```$/gms), ([, kind, text = ""]) => ({

@@ -39,7 +39,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "examples/README.md: Start the service": "it needs a machine that systemd has booted",
   "start/quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
   "guides/testing/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,
-  "guides/testing/faults.md: Faults":
+  "guides/testing/chaos-mesh.md: Remove a failed fault":
     "it needs Chaos Mesh; e2e/bench/chaos/mesh.ts cleans up the same way",
 };
 

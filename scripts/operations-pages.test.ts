@@ -8,6 +8,7 @@ const pages = globSync([
   "docs/{concepts,incidents,runbooks}/*.md",
   "docs/guides/{kubernetes,standalone,production,consortium}/*.md",
   "docs/guides/*/{busy-network,client}.md",
+  "docs/reference/admission.md",
   "docs/start/{install,npm-packages}.md",
 ]).map((path) => [path, read(path)] as const);
 const REFERENCE = {

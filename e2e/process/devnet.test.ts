@@ -83,7 +83,7 @@ describe("the devnet", () => {
     const { accounts, nodes } = plan();
     const key = devnetPaths(directory).accountKey(accounts[0]?.name ?? "");
     const [url = "", ...others] = nodes.map(rpcUrlOf);
-    const [block = ""] = blocksOf("guides/testing/faults.md", "The load");
+    const [block = ""] = blocksOf("guides/testing/load.md", "The load");
     const command = block
       .trim()
       .replace("time-cli", `'${process.execPath}' '${TIME_CLI}' --json`)

@@ -151,7 +151,7 @@ it("pays only for pages that are listed, and checks the Host header", async () =
 
 it("runs from a key file, and keeps its limits under concurrent requests", async () => {
   copyFileSync(running.accounts[0]?.keyFile ?? "", join(folder, "funded.json"));
-  const [command = ""] = blocksOf(GUIDE, "For any other network");
+  const [command = ""] = blocksOf("guides/applications/faucet-standalone.md", "Start the faucet");
   const { child, lines } = await start(command.replace("24200", String(BASE_PORT + 6)));
   const { url } = JSON.parse(lines[0] ?? "") as { readonly url: string };
   const address = newAddress();

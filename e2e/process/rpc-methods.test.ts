@@ -228,7 +228,7 @@ it("has a tested result and command for every method", () => {
 
 it("has the 26 methods and 22 commands that the docs list for the original node", async () => {
   const page = readFileSync(
-    new URL("../../docs/guides/applications/original-node.md", import.meta.url),
+    new URL("../../docs/reference/original-node.md", import.meta.url),
     "utf8",
   );
   const rows = [...page.matchAll(/^\| `(\w+)` \| (?:`([\w-]+)` )?\|/gm)];

@@ -1,4 +1,4 @@
-// Runs the commands of docs/guides/applications/wallet.md on two daemons.
+// Runs the commands of docs/guides/applications/wallet.md and the other wallet guides on two daemons.
 
 import { once } from "node:events";
 import { cpSync, writeFileSync } from "node:fs";
@@ -13,6 +13,9 @@ import { LocalNetwork } from "../tools/processes/local-network.ts";
 import { Reader } from "../tools/processes/reader.ts";
 
 const PAGE = "guides/applications/wallet.md";
+const OFFLINE = "guides/applications/offline-signing.md";
+const RESTORE = "guides/applications/restore-wallet.md";
+const NODE_WALLET = "guides/applications/node-wallet.md";
 const [create = "", assumed = ""] = blocksOf(PAGE, "Create a wallet", 2);
 const newAddress = (): string => addressOf(generateKey().publicKey, "testnet");
 const [ALICE, BOB] = [newAddress(), newAddress()];
@@ -24,7 +27,7 @@ function type(commands: string): Promise<string> {
   const admin = `export TIME_ADMIN_URL=${adminUrlOf(network.node(0).plan)}`;
   return reader.type(`ALICE=${ALICE} BOB=${BOB}\n${admin}\n${assumed}${commands}`);
 }
-const follow = (heading: string, count = 1) => type(blocksOf(PAGE, heading, count).join(""));
+const follow = (page: string, heading: string, count = 1) => type(blocksOf(page, heading, count).join(""));
 const balanceOf = async (address: string) =>
   (await network.node(0).rpc<{ amount: string }>("getbalance", [address])).amount;
 
@@ -53,14 +56,14 @@ afterAll(async () => {
 
 it("leads from a new wallet to an empty one", async () => {
   await reader.type(create);
-  expect(await follow("Receive")).toMatch(/^amount: +60\nsatoshi/m);
-  await follow("Pay");
-  expect(await follow("Merge coins")).toMatch(/inputs: +2\n/);
-  await follow("Sign offline", 3);
+  expect(await follow(PAGE, "Receive")).toMatch(/^amount: +60\nsatoshi/m);
+  await follow(PAGE, "Pay");
+  expect(await follow(PAGE, "Merge coins")).toMatch(/inputs: +2\n/);
+  await follow(OFFLINE, "Sign offline", 3);
   expect([await balanceOf(ALICE), await balanceOf(BOB)]).toEqual(["3.5", "5.25"]);
-  await follow("Change the passphrase");
-  expect(await follow("Restore")).toContain(await type("time-cli wallet addresses my.wallet"));
-  await follow("Empty a wallet");
+  await follow(PAGE, "Change the passphrase");
+  expect(await follow(RESTORE, "Restore")).toContain(await type("time-cli wallet addresses my.wallet"));
+  await follow(RESTORE, "Empty a wallet");
   expect(await balanceOf(ALICE)).toMatch(/^54\.749/);
 });
 
@@ -128,7 +131,7 @@ it("lets the node pay, only with the token and once if a response is lost", asyn
   await expect(network.node(0).rpc("sendtoaddress", [BOB, 1])).rejects.toMatchObject({
     code: "WALLET_NEEDS_TOKEN",
   });
-  expect(await follow("Let the node pay")).toMatch(/merged_count: +10\n/);
+  expect(await follow(NODE_WALLET, "Let the node pay")).toMatch(/merged_count: +10\n/);
   expect(await balanceOf(BOB)).toBe("8.25");
   const lossy = `--token-file admin-token --admin-url ${await lossyRelay()}`;
   const printed = await type(`time-cli send-to-address ${BOB} 1 ${lossy} 2>&1`);

@@ -1,4 +1,4 @@
-// The main entry of @timecoin/sdk, for Node and browsers (docs/guides/applications/sdk.md). Nothing that it imports may need a
+// The main entry of @timecoin/sdk, for Node and browsers (docs/reference/sdk.md). Nothing that it imports may need a
 // module of Node or a native addon.
 
 export type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";

@@ -1,4 +1,4 @@
-// A network as an application uses it (docs/guides/applications/sdk.md). Every method checks its arguments, retries and fails over
+// A network as an application uses it (docs/reference/sdk.md). Every method checks its arguments, retries and fails over
 // between nodes until its time is over.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
