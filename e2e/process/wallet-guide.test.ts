@@ -27,7 +27,8 @@ function type(commands: string): Promise<string> {
   const admin = `export TIME_ADMIN_URL=${adminUrlOf(network.node(0).plan)}`;
   return reader.type(`ALICE=${ALICE} BOB=${BOB}\n${admin}\n${assumed}${commands}`);
 }
-const follow = (page: string, heading: string, count = 1) => type(blocksOf(page, heading, count).join(""));
+const follow = (page: string, heading: string, count = 1) =>
+  type(blocksOf(page, heading, count).join(""));
 const balanceOf = async (address: string) =>
   (await network.node(0).rpc<{ amount: string }>("getbalance", [address])).amount;
 
@@ -62,7 +63,9 @@ it("leads from a new wallet to an empty one", async () => {
   await follow(OFFLINE, "Sign offline", 3);
   expect([await balanceOf(ALICE), await balanceOf(BOB)]).toEqual(["3.5", "5.25"]);
   await follow(PAGE, "Change the passphrase");
-  expect(await follow(RESTORE, "Restore")).toContain(await type("time-cli wallet addresses my.wallet"));
+  expect(await follow(RESTORE, "Restore")).toContain(
+    await type("time-cli wallet addresses my.wallet"),
+  );
   await follow(RESTORE, "Empty a wallet");
   expect(await balanceOf(ALICE)).toMatch(/^54\.749/);
 });

@@ -227,7 +227,9 @@ it("reports a damaged key, and replaces only one that was deleted", async () => 
 
 it("takes the spec of the guide, and allows egress only where it is restricted", async () => {
   const [, yaml = ""] =
-    /```yaml\n(.*?)```/s.exec(readFileSync("docs/guides/applications/faucet-kubernetes.md", "utf8")) ?? [];
+    /```yaml\n(.*?)```/s.exec(
+      readFileSync("docs/guides/applications/faucet-kubernetes.md", "utf8"),
+    ) ?? [];
   const { spec } = parse(yaml) as { readonly spec: NetworkSpecInput };
   await start(spec);
   expect(JSON.stringify(template())).toMatch(
