@@ -14,13 +14,13 @@ const PATCHES_PARTY =
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
   "guides/kubernetes/backup.md: Backup and restore": SETS_VARIABLES,
-  "guides/standalone/bucket.md: Backups in a bucket": SETS_VARIABLES,
+  "guides/standalone/bucket.md: Prerequisites": SETS_VARIABLES,
   "guides/consortium/consortium-founding.md: Accept the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Assemble the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Publish your entry": FOUNDS,
-  "guides/consortium/consortium-membership.md: Join without Kubernetes":
+  "guides/consortium/consortium-standalone.md: Join without Kubernetes":
     "it only unpacks a file; e2e/process/joining-guide.test.ts starts a node with --trust",
-  "guides/consortium/consortium-membership.md: Leave": PATCHES_PARTY,
+  "guides/consortium/consortium-leave.md: Leave": PATCHES_PARTY,
   "guides/consortium/consortium-tutorial.md: Tutorial: four parties, one chain":
     "the benchmark start.paths runs `npm start`, and the tutorial's test reads the same env.sh",
   "guides/kubernetes/drain.md: Signers":
@@ -28,14 +28,8 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "start/install.md: Install": SETS_VARIABLES,
   "incidents/recovery.md: Recovery": SETS_VARIABLES,
   "incidents/restore.md: Restore into a new cluster": SETS_VARIABLES,
-  "guides/production/sizing.md: Number of validators":
-    "the benchmarks devnet.hundred and stress.hundred-validators run them",
-  "guides/production/signer.md: Log in with service accounts":
+  "guides/production/vault.md: Log in with service accounts":
     "e2e/bench/signer/cluster-vault.ts sets up the same login and policy through Vault's API",
-  "guides/standalone/validators.md: By RPC":
-    "e2e/process/admin.test.ts calls the same methods through the client",
-  "guides/standalone/validators.md: With a key in a signer":
-    "node/src/cli/signer.test.ts runs these commands",
   "examples/README.md: Start the service": "it needs a machine that systemd has booted",
   "start/quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
   "guides/testing/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,

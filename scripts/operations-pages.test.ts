@@ -6,6 +6,8 @@ import { expect, it } from "vitest";
 const read = (path: string): string => readFileSync(path, "utf8");
 const pages = globSync([
   "docs/{concepts,incidents,runbooks}/*.md",
+  "docs/reference/{alerting,bucket-backups,console,consortium,migration,peer-addresses,resource-use}.md",
+  "docs/reference/{retention,rule-votes,security,signer-operation,trusted-blocks,validator-requests}.md",
   "docs/guides/{kubernetes,standalone,production,consortium}/*.md",
   "docs/guides/*/{busy-network,client}.md",
   "docs/reference/admission.md",

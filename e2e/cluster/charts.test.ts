@@ -158,7 +158,7 @@ describe("the charts", () => {
     });
 
     it("take the changes that the guide shows", async () => {
-      const guide = readFileSync(fromRoot("docs/guides/production/monitoring.md"), "utf8");
+      const guide = readFileSync(fromRoot("docs/guides/production/tune-alerts.md"), "utf8");
       const changed = await rules(parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? ""));
       const byName = Object.fromEntries(changed.map((rule) => [rule.alert, rule]));
       expect(changed).toHaveLength(plainRules().length - 1);
@@ -189,7 +189,7 @@ describe("the charts", () => {
     });
 
     it("become a rules file by the guide's command", async () => {
-      const [block = ""] = blocksOf("monitoring", "Alerts");
+      const [block = ""] = blocksOf("tune-alerts", "Change an alert");
       const helmPath = fixture().kube.cluster.helmPath;
       const commands = `helm() { command '${helmPath}' "$@"; }; echo '{}' > values.yaml
 ${block}cat rules.yaml`;

@@ -1,4 +1,4 @@
-// The commands of docs/guides/kubernetes/keys.md and joining-a-network.md, on one chain. Three members and a bare
+// The commands of docs/guides/kubernetes/keys.md and external-chain.md, on one chain. Three members and a bare
 // pod begin it in another namespace. The bare validator moves into a network of its own. A copy of that gets no pod.
 
 import { createHash } from "node:crypto";
@@ -127,7 +127,7 @@ describe("keys and chains from elsewhere", () => {
   it("begins a chain with a validator that somebody else runs", async () => {
     const { product } = fixture();
     const entry: unknown = JSON.parse(
-      await follow("joining-a-network", "A new chain with validators of others"),
+      await follow("external-validators", "A new chain with validators of others"),
     );
     await far().apply(
       smallNetwork("home", product, {
@@ -156,7 +156,7 @@ describe("keys and chains from elsewhere", () => {
 
   it("moves that validator into a network of its own, where it waits before it signs", async () => {
     const lives = await home().lives();
-    await follow("joining-a-network", JOIN);
+    await follow("external-chain", JOIN);
     expect((await demo().condition("Accepted"))?.message).toContain("kubectl timecoin import");
     const before = (await home().nodeStatus("bare")).self.lastSignedHeight;
     expect(before).toBeGreaterThan(0);
@@ -182,7 +182,7 @@ describe("keys and chains from elsewhere", () => {
   it("starts no second pod with the key until the first network is gone", async () => {
     const { kube } = fixture();
     expect(await follow("keys", "One key in one place")).toMatch(/keys +demo +val-0/);
-    await follow("joining-a-network", JOIN, far());
+    await follow("external-chain", JOIN, far());
     await follow("keys", "Import a key", far());
     const accepted = () => demo(far()).condition("Accepted");
     await until("the copy is refused", async () => (await accepted())?.reason === "DuplicateKey");
@@ -228,7 +228,7 @@ describe("keys and chains from elsewhere", () => {
     const SHA256 = createHash("sha256").update(genesis).digest("hex");
     const PEER = `${"ab".repeat(20)}@127.0.0.1:1`;
     Object.assign(variables, { CHAIN: "old", PROFILE: "Testnet", SHA256, PEER });
-    await follow("joining-a-network", JOIN, kube);
+    await follow("external-chain", JOIN, kube);
     await follow("keys", "Import a key", kube);
     await until("both members run", async () => (await demo(kube).nodeStatuses()).size === 2);
     const lives = await demo(kube).lives();

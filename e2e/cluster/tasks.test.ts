@@ -77,8 +77,8 @@ describe("tasks on a network of four", () => {
     for (const signer of [{}, null]) {
       if (signer === null) await network().patch({ validators: { signer } });
       else {
-        await follow("signer", "Move a running network", { timeoutMs: WAIT_MS });
-        const log = await follow("signer", "When a signer fails", { member: "val-2" });
+        await follow("signers", "Move a running network", { timeoutMs: WAIT_MS });
+        const log = await follow("signers", "When a signer fails", { member: "val-2" });
         expect(log).toContain("signer listening");
       }
       await network().waitForRest(WAIT_MS);

@@ -886,7 +886,9 @@ describe("the commands, on a validator that prunes and takes payments,", () => {
     const before = signState();
     const { backup } = BackupChecked.parse((await timed(restoring)).printed);
     expect(signState()).toEqual(before);
-    expect(await type(blocksOf("bucket", "Restore").join(""))).toContain(`restored ${backup.id}`);
+    expect(await type(blocksOf("restore-node", "Restore").join(""))).toContain(
+      `restored ${backup.id}`,
+    );
     expect(readFileSync(at("genesis.json"), "utf8")).toBe(network.genesisText);
     rmSync(node().dataDirectory, { recursive: true });
     cpSync(at("data"), node().dataDirectory, { recursive: true });

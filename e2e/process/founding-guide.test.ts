@@ -1,4 +1,4 @@
-// Four parties without Kubernetes found a chain, with the commands of docs/guides/consortium/consortium-founding.md.
+// Four parties without Kubernetes found a chain, with the commands of docs/guides/consortium/consortium-standalone.md.
 
 import { cpSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
 const [makeEntry = "", init = "", start = ""] = blocksOf(
-  "consortium-founding",
+  "consortium-standalone",
   "A party without Kubernetes",
   3,
 );

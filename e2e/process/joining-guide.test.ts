@@ -1,4 +1,4 @@
-// Runs the commands of joining-a-network.md and troubleshooting.md against a local network.
+// Runs the commands of joining-a-network.md, verify-payment.md and troubleshooting.md against a local network.
 // The node's configuration is docs/examples/node.yaml.
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -79,7 +79,7 @@ it("proves a payment without running a node", async () => {
     `${node} send ${network.plan.accounts[1]?.address} 1 --key ${payer}`,
   );
   const { txid } = JSON.parse(sent) as { txid: string };
-  const verify = section("joining-a-network", "Without a node of your own").replace("TXID", txid);
+  const verify = section("verify-payment", "Without a node of your own").replace("TXID", txid);
   expect(await reader.type(verify)).toMatch(/final.*true/);
 });
 

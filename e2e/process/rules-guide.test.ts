@@ -21,7 +21,7 @@ import { Reader } from "../tools/processes/reader.ts";
 
 const WAIT_MS = 60_000;
 const [propose = "", approve = ""] = blocksOf("rules", "Vote", 2);
-const section = (heading: string) => blocksOf("rules", heading).join("");
+const section = (page: string, heading: string) => blocksOf(page, heading).join("");
 
 let network: LocalNetwork;
 let reader: Reader;
@@ -75,7 +75,9 @@ it("leads to version 2, under which a new user's first payment costs the minimum
   const pay = `send ${network.plan.accounts[0]?.address} 1 --key new.json`;
   expect(await reader.type(`time-cli ${pay} 2>&1 || true`)).toContain("FEE_TOO_HIGH");
   await expect.poll(async () => (await rules()).missingSupport).toBe(0);
-  expect(await reader.type(section("Before the first vote"))).toContain("rules version 1 since");
+  expect(await reader.type(section("rules", "Before the first vote"))).toContain(
+    "rules version 1 since",
+  );
 
   const printed = await as(1, `{ ${propose}} 2>&1`);
   const [, id = ""] = /proposal (\w+): rules version 2, slotReward 50 TIME/.exec(printed) ?? [];
@@ -102,7 +104,7 @@ it("leads to version 2, under which a new user's first payment costs the minimum
 it("convicts the signer of a forged header", async () => {
   const { height } = await rules();
   const variables = `FORGER=${await forger(height)} HEIGHT=${height}`;
-  await reader.type(`${variables}\n${section("Report a forged header")}`);
+  await reader.type(`${variables}\n${section("report-forged-header", "Report a forged header")}`);
   const publicKey = toHex(readKeyFile(network.paths.validatorKey("node-4")).publicKey);
   expect(await network.node(0).rpc("getevidence")).toMatchObject([
     { publicKey, report: expect.any(String) },

@@ -1,5 +1,5 @@
-// Runs the commands of docs/guides/production/signer.md. One of the four validators never starts, so each block needs the votes
-// of the one that moves to a signer, back, and into Vault.
+// Runs the commands of docs/guides/standalone/signer.md, vault-key.md and vault.md. One of the four validators never
+// starts, so each block needs the votes of the one that moves to a signer, back, and into Vault.
 
 import { cpSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +21,7 @@ const [makeKeys = "", withFile = "", refer = ""] = blocksOf(
   3,
 );
 const [withVault = "", create = "", rotate = ""] = blocksOf(
-  "signer",
+  "vault-key",
   "Rotate to a key in Vault",
   3,
 );
@@ -110,7 +110,7 @@ it("moves a validator that every block needs, through crashes of its node and it
     }));
     symlinkSync(program, join(folder, "vault"));
     await vault.request("sys/mounts/transit", undefined, "DELETE");
-    await shell.type(blocksOf("signer", "Prepare Vault", 2).join(""));
+    await shell.type(blocksOf("vault", "Prepare Vault", 2).join(""));
     await shell.restartSigner(withVault);
     await signs();
 

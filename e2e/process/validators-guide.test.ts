@@ -1,4 +1,4 @@
-// Runs the commands of docs/guides/standalone/validators.md: a fifth daemon joins a running chain of four, signs, rotates its
+// Runs the commands of the standalone validator guides: a fifth daemon joins a running chain of four, signs, rotates its
 // key and leaves. A reward is then spent, and the payment is verified without trusting a node.
 
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
@@ -13,10 +13,12 @@ import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 120_000;
 const RUN = "timed run --config node.yaml";
-const page = readFileSync(fromRoot("docs/guides/standalone/validators.md"), "utf8");
+const pages = ["validators", "rotate-validator-key"]
+  .map((name) => readFileSync(fromRoot(`docs/guides/standalone/${name}.md`), "utf8"))
+  .join("");
 const [makeKey = "", joining = ""] = blocksOf("validators", "Joining", 2);
-const [makeNextKey = "", rotate = ""] = blocksOf("validators", "Changing the key", 2);
-const section = (heading: string) => blocksOf("validators", heading).join("");
+const [makeNextKey = "", rotate = ""] = blocksOf("rotate-validator-key", "Changing the key", 2);
+const section = (page: string, heading: string) => blocksOf(page, heading).join("");
 
 interface Member {
   readonly publicKey: string;
@@ -76,7 +78,7 @@ it("leads to a validator that signs, and out again, while the chain continues", 
   await reader.type(makeKey);
   const { nodeId } = await network.node(0).rpc<{ nodeId: string }>("getnetworkinfo");
   const { host, p2pPort } = network.node(0).plan;
-  const [keys, bothKeys] = [...page.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
+  const [keys, bothKeys] = [...pages.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
   const peers = `p2p:\n  peers:\n  - ${nodeId}@${host}:${p2pPort}\n`;
   const rest = `profile: Devnet\ndataDir: data\ngenesisFile: genesis.json\n${peers}`;
   writeFileSync(join(directory, "node.yaml"), `${rest}${keys}`);
@@ -86,7 +88,7 @@ it("leads to a validator that signs, and out again, while the chain continues", 
 
   const trust = (await cli("trusted-block")).trim();
   const firstKey = await publicKeyBy("show", "validator-key.json");
-  const admit = section("A network that admits its validators")
+  const admit = section("admit-validators", "A network that admits its validators")
     .replace("VALIDATOR_PUBLIC_KEY", firstKey)
     .replace("NODE_PUBLIC_KEY", nodeKey);
   const admission = (await reader.type(admit)).trim();
@@ -107,7 +109,7 @@ it("leads to a validator that signs, and out again, while the chain continues", 
 
   // From here on the page's command means the new key.
   cpSync(join(directory, "new-validator-key.json"), join(directory, "validator-key.json"));
-  await reader.type(section("Leaving"));
+  await reader.type(section("validator-exit", "Leaving"));
   const { until = 0 } = (await members()).find((member) => member.publicKey === publicKey) ?? {};
   await network.node(0).waitForHeight(until + 3, WAIT_MS);
   expect(await cli("validator status --validator-key validator-key.json")).toContain("left");

@@ -156,7 +156,7 @@ export class ConsortiumEvents {
   async loseCluster(): Promise<readonly Figure[]> {
     const { west, fifth } = this.#parties;
     const remaining = [...this.#partners, fifth];
-    const vote = blocksOf(MEMBERSHIP, "Remove a lost party").join("");
+    const vote = blocksOf("consortium-lost-party", "Remove a lost party").join("");
     const keys = remaining.map((party) => party.validator().publicKey).toSorted();
     let removed = Number.NaN;
     const gap = await gapDuring(this.#gateway, async () => {

@@ -1,4 +1,4 @@
-// The names and the two JSON objects of a backup in a bucket (docs/guides/standalone/bucket.md#the-format).
+// The names and the two JSON objects of a backup in a bucket (docs/reference/bucket-backups.md#the-format).
 
 import { createHash, randomBytes } from "node:crypto";
 import { fromHex } from "@timecoin/protocol/codec/hex";

@@ -1,4 +1,4 @@
-// The chain at one height as a stream of frames (docs/guides/standalone/bucket.md#the-format). A node sends
+// The chain at one height as a stream of frames (docs/reference/bucket-backups.md#the-format). A node sends
 // `about`, `genesis`, the chain, and `end` or `failure`. A bucket stores only the chain: `head`, then
 // `outputs`, then each `block`.
 //

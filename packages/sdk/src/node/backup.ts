@@ -1,5 +1,5 @@
 // What a program needs to run `timed backup`: the token of a node, and the commands' results
-// (docs/guides/standalone/bucket.md).
+// (docs/reference/bucket-backups.md).
 
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
