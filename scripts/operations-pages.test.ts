@@ -10,8 +10,8 @@ const pages = globSync([
   "docs/reference/{retention,rule-votes,security,signer-operation,trusted-blocks,validator-requests}.md",
   "docs/guides/{kubernetes,standalone,production,consortium}/*.md",
   "docs/guides/*/{busy-network,client}.md",
-  "docs/reference/admission.md",
-  "docs/start/{install,npm-packages}.md",
+  "docs/start/{install,npm-packages,production-checklist}.md",
+  "docs/reference/{admission,kubernetes-*}.md",
 ]).map((path) => [path, read(path)] as const);
 const REFERENCE = {
   metrics: read("docs/reference/metrics.md"),

@@ -122,7 +122,7 @@ describe("deleting a network", () => {
     const refusalOf = async (name: string) =>
       (await kube.run(["delete", "secret", name, "--dry-run=server"], { allowFailure: true }))
         .stderr;
-    await follow("scaling", "Who pays");
+    await follow("treasury", "Use your own key");
     await kube.run(["create", "secret", "generic", "unrelated"]);
     const membership = { treasurySecretRef: { name: "bank" } };
     const validators = { ...SINGLE, membership };
@@ -136,7 +136,9 @@ describe("deleting a network", () => {
     await follow("backup", "Genesis and treasury");
     const keyOf = (byte: number) => toHex(publicKeyOf(new Uint8Array(32).fill(byte)));
     const keys = { VALIDATOR_KEY: keyOf(1), NODE_KEY: keyOf(2) };
-    expect(await follow("scaling", "Who may join", keys)).toMatch(/^[0-9a-f]{128}$/m);
+    expect(await follow("admit-validator", "Admit an external validator", keys)).toMatch(
+      /^[0-9a-f]{128}$/m,
+    );
     await kube.run(["annotate", "secret/bank", "timecoin.dev/confirm-deletion=true"]);
     expect(await refusalOf("bank")).toBe("");
   });

@@ -122,7 +122,7 @@ describe("a network with groups", () => {
 
   it("replaces a validator within its group, and touches nobody else", async () => {
     const { "demo-val-1-0": _, ...others } = await network().lives();
-    await follow("scaling", "Replace a validator");
+    await follow("replace-validator", "Replace a validator");
     // The network is at rest while the pod of val-1 still stops.
     await network().waitForMembers(5, WAIT_MS);
     expect(await podsOf("timecoin.dev/group=us")).toEqual(["demo-val-3-0", "demo-val-4-0"]);
@@ -151,7 +151,11 @@ describe("a network with groups", () => {
     const height = (await network().nodeStatus("demo-val-0-0")).height + LEAD_BLOCKS;
     const [output] = await Promise.all([
       // No pod changes while the chain runs up to the height.
-      follow("upgrading", "Upgrade at a height", { tag, height, timeoutMs: 1_000 * LEAD_BLOCKS }),
+      follow("upgrade-at-height", "Upgrade at a height", {
+        tag,
+        height,
+        timeoutMs: 1_000 * LEAD_BLOCKS,
+      }),
       hurryTo(height),
     ]);
     expect(output).toContain(`until they have reached height ${height}`);
@@ -200,7 +204,7 @@ describe("a network with groups", () => {
     await kubectl(...patch({ fullNodes: [RPC] }));
     await network().waitForRest(WAIT_MS);
     expect(await scale(0)).toContain("keeps one full node");
-    await follow("scaling", "Full nodes");
+    await follow("scale-full-nodes", "Scale full nodes");
     const selector = await kubectl(
       "get",
       "tcg/demo-rpc",

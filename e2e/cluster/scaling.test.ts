@@ -15,8 +15,8 @@ describe("a network of four validators", () => {
   const fixture = useCluster(NAMESPACE);
   const network = () => new NetworkHandle(fixture().kube, "demo");
   let faucet: Faucet;
-  const follow = (heading: string, variables = {}) => {
-    const run = { page: "scaling", member: "val-4", variables, timeoutMs: WAIT_MS };
+  const follow = (page: string, heading: string, variables = {}) => {
+    const run = { page, member: "val-4", variables, timeoutMs: WAIT_MS };
     return followGuide(fixture().kube, heading, run);
   };
 
@@ -70,7 +70,7 @@ describe("a network of four validators", () => {
   }
 
   async function scaleTo(replicas: number): Promise<void> {
-    await follow("Change the number of validators", { REPLICAS: String(replicas) });
+    await follow("scaling", "Change the number of validators", { REPLICAS: String(replicas) });
     await fixture().kube.waitFor(`${replicas} validators vote`, WAIT_MS, async () => {
       const statuses = await network().waitForMembers(replicas, WAIT_MS);
       const voting = statuses.filter(({ self }) => self.validator).length;
@@ -80,7 +80,7 @@ describe("a network of four validators", () => {
 
   const shown = (words: RegExp) =>
     fixture().kube.waitFor(`kubectl get tcn shows ${words.source}`, WAIT_MS, async () => {
-      const table = await follow("What happens");
+      const table = await follow("scaling", "What happens");
       const found = words.exec(table);
       return found === null ? { waiting: table } : { done: found };
     });
@@ -98,7 +98,7 @@ describe("a network of four validators", () => {
     const first = await kube.find("secret", "demo-treasury");
     await kube.run(["annotate", "secret/demo-treasury", "timecoin.dev/confirm-deletion=true"]);
     await kube.run(["delete", "secret/demo-treasury"]);
-    await follow("Who pays");
+    await follow("treasury", "Use your own key");
     await patch({ replicas: 5, membership: { treasurySecretRef: { name: "bank" } } });
     const [, VALIDATOR_KEY, NODE_KEY] = await shown(/Scaling .*val-4 needs .* admit (\w+) (\w+)/);
     await kube.apply({
@@ -108,8 +108,10 @@ describe("a network of four validators", () => {
       metadata: { name: "demo-treasury" },
     });
     await shown(/Scaling .*4 of 5 validators vote; the treasury cannot pay/);
-    const ADMISSION = (await follow("Who may join", { VALIDATOR_KEY, NODE_KEY })).trim();
-    await follow("Admit a member", { ADMISSION });
+    const ADMISSION = (
+      await follow("admit-validator", "Admit an external validator", { VALIDATOR_KEY, NODE_KEY })
+    ).trim();
+    await follow("admit-validator", "Admit a member", { ADMISSION });
     await patch({ membership: { treasurySecretRef: null, admissions: null } });
   });
 

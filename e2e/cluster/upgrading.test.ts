@@ -68,7 +68,7 @@ describe("a network of four validators", () => {
   });
 
   it("votes for rules version 2 without a restart", async () => {
-    const { output, ...rest } = await follow("upgrading", "Change the rules");
+    const { output, ...rest } = await follow("vote-on-rules", "Change the rules");
     expect(rest).toMatchObject({ touched: [], doing: "Complete" });
     expect(output).toMatch(/^rules +version 2 since height \d+$/m);
   });

@@ -1,4 +1,4 @@
-// Runs the commands of joining-a-network.md, verify-payment.md and troubleshooting.md against a local network.
+// Runs the commands of joining-a-network.md, verify-payment.md and node-problems.md against a local network.
 // The node's configuration is docs/examples/node.yaml.
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -54,7 +54,7 @@ it("leads to a node that has the network's blocks, and reports it", async () => 
   expect(reader.log()).toContain(`${host}:${p2pPort}`);
   const printed = await reader.type(section("joining-a-network", "Check the node"));
   expect(printed).toMatch(new RegExp(`at block [1-9][^]*${nodeId}`));
-  const seen = await reader.type(section("troubleshooting", "A node is behind, or does not sync"));
+  const seen = await reader.type(section("node-problems", "A node is behind, or does not sync"));
   expect(seen).toMatch(new RegExp(`"sync":[^]*${nodeId}`));
   expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
 });
@@ -90,6 +90,6 @@ it("lets a node without blocks join by snapshot", async () => {
       : { waiting: "none yet" },
   );
   rmSync(join(reader.directory, "data"), { recursive: true });
-  await reader.start(section("troubleshooting", "Joining by snapshot"));
+  await reader.start(section("node-problems", "Joining by snapshot"));
   expect(reader.log()).toContain("joined by snapshot");
 });

@@ -10,6 +10,7 @@ import { networkOf } from "./facts-fixture.ts";
 import { OperatorBench } from "./operator-bench.ts";
 
 const pages = globSync([
+  "docs/reference/kubernetes-*.md",
   "docs/{start,incidents}/*.md",
   "docs/guides/{kubernetes,standalone,production,consortium,applications}/*.md",
 ]).map((path) => readFileSync(path, "utf8"));

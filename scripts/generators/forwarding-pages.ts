@@ -38,9 +38,9 @@ const MOVES: Readonly<Record<string, string>> = {
   "operations/restore.md#restore-the-chain": "incidents/restore.md#restore-the-chain",
   "operations/rules.md": "guides/standalone/rules.md",
   "operations/storage.md": "guides/kubernetes/storage.md",
-  "operations/storage.md#if-a-move-fails": "guides/kubernetes/storage.md#if-a-move-fails",
+  "operations/storage.md#if-a-move-fails": "guides/kubernetes/move-member.md#if-a-move-fails",
   "operations/storage.md#if-the-last-archive-is-lost":
-    "guides/kubernetes/storage.md#if-the-last-archive-is-lost",
+    "guides/kubernetes/retention.md#if-the-last-archive-is-lost",
   "operations/upgrading.md": "guides/kubernetes/upgrading.md",
 };
 

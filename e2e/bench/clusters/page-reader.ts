@@ -1,4 +1,4 @@
-// A reader of the install page: one shell in an empty folder, which runs blocks of the page as they are written there.
+// A reader of the install pages: one shell in an empty folder, which runs their blocks as they are written.
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { logPath } from "../../tools/cluster/cache.ts";
@@ -6,11 +6,11 @@ import { blocksOf } from "../../tools/network/guides.ts";
 import type { Progress } from "../../tools/progress.ts";
 import { run } from "../../tools/run-command.ts";
 
-/** The number of blocks below each heading that has several. */
-const BLOCKS: Readonly<Record<string, number>> = {
-  "Use your own registry": 3,
-  "Upgrade the operator": 2,
-  Uninstall: 4,
+/** By heading. Every other heading is on the install page, and has one block. */
+const SECTIONS: Readonly<Record<string, { readonly page: string; readonly blocks: number }>> = {
+  "Use your own registry": { page: "mirror", blocks: 3 },
+  "Upgrade the operator": { page: "upgrade-operator", blocks: 2 },
+  Uninstall: { page: "uninstall", blocks: 4 },
 };
 
 export interface PageReaderOptions {
@@ -34,7 +34,8 @@ export class PageReader {
 
   /** Runs one block below a heading, and returns its output. Any command that fails is an error. */
   async follow(heading: string, index = 0): Promise<string> {
-    const block = blocksOf("install", heading, BLOCKS[heading] ?? 1)[index];
+    const { page, blocks } = SECTIONS[heading] ?? { page: "install", blocks: 1 };
+    const block = blocksOf(page, heading, blocks)[index];
     if (block === undefined) throw new Error(`no block ${index} is below ${heading}`);
     return await this.#options.progress.step("page", heading, () => this.shell(block));
   }

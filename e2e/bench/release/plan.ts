@@ -23,7 +23,16 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "cluster.upgrade", minutes: 25 },
   { name: "operator.upgrade", minutes: 20 },
   { name: "chain.rules-upgrade", minutes: 45 },
-  { name: "release.rehearsal", minutes: 20, guides: ["start/install.md"] },
+  {
+    name: "release.rehearsal",
+    minutes: 20,
+    guides: [
+      "start/install.md",
+      "guides/kubernetes/upgrade-operator.md",
+      "guides/kubernetes/mirror.md",
+      "guides/kubernetes/uninstall.md",
+    ],
+  },
   { name: "chaos.mutation", minutes: 15 },
   { name: "net.fuzz", minutes: 20 },
   { name: "net.strangers", minutes: 20, knownMisses: ["p99 block interval, against no attack"] },

@@ -88,5 +88,5 @@ function copying(input: TaskInput, subject: MemberFacts, leg: Leg): Step | undef
 
 const failed = ({ task }: TaskInput, message: string): Step => ({
   reason: "Failed",
-  message: `${message}. Until then ${task.spec.member} stays stopped (docs/guides/kubernetes/storage.md#if-a-move-fails)`,
+  message: `${message}. Until then ${task.spec.member} stays stopped (docs/guides/kubernetes/move-member.md#if-a-move-fails)`,
 });
