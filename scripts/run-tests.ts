@@ -2,7 +2,14 @@
 // still run when an earlier one fails, so one run shows everything that is wrong.
 
 import { Argument, Command, InvalidArgumentError } from "commander";
-import { LEVELS, type Level, LONG_PLAN, type Plan, testPlan } from "./test-runner/plans.ts";
+import {
+  checkPlan,
+  LEVELS,
+  type Level,
+  LONG_PLAN,
+  type Plan,
+  testPlan,
+} from "./test-runner/plans.ts";
 import { summary } from "./test-runner/results.ts";
 import { runPlan } from "./test-runner/run-plan.ts";
 import { runStep, stopBackground } from "./test-runner/run-step.ts";
@@ -35,7 +42,7 @@ function readPlan(): Plan {
   const { all = false, levels } = program.opts<{ all?: boolean; levels?: readonly Level[] }>();
   if (name === "long" && (all || levels)) program.error("error: test:long takes no options");
   if (name === "long") return LONG_PLAN;
-  if (name === "check") return testPlan("both", levels ?? ["tools", "unit"]);
+  if (name === "check") return checkPlan(levels ?? ["tools", "unit"]);
   const chosen = testPlan(all ? "both" : name, levels ?? LEVELS);
   if (chosen.foreground.length === 0)
     program.error("error: this tier has no tests of these levels");

@@ -21,7 +21,7 @@ jobs:
               script: test,
               levels: "tools,unit,integration,process,image,cluster",
             }
-          - { name: second-tier-integration, script: "test:slow", levels: integration }
+          - { name: second-tier-integration, script: "test:slow", levels: "tools,integration" }
           - { name: second-tier-process, script: "test:slow", levels: process, installs: true }
           - {
               name: second-tier-cluster,

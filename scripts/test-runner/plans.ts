@@ -63,14 +63,18 @@ const TOOLS = [
   tool("dead code", "knip"),
 ];
 
+/** It installs dependencies of its own, so it is in the second tier. */
+const SITE = tool("site", "npm run -s docs:check");
+const TOOLS_OF = { first: TOOLS, second: [SITE], both: [...TOOLS, SITE] };
+
 /** Each commit has its own seeds. The runs take about 20 s of one core. */
 const NEW_SEEDS = tool(
   "seeds of this commit",
   "node node/sim/main.ts --seed commit --runs 12 --nodes 4,7,10 --idle",
 );
 
-/** The steps of these levels in a tier. The tools belong to the first. */
-export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
+/** The steps of these levels in a tier. */
+export function testPlan(tier: Tier, levels: readonly Level[], toolSteps = TOOLS_OF[tier]): Plan {
   const at = (level: Level, ...steps: Step[]): Step[] => (levels.includes(level) ? steps : []);
   const tests = (level: Level, ...projects: Project[]): Step[] =>
     at(
@@ -87,7 +91,7 @@ export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
           project,
         })),
     );
-  const tools = tier === "second" ? [] : at("tools", ...TOOLS);
+  const tools = at("tools", ...toolSteps);
   const simulated = tests("integration", "integration-simulated");
   const needsEngine = levels.includes("image") || levels.includes("cluster");
   const processes = tests("process", "process-alone", "process");
@@ -106,7 +110,7 @@ export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
     ...tests("cluster", "api-server"),
   ];
   const busy = [...tests("unit", "unit"), ...tests("integration", "integration")];
-  const seeds = tools.length > 0 ? [{ steps: [NEW_SEEDS] }] : [];
+  const seeds = tier !== "second" && tools.length > 0 ? [{ steps: [NEW_SEEDS] }] : [];
   if (waiting.length === 0)
     return { foreground: [...tools, ...simulated, ...busy], background: seeds };
   const background = [
@@ -117,6 +121,9 @@ export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
   ];
   return { foreground: [...busy, ...waiting], background };
 }
+
+/** `npm run check` runs before every commit, so it leaves out the site. */
+export const checkPlan = (levels: readonly Level[]): Plan => testPlan("both", levels, TOOLS);
 
 export const LONG_PLAN: Plan = {
   foreground: [

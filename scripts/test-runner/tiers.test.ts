@@ -39,8 +39,8 @@ it("runs each test file once across the jobs of the workflow, and the tools", ()
       [script === "test" ? "first" : "second", levels.split(",") as Level[]] as const,
   );
   expect(jobs.flatMap((job) => filesOf(...job)).sort()).toEqual(TEST_FILES);
-  expect(jobs.flatMap((job) => stepsOf(testPlan(...job))).map(({ name }) => name)).toContain(
-    "lint",
+  expect(jobs.flatMap((job) => stepsOf(testPlan(...job))).map(({ name }) => name)).toEqual(
+    expect.arrayContaining(["lint", "site"]),
   );
 });
 
@@ -71,10 +71,9 @@ it("starts the background only after the steps that need all cores", async () =>
   expect(before("integration-simulated tests")).toBe("cluster up");
 });
 
-it("asks for a browser only in the second tier", () => {
-  const asks = (tier: Tier) =>
-    stepsOf(testPlan(tier, LEVELS)).some(({ name }) => name === "browser");
-  expect(TIERS.filter(asks)).toEqual(["second", "both"]);
+it.each(["browser", "site"])("has the step %s only in the second tier", (step) => {
+  const hasStep = (tier: Tier) => stepsOf(testPlan(tier, LEVELS)).some(({ name }) => name === step);
+  expect(TIERS.filter(hasStep)).toEqual(["second", "both"]);
 });
 
 it("starts long files before the others", () => {

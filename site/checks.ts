@@ -1,0 +1,67 @@
+// The site's tests. They need its dependencies, so node:test runs them, and not the repository's Vitest.
+
+import assert from "node:assert/strict";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { createMarkdownRenderer } from "vitepress";
+import { FORWARDING_PAGES } from "../scripts/generators/forwarding-pages.ts";
+import { brokenLinks } from "./links.ts";
+import { htmlOf, MARKDOWN } from "./markdown.ts";
+import { PAGES } from "./paths.ts";
+import { isSearched } from "./search.ts";
+import { sidebarOf } from "./sidebar.ts";
+
+const md = await createMarkdownRenderer(PAGES, { ...MARKDOWN, highlight: () => "" });
+const env = { relativePath: "docs/start/install.md" };
+
+await test("text that looks like HTML or a template stays text", () => {
+  for (const text of ["<name>", "<script>", "{{ .Values }}", "a {b}", "a:x:b", "<<< file"]) {
+    assert.equal(htmlOf(md, text, env), `<p>${md.utils.escapeHtml(text)}</p>\n`);
+    assert.match(md.render(text, env), /^<div v-html="[^"<]*"><\/div>$/);
+  }
+});
+
+await test("links lead to pages, source files and assets", () => {
+  const urls = {
+    "../README.md#start": "/index.html#start",
+    "../../node/Dockerfile": "/source/node/Dockerfile.html",
+    "../../.ci/": "/source/_ci.html",
+    "../reference/openrpc.json": "/docs/reference/openrpc.json",
+    "https://example.com/a.md": "https://example.com/a.md",
+  };
+  for (const [href, url] of Object.entries(urls)) {
+    assert.equal(/href="(.*?)"/.exec(htmlOf(md, `[a](${href})`, env))?.[1], url);
+  }
+});
+
+await test("the sidebar has the headings of the index, and its links to whole pages", () => {
+  const index = "[top](a.md)\n## Guides\n### Nodes\n[run <name>](b.md) [again](b.md) [c](c.md#d)";
+  const items = [{ text: "Run &lt;name&gt;", link: "/docs/b.html" }];
+  assert.deepEqual(sidebarOf(index), [
+    { text: "Guides", collapsed: true, items: [{ text: "Nodes", collapsed: true, items }] },
+  ]);
+});
+
+await test("the search leaves out forwarding pages and source files", () => {
+  const pages = ["docs/glossary.md", "CHANGELOG.md", "source/node/Dockerfile.md"];
+  assert.deepEqual(
+    pages.filter((page) => isSearched(page, "# Title")),
+    pages.slice(0, 2),
+  );
+  assert.deepEqual(
+    FORWARDING_PAGES.filter(({ path, text }) => isSearched(path, text)),
+    [],
+  );
+});
+
+await test("the link check finds a missing page, anchor and image", () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-site-"));
+  const html = '<h1 id="a"><a href="/#a"><a href="b.html"><a href="#c"><img src="/d.png">';
+  writeFileSync(join(folder.path, "index.html"), html);
+  assert.deepEqual(
+    brokenLinks(folder.path),
+    ["b.html", "#c", "/d.png"].map((link) => `index.html: ${link}`),
+  );
+});
