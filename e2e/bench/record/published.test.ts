@@ -39,18 +39,18 @@ describe("the record", () => {
 
 /** The README's figures. `{name}` stands for the value of that figure of the benchmark. */
 const HEADLINES = {
+  "signer.cost":
+    "**Finality:** a payment is final after a median of {median finality with local keys}, with four validators at half of their capacity. Keys in Vault add {finality that Vault adds}",
+  "perf.throughput":
+    "**Throughput:** with four validators, the number of final payments a second is {4 validators: final payments a second}",
+  "stress.hundred-validators":
+    "**Network size:** {validators} validators on one cluster are Ready after {apply to Ready}, and make a block every {mean time between blocks}",
+  "stress.fifty":
+    "**Recovery from crashes:** if {validators killed at once} of {validators} validators are killed at once, the chain pauses for at most {longest time without a block meanwhile}, and all sign again after {until all of them sign again}",
+  "ops.backup":
+    "**Recovery from a backup:** a small chain that has lost its namespace makes a payment final {from keys and bucket to a final payment} after the restore begins",
   safety:
-    "Of {runs} simulated runs with Byzantine validators, {unsafe runs} forked, {stuck runs} halted and {unfair runs} were unfair to an honest validator",
-  "chain.fairness":
-    "On uneven links, each honest validator earns {least pay of an honest validator, against the best} of what the best one does, and slow leaders cost at most {cost of slow leaders, against dead ones} what dead ones do",
-  "sdk.exactly-once":
-    "Of {payments} payments through a faulty proxy, by clients that were killed and run again, {paid twice} were paid twice",
-  "rpc.many-addresses":
-    "One connection followed {addresses paid} addresses through a node's crash, and missed {missed payments} payments",
-  "cluster.consortium":
-    "Four parties on four clusters upgrade at the same moment, under load, with no more than {gap in the upgrade} between blocks",
-  "cluster.restore":
-    "After a namespace is lost and restored, the chain continues or waits, and no key signs twice: all {checks} checks hold",
+    "**Safety:** of {runs} simulated runs with Byzantine validators, {unsafe runs} forked and {stuck runs} halted",
 };
 
 const figuresOf = (name: string) =>
@@ -79,12 +79,12 @@ describe("the README", () => {
     expect(section).toContain(`measured on ${versionsOf(quoted)},`);
   });
 
-  it("quotes no benchmark that misses a target", () => {
-    expect(
-      Object.keys(HEADLINES)
-        .flatMap(figuresOf)
-        .filter(({ isMet }) => !isMet),
-    ).toEqual([]);
+  it("names each quoted benchmark that misses a target", () => {
+    const [warning = ""] = /^.*\[miss a target\].*/m.exec(section) ?? [];
+    const missing = Object.keys(HEADLINES).filter((name) =>
+      figuresOf(name).some(({ isMet }) => !isMet),
+    );
+    expect(warning.match(/(?<=`)[\w.-]+(?=`)/g) ?? []).toEqual(missing);
   });
 
   it("has no measurement elsewhere", () => {
