@@ -1,4 +1,4 @@
-// Checks the links of the built site. Unlike the check of VitePress, it covers anchors, images and the sidebar.
+// Checks the links of the built site. Unlike the check of VitePress, it covers anchors and images.
 
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";

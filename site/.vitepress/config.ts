@@ -20,8 +20,13 @@ export default defineConfig({
   ignoreDeadLinks: true,
   // One shared file holds the sidebar's data, instead of a copy in each page.
   metaChunk: true,
-  // The search index is one large file, which a browser loads at the first search.
-  vite: { build: { chunkSizeWarningLimit: 4_000 } },
+  vite: {
+    // The scripts are mostly the text of the pages, so transpiling and minifying them gains little.
+    build: { target: "esnext", minify: false },
+    resolve: {
+      alias: { "./VPSidebarGroup.vue": join(ROOT, "site/.vitepress/theme/BrowserSidebar.vue") },
+    },
+  },
   themeConfig: {
     nav: [
       { text: "About", link: urlOf("README.md") },

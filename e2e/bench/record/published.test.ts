@@ -42,7 +42,7 @@ const HEADLINES = {
   "signer.cost":
     "**Finality:** a payment is final after a median of {median finality with local keys}, with four validators at half of their capacity. Keys in Vault add {finality that Vault adds}",
   "perf.throughput":
-    "**Throughput:** with four validators, the number of final payments a second is {4 validators: final payments a second}",
+    "**Throughput:** four validators finalize {4 validators: final payments a second} payments a second",
   "stress.hundred-validators":
     "**Network size:** {validators} validators on one cluster are Ready after {apply to Ready}, and make a block every {mean time between blocks}",
   "stress.fifty":
