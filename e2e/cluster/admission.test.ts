@@ -5,10 +5,10 @@
 
 import { readFileSync } from "node:fs";
 import { describeKubeConformance } from "@timecoin/operator/conformance";
-import { boundToUid } from "@timecoin/operator/internal/desired/bound-pod";
 import { memberOf } from "@timecoin/operator/internal/desired/names";
-import { sampleObjectsOf } from "@timecoin/operator/internal/desired/sample-objects";
-import { driftOf, FIELD_MANAGER } from "@timecoin/operator/internal/observe/drift";
+import { boundToUid } from "@timecoin/operator/internal/desired/task/bound-pod";
+import { sampleObjectsOf } from "@timecoin/operator/internal/desired/validation/sample-objects";
+import { driftOf, FIELD_MANAGER } from "@timecoin/operator/internal/observe/drift/drift";
 import { systemClock } from "@timecoin/operator/kube/clock";
 import { kubeEndpoint } from "@timecoin/operator/kube/connection/endpoint";
 import type { CallerOptions } from "@timecoin/operator/kube/connection/http-caller";

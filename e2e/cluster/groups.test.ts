@@ -1,7 +1,7 @@
 // Groups on a real cluster: their rules and regions, a validator that is replaced, full nodes that are scaled or start from a snapshot, and an
 // upgrade at a height. The commands are those of the guides.
 
-import { STOP_FLAG } from "@timecoin/operator/internal/desired/member-image";
+import { STOP_FLAG } from "@timecoin/operator/internal/desired/upgrade/member-image";
 import { beforeAll, describe, expect, it } from "vitest";
 import { Faucet } from "../tools/network/faucet.ts";
 import { followGuide } from "../tools/network/guides.ts";

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { KubeObject } from "@timecoin/operator/internal/api/manifest";
 import { BUCKET_LABEL } from "@timecoin/operator/internal/desired/labels";
-import { DATA_FOLDER } from "@timecoin/operator/internal/desired/paths";
+import { DATA_FOLDER } from "@timecoin/operator/internal/desired/member/paths";
 import { listIn, objectIn, textIn } from "@timecoin/operator/internal/observe/object-facts";
 import { argsOf } from "@timecoin/operator/test/fake-bucket";
 import type { OperatorBench } from "@timecoin/operator/test/operator-bench";

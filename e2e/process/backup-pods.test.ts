@@ -9,10 +9,13 @@ import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import type { KubeObject } from "@timecoin/operator/internal/api/manifest";
 import type { TimeCoinTask } from "@timecoin/operator/internal/api/task";
 import { bucketWorkerPod } from "@timecoin/operator/internal/controllers/task/bucket-worker";
-import { backupPod, restoreCommandPod } from "@timecoin/operator/internal/desired/bucket-pods";
+import {
+  backupPod,
+  restoreCommandPod,
+} from "@timecoin/operator/internal/desired/backup/bucket-pods";
+import { parseSavedMembers } from "@timecoin/operator/internal/desired/backup/saved-members";
 import { MEMBERS_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
-import { parseSavedMembers } from "@timecoin/operator/internal/desired/saved-members";
-import { bucketPodFactsOf } from "@timecoin/operator/internal/observe/bucket-pods";
+import { bucketPodFactsOf } from "@timecoin/operator/internal/observe/backup/bucket-pods";
 import { genesisCommand, markCommand } from "@timecoin/operator/internal/plan/backup/restore";
 import { genesisOf, healthyFacts } from "@timecoin/operator/test/facts-fixture";
 import { argsOf } from "@timecoin/operator/test/fake-bucket";

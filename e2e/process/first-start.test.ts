@@ -6,7 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file";
-import { httpProbe } from "@timecoin/operator/internal/observe/collector";
+import { httpProbe } from "@timecoin/operator/internal/observe/health/collector";
 import { firstStartToken } from "@timecoin/sdk/node/first-start";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";

@@ -4,7 +4,7 @@
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { BlockProver } from "@timecoin/operator/internal/observe/block-prover";
+import { BlockProver } from "@timecoin/operator/internal/observe/health/block-prover";
 import { systemClock } from "@timecoin/operator/kube/clock";
 import { connect } from "@timecoin/sdk";
 import { createRpcClient } from "@timecoin/sdk/rpc-client";

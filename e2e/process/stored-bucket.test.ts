@@ -11,7 +11,7 @@ import type { NetworkSpecInput } from "@timecoin/operator/internal/api/network-s
 import { NetworkStatusSchema } from "@timecoin/operator/internal/api/network-status";
 import { taskReconcile } from "@timecoin/operator/internal/controllers/task/task";
 import { NETWORK_LABEL, ROSTER_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
-import { parseRoster } from "@timecoin/operator/internal/desired/roster";
+import { parseRoster } from "@timecoin/operator/internal/desired/membership/roster";
 import { NAMESPACE } from "@timecoin/operator/test/kube-harness";
 import { OperatorBench } from "@timecoin/operator/test/operator-bench";
 import { recordingOf } from "@timecoin/operator/test/recorded-cluster";

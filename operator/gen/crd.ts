@@ -32,7 +32,7 @@ import {
 import type { Rule } from "../src/api/schema-parts.ts";
 import { MAX_TASK_NAME, TASK_KIND, TaskSpecSchema, TaskStatusSchema } from "../src/api/task.ts";
 import { HEIGHT_IS_AHEAD } from "../src/api/upgrade-spec.ts";
-import { PRUNE_PROTECTION } from "../src/desired/prune-protection.ts";
+import { PRUNE_PROTECTION } from "../src/desired/keys/prune-protection.ts";
 import { type Schema, structuralFaults, structuralSchemaOf } from "./structural-schema.ts";
 
 interface Column {

@@ -9,7 +9,7 @@ import { silent } from "../test/kube-harness.ts";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
 import { KINDS } from "./kube/kinds.ts";
-import type { NodeProbe } from "./observe/collector.ts";
+import type { NodeProbe } from "./observe/health/collector.ts";
 import { WATCHED } from "./observe/stores.ts";
 import { buildOperator } from "./operator.ts";
 

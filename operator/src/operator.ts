@@ -29,7 +29,7 @@ import { leaseRights, missingRights } from "./kube/rights.ts";
 import { warningLog } from "./kube/warnings.ts";
 import { OperatorMetrics } from "./metrics.ts";
 import { objectSeries, type StoredObjects } from "./monitoring/object-series.ts";
-import { httpProbe, NodeCollector, type NodeProbe } from "./observe/collector.ts";
+import { httpProbe, NodeCollector, type NodeProbe } from "./observe/health/collector.ts";
 import { makeReflectors, neededCaches, type Reflectors, sourcesOf } from "./observe/stores.ts";
 
 export interface OperatorOptions {

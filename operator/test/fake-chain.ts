@@ -26,7 +26,7 @@ import { PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { ListSchema } from "../src/observe/validator-list.ts";
+import { ListSchema } from "../src/observe/membership/validator-list.ts";
 import type { ReportedRules } from "../src/plan/facts.ts";
 
 const CALL = { signal: new AbortController().signal, takeWaitingSlot: () => undefined };

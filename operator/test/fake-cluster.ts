@@ -22,13 +22,13 @@ import {
   RUNNER_LABEL,
   TASK_LABEL,
 } from "../src/desired/labels.ts";
-import { NEXT_KEY_PATH } from "../src/desired/paths.ts";
+import { NEXT_KEY_PATH } from "../src/desired/member/paths.ts";
 import { isJsonObject } from "../src/kube/errors.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
-import type { NodeProbe } from "../src/observe/collector.ts";
-import { fileIn } from "../src/observe/key-custody.ts";
-import type { NodeResponse } from "../src/observe/node-probe.ts";
+import type { NodeProbe } from "../src/observe/health/collector.ts";
+import type { NodeResponse } from "../src/observe/health/node-probe.ts";
+import { fileIn } from "../src/observe/keys/key-custody.ts";
 import { listIn, objectIn, podFactsOf, textIn } from "../src/observe/object-facts.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { FakeChain } from "./fake-chain.ts";

@@ -13,9 +13,9 @@ import {
 } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
-import { sizedClaimFactsOf } from "../src/observe/claim-facts.ts";
-import type { NodeResponse } from "../src/observe/node-probe.ts";
+import type { NodeResponse } from "../src/observe/health/node-probe.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "../src/observe/object-facts.ts";
+import { sizedClaimFactsOf } from "../src/observe/storage/claim-facts.ts";
 import { claimNameOf } from "./fake-first-starts.ts";
 import type { OperatorBench } from "./operator-bench.ts";
 

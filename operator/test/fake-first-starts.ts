@@ -4,12 +4,12 @@
  */
 
 import { firstStartToken } from "@timecoin/sdk/node/first-start";
-import { FIRST_CLAIMS_KEY } from "../src/desired/genesis-config-map.ts";
+import { FIRST_CLAIMS_KEY } from "../src/desired/keys/genesis-config-map.ts";
 import { GENESIS_HASH_ANNOTATION, NETWORK_LABEL } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
-import { sha256Of } from "../src/observe/genesis-reader.ts";
-import { fileIn } from "../src/observe/key-custody.ts";
+import { sha256Of } from "../src/observe/keys/genesis-reader.ts";
+import { fileIn } from "../src/observe/keys/key-custody.ts";
 import { claimFactsOf, listIn, objectIn, podFactsOf, textIn } from "../src/observe/object-facts.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { NAMESPACE } from "./kube-harness.ts";

@@ -33,11 +33,11 @@ import {
 } from "../src/desired/labels.ts";
 import { systemClock } from "../src/kube/clock.ts";
 import { KINDS } from "../src/kube/kinds.ts";
-import { fileIn } from "../src/observe/key-custody.ts";
-import type { NodeResponse } from "../src/observe/node-probe.ts";
+import type { NodeResponse } from "../src/observe/health/node-probe.ts";
+import { fileIn } from "../src/observe/keys/key-custody.ts";
 import { listIn, objectIn, textIn } from "../src/observe/object-facts.ts";
-import type { SignerAdminOptions } from "../src/observe/signer-admin.ts";
-import { signerFlag } from "../src/observe/signer-facts.ts";
+import type { SignerAdminOptions } from "../src/observe/signers/signer-admin.ts";
+import { signerFlag } from "../src/observe/signers/signer-facts.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { NAMESPACE, silent } from "./kube-harness.ts";
 

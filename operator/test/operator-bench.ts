@@ -19,7 +19,7 @@ import type { EventInput } from "../src/kube/events.ts";
 import type { KubeHttp } from "../src/kube/http.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject, ObjectRef } from "../src/kube/types.ts";
-import { NodeCollector, type NodeProbe } from "../src/observe/collector.ts";
+import { NodeCollector, type NodeProbe } from "../src/observe/health/collector.ts";
 import {
   isWatchedByLabel,
   makeReflectors,

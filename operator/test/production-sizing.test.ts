@@ -15,10 +15,10 @@ import { parse } from "yaml";
 import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import { durationMs, quantityBytes } from "../src/api/quantity.ts";
 import { GROW_DEFAULTS } from "../src/api/storage-spec.ts";
-import { templateOf } from "../src/desired/member-template.ts";
+import { servesRpc } from "../src/desired/access/rpc-servers.ts";
+import { templateOf } from "../src/desired/member/member-template.ts";
 import type { Member } from "../src/desired/names.ts";
-import { retainBlocksOf } from "../src/desired/retention.ts";
-import { servesRpc } from "../src/desired/rpc-servers.ts";
+import { retainBlocksOf } from "../src/desired/storage/retention.ts";
 import { membersOf } from "../src/plan/membership/members.ts";
 import { networkOf } from "./facts-fixture.ts";
 

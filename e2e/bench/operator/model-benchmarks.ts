@@ -117,13 +117,13 @@ const CUSTODY = "plan/keys/custody.ts";
 /** Files of operator/src, each with a text in it and its replacement. */
 export const RESTORE_FAULTS: Faults = {
   "pods have --init": [
-    ["desired/pod-template.ts", "input, trustFlags(trust))", 'input, ["--init"])'],
+    ["desired/member/pod-template.ts", "input, trustFlags(trust))", 'input, ["--init"])'],
     ["observe/object-facts.ts", 'args.includes("--init")', "false"],
   ],
   "a restored claim is a first one": [
     ["plan/facts.ts", "genesis.genesis.firstClaims[name] === claim.uid", "true"],
   ],
-  "a copy of a pod runs timed init": [["desired/bound-pod.ts", "process.exit(1);", ""]],
+  "a copy of a pod runs timed init": [["desired/task/bound-pod.ts", "process.exit(1);", ""]],
   "any profile begins again": [[CUSTODY, 'spec.chain.profile === "Devnet" && ', ""]],
   "a backup is ignored": [[CUSTODY, " && facts.backup === undefined", ""]],
   "keys that have served a chain are ignored": [

@@ -24,7 +24,7 @@ import {
 } from "./workers.ts";
 
 const NAMESPACE = "upgrade-figures";
-const TEMPLATE = "operator/src/desired/pod-template.ts";
+const TEMPLATE = "operator/src/desired/member/pod-template.ts";
 const ANNOTATIONS = "...template.metadata.annotations,";
 
 /** Copies the operator's sources and charts, and gives its pods one more annotation. */

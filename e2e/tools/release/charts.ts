@@ -2,7 +2,7 @@
 
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { PRUNE_PROTECTION } from "@timecoin/operator/internal/desired/prune-protection";
+import { PRUNE_PROTECTION } from "@timecoin/operator/internal/desired/keys/prune-protection";
 import { parseDocument, stringify } from "yaml";
 import { logPath } from "../cluster/cache.ts";
 import { fromRoot } from "../network/product-images.ts";

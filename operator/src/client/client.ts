@@ -7,8 +7,8 @@ import { isFresh, reportedGeneration } from "../api/heartbeat.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import type { NodeStatus } from "../api/node.ts";
+import { servesRpc } from "../desired/access/rpc-servers.ts";
 import { GROUP_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
-import { servesRpc } from "../desired/rpc-servers.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 

@@ -9,10 +9,10 @@ import type { NetworkSpecInput } from "../api/network-spec.ts";
 import { neededBeside } from "../plan/health/quorum.ts";
 import type { BuildContext, Identity } from "./context.ts";
 import { memberManifests, networkManifests, workloadOf } from "./desired.ts";
-import { genesisConfigMap } from "./genesis-config-map.ts";
 import { intentHash, intentOf } from "./intent-hash.ts";
-import { keysSecret } from "./keys-secret.ts";
-import { firstPeersOf } from "./member-config.ts";
+import { genesisConfigMap } from "./keys/genesis-config-map.ts";
+import { keysSecret } from "./keys/keys-secret.ts";
+import { firstPeersOf } from "./member/member-config.ts";
 import type { Member } from "./names.ts";
 import {
   signerAccount,
@@ -20,7 +20,7 @@ import {
   signerPolicy,
   signerService,
   signerWorkload,
-} from "./signer.ts";
+} from "./signers/signer.ts";
 
 const golden = new URL("../../test/golden/", import.meta.url);
 

@@ -7,22 +7,22 @@
 import type { Manifest } from "../api/manifest.ts";
 import { API_VERSION } from "../api/network.ts";
 import { NODE_KIND } from "../api/node.ts";
+import { networkPolicy } from "./access/network-policy.ts";
+import { rpcPolicy } from "./access/rpc-access.ts";
+import { p2pService, rpcIngress, rpcService, runnerService } from "./access/services.ts";
+import { type BuildContext, ownedUnless } from "./context.ts";
 import {
   fullNodeBudget,
   keptBudget,
   type ValidatorBudgetInput,
   validatorBudget,
-} from "./budgets.ts";
-import { claim, withSize } from "./claim.ts";
-import { type BuildContext, ownedUnless } from "./context.ts";
+} from "./drain/budgets.ts";
 import { withIntentHash } from "./intent-hash.ts";
 import { memberLabels, networkLabels } from "./labels.ts";
+import { type PodInput, type PodTemplate, podTemplate } from "./member/pod-template.ts";
+import { statefulSet } from "./member/stateful-set.ts";
 import { accountName, type Member, workloadName } from "./names.ts";
-import { networkPolicy } from "./network-policy.ts";
-import { type PodInput, type PodTemplate, podTemplate } from "./pod-template.ts";
-import { rpcPolicy } from "./rpc-access.ts";
-import { p2pService, rpcIngress, rpcService, runnerService } from "./services.ts";
-import { statefulSet } from "./stateful-set.ts";
+import { claim, withSize } from "./storage/claim.ts";
 
 /** The objects that exist once per network. */
 export function networkManifests(

@@ -97,7 +97,7 @@ export const REFILL_ANNOTATION = "timecoin.dev/refill";
 
 /** On a claim, a key or a Mainnet: confirms its deletion. The chart's admission policy requires it. */
 export const CONFIRMED_ANNOTATION = "timecoin.dev/confirm-deletion";
-/** On an experiment or a task: its UID, and its final status. A restore keeps it (observe/run-record.ts). */
+/** On an experiment or a task: its UID, and its final status. A restore keeps it (observe/task/run-record.ts). */
 export const RECORD_ANNOTATION = "timecoin.dev/record";
 /** On the genesis: the network's current validators (roster.ts). */
 export const ROSTER_ANNOTATION = "timecoin.dev/validators";

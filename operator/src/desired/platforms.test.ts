@@ -4,12 +4,12 @@ import { parse } from "yaml";
 import { genesisOf, networkObject, networkOf } from "../../test/facts-fixture.ts";
 import { type NetworkSpecInput, NetworkSpecSchema } from "../api/network-spec.ts";
 import type { NamespaceFacts } from "../api/platform-spec.ts";
-import { checkPod } from "./check-pod.ts";
+import { networkPolicy } from "./access/network-policy.ts";
+import { rpcService } from "./access/services.ts";
 import type { BuildContext } from "./context.ts";
-import { configTextOf } from "./member-config.ts";
+import { configTextOf } from "./member/member-config.ts";
 import { memberOf } from "./names.ts";
-import { networkPolicy } from "./network-policy.ts";
-import { rpcService } from "./services.ts";
+import { checkPod } from "./upgrade/check-pod.ts";
 
 const member = memberOf("val", 0, "Validator");
 const [V4, V6] = ["10.0.0.1", "2001:db8::1"];

@@ -12,7 +12,7 @@ import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { readIfThere } from "../kube/read-if-there.ts";
 import type { KubeObject } from "../kube/types.ts";
-import { isApplied } from "./drift.ts";
+import { isApplied } from "./drift/drift.ts";
 
 type Http = Pick<KubeHttp, "get">;
 type Children = ReadonlyMap<string, KubeObject>;

@@ -5,8 +5,6 @@
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { NETWORK_KIND } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";
-import { RELEASE_GATE } from "../desired/bound-pod.ts";
-import { SIGNER_CHECK } from "../desired/check-pod.ts";
 import { intentOf } from "../desired/intent-hash.ts";
 import {
   ARCHIVED_HEIGHT_ANNOTATION,
@@ -22,8 +20,10 @@ import {
   TASK_LABEL,
   TEMPLATE_ANNOTATION,
 } from "../desired/labels.ts";
-import { STOP_FLAG } from "../desired/member-image.ts";
-import { type Restarts, restartsIn } from "../desired/restarts.ts";
+import { type Restarts, restartsIn } from "../desired/member/restarts.ts";
+import { RELEASE_GATE } from "../desired/task/bound-pod.ts";
+import { SIGNER_CHECK } from "../desired/upgrade/check-pod.ts";
+import { STOP_FLAG } from "../desired/upgrade/member-image.ts";
 import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
 import type {

@@ -4,14 +4,14 @@ import type { Clock } from "../kube/clock.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Facts } from "../plan/facts.ts";
-import type { NodeCollector } from "./collector.ts";
-import type { GenesisReader } from "./genesis-reader.ts";
-import type { KeyCustody } from "./key-custody.ts";
+import type { NodeCollector } from "./health/collector.ts";
+import type { WorkerZones } from "./health/worker-zones.ts";
+import type { GenesisReader } from "./keys/genesis-reader.ts";
+import type { KeyCustody } from "./keys/key-custody.ts";
 import type { NamespaceReader } from "./namespace-facts.ts";
 import type { ParsedNodes } from "./object-facts.ts";
-import type { SignerAdmin } from "./signer-admin.ts";
+import type { SignerAdmin } from "./signers/signer-admin.ts";
 import type { Reflectors } from "./stores.ts";
-import type { WorkerZones } from "./worker-zones.ts";
 
 export interface ObserveOptions {
   readonly http: KubeHttp;

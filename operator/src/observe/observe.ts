@@ -4,6 +4,8 @@
  */
 
 import type { TimeCoinNetwork } from "../api/network.ts";
+import { FENCE_GATE } from "../desired/member/pod-template.ts";
+import { formatRoster } from "../desired/membership/roster.ts";
 import {
   claimName,
   genesisName,
@@ -13,9 +15,7 @@ import {
   transferName,
   workloadName,
 } from "../desired/names.ts";
-import { FENCE_GATE } from "../desired/pod-template.ts";
 import { portsOf } from "../desired/ports.ts";
-import { formatRoster } from "../desired/roster.ts";
 import type { KubeObject } from "../kube/types.ts";
 import {
   type ChainState,
@@ -32,19 +32,18 @@ import {
 import { mustAwaitTrust, needsLightClient, trustedBlocksOf } from "../plan/health/trusted-block.ts";
 import { findsNoData } from "../plan/keys/custody.ts";
 import { mustHoldPruning } from "../plan/storage/copies.ts";
-import type { ProofTask } from "./block-prover.ts";
+import { withEnd } from "./backup/last-state.ts";
 import { backupsOf, claimsOf, genesisObjectOf } from "./by-name.ts";
-import { chainFactsOf, chainStatesOf, currentKeysOf } from "./chain-facts.ts";
-import { predatesGrowth, sizedClaimFactsOf, transferFactsOf } from "./claim-facts.ts";
-import type { CollectedResponse, CollectorTarget, NodeCollector } from "./collector.ts";
-import { awaitsCordons, cordonsOf } from "./cordons.ts";
-import { additionsTo, hasEditedImage, isStray } from "./drift.ts";
-import { foundBeside, foundRoster, membersNow } from "./found-members.ts";
-import { sourceFaultOf } from "./genesis-source.ts";
-import { withHeldImages } from "./held-images.ts";
-import { type Identities, identitiesOf } from "./identities.ts";
-import { withKnownTag } from "./ignored-tag.ts";
-import { withEnd } from "./last-state.ts";
+import { awaitsCordons, cordonsOf } from "./drain/cordons.ts";
+import { additionsTo, hasEditedImage, isStray } from "./drift/drift.ts";
+import type { ProofTask } from "./health/block-prover.ts";
+import type { CollectedResponse, CollectorTarget, NodeCollector } from "./health/collector.ts";
+import { sourceFaultOf } from "./keys/genesis-source.ts";
+import { type Identities, identitiesOf } from "./keys/identities.ts";
+import { reservationsOf } from "./keys/reservations.ts";
+import { chainFactsOf, chainStatesOf, currentKeysOf } from "./membership/chain-facts.ts";
+import { foundBeside, foundRoster, membersNow } from "./membership/found-members.ts";
+import { isConfirmedBy, type KnownList } from "./membership/validator-list.ts";
 import {
   checkFactsOf,
   isLeftover,
@@ -59,9 +58,8 @@ import {
   workloadFactsOf,
 } from "./object-facts.ts";
 import type { LiveObjects, Observation, ObserveOptions } from "./observation.ts";
-import { withKeptPins, withoutPin } from "./pins.ts";
-import { reservationsOf } from "./reservations.ts";
-import { readSigners } from "./signer-facts.ts";
+import { readSigners } from "./signers/signer-facts.ts";
+import { predatesGrowth, sizedClaimFactsOf, transferFactsOf } from "./storage/claim-facts.ts";
 import {
   CHILD_KINDS,
   childrenOf,
@@ -70,7 +68,9 @@ import {
   signerObjectsOf,
   tasksOn,
 } from "./stores.ts";
-import { isConfirmedBy, type KnownList } from "./validator-list.ts";
+import { withHeldImages } from "./upgrade/held-images.ts";
+import { withKnownTag } from "./upgrade/ignored-tag.ts";
+import { withKeptPins, withoutPin } from "./upgrade/pins.ts";
 
 /**
  * Everything that the plan needs. Undefined until the members and the cordons have been queried once: before that, a

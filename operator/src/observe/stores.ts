@@ -27,7 +27,7 @@ import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { objectIn, textIn } from "./object-facts.ts";
-import { isRestored } from "./run-record.ts";
+import { isRestored } from "./task/run-record.ts";
 
 export const WATCHED = [
   "TimeCoinNetwork",

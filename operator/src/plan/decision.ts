@@ -7,8 +7,8 @@ import type { RulesStatus } from "../api/rules-spec.ts";
 import type { StorageStatus } from "../api/storage-spec.ts";
 import type { TaskPermit } from "../api/task-permit.ts";
 import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
-import type { ValidatorBudgetInput } from "../desired/budgets.ts";
-import type { Check } from "../desired/check-pod.ts";
+import type { ValidatorBudgetInput } from "../desired/drain/budgets.ts";
+import type { Check } from "../desired/upgrade/check-pod.ts";
 import type { Health } from "./health/health.ts";
 
 export interface Decision {

@@ -14,7 +14,7 @@ import type { ChainKey, Holder } from "../api/reservation.ts";
 import type { TimeCoinTask } from "../api/task.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
-import type { SignerIds } from "../desired/signer-pod.ts";
+import type { SignerIds } from "../desired/signers/signer-pod.ts";
 
 /** A key Secret: present, missing, unusable, or not read. */
 export type IdentityFacts =
@@ -184,7 +184,7 @@ export interface CheckFacts {
 export interface WorkerFacts extends Omit<CheckFacts, "failure"> {
   /** UID of its task, or of that claim. */
   readonly task: string;
-  /** Gated: it waits for its release. Copy: a pod with another UID was released (desired/bound-pod.ts). */
+  /** Gated: it waits for its release. Copy: a pod with another UID was released (desired/task/bound-pod.ts). */
   readonly binding?: "Gated" | "Copy";
   /** It mounts a member's claim. One that checks a backup does not. */
   readonly isOnClaim: boolean;

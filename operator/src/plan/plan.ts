@@ -5,7 +5,7 @@
  */
 
 import type { ConditionState } from "../api/condition.ts";
-import { imageName } from "../desired/member-image.ts";
+import { imageName } from "../desired/upgrade/member-image.ts";
 import { withTurnBudget } from "./consortium/turn-budget.ts";
 import type { Decision, UpgradeDecision } from "./decision.ts";
 import { budgetFigures } from "./drain/budget.ts";

@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { TASK_KIND, TaskStatusSchema } from "../api/task.ts";
-import { ownTask } from "../desired/own-task.ts";
+import { ownTask } from "../desired/task/own-task.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { PluginError } from "./errors.ts";

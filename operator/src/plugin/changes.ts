@@ -1,8 +1,8 @@
 /** The commands that request a change. Each is one patch; the operator's arbiter decides when a pod stops. */
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
-import { imageName, isPromoted } from "../desired/member-image.ts";
 import { workloadName } from "../desired/names.ts";
+import { imageName, isPromoted } from "../desired/upgrade/member-image.ts";
 import { PluginError } from "./errors.ts";
 import type { Output } from "./output.ts";
 import { turnText } from "./parties.ts";

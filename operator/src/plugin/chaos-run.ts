@@ -8,7 +8,7 @@ import { type StopSignals, stopOnSignals } from "@timecoin/runtime/stop-on-signa
 import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { API_VERSION } from "../api/network.ts";
 import { KINDS } from "../kube/kinds.ts";
-import { withoutHistory } from "../observe/run-record.ts";
+import { withoutHistory } from "../observe/task/run-record.ts";
 import { permitMsOf } from "../plan/permits/experiments.ts";
 import { clearReport, saveReport, showVerdict } from "./chaos-report.ts";
 import { PluginError } from "./errors.ts";

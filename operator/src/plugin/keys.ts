@@ -3,7 +3,7 @@
  */
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
-import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
+import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys/keys-secret.ts";
 import { keysName } from "../desired/names.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { PluginError } from "./errors.ts";

@@ -14,12 +14,12 @@ import {
 import { genesisName, podName, signerName, workloadName } from "../desired/names.ts";
 import { systemClock } from "../kube/clock.ts";
 import type { KubeObject } from "../kube/types.ts";
-import { GenesisReader } from "../observe/genesis-reader.ts";
+import { GenesisReader } from "../observe/keys/genesis-reader.ts";
 import { userOf } from "../observe/namespace-facts.ts";
 import { listIn, objectIn, podAnnotationsOf, podFactsOf, textIn } from "../observe/object-facts.ts";
 import type { LiveObjects } from "../observe/observation.ts";
 import { factsFrom } from "../observe/observe.ts";
-import { signerFactsOf, signerFlag } from "../observe/signer-facts.ts";
+import { signerFactsOf, signerFlag } from "../observe/signers/signer-facts.ts";
 import type {
   Facts,
   GenesisState,

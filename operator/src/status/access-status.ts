@@ -4,8 +4,8 @@ import { z } from "zod";
 import { MAX_ACCESS_MESSAGE, type RouteReason, type RouteStatus } from "../api/access-status.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
-import { trafficPolicyOf } from "../desired/rpc-access.ts";
-import { servesRpc } from "../desired/rpc-servers.ts";
+import { trafficPolicyOf } from "../desired/access/rpc-access.ts";
+import { servesRpc } from "../desired/access/rpc-servers.ts";
 import type { Facts } from "../plan/facts.ts";
 
 type Route = NonNullable<NetworkSpec["expose"]["rpc"]["httpRoute"]>;

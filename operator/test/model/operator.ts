@@ -6,9 +6,9 @@
 
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
 import type { NetworkSpecInput } from "../../src/api/network-spec.ts";
-import { validatorBudget } from "../../src/desired/budgets.ts";
-import { checkName } from "../../src/desired/check-pod.ts";
-import { imageOf } from "../../src/desired/member-image.ts";
+import { validatorBudget } from "../../src/desired/drain/budgets.ts";
+import { checkName } from "../../src/desired/upgrade/check-pod.ts";
+import { imageOf } from "../../src/desired/upgrade/member-image.ts";
 import type { Decision } from "../../src/plan/decision.ts";
 import type { ChainFacts, CheckFacts, Facts, MemberFacts } from "../../src/plan/facts.ts";
 import type { Assessment } from "../../src/status/conditions.ts";

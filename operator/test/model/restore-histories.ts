@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { TASK_LABEL } from "../../src/desired/labels.ts";
-import { sha256Of } from "../../src/observe/genesis-reader.ts";
+import { sha256Of } from "../../src/observe/keys/genesis-reader.ts";
 import { QUORUM } from "./restore-nodes.ts";
 import { RestoreWorld, type Subset } from "./restore-world.ts";
 

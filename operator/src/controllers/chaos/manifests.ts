@@ -6,9 +6,14 @@ import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/chaos/plan
 import { CHAOS_KIND, type TimeCoinChaos } from "../../api/chaos.ts";
 import type { JsonObject, Manifest, ManifestMeta } from "../../api/manifest.ts";
 import { API_VERSION } from "../../api/network.ts";
+import {
+  DNS_RULES,
+  needsEgressRules,
+  operatorPodsOf,
+  tcp,
+} from "../../desired/access/network-policy.ts";
 import type { BuildContext } from "../../desired/context.ts";
-import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
-import { jobMetadata, NATIVE_SIDECAR } from "../../desired/job-metadata.ts";
+import { GENESIS_KEY } from "../../desired/keys/genesis-config-map.ts";
 import {
   EXPERIMENT_LABEL,
   MANAGED_BY,
@@ -18,13 +23,13 @@ import {
   RUNNER_LABEL,
   RUNS_ON_LABEL,
 } from "../../desired/labels.ts";
-import { pinnedImageOf } from "../../desired/member-image.ts";
+import { CONFIG_FOLDER } from "../../desired/member/paths.ts";
+import { CONTAINER_SECURITY, podBasics } from "../../desired/member/pod-template.ts";
 import { chaosSecretName, genesisName } from "../../desired/names.ts";
-import { DNS_RULES, needsEgressRules, operatorPodsOf, tcp } from "../../desired/network-policy.ts";
-import { CONFIG_FOLDER } from "../../desired/paths.ts";
-import { CONTAINER_SECURITY, podBasics } from "../../desired/pod-template.ts";
 import { adminPortOf, portsOf } from "../../desired/ports.ts";
 import { resourcesBeside } from "../../desired/resources-beside.ts";
+import { jobMetadata, NATIVE_SIDECAR } from "../../desired/task/job-metadata.ts";
+import { pinnedImageOf } from "../../desired/upgrade/member-image.ts";
 
 const NEEDS = { requests: { cpu: "100m", memory: "256Mi" }, memoryLimit: "1Gi" };
 const ASSIGNMENT_ANNOTATION = "timecoin.dev/assignment";

@@ -16,7 +16,7 @@ import type { TimeCoinChaos } from "../../api/chaos.ts";
 import type { Manifest } from "../../api/manifest.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { RUNNER_LABEL } from "../../desired/labels.ts";
-import { podOf as trialPodOf } from "../../desired/sample-objects.ts";
+import { podOf as trialPodOf } from "../../desired/validation/sample-objects.ts";
 import { isAlreadyExists, isNotFound, KubeError } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";

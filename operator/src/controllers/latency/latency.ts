@@ -9,8 +9,8 @@ import { LATENCY_PREFIX, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protoc
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
-import { hasFaultInjection } from "../../desired/chaos-secret.ts";
 import { intentHash } from "../../desired/intent-hash.ts";
+import { hasFaultInjection } from "../../desired/keys/chaos-secret.ts";
 import { chaosSecretName } from "../../desired/names.ts";
 import { adminPortOf } from "../../desired/ports.ts";
 import {
@@ -21,7 +21,7 @@ import {
 import { eachLimited } from "../../kube/each-limited.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import type { NodeResponse } from "../../observe/node-probe.ts";
+import type { NodeResponse } from "../../observe/health/node-probe.ts";
 import { latencyFault } from "../../plan/membership/regions.ts";
 import { hostOf, memberPods } from "../shared/member-pods.ts";
 import type { ReconcileOptions } from "../shared/options.ts";

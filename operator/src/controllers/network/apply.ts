@@ -32,7 +32,7 @@ import {
   withoutCommand,
   withoutEdit,
   withoutRivals,
-} from "../../observe/drift.ts";
+} from "../../observe/drift/drift.ts";
 import { type ChildKind, childOf } from "../../observe/stores.ts";
 import { restoreSpecFault } from "../../plan/backup/restore.ts";
 import type { Decision } from "../../plan/decision.ts";

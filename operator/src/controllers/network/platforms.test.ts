@@ -4,7 +4,7 @@ import { ExperimentBench } from "../../../test/experiment-bench.ts";
 import { NAMESPACE } from "../../../test/kube-harness.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
-import { DNS_RULES } from "../../desired/network-policy.ts";
+import { DNS_RULES } from "../../desired/access/network-policy.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
 

@@ -8,6 +8,7 @@
  * - The network: its Ingress, the policy for RPC clients, budgets without members, and the TimeCoinGroup of a removed group.
  */
 
+import { hasRpcPolicy } from "../../desired/access/rpc-access.ts";
 import { MEMBER_LABEL, ROLE_LABEL } from "../../desired/labels.ts";
 import {
   fullNodeBudgetName,
@@ -16,7 +17,6 @@ import {
   podName,
   rpcServiceName,
 } from "../../desired/names.ts";
-import { hasRpcPolicy } from "../../desired/rpc-access.ts";
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";

@@ -5,7 +5,7 @@
 
 import { type NetworkHead, parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import type { Reconcile, ReconcileResult } from "../../kube/controller/controller.ts";
-import type { Attention } from "../../observe/collector.ts";
+import type { Attention } from "../../observe/health/collector.ts";
 import { observeForPlan } from "../../observe/observe.ts";
 import type { Decision } from "../../plan/decision.ts";
 import { withLastingSuspension } from "../../plan/lifecycle/lifecycle.ts";

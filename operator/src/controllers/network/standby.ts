@@ -6,7 +6,7 @@
 
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import type { Reconcile } from "../../kube/controller/controller.ts";
-import { GenesisReader } from "../../observe/genesis-reader.ts";
+import { GenesisReader } from "../../observe/keys/genesis-reader.ts";
 import type { ObserveOptions } from "../../observe/observation.ts";
 import { observe, targetsOf } from "../../observe/observe.ts";
 import { isReportedRefused } from "../../plan/validation/spec-checks.ts";

@@ -12,8 +12,8 @@ import {
 import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
 import type { NetworkStatus } from "../../api/network-status.ts";
 import { sleep } from "../../kube/clock.ts";
-import { NodeCollector } from "../../observe/collector.ts";
-import type { NodeResponse } from "../../observe/node-probe.ts";
+import { NodeCollector } from "../../observe/health/collector.ts";
+import type { NodeResponse } from "../../observe/health/node-probe.ts";
 import { responseFactsOf } from "../../observe/observe.ts";
 import type { Facts } from "../../plan/facts.ts";
 import { networkStatus } from "../../status/network-status.ts";

@@ -5,8 +5,8 @@ import { networkObject } from "../../../test/facts-fixture.ts";
 import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
 import { type NetworkHead, parseNetworkHead } from "../../api/network.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
+import { operatorPodsOf } from "../../desired/access/network-policy.ts";
 import { INTENT_ANNOTATION } from "../../desired/labels.ts";
-import { operatorPodsOf } from "../../desired/network-policy.ts";
 import { ObjectStore } from "../../kube/controller/store.ts";
 import { Serving } from "./serving.ts";
 

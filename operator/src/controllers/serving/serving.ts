@@ -6,9 +6,9 @@
  * takes over only after it has seen none for TAKEOVER_MS. Each measures that on its own monotonic clock.
  */
 import type { NetworkHead } from "../../api/network.ts";
+import { admittedOperators } from "../../desired/access/network-policy.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
 import { policyName } from "../../desired/names.ts";
-import { admittedOperators } from "../../desired/network-policy.ts";
 import type { Clock } from "../../kube/clock.ts";
 import type { Reflectors } from "../../observe/stores.ts";
 

@@ -8,7 +8,7 @@ import { FakeCluster } from "../../../test/fake-cluster.ts";
 import { silent } from "../../../test/kube-harness.ts";
 import { API_VERSION } from "../../api/network.ts";
 import { parseConfig } from "../../config.ts";
-import { admittedOperators } from "../../desired/network-policy.ts";
+import { admittedOperators } from "../../desired/access/network-policy.ts";
 import { type Clock, systemClock } from "../../kube/clock.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject } from "../../kube/types.ts";

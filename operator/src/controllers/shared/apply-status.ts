@@ -6,7 +6,7 @@
 import { isJsonObject } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";
 import type { JsonObject, KubeObject, ResourceKind } from "../../kube/types.ts";
-import { formerManagersOf, STATUS_MANAGER } from "../../observe/drift.ts";
+import { formerManagersOf, STATUS_MANAGER } from "../../observe/drift/drift.ts";
 import { wholeStatus } from "./old-crd.ts";
 
 const AS_OWNER = { fieldManager: STATUS_MANAGER, force: true };

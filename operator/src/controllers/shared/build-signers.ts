@@ -4,10 +4,10 @@ import { nextKeyNumberOf } from "../../api/task-permit.ts";
 import type { BuildContext } from "../../desired/context.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
 import { workloadName } from "../../desired/names.ts";
-import { type SignerWorkload, signerWorkload } from "../../desired/signer.ts";
-import type { SignerInput } from "../../desired/signer-pod.ts";
-import { createsKeysInVault } from "../../desired/vault-key.ts";
-import { driftOf } from "../../observe/drift.ts";
+import { type SignerWorkload, signerWorkload } from "../../desired/signers/signer.ts";
+import type { SignerInput } from "../../desired/signers/signer-pod.ts";
+import { createsKeysInVault } from "../../desired/signers/vault-key.ts";
+import { driftOf } from "../../observe/drift/drift.ts";
 import { restartsOf } from "../../observe/object-facts.ts";
 import type { LiveObjects, Observation } from "../../observe/observation.ts";
 import {

@@ -3,7 +3,7 @@ import { healthyFacts } from "../../../test/facts-fixture.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { workloadOf } from "../../desired/desired.ts";
-import type { Trust } from "../../desired/pod-template.ts";
+import type { Trust } from "../../desired/member/pod-template.ts";
 import { WorkloadCache } from "./build.ts";
 
 const { network, genesis: state, members } = healthyFacts();

@@ -9,13 +9,13 @@ import type { BuildContext, GenesisFacts, OperatorSettings } from "../../desired
 import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
 import { CONFIG_ANNOTATION, TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
+import { type PodInput, VOUCH_FLAG } from "../../desired/member/pod-template.ts";
 import { podName, workloadName } from "../../desired/names.ts";
-import { type PodInput, VOUCH_FLAG } from "../../desired/pod-template.ts";
-import type { SignerWorkload } from "../../desired/signer.ts";
+import type { SignerWorkload } from "../../desired/signers/signer.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import { driftOf, hasEditedImage } from "../../observe/drift.ts";
-import { sha256Of } from "../../observe/genesis-reader.ts";
-import { nextKeyHashOf } from "../../observe/identities.ts";
+import { driftOf, hasEditedImage } from "../../observe/drift/drift.ts";
+import { sha256Of } from "../../observe/keys/genesis-reader.ts";
+import { nextKeyHashOf } from "../../observe/keys/identities.ts";
 import { lruCache } from "../../observe/lru.ts";
 import {
   lacksTrust,

@@ -5,15 +5,20 @@ import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import type { Manifest } from "../../api/manifest.ts";
 import type { BuildContext } from "../../desired/context.ts";
-import { keysSecret, NODE_KEY_FILE } from "../../desired/keys-secret.ts";
+import { keysSecret, NODE_KEY_FILE } from "../../desired/keys/keys-secret.ts";
 import { type Member, signerName } from "../../desired/names.ts";
-import { formatVaultKey, vaultKeyClaim } from "../../desired/vault-key.ts";
+import { formatVaultKey, vaultKeyClaim } from "../../desired/signers/vault-key.ts";
 import { isAlreadyExists } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
-import { fileIn, filesOf, identityOfKeys, identityOfSeeds } from "../../observe/key-custody.ts";
-import { unlessSignerFails } from "../../observe/signer-admin.ts";
+import {
+  fileIn,
+  filesOf,
+  identityOfKeys,
+  identityOfSeeds,
+} from "../../observe/keys/key-custody.ts";
+import { unlessSignerFails } from "../../observe/signers/signer-admin.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
 import type { ReconcileOptions } from "./options.ts";
 

@@ -27,9 +27,9 @@ import {
 import pLimit from "p-limit";
 import { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
-import type { SigningKeys } from "../../observe/signing-keys.ts";
-import type { Treasury } from "../../observe/treasury-key.ts";
-import { ListSchema } from "../../observe/validator-list.ts";
+import type { SigningKeys } from "../../observe/keys/signing-keys.ts";
+import type { Treasury } from "../../observe/keys/treasury-key.ts";
+import { ListSchema } from "../../observe/membership/validator-list.ts";
 import type { RequestKind } from "../../plan/decision.ts";
 import type { ChainState } from "../../plan/facts.ts";
 import { chainStateOf } from "../../plan/membership/members.ts";

@@ -1,6 +1,6 @@
-/** Lets a pod run that is bound to its UID (desired/bound-pod.ts). */
+/** Lets a pod run that is bound to its UID (desired/task/bound-pod.ts). */
 
-import { releaseOf } from "../../desired/bound-pod.ts";
+import { releaseOf } from "../../desired/task/bound-pod.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { listIn } from "../../observe/object-facts.ts";
 import type { NetworkView } from "./build.ts";

@@ -4,7 +4,7 @@ import { Crash, OperatorBench } from "../../../test/operator-bench.ts";
 import { restoreCopy, restoreWithVelero } from "../../../test/restored-copy.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject } from "../../kube/types.ts";
-import { FIELD_MANAGER } from "../../observe/drift.ts";
+import { FIELD_MANAGER } from "../../observe/drift/drift.ts";
 import { objectIn } from "../../observe/object-facts.ts";
 
 const OLD = {

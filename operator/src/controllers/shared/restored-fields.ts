@@ -12,7 +12,7 @@ import type { Manifest } from "../../api/manifest.ts";
 import { MANAGED_BY_LABEL, NETWORK_LABEL } from "../../desired/labels.ts";
 import { isJsonObject } from "../../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import { FIELD_MANAGER, formerManagersOf } from "../../observe/drift.ts";
+import { FIELD_MANAGER, formerManagersOf } from "../../observe/drift/drift.ts";
 import { objectIn, textIn } from "../../observe/object-facts.ts";
 
 const RESTORED_MANAGER = `${FIELD_MANAGER}-restored`;

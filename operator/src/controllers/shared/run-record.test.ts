@@ -6,7 +6,7 @@ import { restoreCopy, restoreWithVelero } from "../../../test/restored-copy.ts";
 import { TaskBench } from "../../../test/task-bench.ts";
 import { RECORD_ANNOTATION } from "../../desired/labels.ts";
 import type { KubeObject, ObjectMeta } from "../../kube/types.ts";
-import { withoutHistory } from "../../observe/run-record.ts";
+import { withoutHistory } from "../../observe/task/run-record.ts";
 
 let bench: OperatorBench;
 

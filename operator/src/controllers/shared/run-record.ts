@@ -1,5 +1,5 @@
 /**
- * Writes the run record of an experiment or a task (observe/run-record.ts), and ends a restored copy without running
+ * Writes the run record of an experiment or a task (observe/task/run-record.ts), and ends a restored copy without running
  * it.
  */
 
@@ -8,8 +8,8 @@ import { RECORD_ANNOTATION } from "../../desired/labels.ts";
 import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import type { JsonObject, KubeObject, ResourceKind } from "../../kube/types.ts";
 import { listIn } from "../../observe/object-facts.ts";
-import type { RunRecord } from "../../observe/run-record.ts";
-import { isFinal, recordIn, specHashOf } from "../../observe/run-record.ts";
+import type { RunRecord } from "../../observe/task/run-record.ts";
+import { isFinal, recordIn, specHashOf } from "../../observe/task/run-record.ts";
 import { applyStatus } from "./apply-status.ts";
 import type { ReconcileOptions } from "./options.ts";
 

@@ -1,15 +1,15 @@
 /** Performs the steps of a Backup task, which plan/backup/upload.ts chooses. */
 import { backupToken } from "@timecoin/sdk/node/backup";
 import type { TimeCoinTask } from "../../api/task.ts";
-import { backupPod, backupPodName, tokenSecret } from "../../desired/bucket-pods.ts";
+import { backupPod, backupPodName, tokenSecret } from "../../desired/backup/bucket-pods.ts";
 import { keysName, podName } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
-import { bucketPodsOf } from "../../observe/bucket-pods.ts";
-import { accessTo } from "../../observe/bucket-secret.ts";
+import { bucketPodsOf } from "../../observe/backup/bucket-pods.ts";
+import { accessTo } from "../../observe/backup/bucket-secret.ts";
 import { podAddressOf } from "../../observe/object-facts.ts";
-import { runsOf } from "../../observe/task-runs.ts";
+import { runsOf } from "../../observe/task/task-runs.ts";
 import { nextUploadStep, type UploadStep } from "../../plan/backup/upload.ts";
 import { createOnce, evictBucketPod } from "../shared/bucket-objects.ts";
 import { contextOf, type NetworkView } from "../shared/build.ts";

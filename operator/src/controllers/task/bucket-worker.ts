@@ -6,16 +6,16 @@ import {
   bucketArgs,
   CREDENTIALS_MOUNT,
   credentialsVolume,
-} from "../../desired/bucket.ts";
+} from "../../desired/backup/bucket.ts";
 import type { BuildContext } from "../../desired/context.ts";
 import { BUCKET_LABEL } from "../../desired/labels.ts";
-import { pinnedImageOf } from "../../desired/member-image.ts";
-import { templateOf } from "../../desired/member-template.ts";
+import { templateOf } from "../../desired/member/member-template.ts";
+import { DATA_FOLDER } from "../../desired/member/paths.ts";
 import { claimName } from "../../desired/names.ts";
-import { DATA_FOLDER } from "../../desired/paths.ts";
-import { discardsOldBlocks, retainBlocksOf } from "../../desired/retention.ts";
+import { discardsOldBlocks, retainBlocksOf } from "../../desired/storage/retention.ts";
+import { pinnedImageOf } from "../../desired/upgrade/member-image.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
-import { accessTo } from "../../observe/bucket-secret.ts";
+import { accessTo } from "../../observe/backup/bucket-secret.ts";
 import type { Facts, MemberFacts } from "../../plan/facts.ts";
 import { keepsAllBlocks } from "../../plan/storage/copies.ts";
 import { contextOf, type NetworkView } from "../shared/build.ts";

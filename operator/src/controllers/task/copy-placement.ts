@@ -5,9 +5,9 @@
  */
 import type { JsonObject } from "../../api/manifest.ts";
 import { memberLabels, roleSelector, TASK_LABEL } from "../../desired/labels.ts";
-import type { MemberTemplate } from "../../desired/member-template.ts";
+import type { MemberTemplate } from "../../desired/member/member-template.ts";
+import { schedulingOf } from "../../desired/member/scheduling.ts";
 import type { Member } from "../../desired/names.ts";
-import { schedulingOf } from "../../desired/scheduling.ts";
 
 type Affinity = NonNullable<MemberTemplate["scheduling"]["affinity"]>;
 type Terms = NonNullable<Affinity["podAntiAffinity"]>;

@@ -9,9 +9,9 @@ import { genesisName, lastStateName, workloadName } from "../../desired/names.ts
 import { KubeError } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
-import type { NodeResponse } from "../../observe/node-probe.ts";
-import { secretNameOf } from "../../observe/treasury-key.ts";
-import { resultOrNothing } from "../../observe/validator-list.ts";
+import type { NodeResponse } from "../../observe/health/node-probe.ts";
+import { secretNameOf } from "../../observe/keys/treasury-key.ts";
+import { resultOrNothing } from "../../observe/membership/validator-list.ts";
 import { type IdentityFacts, STALE_MS } from "../../plan/facts.ts";
 import { healthOf, validResponse } from "../../plan/health/health.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";

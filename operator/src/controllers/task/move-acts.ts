@@ -6,7 +6,7 @@ import { SIGNS_FOR_ANNOTATION, TAKEN_FROM_ANNOTATION } from "../../desired/label
 import { transferName } from "../../desired/names.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { refuseUnowned } from "../../observe/by-name.ts";
-import { FIELD_MANAGER } from "../../observe/drift.ts";
+import { FIELD_MANAGER } from "../../observe/drift/drift.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
 import { contextOf, type NetworkView } from "../shared/build.ts";
 import { deleteClaim } from "../shared/guards.ts";

@@ -2,7 +2,7 @@
 
 import { quantityBytes, quantityText } from "../../api/quantity.ts";
 import type { TaskPlan, TaskSpec } from "../../api/task.ts";
-import { templateOf } from "../../desired/member-template.ts";
+import { templateOf } from "../../desired/member/member-template.ts";
 import { claimName, transferName } from "../../desired/names.ts";
 import type { Facts, MemberFacts } from "../../plan/facts.ts";
 import { rpcWarnings } from "../../plan/permits/tasks.ts";

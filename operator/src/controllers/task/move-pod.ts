@@ -2,13 +2,13 @@
 
 import type { Manifest } from "../../api/manifest.ts";
 import type { TimeCoinTask } from "../../api/task.ts";
-import { claim, withSize } from "../../desired/claim.ts";
 import type { BuildContext } from "../../desired/context.ts";
+import { pruneProtected } from "../../desired/keys/prune-protection.ts";
 import { NOT_BACKED_UP, networkLabels } from "../../desired/labels.ts";
-import { imageName, pinned } from "../../desired/member-image.ts";
+import { DATA_FOLDER } from "../../desired/member/paths.ts";
 import { claimName, type Member, transferName } from "../../desired/names.ts";
-import { DATA_FOLDER } from "../../desired/paths.ts";
-import { pruneProtected } from "../../desired/prune-protection.ts";
+import { claim, withSize } from "../../desired/storage/claim.ts";
+import { imageName, pinned } from "../../desired/upgrade/member-image.ts";
 import { REPORT_FILE, taskPod, workerName } from "./worker-pod.ts";
 
 /** Out of the member's old claim, or into its new one. */

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { FakeDisks } from "../../../test/fake-disks.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { TaskBench, type TaskFields } from "../../../test/task-bench.ts";
-import { sizedClaimFactsOf } from "../../observe/claim-facts.ts";
+import { sizedClaimFactsOf } from "../../observe/storage/claim-facts.ts";
 
 const moveOf = (member: string): TaskFields => ({ action: "Move", member, move: { size: "30Gi" } });
 

@@ -6,7 +6,7 @@ import { parseNode } from "../../api/node.ts";
 import { KEY_LABEL, NEXT_KEY_LABEL } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import { rivalOf } from "../../observe/reservations.ts";
+import { rivalOf } from "../../observe/keys/reservations.ts";
 
 const SECRET = "demo-val-2-keys-2";
 const POD = "demo-val-2-0";

@@ -10,7 +10,7 @@ import type { TaskPlan, TaskSpec } from "../../api/task.ts";
 import { counted, noSuchMember } from "../../api/wording.ts";
 import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { claimName, keysName, withNextKey } from "../../desired/names.ts";
-import { createsKeysInVault } from "../../desired/vault-key.ts";
+import { createsKeysInVault } from "../../desired/signers/vault-key.ts";
 import { hasPeersOutside } from "../../plan/backup/restore.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
 import { DISK_GUIDE, hasFullDisk } from "../../plan/health/failing.ts";

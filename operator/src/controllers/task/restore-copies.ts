@@ -1,7 +1,7 @@
 /** Whether the other members have the blocks that a Restore would take from its member. Pure. */
 
 import type { TaskSpec } from "../../api/task.ts";
-import { discardAdvice, discardsOldBlocks } from "../../desired/retention.ts";
+import { discardAdvice, discardsOldBlocks } from "../../desired/storage/retention.ts";
 import type { Facts, MemberFacts } from "../../plan/facts.ts";
 import { othersOf } from "../../plan/keys/external-validators.ts";
 import { guardsOldBlocks, mayBeLastCopy } from "../../plan/storage/copies.ts";

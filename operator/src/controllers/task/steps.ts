@@ -6,7 +6,7 @@
 import type { Manifest } from "../../api/manifest.ts";
 import type { TaskPlan, TimeCoinTask } from "../../api/task.ts";
 import { claimName, keysName } from "../../desired/names.ts";
-import { createsKeysInVault } from "../../desired/vault-key.ts";
+import { createsKeysInVault } from "../../desired/signers/vault-key.ts";
 import {
   type Facts,
   FRESH_MS,

@@ -6,7 +6,7 @@
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import type { SuccessorSpec, TaskPlan } from "../../api/task.ts";
 import { counted, noSuchMember } from "../../api/wording.ts";
-import { hasFaultInjection } from "../../desired/chaos-secret.ts";
+import { hasFaultInjection } from "../../desired/keys/chaos-secret.ts";
 import { chaosSecretName, lastStateName } from "../../desired/names.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
 import { healthOf, reportedQuorate, validResponse } from "../../plan/health/health.ts";

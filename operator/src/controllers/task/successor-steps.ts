@@ -7,10 +7,14 @@
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import type { SuccessorSpec, TaskPlan } from "../../api/task.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
-import { genesisPlanOf } from "../../desired/genesis-config-map.ts";
-import { lastStateConfigMap, SUCCESSOR_KEY, successorSpec } from "../../desired/last-state.ts";
+import {
+  lastStateConfigMap,
+  SUCCESSOR_KEY,
+  successorSpec,
+} from "../../desired/backup/last-state.ts";
+import { genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";
 import { lastStateName } from "../../desired/names.ts";
-import { whyNoGenesis } from "../../observe/last-state.ts";
+import { whyNoGenesis } from "../../observe/backup/last-state.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import { subjectsOf, whyNotEnd } from "../../plan/permits/tasks.ts";

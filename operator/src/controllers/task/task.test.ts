@@ -6,9 +6,9 @@ import { isFirstStart } from "../../../test/key-holder.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { TaskBench, type TaskFields } from "../../../test/task-bench.ts";
 import { BACKUP_LABEL } from "../../desired/labels.ts";
+import { podTemplate } from "../../desired/member/pod-template.ts";
 import { validatorNamed } from "../../desired/names.ts";
-import { podTemplate } from "../../desired/pod-template.ts";
-import { isStray } from "../../observe/drift.ts";
+import { isStray } from "../../observe/drift/drift.ts";
 import { taskReconcile } from "./task.ts";
 
 const backup = { claimName: "saved" };

@@ -7,13 +7,10 @@ import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { API_VERSION } from "../../api/network.ts";
 import { largerOf } from "../../api/quantity.ts";
 import { TASK_KIND, type TimeCoinTask } from "../../api/task.ts";
-import { boundToUid } from "../../desired/bound-pod.ts";
-import { CHECK_REQUESTS } from "../../desired/check-pod.ts";
-import { claim, withSize } from "../../desired/claim.ts";
 import type { BuildContext } from "../../desired/context.ts";
-import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
-import { jobMetadata, NO_SIDECAR } from "../../desired/job-metadata.ts";
-import { VALIDATOR_KEY_FILE } from "../../desired/keys-secret.ts";
+import { GENESIS_KEY } from "../../desired/keys/genesis-config-map.ts";
+import { VALIDATOR_KEY_FILE } from "../../desired/keys/keys-secret.ts";
+import { pruneProtected } from "../../desired/keys/prune-protection.ts";
 import {
   BACKUP_LABEL,
   CONFIG_ANNOTATION,
@@ -22,18 +19,26 @@ import {
   REFERENCE_ANNOTATION,
   TASK_LABEL,
 } from "../../desired/labels.ts";
-import { imageName, pinned, pinnedImageOf } from "../../desired/member-image.ts";
-import { templateOf } from "../../desired/member-template.ts";
-import { claimName, genesisName, keysName, type Member } from "../../desired/names.ts";
-import { CONFIG_FILE, CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE } from "../../desired/paths.ts";
+import { templateOf } from "../../desired/member/member-template.ts";
+import {
+  CONFIG_FILE,
+  CONFIG_FOLDER,
+  DATA_FOLDER,
+  GENESIS_FILE,
+} from "../../desired/member/paths.ts";
 import {
   CONFIG_SOURCE,
   CONTAINER_SECURITY,
   podBasics,
   REFERENCE_SOURCE,
-} from "../../desired/pod-template.ts";
-import { pruneProtected } from "../../desired/prune-protection.ts";
-import { schedulingOf } from "../../desired/scheduling.ts";
+} from "../../desired/member/pod-template.ts";
+import { schedulingOf } from "../../desired/member/scheduling.ts";
+import { claimName, genesisName, keysName, type Member } from "../../desired/names.ts";
+import { claim, withSize } from "../../desired/storage/claim.ts";
+import { boundToUid } from "../../desired/task/bound-pod.ts";
+import { jobMetadata, NO_SIDECAR } from "../../desired/task/job-metadata.ts";
+import { CHECK_REQUESTS } from "../../desired/upgrade/check-pod.ts";
+import { imageName, pinned, pinnedImageOf } from "../../desired/upgrade/member-image.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
 
 export const CONTAINER_NAME = "timed";

@@ -1,8 +1,8 @@
 /** The size of a claim that a backup is restored to. The lost claims may have grown beyond the size in the spec. */
 import type { StoredBackup } from "../../api/backup-spec.ts";
 import { largerOf, quantityBytes, quantityText } from "../../api/quantity.ts";
-import { templateOf } from "../../desired/member-template.ts";
-import { retainBlocksOf } from "../../desired/retention.ts";
+import { templateOf } from "../../desired/member/member-template.ts";
+import { retainBlocksOf } from "../../desired/storage/retention.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { newClaimSize } from "../storage/growth.ts";
 

@@ -20,8 +20,8 @@ import {
 } from "../../api/backup-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import type { TaskSpec } from "../../api/task.ts";
-import { bucketUrlOf, restoreBucketOf } from "../../desired/bucket.ts";
-import type { RestoreCommand } from "../../desired/bucket-pods.ts";
+import { bucketUrlOf, restoreBucketOf } from "../../desired/backup/bucket.ts";
+import type { RestoreCommand } from "../../desired/backup/bucket-pods.ts";
 import { intentHash } from "../../desired/intent-hash.ts";
 import type { Findings } from "../decision.ts";
 import { type Facts, STALE_MS } from "../facts.ts";

@@ -11,8 +11,8 @@ import {
 import type { ConditionState } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
-import { bucketUrlOf } from "../../desired/bucket.ts";
-import { discardsOldBlocks } from "../../desired/retention.ts";
+import { bucketUrlOf } from "../../desired/backup/bucket.ts";
+import { discardsOldBlocks } from "../../desired/storage/retention.ts";
 import type { Facts } from "../facts.ts";
 import { nextTimeOf } from "./cron.ts";
 import { isFinished, stateOfRun, type TaskRun } from "./facts.ts";

@@ -1,6 +1,6 @@
 /** Whether a network may be backed up, and which member is the source. */
 import { isRestoreOpen } from "../../api/backup-spec.ts";
-import { discardsOldBlocks } from "../../desired/retention.ts";
+import { discardsOldBlocks } from "../../desired/storage/retention.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { keepsAllBlocks, lacksOldBlocks } from "../storage/copies.ts";

@@ -6,8 +6,8 @@ import { type BackupSpec, MAX_BACKUP_MESSAGE } from "../../api/backup-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import type { TaskStatus, TimeCoinTask } from "../../api/task.ts";
 import { counted } from "../../api/wording.ts";
-import { bucketUrlOf } from "../../desired/bucket.ts";
-import { formatSavedMembers } from "../../desired/saved-members.ts";
+import { bucketUrlOf } from "../../desired/backup/bucket.ts";
+import { formatSavedMembers } from "../../desired/backup/saved-members.ts";
 import type { Facts } from "../facts.ts";
 import {
   type BucketPodFacts,

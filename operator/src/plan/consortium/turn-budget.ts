@@ -4,7 +4,7 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { outsideBudget, type ValidatorBudgetInput } from "../../desired/budgets.ts";
+import { outsideBudget, type ValidatorBudgetInput } from "../../desired/drain/budgets.ts";
 import type { Decision } from "../decision.ts";
 import { budgetFigures } from "../drain/budget.ts";
 import { drainedValidators, withBudgetHeld } from "../drain/drain.ts";

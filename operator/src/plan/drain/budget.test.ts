@@ -8,7 +8,7 @@ import {
   withMembers,
   withStatus,
 } from "../../../test/facts-fixture.ts";
-import { validatorBudget } from "../../desired/budgets.ts";
+import { validatorBudget } from "../../desired/drain/budgets.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { plan } from "../plan.ts";
 

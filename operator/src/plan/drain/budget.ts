@@ -1,9 +1,9 @@
 /**
- * Computes the validators' disruption budget (desired/budgets.ts), that is, which members a drain may evict. An idle
+ * Computes the validators' disruption budget (desired/drain/budgets.ts), that is, which members a drain may evict. An idle
  * validator (ready, but not signing while the others decide blocks) may always be evicted. Otherwise it would block
  * every drain and every rollout, including its own repair.
  */
-import type { ValidatorBudgetInput } from "../../desired/budgets.ts";
+import type { ValidatorBudgetInput } from "../../desired/drain/budgets.ts";
 import {
   type Facts,
   hasStoppedAtHeight,

@@ -6,7 +6,7 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { minAvailableOf, outsideBudget } from "../../desired/budgets.ts";
+import { minAvailableOf, outsideBudget } from "../../desired/drain/budgets.ts";
 import type { Decision } from "../decision.ts";
 import { type Cordon, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
 

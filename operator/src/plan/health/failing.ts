@@ -6,7 +6,7 @@
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
-import { retainBlocksOf } from "../../desired/retention.ts";
+import { retainBlocksOf } from "../../desired/storage/retention.ts";
 import type { Causes } from "../decision.ts";
 import {
   type ChainState,

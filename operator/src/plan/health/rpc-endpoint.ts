@@ -1,7 +1,7 @@
 /** Whether the RPC Service has a pod to send clients to. */
 import type { ConditionState } from "../../api/condition.ts";
+import { servesRpc } from "../../desired/access/rpc-servers.ts";
 import { rpcServiceName } from "../../desired/names.ts";
-import { servesRpc } from "../../desired/rpc-servers.ts";
 import type { Facts } from "../facts.ts";
 import { whatFails } from "./failing.ts";
 

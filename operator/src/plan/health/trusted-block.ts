@@ -8,9 +8,9 @@
 import type { NetworkStatus } from "../../api/network-status.ts";
 import { isRestoredBySnapshot } from "../../api/task-permit.ts";
 import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
+import type { Trust } from "../../desired/member/pod-template.ts";
 import type { Member } from "../../desired/names.ts";
-import type { Trust } from "../../desired/pod-template.ts";
-import { discardsOldBlocks, startFromOf } from "../../desired/retention.ts";
+import { discardsOldBlocks, startFromOf } from "../../desired/storage/retention.ts";
 import { type ClaimFacts, type Facts, isVoter, STALE_MS } from "../facts.ts";
 import { healthOf, validResponse } from "./health.ts";
 import { toleratedFaults } from "./quorum.ts";

@@ -7,7 +7,7 @@ import {
   withMembers,
   withStatus,
 } from "../../../test/facts-fixture.ts";
-import { keptBudget, validatorBudget } from "../../desired/budgets.ts";
+import { keptBudget, validatorBudget } from "../../desired/drain/budgets.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 
 const VICTIM = "val-2";

@@ -8,7 +8,7 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf, type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
 import type { ConditionState } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
-import { genesisPlanOf } from "../../desired/genesis-config-map.ts";
+import { genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";
 import { genesisName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
 

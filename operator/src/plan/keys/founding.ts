@@ -10,7 +10,7 @@ import { ANYONE } from "@timecoin/protocol/consortium/party-entry";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf, checkGenesisPlan } from "@timecoin/protocol/genesis";
 import type { ConditionState } from "../../api/condition.ts";
-import { coinsOf, genesisPlanOf } from "../../desired/genesis-config-map.ts";
+import { coinsOf, genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";
 import { keysName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
 import { importsKeys } from "./imported.ts";

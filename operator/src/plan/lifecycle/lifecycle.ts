@@ -3,8 +3,8 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { counted, shareOf } from "../../api/wording.ts";
-import { imageName, isPromoted } from "../../desired/member-image.ts";
 import { lastStateName } from "../../desired/names.ts";
+import { imageName, isPromoted } from "../../desired/upgrade/member-image.ts";
 import { type Decision, pendingChange, type UpgradeDecision } from "../decision.ts";
 import { type Facts, isStopped } from "../facts.ts";
 import { dataAtRisk } from "../keys/at-risk.ts";

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assessed, healthyFacts, networkOf, withMembers } from "../../../test/facts-fixture.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
-import { templateOf } from "../../desired/member-template.ts";
+import { templateOf } from "../../desired/member/member-template.ts";
 import { validatorNamed } from "../../desired/names.ts";
 import type { Facts } from "../facts.ts";
 import { sharesOf } from "./shares.ts";

@@ -6,7 +6,7 @@
 
 import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
-import { discardAdvice } from "../../desired/retention.ts";
+import { discardAdvice } from "../../desired/storage/retention.ts";
 import { hasLeft, syncWait } from "../consortium/membership.ts";
 import { turnWait } from "../consortium/turns.ts";
 import type { ScaleStep } from "../decision.ts";

@@ -7,8 +7,12 @@ import { RESERVED_ANNOTATIONS } from "../../api/access-spec.ts";
 import { nodeIdIn } from "../../api/consortium-spec.ts";
 import { type NetworkSpec, VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import type { Member } from "../../desired/names.ts";
-import { MAX_PORT, outsideAddressOf, requestedAddressOf } from "../../desired/outside-address.ts";
-import { hasPeersFile, type OwnPeer, type PartnerPeer } from "../../desired/peers-file.ts";
+import {
+  MAX_PORT,
+  outsideAddressOf,
+  requestedAddressOf,
+} from "../../desired/peers/outside-address.ts";
+import { hasPeersFile, type OwnPeer, type PartnerPeer } from "../../desired/peers/peers-file.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 
 /** With the largest network, the file stays within the bounds of a ConfigMap and of the node. */

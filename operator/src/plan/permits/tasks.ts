@@ -9,7 +9,7 @@ import { isFenced } from "../../api/lifecycle-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { isApproved, type TimeCoinTask } from "../../api/task.ts";
 import { isHeldByTask, type TaskPermit } from "../../api/task-permit.ts";
-import { servesRpc } from "../../desired/rpc-servers.ts";
+import { servesRpc } from "../../desired/access/rpc-servers.ts";
 import { isTurnNext, takesTurns } from "../consortium/turns.ts";
 import type { Decision } from "../decision.ts";
 import { pendingChange } from "../decision.ts";

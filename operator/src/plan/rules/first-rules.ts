@@ -5,8 +5,8 @@
 
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import type { ConditionState } from "../../api/condition.ts";
-import { type Check, checkName } from "../../desired/check-pod.ts";
-import { imageOf } from "../../desired/member-image.ts";
+import { type Check, checkName } from "../../desired/upgrade/check-pod.ts";
+import { imageOf } from "../../desired/upgrade/member-image.ts";
 import type { CheckFacts, Facts } from "../facts.ts";
 import { isShared } from "../keys/external-validators.ts";
 import { supportText } from "./chain-rules.ts";

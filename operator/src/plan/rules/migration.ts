@@ -1,13 +1,13 @@
 /**
  * A chain of rules version 0, which the rules-0 build has begun. Its nodes need two settings that images without rule
- * changes refuse (desired/member-config.ts). So a member is left as it is until a check has shown that its image knows
+ * changes refuse (desired/member/member-config.ts). So a member is left as it is until a check has shown that its image knows
  * them. An ordinary rollout follows, and each new pod migrates its own data. There is no canary, because there is no
  * way back.
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { type Check, checkName } from "../../desired/check-pod.ts";
-import { imageOf } from "../../desired/member-image.ts";
+import { type Check, checkName } from "../../desired/upgrade/check-pod.ts";
+import { imageOf } from "../../desired/upgrade/member-image.ts";
 import type { Decision } from "../decision.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { newestOf } from "./chain-rules.ts";

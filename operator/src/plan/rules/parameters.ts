@@ -4,7 +4,7 @@ import { PARAMETER_NAMES, type ParameterName } from "@timecoin/protocol/types/ru
 import { type ChangeView, changeView, NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
 import type { RulesSpec, RulesStatus, ShownParameters } from "../../api/rules-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
-import { changeOfSpec } from "../../desired/rule-change.ts";
+import { changeOfSpec } from "../../desired/rules/rule-change.ts";
 import type { Facts } from "../facts.ts";
 
 const AMOUNTS: ReadonlySet<string> = new Set<ParameterName>(["minFee", "dust", "slotReward"]);

@@ -3,7 +3,7 @@
 import type { ConditionState } from "../../api/condition.ts";
 import type { RulesStatus } from "../../api/rules-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
-import { imageOf } from "../../desired/member-image.ts";
+import { imageOf } from "../../desired/upgrade/member-image.ts";
 import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
 import { outdatedMembers } from "../permits/rollout.ts";

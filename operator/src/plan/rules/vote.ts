@@ -17,8 +17,8 @@ import {
 import type { ConditionState } from "../../api/condition.ts";
 import type { RulesSpec, RulesStatus } from "../../api/rules-spec.ts";
 import { counted } from "../../api/wording.ts";
-import { imageOf } from "../../desired/member-image.ts";
-import { changeOfSpec } from "../../desired/rule-change.ts";
+import { changeOfSpec } from "../../desired/rules/rule-change.ts";
+import { imageOf } from "../../desired/upgrade/member-image.ts";
 import { missingApprovalsText, rivalsText } from "../consortium/parties.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";

@@ -7,7 +7,7 @@
  */
 
 import { VALIDATOR_GROUP } from "../../api/group-spec.ts";
-import { createsKeysInVault } from "../../desired/vault-key.ts";
+import { createsKeysInVault } from "../../desired/signers/vault-key.ts";
 import type { Decision, Findings, SignersDecision } from "../decision.ts";
 import { type Facts, type MemberFacts, RECENT_MS, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";

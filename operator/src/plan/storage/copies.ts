@@ -14,7 +14,7 @@ import {
   followsArchive,
   retainBlocksOf,
   retentionsOf,
-} from "../../desired/retention.ts";
+} from "../../desired/storage/retention.ts";
 import { type Facts, isValidator, type MemberFacts, type PodFacts } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { provenOf } from "../health/trusted-block.ts";

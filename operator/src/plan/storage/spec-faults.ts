@@ -3,13 +3,13 @@
 import { valueAt } from "@timecoin/sdk/node/config-layer";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { quantityBytes } from "../../api/quantity.ts";
-import { settingsOf } from "../../desired/additions.ts";
+import { settingsOf } from "../../desired/member/additions.ts";
 import {
   discardAdvice,
   discardsOldBlocks,
   retainBlocksOf,
   retentionsOf,
-} from "../../desired/retention.ts";
+} from "../../desired/storage/retention.ts";
 import { groupsOf } from "../validation/addition-checks.ts";
 
 /** Why the spec cannot be applied; undefined if it can. */

@@ -2,7 +2,7 @@
 
 import type { ConditionState } from "../../api/condition.ts";
 import { named } from "../../api/wording.ts";
-import { discardAdvice } from "../../desired/retention.ts";
+import { discardAdvice } from "../../desired/storage/retention.ts";
 import type { Decision } from "../decision.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { DISK_GUIDE, hasFullDisk } from "../health/failing.ts";

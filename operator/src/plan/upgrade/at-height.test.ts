@@ -9,7 +9,7 @@ import {
   withStatus,
 } from "../../../test/facts-fixture.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
-import { imageOf, stopHeightOf } from "../../desired/member-image.ts";
+import { imageOf, stopHeightOf } from "../../desired/upgrade/member-image.ts";
 import type { Facts, PodFacts, ResponseFacts } from "../facts.ts";
 
 const image = { repository: "registry.example/timed", tag: "2.0.0" };

@@ -7,7 +7,7 @@
 import type { ConditionState } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { shareOf } from "../../api/wording.ts";
-import { imageName, pinned, switchedIn } from "../../desired/member-image.ts";
+import { imageName, pinned, switchedIn } from "../../desired/upgrade/member-image.ts";
 import type { UpgradeDecision } from "../decision.ts";
 import { type Facts, hasStoppedAtHeight, type MemberFacts } from "../facts.ts";
 import { takesPart } from "../health/failing.ts";

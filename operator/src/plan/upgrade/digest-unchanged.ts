@@ -1,4 +1,4 @@
-/** What the status and `kubectl timecoin plan` report about a tag that observe/ignored-tag.ts ignores. */
+/** What the status and `kubectl timecoin plan` report about a tag that observe/upgrade/ignored-tag.ts ignores. */
 import type { ConditionState } from "../../api/condition.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { Decision } from "../decision.ts";

@@ -6,7 +6,7 @@
 
 import type { ConditionState } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
-import { imageName } from "../../desired/member-image.ts";
+import { imageName } from "../../desired/upgrade/member-image.ts";
 import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
 import { isCurrent } from "./upgrade.ts";

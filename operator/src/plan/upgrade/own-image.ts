@@ -4,8 +4,8 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { type Check, checkName } from "../../desired/check-pod.ts";
-import { ownImageOf } from "../../desired/member-image.ts";
+import { type Check, checkName } from "../../desired/upgrade/check-pod.ts";
+import { ownImageOf } from "../../desired/upgrade/member-image.ts";
 import type { UpgradeDecision } from "../decision.ts";
 import type { CheckFacts, Facts, MemberFacts } from "../facts.ts";
 import { withRulesVerdict } from "../rules/chain-rules.ts";

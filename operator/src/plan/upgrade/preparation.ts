@@ -3,8 +3,8 @@
  * (docs/design/rollouts.md#digests).
  */
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
-import { type Check, checkName } from "../../desired/check-pod.ts";
-import { imageName, pinned } from "../../desired/member-image.ts";
+import { type Check, checkName } from "../../desired/upgrade/check-pod.ts";
+import { imageName, pinned } from "../../desired/upgrade/member-image.ts";
 import type { Facts } from "../facts.ts";
 import { newestOf, whyTooOld, withRulesVerdict } from "../rules/chain-rules.ts";
 

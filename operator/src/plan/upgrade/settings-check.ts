@@ -3,9 +3,9 @@
  * member restarts for other settings, its image parses its new configuration in a check pod. That pod is the only
  * record of the result, and stays until the whole group has the settings.
  */
-import { settingsHashOf } from "../../desired/additions.ts";
-import { type Check, checkName } from "../../desired/check-pod.ts";
-import { pinnedImageOf } from "../../desired/member-image.ts";
+import { settingsHashOf } from "../../desired/member/additions.ts";
+import { type Check, checkName } from "../../desired/upgrade/check-pod.ts";
+import { pinnedImageOf } from "../../desired/upgrade/member-image.ts";
 import type { UpgradeDecision } from "../decision.ts";
 import type { CheckFacts, Facts } from "../facts.ts";
 

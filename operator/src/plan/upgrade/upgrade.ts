@@ -7,7 +7,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { shareOf } from "../../api/wording.ts";
-import { imageName, imageOf, isPromoted, ownImageOf } from "../../desired/member-image.ts";
+import { imageName, imageOf, isPromoted, ownImageOf } from "../../desired/upgrade/member-image.ts";
 import { hasPartnerReturned, isPartnerDown } from "../consortium/turns.ts";
 import type { UpgradeDecision } from "../decision.ts";
 import { isKeptForDrain, lacksNode, replacedForDrain } from "../drain/drain.ts";

@@ -1,7 +1,7 @@
 /** Checks the settings and pod parts of every group. */
 import { valueAt } from "@timecoin/sdk/node/config-layer";
 import { type NetworkSpec, VALIDATOR_GROUP } from "../../api/network-spec.ts";
-import { type GroupRef, podPartsOf, settingsOf } from "../../desired/additions.ts";
+import { type GroupRef, podPartsOf, settingsOf } from "../../desired/member/additions.ts";
 import type { Facts } from "../facts.ts";
 
 export function groupsOf({

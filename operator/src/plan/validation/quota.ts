@@ -5,10 +5,10 @@
  */
 import type { AddedContainer, PodParts } from "../../api/pod-parts.ts";
 import { quantityValue } from "../../api/quantity.ts";
-import { podPartsOf } from "../../desired/additions.ts";
-import { templateOf } from "../../desired/member-template.ts";
-import { signerClaimSize } from "../../desired/signer.ts";
-import { SIGNER_RESOURCES } from "../../desired/signer-pod.ts";
+import { podPartsOf } from "../../desired/member/additions.ts";
+import { templateOf } from "../../desired/member/member-template.ts";
+import { signerClaimSize } from "../../desired/signers/signer.ts";
+import { SIGNER_RESOURCES } from "../../desired/signers/signer-pod.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 
 type Quantities = Readonly<Record<string, string>>;

@@ -12,7 +12,7 @@ import type { NetworkSpec } from "../../api/network-spec.ts";
 import { quantityValue } from "../../api/quantity.ts";
 import { MIN_MEMORY, MIN_STORAGE } from "../../api/template-spec.ts";
 import type { BuildContext } from "../../desired/context.ts";
-import { genesisPlanOf } from "../../desired/genesis-config-map.ts";
+import { genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";
 import { restoreSpecFault } from "../backup/restore.ts";
 import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
 import { hasLostGenesis } from "../keys/custody.ts";

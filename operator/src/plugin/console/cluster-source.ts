@@ -5,7 +5,7 @@ import { sharedReads } from "@timecoin/console/server/shared-reads";
 import type { ClusterSource, ConsoleSource, MemberPort } from "@timecoin/console/server/source";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
-import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
+import { GENESIS_KEY } from "../../desired/keys/genesis-config-map.ts";
 import { NETWORK_LABEL } from "../../desired/labels.ts";
 import { genesisName, podName } from "../../desired/names.ts";
 import { portsOf } from "../../desired/ports.ts";

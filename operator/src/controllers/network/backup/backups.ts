@@ -4,11 +4,11 @@
  */
 import type { BackupSpec } from "../../../api/backup-spec.ts";
 import type { ConditionState } from "../../../api/condition.ts";
-import { bucketPolicy, bucketPolicyName } from "../../../desired/bucket.ts";
-import { ownTask } from "../../../desired/own-task.ts";
+import { bucketPolicy, bucketPolicyName } from "../../../desired/backup/bucket.ts";
+import { ownTask } from "../../../desired/task/own-task.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { childOf } from "../../../observe/stores.ts";
-import { runsOf } from "../../../observe/task-runs.ts";
+import { runsOf } from "../../../observe/task/task-runs.ts";
 import { failedBackups, NO_BACKUPS, planBackups } from "../../../plan/backup/schedule.ts";
 import type { BucketResults } from "../../../status/backup-status.ts";
 import { createOnce } from "../../shared/bucket-objects.ts";

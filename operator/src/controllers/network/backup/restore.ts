@@ -1,15 +1,15 @@
 /** Performs the steps of spec.restore, which plan/backup/restore.ts chooses. */
 import type { RestoreStatus } from "../../../api/backup-spec.ts";
-import { restoreBucketOf } from "../../../desired/bucket.ts";
-import { type RestoreCommand, restoreCommandPod } from "../../../desired/bucket-pods.ts";
+import { restoreBucketOf } from "../../../desired/backup/bucket.ts";
+import { type RestoreCommand, restoreCommandPod } from "../../../desired/backup/bucket-pods.ts";
 import { serviceAccount } from "../../../desired/desired.ts";
 import { withIntentHash } from "../../../desired/intent-hash.ts";
-import { ownTask } from "../../../desired/own-task.ts";
+import { ownTask } from "../../../desired/task/own-task.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { bucketPodsOf } from "../../../observe/bucket-pods.ts";
-import { accessTo } from "../../../observe/bucket-secret.ts";
-import { runsOf } from "../../../observe/task-runs.ts";
+import { bucketPodsOf } from "../../../observe/backup/bucket-pods.ts";
+import { accessTo } from "../../../observe/backup/bucket-secret.ts";
+import { runsOf } from "../../../observe/task/task-runs.ts";
 import { isFinished, type TaskRun } from "../../../plan/backup/facts.ts";
 import { nextRestoreStep, type RestoreStep, restoreStatus } from "../../../plan/backup/restore.ts";
 import { createOnce, evictBucketPod } from "../../shared/bucket-objects.ts";

@@ -3,7 +3,7 @@
  * (docs/design/parties.md#turns).
  */
 
-import { validatorBudget } from "../../../desired/budgets.ts";
+import { validatorBudget } from "../../../desired/drain/budgets.ts";
 import { withIntentHash } from "../../../desired/intent-hash.ts";
 import { validatorBudgetName } from "../../../desired/names.ts";
 import { childOf } from "../../../observe/stores.ts";

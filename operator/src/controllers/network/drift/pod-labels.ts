@@ -14,7 +14,7 @@ import { claimName, podName, workloadName } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { KubeObject } from "../../../kube/types.ts";
-import { driftAt } from "../../../observe/drift.ts";
+import { driftAt } from "../../../observe/drift/drift.ts";
 import { listIn, objectIn, textIn } from "../../../observe/object-facts.ts";
 import type { MemberFacts } from "../../../plan/facts.ts";
 import { isPodless } from "../../../plan/health/failing.ts";

@@ -3,8 +3,8 @@
  * would select no pod until the rollout has replaced one.
  */
 
+import { rpcLabels, SERVES_RPC_LABEL } from "../../../desired/access/rpc-servers.ts";
 import { podName } from "../../../desired/names.ts";
-import { rpcLabels, SERVES_RPC_LABEL } from "../../../desired/rpc-servers.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";

@@ -12,7 +12,7 @@ import {
   MAX_FAUCET_MESSAGE,
 } from "../../../api/faucet-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
-import { faucetImageOf, faucetObjects, faucetUrlOf } from "../../../desired/faucet.ts";
+import { faucetImageOf, faucetObjects, faucetUrlOf } from "../../../desired/faucet/faucet.ts";
 import { FAUCET_LABEL } from "../../../desired/labels.ts";
 import { faucetName } from "../../../desired/names.ts";
 import { KubeError } from "../../../kube/errors.ts";

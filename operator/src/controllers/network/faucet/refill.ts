@@ -18,7 +18,7 @@ import { rfc3339 } from "../../../api/rfc3339.ts";
 import type { BuildContext } from "../../../desired/context.ts";
 import { REFILL_ANNOTATION } from "../../../desired/labels.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import type { Treasury } from "../../../observe/treasury-key.ts";
+import type { Treasury } from "../../../observe/keys/treasury-key.ts";
 import { type FaucetState, notReady, type RefillTerms } from "../../../plan/faucet/faucet.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { ScaleRefusal } from "../../shared/scale-refusal.ts";

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { entryOf, importAs, isFirstStart, seedsOf } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
-import { sha256Of } from "../../../observe/genesis-reader.ts";
+import { sha256Of } from "../../../observe/keys/genesis-reader.ts";
 
 const CHAIN = { id: "demo-1", profile: "Testnet" } as const;
 const PEER = `${"ab".repeat(20)}@seed.example.:24100`;

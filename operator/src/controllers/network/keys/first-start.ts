@@ -4,7 +4,7 @@
  */
 
 import { firstStartToken } from "@timecoin/sdk/node/first-start";
-import { firstStartPod } from "../../../desired/first-start-pod.ts";
+import { firstStartPod } from "../../../desired/keys/first-start-pod.ts";
 import { FIRST_START_ANNOTATION, NOT_BACKED_UP } from "../../../desired/labels.ts";
 import { claimName, type Member } from "../../../desired/names.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";

@@ -3,18 +3,18 @@
  * deleted while its chain's data exists, an operator that has seen it recreates it.
  */
 
-import { genesisConfigMap } from "../../../desired/genesis-config-map.ts";
+import { genesisConfigMap } from "../../../desired/keys/genesis-config-map.ts";
+import { withoutInstance } from "../../../desired/keys/prune-protection.ts";
 import {
   GENESIS_HASH_ANNOTATION,
   networkLabels,
   ROSTER_ANNOTATION,
 } from "../../../desired/labels.ts";
 import { genesisName } from "../../../desired/names.ts";
-import { withoutInstance } from "../../../desired/prune-protection.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../../kube/types.ts";
-import { type Drift, driftAt } from "../../../observe/drift.ts";
+import { type Drift, driftAt } from "../../../observe/drift/drift.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import { contextOf } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";

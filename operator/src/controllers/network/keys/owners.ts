@@ -9,7 +9,7 @@ import { claimName } from "../../../desired/names.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../../../kube/types.ts";
-import { isApplied } from "../../../observe/drift.ts";
+import { isApplied } from "../../../observe/drift/drift.ts";
 import { mayHaveForeignClaims } from "../../../plan/keys/custody.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";

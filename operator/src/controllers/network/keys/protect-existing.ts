@@ -6,6 +6,7 @@
  */
 
 import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";
+import { missingProtection } from "../../../desired/keys/prune-protection.ts";
 import {
   GENESIS_HASH_ANNOTATION,
   MEMBER_LABEL,
@@ -13,9 +14,8 @@ import {
   ROSTER_ANNOTATION,
   SIGNS_FOR_ANNOTATION,
 } from "../../../desired/labels.ts";
+import { parseRoster } from "../../../desired/membership/roster.ts";
 import { chaosSecretName, genesisName, keysName, treasuryName } from "../../../desired/names.ts";
-import { missingProtection } from "../../../desired/prune-protection.ts";
-import { parseRoster } from "../../../desired/roster.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";

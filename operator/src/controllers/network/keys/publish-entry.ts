@@ -6,13 +6,17 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { jsonOf, validatorNameOf } from "@timecoin/protocol/consortium/party-entry";
 import { z } from "zod";
-import type { GenesisTreasury } from "../../../desired/genesis-config-map.ts";
+import {
+  PARTY_KEY,
+  partyEntryConfigMap,
+  specVersionOf,
+} from "../../../desired/consortium/party-entry.ts";
+import type { GenesisTreasury } from "../../../desired/keys/genesis-config-map.ts";
 import { ENTRY_OF_ANNOTATION } from "../../../desired/labels.ts";
 import { partyEntryName } from "../../../desired/names.ts";
-import { PARTY_KEY, partyEntryConfigMap, specVersionOf } from "../../../desired/party-entry.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
-import { partyEntryOf } from "../../../observe/party-entry.ts";
-import { readTreasury } from "../../../observe/treasury-key.ts";
+import { partyEntryOf } from "../../../observe/consortium/party-entry.ts";
+import { readTreasury } from "../../../observe/keys/treasury-key.ts";
 import { isValidator } from "../../../plan/facts.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";

@@ -11,7 +11,7 @@ import { isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { KubeObject } from "../../../kube/types.ts";
-import { mayHave } from "../../../observe/mounted-key.ts";
+import { mayHave } from "../../../observe/keys/mounted-key.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
 /** On a reservation: the class of the operator that releases it after its network was deleted. */

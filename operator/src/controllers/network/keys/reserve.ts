@@ -15,7 +15,7 @@ import { eachLimited } from "../../../kube/each-limited.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
-import { NETWORK_UID_ANNOTATION } from "../../../observe/reservations.ts";
+import { NETWORK_UID_ANNOTATION } from "../../../observe/keys/reservations.ts";
 import type { ReservationFacts } from "../../../plan/facts.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";

@@ -6,10 +6,10 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Genesis } from "@timecoin/protocol/genesis";
+import { firstRoster, formatRoster, withKey } from "../../../desired/membership/roster.ts";
 import { keysName, type Member, namedGroupOf, withNextKey } from "../../../desired/names.ts";
-import { firstRoster, formatRoster, withKey } from "../../../desired/roster.ts";
-import type { NodeResponse } from "../../../observe/node-probe.ts";
-import { isHashOf, type KnownList } from "../../../observe/validator-list.ts";
+import type { NodeResponse } from "../../../observe/health/node-probe.ts";
+import { isHashOf, type KnownList } from "../../../observe/membership/validator-list.ts";
 import { isValidator } from "../../../plan/facts.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";

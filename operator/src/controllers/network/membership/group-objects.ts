@@ -10,7 +10,7 @@ import { groupName } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { refuseUnowned } from "../../../observe/by-name.ts";
-import { scaleOf } from "../../../observe/found-members.ts";
+import { scaleOf } from "../../../observe/membership/found-members.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { sameJson } from "../../../status/worth-writing.ts";
 import { applyStatus } from "../../shared/apply-status.ts";

@@ -20,10 +20,10 @@ import { entryOf, importAs, seedsOf } from "../../../../test/key-holder.ts";
 import { OperatorBench, OWNED } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import { parseNode } from "../../../api/node.ts";
-import { NODE_CONTAINER } from "../../../desired/pod-part-rules.ts";
+import { NODE_CONTAINER } from "../../../desired/member/pod-part-rules.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
-import { sha256Of } from "../../../observe/genesis-reader.ts";
+import { sha256Of } from "../../../observe/keys/genesis-reader.ts";
 import { partyLines } from "../../../plugin/parties.ts";
 
 type Spec = Partial<NetworkSpecInput>;

@@ -7,6 +7,7 @@
 import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";
 import type { GenesisFacts, Roster } from "../../../desired/context.ts";
 import { ROSTER_ANNOTATION } from "../../../desired/labels.ts";
+import { formatRoster, withJoined, withoutMember } from "../../../desired/membership/roster.ts";
 import {
   claimName,
   genesisName,
@@ -16,8 +17,7 @@ import {
   validatorNamed,
   workloadName,
 } from "../../../desired/names.ts";
-import { formatRoster, withJoined, withoutMember } from "../../../desired/roster.ts";
-import { createsKeysInVault } from "../../../desired/vault-key.ts";
+import { createsKeysInVault } from "../../../desired/signers/vault-key.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";

@@ -1,8 +1,8 @@
 /** Sends the approval of spec.rules that the plan has chosen. The treasury pays. */
 
 import { changeView } from "@timecoin/sdk/rules";
-import { changeOfSpec } from "../../../desired/rule-change.ts";
-import { signingKeysOf } from "../../../observe/signing-keys.ts";
+import { changeOfSpec } from "../../../desired/rules/rule-change.ts";
+import { signingKeysOf } from "../../../observe/keys/signing-keys.ts";
 import { differencesOf, differenceText } from "../../../plan/rules/parameters.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { sendApproval } from "../../shared/member-requests.ts";

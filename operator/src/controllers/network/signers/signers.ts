@@ -1,7 +1,7 @@
 /** Carries out what plan/signers/signers.ts has decided. Nothing here deletes a key, in a Secret or in Vault. */
 
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
-import { NODE_KEY_FILE } from "../../../desired/keys-secret.ts";
+import { NODE_KEY_FILE } from "../../../desired/keys/keys-secret.ts";
 import { type Member, podName, signerAdminName, signerName } from "../../../desired/names.ts";
 import {
   SIGNER_ADMIN_FILE,
@@ -11,17 +11,17 @@ import {
   signerSecret,
   signerService,
   signerWorkload,
-} from "../../../desired/signer.ts";
-import { SIGNER_IDENTITY_FILE } from "../../../desired/signer-pod.ts";
+} from "../../../desired/signers/signer.ts";
+import { SIGNER_IDENTITY_FILE } from "../../../desired/signers/signer-pod.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { isBudgetRefusal, isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
-import { YOUNG_KEY_MS } from "../../../observe/key-age.ts";
+import { YOUNG_KEY_MS } from "../../../observe/keys/key-age.ts";
 import { podFactsOf } from "../../../observe/object-facts.ts";
-import { signerTargetOf } from "../../../observe/signer-admin.ts";
-import { signerFactsOf } from "../../../observe/signer-facts.ts";
+import { signerTargetOf } from "../../../observe/signers/signer-admin.ts";
+import { signerFactsOf } from "../../../observe/signers/signer-facts.ts";
 import { type ChildKind, SIGNER_KINDS } from "../../../observe/stores.ts";
 import type { PodFacts, SignerFacts } from "../../../plan/facts.ts";
 import { isSignerOutdated, isSignerWritten } from "../../../plan/signers/signer-state.ts";

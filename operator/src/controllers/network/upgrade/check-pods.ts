@@ -3,7 +3,7 @@
  * operator has no permission to delete pods: that would bypass the members' disruption budgets.
  */
 
-import { checkName, checkPod, FIRST_CONFIG } from "../../../desired/check-pod.ts";
+import { checkName, checkPod, FIRST_CONFIG } from "../../../desired/upgrade/check-pod.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";

@@ -1,0 +1,183 @@
+/**
+ * The pods that use the bucket and no member's claim. They mount no key and no scratch space, and no budget counts
+ * them, so they delay no rollout and no drain.
+ */
+import type { JsonObject, Manifest, OwnerReference } from "../../api/manifest.ts";
+import { API_VERSION, ownerOf } from "../../api/network.ts";
+import { TASK_KIND } from "../../api/task.ts";
+import type { BuildContext, GenesisFacts } from "../context.ts";
+import { ATTEMPT_ANNOTATION, MEMBERS_ANNOTATION, NOT_BACKED_UP } from "../labels.ts";
+import { CONFIG_FOLDER } from "../member/paths.ts";
+import { CONTAINER_SECURITY, podBasics } from "../member/pod-template.ts";
+import { portsOf } from "../ports.ts";
+import { resourcesBeside } from "../resources-beside.ts";
+import { imageOf, pinned, pinnedImageOf } from "../upgrade/member-image.ts";
+import { withoutEmpty } from "../without-empty.ts";
+import {
+  type BucketAccess,
+  bucketArgs,
+  bucketPodMetadata,
+  CREDENTIALS_MOUNT,
+  credentialsVolume,
+} from "./bucket.ts";
+import { formatSavedMembers } from "./saved-members.ts";
+
+export const BUCKET_CONTAINER = "timed";
+const TOKEN_KEY = "token";
+const MEMBERS_FILE = "members.json";
+/** The commands stream, so their memory does not depend on the size of the chain. */
+const REQUESTS = { cpu: "10m", memory: "96Mi" };
+const MEMORY_LIMIT = "256Mi";
+const HEAP_MIB = 128;
+
+/** All backups of a network use this one name, so the API server admits only one of their pods at a time. */
+export const backupPodName = (network: string): string => `${network}-backup`;
+
+/** A token follows from the node key, so a member with a new key gets a new Secret. */
+const tokenName = (network: string, nodeID: string): string =>
+  `${network}-backup-token-${nodeID.slice(0, 10)}`;
+
+/** The token permits only the export of that node's chain. */
+export const tokenSecret = (
+  { network }: BuildContext,
+  nodeID: string,
+  token: string,
+): Manifest => ({
+  apiVersion: "v1",
+  kind: "Secret",
+  metadata: {
+    name: tokenName(network.name, nodeID),
+    namespace: network.namespace,
+    labels: NOT_BACKED_UP,
+    ownerReferences: [ownerOf(network)],
+  },
+  immutable: true,
+  type: "timecoin.dev/keys",
+  data: { [TOKEN_KEY]: btoa(token) },
+});
+
+interface PodParts {
+  readonly name: string;
+  readonly owner: OwnerReference;
+  readonly access: BucketAccess;
+  readonly image: string;
+  readonly args: readonly string[];
+  readonly annotations?: Readonly<Record<string, string>>;
+  /** The sources of a projected volume at CONFIG_FOLDER. */
+  readonly files?: readonly JsonObject[];
+}
+
+function bucketPod(context: BuildContext, parts: PodParts): Manifest {
+  const { network } = context;
+  const { name, owner, access, image, args, files: sources } = parts;
+  const { labels, annotations } = bucketPodMetadata(network);
+  const { scheduling } = network.spec.template;
+  const { nodeSelector, tolerations, affinity } = scheduling;
+  const container = {
+    name: BUCKET_CONTAINER,
+    image,
+    imagePullPolicy: network.spec.image.pullPolicy,
+    args,
+    env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${HEAP_MIB}` }],
+    resources: resourcesBeside(network.spec, { requests: REQUESTS, memoryLimit: MEMORY_LIMIT }),
+    securityContext: CONTAINER_SECURITY,
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    volumeMounts: [
+      CREDENTIALS_MOUNT,
+      ...(sources ? [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }] : []),
+    ],
+  };
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      name,
+      namespace: network.namespace,
+      labels: { ...labels, ...NOT_BACKED_UP },
+      annotations: { ...annotations, ...parts.annotations },
+      ownerReferences: [owner],
+    },
+    spec: {
+      ...podBasics(context),
+      // It runs where the members may run. It lacks their priority, so that they can preempt it.
+      ...withoutEmpty({
+        nodeSelector,
+        tolerations,
+        affinity: { nodeAffinity: affinity?.nodeAffinity },
+      }),
+      restartPolicy: "Never",
+      // Its deletion then needs no kubelet, so a pod on a dead worker does not keep its name from the next one. The
+      // commands may be killed at any point, and may overlap (docs/design/backups.md#buckets).
+      terminationGracePeriodSeconds: 0,
+      containers: [container],
+      volumes: [
+        credentialsVolume(access.bucket),
+        ...(sources ? [{ name: "etc", projected: { defaultMode: 0o440, sources } }] : []),
+      ],
+    },
+  };
+}
+
+export interface Upload {
+  readonly task: { readonly name: string; readonly uid: string };
+  readonly attempt: number;
+  readonly access: BucketAccess;
+  readonly genesis: GenesisFacts;
+  readonly source: { readonly member: string; readonly nodeID: string; readonly address: string };
+  /** Undefined deletes nothing. */
+  readonly keep: number | undefined;
+}
+
+/** The series is the network's UID. A restored network has another, so it never deletes the backups that it came from. */
+export function backupPod(context: BuildContext, upload: Upload): Manifest {
+  const { network } = context;
+  const { task, attempt, access, genesis, source, keep } = upload;
+  const host = source.address.includes(":") ? `[${source.address}]` : source.address;
+  const fieldRef = { fieldPath: `metadata.annotations['${MEMBERS_ANNOTATION}']` };
+  const items = [{ key: TOKEN_KEY, path: TOKEN_KEY }];
+  const { name, uid } = task;
+  return bucketPod(context, {
+    name: backupPodName(network.name),
+    owner: { apiVersion: API_VERSION, kind: TASK_KIND, name, uid, controller: true },
+    access,
+    image: pinnedImageOf(network, source.member),
+    args: [
+      ...bucketArgs("create", access, genesis.hash),
+      `--from=http://${host}:${portsOf(network.spec.chain.profile).ops}`,
+      `--token-file=${CONFIG_FOLDER}/${TOKEN_KEY}`,
+      `--note-file=${CONFIG_FOLDER}/${MEMBERS_FILE}`,
+      `--series=${network.uid}`,
+      ...(keep === undefined ? [] : [`--keep=${keep}`]),
+    ],
+    annotations: {
+      [ATTEMPT_ANNOTATION]: `${attempt}`,
+      [MEMBERS_ANNOTATION]: formatSavedMembers(genesis),
+    },
+    files: [
+      { secret: { name: tokenName(network.name, source.nodeID), items } },
+      { downwardAPI: { items: [{ path: MEMBERS_FILE, fieldRef }] } },
+    ],
+  });
+}
+
+/** A step of spec.restore that runs one short command. */
+export interface RestoreCommand {
+  readonly name: string;
+  readonly command: "genesis" | "mark";
+  readonly flags: readonly string[];
+}
+
+export function restoreCommandPod(
+  context: BuildContext,
+  access: BucketAccess,
+  { name, command, flags }: RestoreCommand,
+): Manifest {
+  const { network } = context;
+  return bucketPod(context, {
+    name,
+    owner: ownerOf(network),
+    access,
+    image: pinned(network, imageOf(network, "restore")),
+    args: [...bucketArgs(command, access, network.spec.expectedGenesisHash ?? ""), ...flags],
+  });
+}

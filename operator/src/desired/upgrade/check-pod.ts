@@ -1,0 +1,120 @@
+/**
+ * The pod that pulls the spec's image on one worker and has it parse a member's configuration. It has no key, data or
+ * port. It has no role label either, so no disruption budget counts it. An image with rule changes reports its newest
+ * version as the termination message.
+ */
+import { stringify } from "yaml";
+import type { Manifest } from "../../api/manifest.ts";
+import type { NetworkSpec } from "../../api/network-spec.ts";
+import { type BuildContext, ownedUnless } from "../context.ts";
+import { intentHash } from "../intent-hash.ts";
+import { CHECK_LABEL, CONFIG_ANNOTATION, networkLabels } from "../labels.ts";
+import { templateOf } from "../member/member-template.ts";
+import {
+  CONFIG_FILE,
+  CONFIG_FOLDER,
+  DATA_FOLDER,
+  GENESIS_FILE,
+  NODE_KEY,
+} from "../member/paths.ts";
+import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "../member/pod-template.ts";
+import type { Member } from "../names.ts";
+import { jobMetadata, NO_SIDECAR } from "../task/job-metadata.ts";
+import { imageName, pinned, STOP_FLAG } from "./member-image.ts";
+
+export interface Check {
+  /** Represents all members of its group on that worker. */
+  readonly member: Member;
+  /** "" leaves the choice to the scheduler. */
+  readonly worker: string;
+  /** The member's image override, checked instead of the spec's image. */
+  readonly image?: string;
+  /** The member has no configuration for this image yet, so the image parses FIRST_CONFIG. */
+  readonly isFirst?: true;
+  /** The hash of the settings that it checks, if it is not the image that is new. */
+  readonly settings?: string;
+  /** Checks instead whether the old image can stop at this height (docs/design/rollouts.md#at-a-height). */
+  readonly stop?: { readonly image: string; readonly height: number };
+}
+
+/** The init container that fails if the image has no `timed signer`. */
+export const SIGNER_CHECK = "signer";
+
+/** The signers of a new network start before its nodes, and show it themselves. */
+const checksSigner = (
+  { validators }: NetworkSpec,
+  { member, isFirst, stop, settings }: Check,
+): boolean =>
+  validators.signer !== undefined &&
+  member.role === "Validator" &&
+  (isFirst ?? stop ?? settings) === undefined;
+
+/** A different image or different pull secrets give a different check. */
+export function checkName({ name, spec }: BuildContext["network"], check: Check): string {
+  const { member, worker, stop, image, settings } = check;
+  const pulled = image === undefined ? spec.image : [image, spec.image.pullSecrets];
+  const asked = [stop ?? [], settings ?? [], checksSigner(spec, check) ? SIGNER_CHECK : []].flat();
+  const hash = intentHash([pulled, member.group, worker, ...asked]);
+  return `${name}-check-${hash.slice(0, 10)}`;
+}
+
+/** The least that a node accepts. */
+export const FIRST_CONFIG = stringify({
+  dataDir: DATA_FOLDER,
+  genesisFile: GENESIS_FILE,
+  keys: { nodeKeyFile: NODE_KEY },
+});
+
+/** Small, so that the pod fits on a worker that the members have filled. */
+export const CHECK_REQUESTS = { cpu: "10m", memory: "16Mi" };
+
+export function checkPod(context: BuildContext, check: Check, config: string): Manifest {
+  const { network } = context;
+  const { image } = network.spec;
+  const { metadata: ofMember, resources, scheduling } = templateOf(network.spec, check.member);
+  const metadata = jobMetadata(network.spec, ofMember, NO_SIDECAR);
+  const { nodeSelector, tolerations } = scheduling;
+  const { stop } = check;
+  const container = {
+    image: check.image ?? pinned(network, stop?.image ?? imageName(image)),
+    imagePullPolicy: image.pullPolicy,
+    resources: { requests: CHECK_REQUESTS, limits: resources.limits },
+    securityContext: CONTAINER_SECURITY,
+  };
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      name: checkName(network, check),
+      namespace: network.namespace,
+      labels: { ...metadata.labels, ...networkLabels(network.name), [CHECK_LABEL]: "image" },
+      annotations: { ...metadata.annotations, [CONFIG_ANNOTATION]: config },
+      ...ownedUnless(false, context),
+    },
+    spec: {
+      ...podBasics(context),
+      ...(check.worker === "" ? { nodeSelector } : { nodeName: check.worker }),
+      tolerations,
+      restartPolicy: "Never",
+      activeDeadlineSeconds: 600,
+      ...(checksSigner(network.spec, check) && {
+        initContainers: [{ name: SIGNER_CHECK, ...container, args: ["help", "signer"] }],
+      }),
+      containers: [
+        {
+          name: "timed",
+          ...container,
+          args: [
+            "config",
+            "--config",
+            CONFIG_FILE,
+            ...(stop ? [`${STOP_FLAG}${stop.height}`] : []),
+          ],
+          terminationMessagePolicy: "FallbackToLogsOnError",
+          volumeMounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }],
+        },
+      ],
+      volumes: [{ name: "etc", ...CONFIG_SOURCE }],
+    },
+  };
+}

@@ -1,0 +1,89 @@
+/** Reads the pods that run `timed backup`, and the one line of JSON that each leaves as its termination message. */
+import { parseJson } from "@timecoin/sdk/http";
+import { Backup, BackupFailed, Pruned } from "@timecoin/sdk/node/backup";
+import { z } from "zod";
+import type { StoredBackup } from "../../api/backup-spec.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { ATTEMPT_ANNOTATION, BUCKET_LABEL, MEMBERS_ANNOTATION } from "../../desired/labels.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import type { BucketPodEnd, BucketPodFacts } from "../../plan/backup/facts.ts";
+import { listIn, objectIn, podFactsOf, textIn } from "../object-facts.ts";
+import type { Reflectors } from "../stores.ts";
+
+const MAX_CAUSE_CHARS = 700;
+/** The exit codes after SIGKILL and SIGTERM. */
+const SIGNAL_EXITS: ReadonlySet<unknown> = new Set([137, 143]);
+
+export const storedBackupOf = (backup: Backup): StoredBackup => {
+  const { id, height, blockHash: hash, blockTime, firstHeight, sizeBytes } = backup;
+  return { id, height, hash, blockTime: rfc3339(Date.parse(blockTime)), firstHeight, sizeBytes };
+};
+
+const Report = z.object({
+  error: BackupFailed.shape.error.optional(),
+  backup: Backup.transform(storedBackupOf).optional(),
+  oldChain: z.string().max(200).optional(),
+  pruned: Pruned.optional(),
+});
+
+const oneLine = (text: string): string =>
+  text.replaceAll(/\s+/g, " ").trim().slice(0, MAX_CAUSE_CHARS);
+
+const describe = ({ code, message }: BackupFailed["error"]): string =>
+  oneLine(`${code}: ${message}`);
+
+/** A failed deletion makes the exit code non-zero although the backup is verified, so the report decides. */
+function endOf(pod: KubeObject): BucketPodEnd | undefined {
+  const container = listIn(pod.status, "containerStatuses").find(({ name }) => name === "timed");
+  const end = objectIn(objectIn(container, "state"), "terminated");
+  if (!("exitCode" in end) && pod.status?.["phase"] !== "Failed") return undefined;
+  const atMs = Date.parse(textIn(end, "finishedAt") || (pod.metadata.creationTimestamp ?? ""));
+  const text = textIn(end, "message");
+  const { error, backup, oldChain, pruned } = Report.safeParse(parseJson(text)).data ?? {};
+  if (error !== undefined) return { atMs, failure: { code: error.code, message: describe(error) } };
+  if (backup !== undefined)
+    return {
+      atMs,
+      backup,
+      oldChain,
+      ...(pruned?.failure && { deletionFailure: describe(pruned.failure) }),
+    };
+  if (end["exitCode"] === 0) return { atMs };
+  const reason = textIn(pod.status, "reason") || textIn(end, "reason");
+  const isStopped =
+    reason !== "OOMKilled" && (!("exitCode" in end) || SIGNAL_EXITS.has(end["exitCode"]));
+  const hint = /unknown command/.test(text) ? ". The node image is too old for a bucket" : "";
+  const detail = oneLine(text || textIn(pod.status, "message"));
+  const message = `pod ${pod.metadata.name} has failed: ${reason} (${detail})${hint}`;
+  return { atMs, failure: { code: isStopped ? "BACKUP_INTERRUPTED" : "", message } };
+}
+
+export function bucketPodFactsOf(pod: KubeObject): BucketPodFacts {
+  const { name, uid, createdAtMs, deleting, running, noNode, waiting } = podFactsOf(pod);
+  const { resourceVersion = "", ownerReferences = [], annotations = {} } = pod.metadata;
+  const end = endOf(pod);
+  const hasStarted = running || end !== undefined;
+  return {
+    name,
+    uid,
+    resourceVersion,
+    ownerUid: ownerReferences[0]?.uid ?? "",
+    createdAtMs,
+    deleting,
+    attempt: Number(annotations[ATTEMPT_ANNOTATION] ?? 0),
+    members: annotations[MEMBERS_ANNOTATION],
+    waiting: hasStarted ? "" : noNode || waiting,
+    hasStarted,
+    end,
+  };
+}
+
+/** All pods of the network that use its bucket. */
+export const bucketPodsOf = (
+  { Pod }: Reflectors,
+  { name, namespace }: { readonly name: string; readonly namespace: string },
+): readonly BucketPodFacts[] =>
+  Pod.store
+    .byLabel(BUCKET_LABEL, name)
+    .filter(({ metadata }) => metadata.namespace === namespace)
+    .map(bucketPodFactsOf);

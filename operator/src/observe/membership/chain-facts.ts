@@ -1,0 +1,76 @@
+/** Converts the chain's validator list for the plan. A list of another chain is ignored. */
+import {
+  type ChainFacts,
+  type ChainState,
+  FRESH_MS,
+  type GenesisState,
+  RECENT_MS,
+} from "../../plan/facts.ts";
+import { toleratedFaults } from "../../plan/health/quorum.ts";
+import { chainStateOf, votersIn } from "../../plan/membership/members.ts";
+import type { KnownList } from "./validator-list.ts";
+
+/** The state of each validator of the roster, by member name; empty while unknown. */
+export function chainStatesOf(
+  state: GenesisState,
+  list: KnownList | undefined,
+): ReadonlyMap<string, ChainState> {
+  if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return new Map();
+  const { genesis } = state;
+  return new Map(
+    genesis.roster.validators.map(({ name, publicKey }) => [
+      name,
+      chainStateOf(list, publicKey, genesis),
+    ]),
+  );
+}
+
+/** The names of the validators whose key in the roster is their newest on the chain; undefined while that is not known. */
+export function currentKeysOf(
+  state: GenesisState,
+  list: KnownList | undefined,
+): ReadonlySet<string> | undefined {
+  if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return undefined;
+  const keys = new Set(list.members.map(({ publicKey }) => publicKey));
+  const current = state.genesis.roster.validators.filter(({ publicKey }) => keys.has(publicKey));
+  return new Set(current.map(({ name }) => name));
+}
+
+/** `signedRecently`: by member, the validators in the last certificates, by responses up to an age. */
+export function chainFactsOf(
+  state: GenesisState,
+  list: KnownList | undefined,
+  signedRecently: (maxAgeMs: number) => readonly (readonly string[])[],
+): ChainFacts | undefined {
+  if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return undefined;
+  const names = new Map(state.genesis.roster.validators.map((each) => [each.publicKey, each.name]));
+  const signsWithin = (maxAgeMs: number): ((publicKey: string) => boolean) => {
+    const reported = signedRecently(maxAgeMs).map((keys) => new Set(keys));
+    const believed = toleratedFaults(reported.length) + 1;
+    return (publicKey) => reported.filter((keys) => keys.has(publicKey)).length >= believed;
+  };
+  const [signs, signsNow] = [signsWithin(RECENT_MS), signsWithin(FRESH_MS)];
+  const validators = votersIn(list).map(({ publicKey, formerKey = "", nodeId, rewardsTo }) => ({
+    publicKey,
+    nodeId: nodeId ?? "",
+    owner: rewardsTo ?? "",
+    // A member whose key was rotated manually is still a member.
+    member: names.get(publicKey) ?? names.get(formerKey),
+    isSigning: signs(publicKey),
+  }));
+  const others = validators.filter(({ member }) => member === undefined);
+  const { height, minValidators, setChanges, maxSetChanges, nextEpoch } = list;
+  return {
+    height,
+    validators,
+    others: others.length,
+    othersSigning: others.filter(({ isSigning }) => isSigning).length,
+    othersSigningNow: others.filter(({ publicKey }) => signsNow(publicKey)).length,
+    minValidators,
+    setChanges,
+    maxSetChanges,
+    lastJoinHeight: Math.max(0, ...list.members.map(({ from = 0 }) => from)),
+    nextEpoch,
+    ...(list.rules && { rules: list.rules }),
+  };
+}
