@@ -6492,6 +6492,38 @@ spec:
                     - members
                     - held
                   description: The permit of the running task. Rollouts, scaling, experiments and drains wait for it
+                nextSteps:
+                  description: "What you can do while Stalled is True. Take the first step that is possible: later
+                    steps may lose more"
+                  x-kubernetes-list-type: atomic
+                  maxItems: 8
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      action:
+                        type: string
+                        maxLength: 64
+                        description: What to do. docs/reference/conditions.md lists all
+                      member:
+                        description: The member that the step applies to
+                        type: string
+                        maxLength: 32
+                      object:
+                        description: Name of the task, PVC or Secret
+                        type: string
+                        maxLength: 253
+                      value:
+                        description: The value to set
+                        type: string
+                        maxLength: 253
+                      message:
+                        type: string
+                        maxLength: 2048
+                        description: The step as a sentence, with its guide
+                    required:
+                      - action
+                      - message
                 conditions:
                   description: "Ready: Does the network match its spec and decide blocks? True when healthy. Accepted:
                     Can the operator act on the spec, given the existing objects? True when healthy.

@@ -6,6 +6,7 @@ import {
   NODE_CONDITIONS,
   TASK_CONDITIONS,
 } from "../src/api/conditions.ts";
+import { NEXT_STEPS } from "../src/api/next-steps.ts";
 import { DEFINITIONS } from "./crd.ts";
 import { isSchema, type Schema } from "./structural-schema.ts";
 
@@ -125,11 +126,24 @@ export function conditionsReference(): string {
     "Networks, tasks and experiments follow kstatus, which `helm --wait` (Helm 4) and Flux use. An object is InProgress while `status.observedGeneration` (0 until an operator has seen it) is not its generation, or while `Reconciling` is True. It is Failed while `Stalled` is True. Otherwise it is Current, except that a network whose `Ready` is not True, also a suspended one, stays InProgress.",
     "",
     ...sectionsOf("TimeCoinNetwork", NETWORK_CONDITIONS),
+    ...nextStepsSection(),
     ...sectionsOf("TimeCoinNode", NODE_CONDITIONS),
     ...sectionsOf("TimeCoinChaos", CHAOS_CONDITIONS),
     ...sectionsOf("TimeCoinTask", TASK_CONDITIONS),
   ].join("\n");
 }
+
+const nextStepsSection = (): string[] => [
+  "## Next steps",
+  "While a network is `Stalled`, `status.nextSteps` lists what you can do. Take the first step that is possible, because later steps may lose more. Then read the status again.",
+  "",
+  "| action | meaning |",
+  "|---|---|",
+  ...Object.entries(NEXT_STEPS).map(
+    ([action, { meaning, guide }]) => `| [\`${action}\`](../${guide}) | ${meaning} |`,
+  ),
+  "",
+];
 
 const sectionsOf = (kind: string, table: ConditionTable): string[] =>
   Object.entries(table).flatMap(([type, { question, good, reasons }]) => [

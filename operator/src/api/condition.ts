@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import type { Reason } from "./conditions.ts";
+import type { NextStep } from "./next-steps.ts";
 
 export const ConditionSchema = z.object({
   type: z.string().max(64).describe("Type of the condition"),
@@ -33,6 +34,8 @@ export interface ConditionState {
   readonly status: Condition["status"];
   readonly reason: Reason;
   readonly message: string;
+  /** Set by `advice` of next-steps.ts. The status lists them if this state makes the network Stalled. */
+  readonly nextSteps?: readonly NextStep[];
 }
 
 export const MAX_CONDITIONS = 16;

@@ -8,7 +8,7 @@ export const KSTATUS_TYPES = ["Reconciling", "Stalled"] as const;
 
 export type KstatusType = (typeof KSTATUS_TYPES)[number];
 
-type Cause = Pick<Condition, "reason" | "message">;
+export type Cause = Pick<Condition, "reason" | "message"> & Pick<ConditionState, "nextSteps">;
 
 export type Kstatus = Readonly<Record<KstatusType, Cause & Pick<ConditionState, "status">>>;
 
@@ -28,9 +28,9 @@ export const reconciling = ({ reason, message }: Cause): Kstatus => ({
   Reconciling: { status: "True", reason, message },
 });
 
-export const stalled = ({ reason, message }: Cause): Kstatus => ({
+export const stalled = ({ reason, message, nextSteps }: Cause): Kstatus => ({
   ...SETTLED,
-  Stalled: { status: "True", reason, message },
+  Stalled: { status: "True", reason, message, ...(nextSteps && { nextSteps }) },
 });
 
 const isKstatus = ({ type }: Condition): boolean => KSTATUS_TYPES.some((each) => each === type);

@@ -11,6 +11,7 @@ import { conditionsHelp, NETWORK_CONDITIONS } from "./conditions.ts";
 import { ConsortiumStatusSchema } from "./consortium-status.ts";
 import { FaucetStatusSchema } from "./faucet-spec.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
+import { NextStepsSchema } from "./next-steps.ts";
 import { RulesStatusSchema } from "./rules-spec.ts";
 import { atomic, dateTime } from "./schema-parts.ts";
 import { SignersStatusSchema } from "./signer-spec.ts";
@@ -187,6 +188,7 @@ export const NetworkStatusSchema = z.object({
     .meta({ "x-kubernetes-list-type": "atomic" }),
   experiment: ExperimentPermitSchema.optional(),
   task: TaskPermitSchema.optional(),
+  nextSteps: NextStepsSchema,
   conditions: ConditionsSchema.optional().describe(conditionsHelp(NETWORK_CONDITIONS)),
 });
 

@@ -27,6 +27,7 @@ import { bucketReport } from "./backup-status.ts";
 import type { Assessment } from "./conditions.ts";
 import { consortiumStatus } from "./consortium-status.ts";
 import { networkKstatus } from "./network-kstatus.ts";
+import { nextStepsStatus } from "./next-steps-status.ts";
 import { summaryOf } from "./summary.ts";
 
 const CONDITION_ORDER: readonly (ConditionType | "BackedUp")[] = [
@@ -88,6 +89,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     disruptions: [...assessment.disruptions],
     ...(assessment.experiment === undefined ? {} : { experiment: assessment.experiment }),
     ...(assessment.task === undefined ? {} : { task: assessment.task }),
+    ...nextStepsStatus(network, states.Stalled),
     conditions: [...CONDITION_ORDER, ...KSTATUS_TYPES].map((type) =>
       conditionOf(type, states[type], context),
     ),
@@ -99,10 +101,12 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
  * `observedGeneration` advances, because kstatus ignores Stalled otherwise.
  */
 export function unobservedStatus(
-  { status, generation }: NetworkHead,
+  network: NetworkHead,
   { reason, message }: Omit<ConditionState, "status">,
   nowMs: number,
 ): NetworkStatus {
+  const { generation } = network;
+  const { nextSteps: _outdated, ...status } = network.status;
   const previous = status.conditions ?? [];
   const context = { previous, generation, now: rfc3339(nowMs) };
   const conditions = CONDITION_ORDER.map((type) => {
@@ -119,6 +123,7 @@ export function unobservedStatus(
     ...status,
     observedGeneration: generation,
     doing: reason,
+    ...nextStepsStatus(network, kstatus.Stalled),
     conditions: [...conditions, ...derived],
   };
 }

@@ -114,6 +114,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   },
   backup: rest.backup,
   restore: rest.restore,
+  nextSteps: rest.nextSteps,
   isChainFixed: chain !== undefined,
   genesisHash: chain?.genesisHash,
   conditions: conditions.map(({ type, status, reason, message }) => ({

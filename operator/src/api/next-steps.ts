@@ -1,0 +1,197 @@
+/**
+ * The catalogue of what a user can do about a stalled network. A step is data, so that a program can perform it, and
+ * its sentence is written from that data. The model in test/model performs each step as a user would.
+ */
+import { z } from "zod";
+
+interface Network {
+  readonly name: string;
+  readonly namespace: string;
+}
+
+/** What a step applies to. The catalogue says which of these fields an action has. */
+export interface StepTarget {
+  readonly member?: string | undefined;
+  readonly object?: string | undefined;
+  readonly value?: string | undefined;
+}
+
+interface StepDefinition {
+  /** For the reference page. */
+  readonly meaning: string;
+  /** The page that explains the step, below docs/. */
+  readonly guide: string;
+  /** An instruction in lower case, without a final period. */
+  readonly text: (network: Network, target: StepTarget) => string;
+}
+
+const plugin = ({ namespace }: Network, words: string): string =>
+  `kubectl timecoin ${words} -n ${namespace}`;
+
+export const NEXT_STEPS = {
+  // The spec.
+  CorrectSpec: {
+    meaning: "Correct what the message of `Stalled` names, or undo the last change of the spec.",
+    guide: "incidents/troubleshooting.md",
+    text: () => "correct the spec, or undo its last change",
+  },
+  ChangeImage: {
+    meaning: "Set `spec.image` to an image that works.",
+    guide: "guides/kubernetes/upgrading.md",
+    text: () => "correct spec.image and spec.upgrade, or return to the previous image",
+  },
+  FundTreasury: {
+    meaning: "Send coins to the treasury's address.",
+    guide: "guides/kubernetes/scaling.md",
+    text: () => "send the missing amount to the treasury",
+  },
+
+  // Keys and the genesis.
+  RestoreKeys: {
+    meaning: "Create the missing Secrets and the genesis from your saved keys.",
+    guide: "incidents/recovery.md#a-key",
+    text: (network) =>
+      `restore your saved keys with ${plugin(network, `restore-keys ${network.name} --file FILE`)}`,
+  },
+  SaveData: {
+    meaning: "Save a key, genesis or volume that only a running pod still has.",
+    guide: "incidents/README.md#3-does-a-running-pod-hold-the-last-copy-of-something",
+    text: () => "keep the pod running, and save its data",
+  },
+
+  // One member.
+  RestoreMember: {
+    meaning: "Run a Restore task for `member`, with the source in `value`.",
+    guide: "guides/kubernetes/backup.md#restore-a-member",
+    text: (network, { member, value }) =>
+      `run ${plugin(network, `restore ${network.name} --member ${member} --source ${value}`)}`,
+  },
+  ReplaceClaim: {
+    meaning: "Run a Restore task for `member`, with the source in `value` and `newClaim`.",
+    guide: "incidents/recovery.md#a-claim-that-has-lost-its-volume",
+    text: (network, { member, value }) =>
+      `replace the PVC with ${plugin(network, `restore ${network.name} --member ${member} --source ${value} --new-claim`)}`,
+  },
+  RestoreVolumes: {
+    meaning: "Bind the original volumes again. Never use a copy of a validator's volume.",
+    guide: "incidents/recovery.md#a-claim-that-has-lost-its-volume",
+    text: () => "bring back the original PersistentVolumes, but never a copy",
+  },
+  DeleteClaim: {
+    meaning: "Delete the PVC `object` and the pod of `member`.",
+    guide: "incidents/recovery.md#a-claim-that-has-lost-its-volume",
+    text: (_, { member, object }) =>
+      `annotate PVC ${object} with timecoin.dev/confirm-deletion=true, and delete that PVC and the pod of ${member}`,
+  },
+  MoveMember: {
+    meaning: "Run a Move task for `member`.",
+    guide: "runbooks/disk-almost-full.md",
+    text: (_, { member }) => `create a Move task for ${member}`,
+  },
+  FreeDisk: {
+    meaning: "Give `member` a larger disk, or prune its blocks.",
+    guide: "runbooks/disk-almost-full.md",
+    text: (_, { member }) => `grow, move or prune the data of ${member}`,
+  },
+  RepairSigner: {
+    meaning: "Repair the signer of `member`, or Vault.",
+    guide: "runbooks/signer-failing.md",
+    text: (network, { member }) =>
+      `repair the signer. Its log is in ${plugin(network, `logs ${network.name} ${member}-signer`)}`,
+  },
+
+  // The whole chain.
+  RestoreBackup: {
+    meaning: "Restore all members from a backup. The payments after that backup are undone.",
+    guide: "incidents/restore.md",
+    text: () => "restore all members from a backup, which undoes the later payments",
+  },
+  RecoverQuorum: {
+    meaning: "Run a RecoverQuorum task. Its plan lists the risks.",
+    guide: "incidents/recovery.md#the-quorum-is-lost",
+    text: (network) =>
+      `run ${plugin(network, `recover-quorum ${network.name}`)}, and read the risks in its plan`,
+  },
+  StartSuccessor: {
+    meaning: "End the chain, and start a new chain with its last balances.",
+    guide: "incidents/recovery.md#a-new-chain-from-the-last-state",
+    text: (network) =>
+      `start a new chain from the last balances with ${plugin(network, `recover-quorum ${network.name} --successor NAME`)}`,
+  },
+  AskPartners: {
+    meaning: "The chain needs the validators of other parties. Contact their owners.",
+    guide: "runbooks/chain-halted.md",
+    text: () => "ask the owners of the external validators for their height, and recover together",
+  },
+
+  // Tasks.
+  ApproveTask: {
+    meaning: "Read and approve the plan of the task `object`.",
+    guide: "guides/kubernetes/tasks.md#approve-a-plan",
+    text: (network, { object }) =>
+      `read and approve the plan with ${plugin(network, `approve ${object}`)}`,
+  },
+  DeleteTask: {
+    meaning: "Delete the task `object`. The status then names the next step.",
+    guide: "guides/kubernetes/tasks.md",
+    text: ({ namespace }, { object }) =>
+      `remove the cause, and run kubectl delete timecointask ${object} -n ${namespace}`,
+  },
+
+  // spec.restore.
+
+  // A cause that the operator cannot see.
+  Investigate: {
+    meaning:
+      "Find the cause outside the operator, such as a worker that is down. `member` is set if one member fails.",
+    guide: "incidents/README.md",
+    text: (network, { member }) =>
+      member === undefined
+        ? `find the cause, starting with ${plugin(network, `status ${network.name}`)}`
+        : `read the Events of the pod, and ${plugin(network, `logs ${network.name} ${member}`)}`,
+  },
+} as const satisfies Readonly<Record<string, StepDefinition>>;
+
+export type NextAction = keyof typeof NEXT_STEPS;
+
+export interface NextStep extends StepTarget {
+  readonly action: NextAction;
+  readonly message: string;
+}
+
+export function nextStep(network: Network, action: NextAction, target: StepTarget = {}): NextStep {
+  const { text, guide }: StepDefinition = NEXT_STEPS[action];
+  return { action, ...target, message: `${text(network, target)} (docs/${guide})` };
+}
+
+/** A message that has the cause and the steps, and the same steps as data. */
+export interface Advice {
+  readonly message: string;
+  /** Alternatives. The user takes the first that is possible, so the one that loses least comes first. */
+  readonly nextSteps: readonly NextStep[];
+}
+
+export function advice(cause: string, ...nextSteps: readonly NextStep[]): Advice {
+  const steps = nextSteps.map(({ message }) => message).join(". If you cannot, ");
+  return { message: steps === "" ? cause : `${cause}. Next step: ${steps}`, nextSteps };
+}
+
+export const MAX_NEXT_STEPS = 8;
+
+export const NextStepsSchema = z
+  .array(
+    z.object({
+      // Not an enum, so that an operator can read the status that a later release wrote.
+      action: z.string().max(64).describe("What to do. docs/reference/conditions.md lists all"),
+      member: z.string().max(32).optional().describe("The member that the step applies to"),
+      object: z.string().max(253).optional().describe("Name of the task, PVC or Secret"),
+      value: z.string().max(253).optional().describe("The value to set"),
+      message: z.string().max(2048).describe("The step as a sentence, with its guide"),
+    }),
+  )
+  .max(MAX_NEXT_STEPS)
+  .optional()
+  .describe(
+    "What you can do while Stalled is True. Take the first step that is possible: later steps may lose more",
+  )
+  .meta({ "x-kubernetes-list-type": "atomic" });
