@@ -253,7 +253,7 @@ function usage(reason: string): ToolingError {
   return new ToolingError({
     code: "BENCHMARK_USAGE",
     thing: "the command line",
-    place: "npm run benchmarks",
+    place: process.argv.includes("--release") ? "npm run release:checks" : "npm run benchmarks",
     reason,
   });
 }

@@ -52,6 +52,7 @@ try {
         name: { type: "string" },
         workers: { type: "string", default: "0" },
         yes: { type: "boolean", default: false },
+        help: { type: "boolean", short: "h", default: false },
       },
     },
     USAGE,
@@ -59,7 +60,8 @@ try {
   const { name, yes } = values;
   const images = [nodeImage().spec, operatorImage().spec];
   const start = values.consortium ? consortium : quickstart;
-  await start({ name, yes, workers: Number(values.workers), progress, images });
+  if (values.help) console.log(`Usage: ${USAGE}`);
+  else await start({ name, yes, workers: Number(values.workers), progress, images });
 } catch (error) {
   progress.fail(formatFailure(error));
   // Also ends the steps that run in parallel with the failed one.

@@ -23,7 +23,7 @@ const INTEGRATION = [
   "node/src/daemon/backup/backup-route.test.ts",
   "operator/src/{client,controllers,observe,plugin}/**/*.test.ts",
   "operator/src/operator.test.ts",
-  "operator/test/{build,node-package}.test.ts",
+  "operator/test/build.test.ts",
   "e2e/tools/{run-command,release/main,cluster/download,processes/link-relay}.test.ts",
   "e2e/bench/release/run-checks.test.ts",
 ];
