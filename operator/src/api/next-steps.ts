@@ -42,7 +42,7 @@ export const NEXT_STEPS = {
   },
   FundTreasury: {
     meaning: "Send coins to the treasury's address.",
-    guide: "guides/kubernetes/scaling.md",
+    guide: "guides/kubernetes/treasury.md",
     text: () => "send the missing amount to the treasury",
   },
 
