@@ -1716,6 +1716,11 @@ spec:
                               - Run
                               - Stop
                               - Leave
+                          keyLost:
+                            description: Declares that no copy of this validator's key is left. The operator manages the other
+                              members again, and replaces this validator once the chain has removed
+                              it. It has no effect while the key works
+                            type: boolean
                           image:
                             description: Overrides spec.image for this validator. The image is checked before the validator
                               stops. Upgrades skip this validator
@@ -6516,7 +6521,7 @@ spec:
                       value:
                         description: The value to set
                         type: string
-                        maxLength: 253
+                        maxLength: 1024
                       message:
                         type: string
                         maxLength: 2048

@@ -62,6 +62,12 @@ export const MemberStatesSchema = z
         .describe(
           "Stop fences the validator once the chain can spare it; it keeps its key, data and vote. Leave removes it from the chain permanently, and keeps an existing fence. Another validator joins instead, unless replicas is lowered",
         ),
+      keyLost: z
+        .boolean()
+        .optional()
+        .describe(
+          "Declares that no copy of this validator's key is left. The operator manages the other members again, and replaces this validator once the chain has removed it. It has no effect while the key works",
+        ),
       image: text(
         512,
         /^[a-zA-Z0-9][a-zA-Z0-9._:/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*(@sha256:[0-9a-f]{64})?$/,
@@ -89,3 +95,6 @@ export const isFenced = (
   member: { readonly name: string },
 ): boolean =>
   validators.members.some(({ name, state }) => name === member.name && state === "Stop");
+
+export const isDeclaredLost: typeof isFenced = ({ validators }, member) =>
+  validators.members.some(({ name, keyLost }) => name === member.name && keyLost === true);

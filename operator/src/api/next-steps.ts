@@ -53,6 +53,17 @@ export const NEXT_STEPS = {
     text: (network) =>
       `restore your saved keys with ${plugin(network, `restore-keys ${network.name} --file FILE`)}`,
   },
+  DeclareKeyLost: {
+    meaning: "Set `keyLost: true` for `member` in `spec.validators.members`.",
+    guide: "incidents/recovery.md#a-key",
+    text: (network, { member }) =>
+      `give up the key with ${plugin(network, `declare-lost ${network.name} ${member}`)}`,
+  },
+  SetRules: {
+    meaning: "Replace `spec.rules` with the JSON in `value`.",
+    guide: "incidents/recovery.md#a-key",
+    text: (_, { value }) => `set spec.rules to ${value}`,
+  },
   SaveData: {
     meaning: "Save a key, genesis or volume that only a running pod still has.",
     guide: "incidents/README.md#3-does-a-running-pod-hold-the-last-copy-of-something",
@@ -185,7 +196,7 @@ export const NextStepsSchema = z
       action: z.string().max(64).describe("What to do. docs/reference/conditions.md lists all"),
       member: z.string().max(32).optional().describe("The member that the step applies to"),
       object: z.string().max(253).optional().describe("Name of the task, PVC or Secret"),
-      value: z.string().max(253).optional().describe("The value to set"),
+      value: z.string().max(1024).optional().describe("The value to set"),
       message: z.string().max(2048).describe("The step as a sentence, with its guide"),
     }),
   )
