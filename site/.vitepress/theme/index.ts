@@ -11,7 +11,7 @@ declare const mermaid: {
 };
 
 /** On a narrow screen, a diagram shrinks to this share of its width, and then scrolls. */
-const MIN_SCALE = 0.65;
+const MIN_SCALE = 0.6;
 
 let loading: Promise<unknown> | undefined;
 
