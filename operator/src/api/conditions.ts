@@ -330,6 +330,8 @@ export const NETWORK_CONDITIONS = {
         "TreasuryEmpty",
       ),
       ...same("Ready", "AwaitingStatement", "RestoreFailed"),
+      NoProgress:
+        "The network is not Ready, and has made no progress for ten minutes, or for one minute if only a person can remove the cause. The operator keeps trying. A network that is suspended, paused, in an experiment or waiting for its genesis does not get this reason.",
       DataAtRisk: "A change is pending, and DisruptionBlocked names data that must be saved first.",
     },
   },

@@ -124,10 +124,11 @@ export const NEXT_STEPS = {
       `run ${plugin(network, `recover-quorum ${network.name}`)}, and read the risks in its plan`,
   },
   StartSuccessor: {
-    meaning: "End the chain, and start a new chain with its last balances.",
+    meaning:
+      "End the chain, and start a new chain with its last balances. If `value` is `acceptLostBlocks`, final payments are undone.",
     guide: "incidents/recovery.md#a-new-chain-from-the-last-state",
-    text: (network) =>
-      `start a new chain from the last balances with ${plugin(network, `recover-quorum ${network.name} --successor NAME`)}`,
+    text: (network, { value }) =>
+      `start a new chain from the last balances with ${plugin(network, `recover-quorum ${network.name} --successor NAME${value === undefined ? "" : " --accept-lost-blocks"}`)}`,
   },
   AskPartners: {
     meaning: "The chain needs the validators of other parties. Contact their owners.",
@@ -141,6 +142,11 @@ export const NEXT_STEPS = {
     guide: "guides/kubernetes/tasks.md#approve-a-plan",
     text: (network, { object }) =>
       `read and approve the plan with ${plugin(network, `approve ${object}`)}`,
+  },
+  AwaitTask: {
+    meaning: "Wait for the task `object`, which repairs the network.",
+    guide: "guides/kubernetes/tasks.md",
+    text: (network, { object }) => `follow the task with ${plugin(network, `task ${object}`)}`,
   },
   DeleteTask: {
     meaning: "Delete the task `object`. The status then names the next step.",

@@ -360,6 +360,7 @@ export function responseFactsOf(
             lastSignedHeight: status.lastSignedHeight,
             signedAgeMs: signedAtMs === undefined ? undefined : nowMs - signedAtMs,
             isCatchingUp: status.isCatchingUp,
+            joining: status.joining,
             limitedPeer: status.limitedPeer,
             isStateLost: status.isStateLost && !isOnFirstClaim,
             ...(status.isStateLost && isOnFirstClaim

@@ -214,6 +214,8 @@ export interface ResponseFacts extends StorageFacts {
   readonly commitAgeMs: number | undefined;
   /** It is far behind, so that block may have been decided long ago. */
   readonly isCatchingUp?: boolean | undefined;
+  /** Its current step while it joins by snapshot. */
+  readonly joining?: string | undefined;
   /** Height that it signed last; undefined if it never did. */
   readonly lastSignedHeight: number | undefined;
   /** Time since a response last showed a recent signature; undefined if none did. */

@@ -134,6 +134,8 @@ export interface Assessment extends Decision {
   readonly conditions: Conditions;
   /** A failure ended the actions early. */
   readonly isInterrupted?: boolean;
+  /** How long a network that should be Ready has made no progress. */
+  readonly idleMs?: number;
   /** No condition depends on it. */
   readonly faucet?: FaucetStatus | undefined;
   readonly httpRoute?: RouteStatus | undefined;

@@ -1,18 +1,19 @@
 /**
  * Reconciling and Stalled of a network. They are written together with `observedGeneration`, so no generation looks
- * done before it is. Stalled makes a pipeline fail at once, so only a fault that needs a person sets it. If neither is
- * True, kstatus goes by Ready: a suspended or unhealthy network is InProgress.
+ * done before it is. Stalled makes a pipeline fail at once, so only a fault that needs a person sets it, or a long
+ * time without progress. If neither is True, kstatus goes by Ready: a suspended or unhealthy network is InProgress.
  */
 
-import type { ConditionState } from "../api/condition.ts";
+import { isRestoreOpen } from "../api/backup-spec.ts";
 import { type Reason, UPGRADE_FAULTS } from "../api/conditions.ts";
-import { type Kstatus, reconciling, SETTLED, stalled } from "../api/kstatus.ts";
+import { type Cause, type Kstatus, reconciling, SETTLED, stalled } from "../api/kstatus.ts";
 import { type Facts, isStopped } from "../plan/facts.ts";
 import { whatFails } from "../plan/health/failing.ts";
 import { outdatedMembers } from "../plan/permits/rollout.ts";
 import { outdatedText } from "../plan/progress.ts";
 import { hasNeverStarted } from "../plan/validation/spec-checks.ts";
 import type { Assessment } from "./conditions.ts";
+import { noProgress, repairUnderWay } from "./no-progress.ts";
 
 /** The other reasons of ScaleRefused resolve by themselves, or are a manual step that the spec asks for. */
 const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
@@ -25,14 +26,25 @@ const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
 
 export function networkKstatus(facts: Facts, assessment: Assessment): Kstatus {
   const work = openWork(facts, assessment);
-  const fault = faultOf(facts, assessment);
+  const fault = whyStalled(facts, assessment);
   if (fault !== undefined) return stalled(fault);
   if (work === undefined) return SETTLED;
   const { DisruptionBlocked } = assessment.conditions;
   return DisruptionBlocked.reason === "DataAtRisk" ? stalled(DisruptionBlocked) : reconciling(work);
 }
 
-type Cause = Omit<ConditionState, "status">;
+/** The reasons of Accepted for which the user starts a task. */
+const LOSSES: ReadonlySet<string> = new Set(["StateLost", "KeyMissing"] satisfies Reason[]);
+
+/** A fault comes before the lack of progress that it causes. Until spec.restore has filled the PVCs, a loss is no fault. */
+function whyStalled(facts: Facts, assessment: Assessment): Cause | undefined {
+  const fault = faultOf(facts, assessment);
+  const idle = noProgress(facts, assessment);
+  if (fault === undefined) return idle;
+  const restore = assessment.bucket?.restore;
+  if (isRestoreOpen(restore) && restore.hasData !== true) return idle ?? fault;
+  return LOSSES.has(fault.reason) ? { ...fault, ...repairUnderWay(facts, assessment) } : fault;
+}
 
 /** Ready is not used: in a large network it keeps the reason of an earlier spec for a minute. */
 function faultOf(

@@ -13,6 +13,7 @@ import { plan } from "../../plan/plan.ts";
 import { hasNeverStarted, isReportedRefused } from "../../plan/validation/spec-checks.ts";
 import type { Assessment } from "../../status/conditions.ts";
 import { assess } from "../../status/conditions.ts";
+import { withIdleTime } from "../../status/no-progress.ts";
 import type { NetworkView } from "../shared/build.ts";
 import { build } from "../shared/build.ts";
 import { awaitsCrd } from "../shared/old-crd.ts";
@@ -42,6 +43,7 @@ export function networkReconcile(options: ReconcileOptions): Reconcile {
       return reconcileNetwork(options, withLastingSuspension(parsed.network), object);
     options.collector.forget(key);
     options.debouncer.forget(key);
+    options.progressClock.forget(key);
     options.observer.forgotten(key);
     if (isOurs && object !== undefined && !parsed.ok)
       await reportUnreadable(options, { network, object }, parsed.reason);
@@ -92,8 +94,13 @@ async function reconcileNetwork(
   else options.streaks.end(network.uid);
   const latencyNotSet = options.latencyFailures.stateOf(view.key);
   const actual = assess(decision, { ...refusals.results, latencyNotSet });
-  const debounced = options.debouncer.debounce(view.key, actual, options.clock.monotonicMs());
-  const assessment = { ...debounced, isInterrupted, faucet, httpRoute, bucket };
+  const nowMs = options.clock.monotonicMs();
+  const debounced = options.debouncer.debounce(view.key, actual, nowMs);
+  const assessment = withIdleTime(
+    view.facts,
+    { ...debounced, isInterrupted, faucet, httpRoute, bucket },
+    { clock: options.progressClock, key: view.key, nowMs },
+  );
   await writeNetworkStatus(options, view, { assessment, object });
   if (isInterrupted) throw failures[0];
   const checkMs = Math.min(faucetCheckMs(faucet), routeCheckMs(httpRoute));

@@ -40,16 +40,7 @@ export async function writeNetworkStatus(
   const { network, nowMs } = view.facts;
   const next = networkStatus(view.facts, work.assessment);
   if (!networkStatusIsDue(network.status, next, nowMs)) return;
-  const subject = { network, object: work.object };
-  try {
-    // Dry run first: a partly stored write would clear CrdOutdated.
-    if (awaitsCrd(network))
-      await tryStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
-    await putStatus(options, subject, next);
-  } catch (error) {
-    if (error instanceof OldCrd) return reportOldCrd(options, subject, error);
-    throw error;
-  }
+  if (!(await putWholeStatus(options, { network, object: work.object }, next))) return;
   logPermits(options, view, next.disruptions ?? []);
   recordPace(options, work.object, work.assessment);
   recordAccess(options, work.object, { before: network.status, next });
@@ -68,7 +59,27 @@ export async function writeUnobserved(
   why: Omit<ConditionState, "status">,
 ): Promise<void> {
   const next = unobservedStatus(subject.network, why, options.clock.epochMs());
-  if (!sameJson(subject.network.status, next)) await putStatus(options, subject, next);
+  if (!sameJson(subject.network.status, next)) await putWholeStatus(options, subject, next);
+}
+
+/** False if the CRD lacks a field, which is then reported instead. */
+async function putWholeStatus(
+  options: ReconcileOptions,
+  subject: Subject,
+  next: NetworkStatus,
+): Promise<boolean> {
+  const { network } = subject;
+  try {
+    // Dry run first: a partly stored write would clear CrdOutdated.
+    if (awaitsCrd(network))
+      await tryStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
+    await putStatus(options, subject, next);
+    return true;
+  } catch (error) {
+    if (!(error instanceof OldCrd)) throw error;
+    await reportOldCrd(options, subject, error);
+    return false;
+  }
 }
 
 /** Names the operator that serves the network, and leaves the rest of the status. False if the CRD lacks the field. */
@@ -77,17 +88,7 @@ export async function writeOperator(
   subject: Subject,
   operator: NonNullable<NetworkStatus["operator"]>,
 ): Promise<boolean> {
-  const { network } = subject;
-  const intent = intentOf(network, { ...network.status, operator });
-  try {
-    if (awaitsCrd(network)) await tryStatus(options.http, KINDS.TimeCoinNetwork, intent);
-    await applyStatus(options.http, KINDS.TimeCoinNetwork, intent);
-    return true;
-  } catch (error) {
-    if (!(error instanceof OldCrd)) throw error;
-    await reportOldCrd(options, subject, error);
-    return false;
-  }
+  return await putWholeStatus(options, subject, { ...subject.network.status, operator });
 }
 
 /** The status stays as it was before the write, so no part of a permit is left. */
@@ -98,7 +99,12 @@ async function reportOldCrd(
 ): Promise<void> {
   const message = `${fault}. Until then the operator changes nothing: running members continue, and one that a task has stopped stays down`;
   const subject = { network: { ...network, resourceVersion }, object };
-  await writeUnobserved(options, subject, { reason: "CrdOutdated", message });
+  const next = unobservedStatus(
+    network,
+    { reason: "CrdOutdated", message },
+    options.clock.epochMs(),
+  );
+  if (!sameJson(network.status, next)) await putStatus(options, subject, next);
 }
 
 const intentOf = ({ name, namespace, resourceVersion }: NetworkHead, status: NetworkStatus) => ({
@@ -250,7 +256,9 @@ function recordTransitions(
   }: { readonly previous: readonly Condition[]; readonly next: readonly Condition[] },
 ): void {
   for (const condition of next) {
-    const isFault = condition.type === "Progressing" && PROGRESS_FAULTS.has(condition.reason);
+    const isFault =
+      condition.reason === "NoProgress" ||
+      (condition.type === "Progressing" && PROGRESS_FAULTS.has(condition.reason));
     const bad = isFault ? condition.status : ANNOUNCED[condition.type as ConditionType];
     const before = previous.find(({ type }) => type === condition.type);
     if (bad === undefined || before?.reason === condition.reason) continue;

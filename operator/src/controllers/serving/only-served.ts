@@ -57,6 +57,7 @@ function forget(
   const key = `${network.namespace}/${network.name}`;
   options.collector.forget(key);
   options.debouncer.forget(key);
+  options.progressClock.forget(key);
   options.observer.forgotten(key);
   options.genesisReader.forget(network);
 }

@@ -17,6 +17,7 @@ import type { ObserveOptions } from "../../observe/observation.ts";
 import { SignerAdmin, type SignerAdminOptions } from "../../observe/signers/signer-admin.ts";
 import type { Assessment } from "../../status/conditions.ts";
 import { StatusDebouncer } from "../../status/debouncer.ts";
+import { ProgressClock } from "../../status/progress-clock.ts";
 import { ActionBackoff } from "./action-backoff.ts";
 import { ActionLog } from "./action-log.ts";
 import { type BuildOptions, WorkloadCache } from "./build.ts";
@@ -57,6 +58,7 @@ export interface ReconcileOptions extends GivenOptions, ObserveOptions, BuildOpt
   readonly streaks: Streaks;
   readonly dryRun: DryRun;
   readonly debouncer: StatusDebouncer;
+  readonly progressClock: ProgressClock;
   readonly latencyFailures: LatencyFailures;
   readonly pace: RepairPace;
   readonly losses: Losses;
@@ -108,6 +110,7 @@ export function reconcileOptionsOf(
     workerZones: new WorkerZones({ http, clock: memory }),
     dryRun: new DryRun({ http, backoff }),
     debouncer: new StatusDebouncer(),
+    progressClock: new ProgressClock(),
     latencyFailures: new LatencyFailures(pauses),
     pace: new RepairPace(memory),
     losses: new Losses(given.reflectors),

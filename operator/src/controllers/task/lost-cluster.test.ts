@@ -84,7 +84,10 @@ it("waits for its genesis if Git names it, and continues after two tasks", async
   expect(tasks.status().plan?.emptyClaims).toEqual(["val-1", "val-2", "val-3"]);
   await tasks.turns(3);
   expect(bench.condition("Ready")).toMatchObject({ status: "False", reason: "NoRecentCommit" });
-  expect(bench.condition("Quorate").message).toContain("with a successor");
+  await tasks.turns(2);
+  bench.elapse(60_000);
+  await tasks.turns(2);
+  expect(bench.condition("Stalled").message).toContain("--successor");
 
   bench.remove("TimeCoinTask", "a");
   tasks.apply({ action: "RecoverQuorum" });

@@ -50,7 +50,7 @@ it("protects a pod that still runs, until the volume is back", async () => {
 
 it("advises a task with a new claim, and starts none that would mount the lost one", async () => {
   await loseVolumes("val-2");
-  const advice = `${LOST}: bring back its PersistentVolume, or run a Restore task with source Peers and newClaim`;
+  const advice = "kubectl timecoin restore demo --member val-2 --source Peers --new-claim";
   for (const type of ["Ready", "Progressing"] as const)
     expect(bench.condition(type).message).toContain(advice);
   const restore = { action: "Restore", member: "val-2", source: "Peers" } as const;
@@ -67,9 +67,7 @@ it("advises a task with a new claim, and starts none that would mount the lost o
 
 it("leads from the loss of all volumes to the restore of a backup", async () => {
   await loseVolumes(...MEMBERS);
-  expect(bench.condition("Ready").message).toContain(
-    `${LOST}: bring back its PersistentVolume, or replace the claim (docs/incidents/recovery.md#`,
-  );
+  expect(bench.condition("Ready").message).toContain("delete that PVC and the pod of val-0");
   tasks.apply({ action: "RecoverQuorum", successor: { name: "next", chainId: "next-1" } });
   await tasks.reach("Unsafe");
   expect(tasks.state()).toMatch(/has lost its volume.* val-0 in successor.skipMembers/);

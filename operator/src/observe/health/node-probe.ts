@@ -28,6 +28,7 @@ export interface NodeResponse {
   readonly lastSignedHeight: number | undefined;
   /** It is far behind, so the blocks that it commits are old ones. */
   readonly isCatchingUp?: true;
+  readonly joining?: ResponseFacts["joining"];
   /** It does not know what its key has signed. */
   readonly isStateLost: boolean;
   /** Null if it refuses a first start. Undefined from a node that is too old to be granted one. */
@@ -122,6 +123,7 @@ const StatusSchema = z.object({
   sync: z
     .object({
       state: z.string(),
+      joining: orAbsent(z.string().max(300)),
       targetHeight: z.number().optional(),
       lowestPeerBlock: orAbsent(whole),
     })
@@ -164,6 +166,7 @@ export async function askStatus(
     membersHash: validators?.listHash ?? validators?.membersHash,
     signedRecently: validators?.signedRecently ?? [],
     faults: parsed.data.faults,
+    ...(sync?.joining && { joining: sync.joining }),
     ...(store && { storage }),
     ...(parsed.data.turn && { turn: parsed.data.turn }),
     ...(parsed.data.rules && { rules: parsed.data.rules }),

@@ -181,8 +181,16 @@ describe("a member that crashes", () => {
   }
 
   it.each([
-    [BACK_OFF, { message: "STORE_CORRUPT" }, "STORE_CORRUPT: run a Restore task"],
-    [{ running: {} }, { message: "STORE_CORRUPT" }, "STORE_CORRUPT: run a Restore task"],
+    [
+      BACK_OFF,
+      { message: "STORE_CORRUPT" },
+      "STORE_CORRUPT. Next step: run kubectl timecoin restore",
+    ],
+    [
+      { running: {} },
+      { message: "STORE_CORRUPT" },
+      "STORE_CORRUPT. Next step: run kubectl timecoin restore",
+    ],
     [BACK_OFF, { message: "any text" }, "exit code 1: read kubectl logs --previous demo-val-2-0"],
     [BACK_OFF, { reason: "OOMKilled", exitCode: 137 }, "OOMKilled"],
   ])("is named at once, with cause and next step: %j after %j", (state, end, text) => {

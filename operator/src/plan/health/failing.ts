@@ -5,6 +5,7 @@
 
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isFenced } from "../../api/lifecycle-spec.ts";
+import { type Advice, advice, nextStep } from "../../api/next-steps.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
 import { retainBlocksOf } from "../../desired/storage/retention.ts";
 import type { Causes } from "../decision.ts";
@@ -22,8 +23,9 @@ import { isAtRisk } from "../keys/at-risk.ts";
 import { reportsSignerFailure, signerTrouble } from "../signers/signer-state.ts";
 import { unfinishedMove } from "../storage/transfer.ts";
 import { type Health, validResponse } from "./health.ts";
-import { hasLostVolume, lostVolumeAdvice } from "./lost-volume.ts";
+import { hasLostVolume, lostVolumeRepair } from "./lost-volume.ts";
 import { hasNoPeers, noPeersText } from "./no-peers.ts";
+import { restoreStep } from "./repairs.ts";
 
 const GRACE_MS = 30_000;
 
@@ -163,13 +165,34 @@ export function whatFails(facts: Facts, subject: MemberFacts): string {
   const { name } = subject.member;
   if (isHeldByTask(facts.network, name))
     return `${name} is stopped for task ${facts.network.status.task?.name}`;
-  if (hasLostVolume(subject)) return lostVolumeAdvice(facts, subject);
-  const move = subject.pod?.ready === true ? undefined : unfinishedMove(facts, subject);
-  if (move !== undefined) return move;
+  const repair = repairOf(facts, subject);
+  if (repair !== undefined) return repair.message;
   const additions = subject.workload?.additions;
   // Do not advise deleting the StatefulSet if that would delete a pod with data at risk.
   if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(facts, subject);
   return `${symptomOf(facts, subject)}, and ${additions} in the pod template of its StatefulSet. If that is the cause, delete the StatefulSet: the operator recreates it`;
+}
+
+/** A fault of the member's data that only a person can repair. */
+export function repairOf(facts: Facts, subject: MemberFacts): Advice | undefined {
+  const { network } = facts;
+  const { member, pod, response } = subject;
+  if (hasLostVolume(subject)) return lostVolumeRepair(facts, subject);
+  const move = pod?.ready === true ? undefined : unfinishedMove(facts, subject);
+  if (move !== undefined)
+    return { message: move, nextSteps: [nextStep(network, "MoveMember", { member: member.name })] };
+  if (crashes(facts, subject))
+    return pod?.crash?.cause === "STORE_CORRUPT" && !pod.halted
+      ? advice(`${member.name} has crashed with STORE_CORRUPT`, restoreStep(facts, subject))
+      : undefined;
+  if (pod === undefined || response?.lowestPeerBlock === undefined) return undefined;
+  const step = restoreStep(facts, subject);
+  const losesBlocks = step.value === "PeerSnapshot" && retainBlocksOf(network.spec, member) === 0;
+  const caution = losesBlocks ? ". After a restore from a snapshot it lacks the old blocks" : "";
+  return advice(
+    `${member.name} needs blocks that its peers have pruned, and is connected to no archive${caution}`,
+    step,
+  );
 }
 
 function symptomOf(facts: Facts, subject: MemberFacts): string {
@@ -177,18 +200,9 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
   if (pod === undefined) return `${member.name} has no pod`;
   if (hasFullDisk(facts, subject))
     return `${member.name} has a full disk (${pod.crash?.cause}): see ${DISK_GUIDE}`;
-  if (pod.crash !== undefined && !pod.halted && crashes(facts, subject)) {
-    const next =
-      pod.crash.cause === "STORE_CORRUPT"
-        ? "run a Restore task with source Peers (docs/guides/kubernetes/backup.md#restore-a-member)"
-        : `read kubectl logs --previous ${pod.name}`;
-    return `${member.name} has crashed with ${pod.crash.cause}: ${next}`;
-  }
+  if (pod.crash !== undefined && !pod.halted && crashes(facts, subject))
+    return `${member.name} has crashed with ${pod.crash.cause}: read kubectl logs --previous ${pod.name}`;
   if (hasNoPeers(facts, subject)) return `${member.name} has no peers`;
-  if (subject.response?.lowestPeerBlock !== undefined)
-    return retainBlocksOf(facts.network.spec, member) === 0
-      ? `${member.name} needs blocks that its peers have pruned: start an archive that has them, or run a Restore task with source Bucket or Backup. With source PeerSnapshot it would lack the old blocks`
-      : `${member.name} needs blocks that its peers have pruned: start an archive, or run a Restore task with source PeerSnapshot, Bucket or Backup`;
   if (pod.ready)
     return (
       signerTrouble(facts, member.name, subject) ?? `${member.name} is ready but does not sign`

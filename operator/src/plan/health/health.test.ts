@@ -79,7 +79,7 @@ describe("Quorate", () => {
     expect(Ready.reason).toBe("NoRecentCommit");
   });
 
-  it("says who waits for want of a sign state, and what to do if no block can come", () => {
+  it("says who waits for want of a sign state, and whether a block can come", () => {
     const stopNote = (lost: number): string => {
       let left = lost;
       const facts = withResponses(4, (response) => {
@@ -90,9 +90,9 @@ describe("Quorate", () => {
     };
     expect(stopNote(0)).not.toContain("sign states");
     expect(stopNote(1)).toContain("the sign state of val-0 is lost");
-    expect(stopNote(1)).not.toContain("restore the claims");
+    expect(stopNote(1)).not.toContain("cannot decide");
     expect(stopNote(2)).toContain("the sign states of val-0, val-1 are lost");
-    expect(stopNote(2)).toContain("the other 2 cannot decide any: restore the claims");
+    expect(stopNote(2)).toContain("the other 2 cannot decide any");
   });
 
   it("is False, however few respond, if too few validators run", () => {

@@ -215,12 +215,12 @@ function whereToLook({ network }: Facts): string {
 }
 
 /** The validators that do not know what their keys have signed, and so wait for blocks. */
-const lostStates = (facts: Facts) =>
+export const lostStates = (facts: Facts): readonly MemberFacts[] =>
   facts.members
     .filter(isVoter)
     .filter((member) => validResponse(facts, member, STALE_MS)?.isStateLost === true);
 
-/** If validators with a lost sign state wait for blocks, names them and the remedy. */
+/** If validators with a lost sign state wait for blocks, names them. repairs.ts has the remedy. */
 function whoWaits(facts: Facts): string {
   const lost = lostStates(facts);
   if (lost.length === 0) return "";
@@ -231,17 +231,7 @@ function whoWaits(facts: Facts): string {
     lost.length === 1
       ? `; the sign state of ${names} is lost, so it waits for blocks`
       : `; the sign states of ${names} are lost, so they wait for blocks`;
-  if (rest >= quorumOf(total)) return wait;
-  const hasBlocks = (highestHeight(facts, STALE_MS) ?? 0) > 0;
-  // If no validator has kept its claim, the blocks are a backup's, and the keys may have signed later ones.
-  const caution =
-    rest === 0
-      ? " (with a successor, unless the backup has the chain's last block: docs/incidents/restore.md)"
-      : "";
-  const repair = hasBlocks
-    ? `run a TimeCoinTask RecoverQuorum${caution}`
-    : "restore a backup as docs/incidents/restore.md says";
-  return `${wait}, and the other ${rest} cannot decide any: restore the claims that hold their sign states, or ${repair}, or end this chain by deleting the network and then its claims`;
+  return rest >= quorumOf(total) ? wait : `${wait}, and the other ${rest} cannot decide any`;
 }
 
 /** Why validator pods are not running, if one of them gives a reason. */

@@ -1,0 +1,110 @@
+import { beforeEach, expect, it } from "vitest";
+import {
+  assessed,
+  GENESIS_HASH,
+  HEIGHT,
+  healthyFacts,
+  podOf,
+  withMembers,
+  withStatus,
+} from "../../test/facts-fixture.ts";
+import type { Facts, PodFacts, ResponseFacts } from "../plan/facts.ts";
+import { networkStatus } from "./network-status.ts";
+import { withIdleTime } from "./no-progress.ts";
+import { ProgressClock } from "./progress-clock.ts";
+
+let clock: ProgressClock;
+beforeEach(() => {
+  clock = new ProgressClock();
+});
+
+const statusAt = (minutes: number, facts: Facts) =>
+  networkStatus(
+    facts,
+    withIdleTime(facts, assessed(facts), { clock, key: "demo", nowMs: minutes * 60_000 }),
+  );
+
+/** The reason of Stalled, and the steps. */
+function reportAt(minutes: number, facts: Facts): string {
+  const { conditions, nextSteps = [] } = statusAt(minutes, facts);
+  const steps = nextSteps.map((step) =>
+    [step.action, step.member, step.value].filter(Boolean).join(" "),
+  );
+  return [conditions?.find(({ type }) => type === "Stalled")?.reason, ...steps].join(", ");
+}
+
+/** Changes the first `count` members. */
+const changed = (
+  count: number,
+  pod: Partial<PodFacts>,
+  response: Partial<ResponseFacts> = {},
+  facts = healthyFacts(),
+) =>
+  withMembers(facts, (each, i) =>
+    i < count
+      ? {
+          ...each,
+          pod: podOf("demo", each.member.name, pod),
+          response: each.response && { ...each.response, signedAgeMs: undefined, ...response },
+        }
+      : each,
+  );
+
+const DOWN = changed(1, { ready: false, running: false, waiting: "CrashLoopBackOff" });
+
+it("stalls after ten minutes of a crash loop, until the member works", () => {
+  const restarted = changed(1, { ready: false });
+  for (let minute = 0; minute < 10; minute++)
+    expect(reportAt(minute, minute % 2 === 0 ? restarted : DOWN)).toBe("None");
+  expect(reportAt(10, DOWN)).toBe("NoProgress, Investigate val-0");
+  expect(reportAt(11, healthyFacts())).toBe("None");
+  expect(reportAt(12, DOWN)).toBe("None");
+});
+
+it.each([
+  ["syncs blocks", (step: number) => ({ isCatchingUp: true, height: step })],
+  ["downloads a snapshot", (step: number) => ({ height: 0, joining: `${step} of 99 chunks` })],
+])("waits as long as a member %s", (_, at) => {
+  for (const minute of [0, 20, 40])
+    expect(reportAt(minute, changed(1, { ready: false }, at(minute)))).toBe("None");
+  expect(reportAt(50, changed(1, { ready: false }, at(40)))).toMatch(/^NoProgress/);
+});
+
+it("keeps the report when the operator restarts, but not for a new spec", () => {
+  statusAt(0, DOWN);
+  const stalled = withStatus(DOWN, statusAt(10, DOWN));
+  clock = new ProgressClock();
+  expect(reportAt(0, stalled)).toMatch(/^NoProgress/);
+  expect(reportAt(1, { ...stalled, network: { ...stalled.network, generation: 99 } })).toBe("None");
+});
+
+it.each(["suspend", "paused"])("never stalls a network with spec.%s", (field) => {
+  const facts = changed(4, { ready: false }, {}, healthyFacts({ spec: { [field]: true } }));
+  expect([0, 60].map((minute) => reportAt(minute, facts))).toEqual(["None", "None"]);
+});
+
+const LOST = { isStateLost: true };
+const decided = { chain: { genesisHash: GENESIS_HASH, decidedHeight: HEIGHT + 5 } };
+
+it.each([
+  [
+    "a damaged database",
+    changed(1, { ready: false, running: false, crash: { cause: "STORE_CORRUPT", atMs: 0 } }),
+    "RestoreMember val-0 Peers",
+  ],
+  [
+    "pruned peers",
+    changed(1, { ready: false }, { height: 10, lowestPeerBlock: 228 }),
+    "RestoreMember val-0 PeerSnapshot",
+  ],
+  ["two lost sign states", changed(2, {}, LOST), "RestoreVolumes, RecoverQuorum"],
+  ["empty volumes", changed(4, {}, { ...LOST, height: 0 }), "RestoreVolumes, RestoreBackup"],
+  [
+    "lost blocks",
+    withStatus(changed(4, {}, LOST), decided),
+    "RestoreVolumes, StartSuccessor acceptLostBlocks",
+  ],
+])("names the repair of %s after a minute", (_, facts, steps) => {
+  expect(reportAt(0, facts)).toBe("None");
+  expect(reportAt(1, facts)).toBe(`NoProgress, ${steps}`);
+});

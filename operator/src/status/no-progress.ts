@@ -1,0 +1,157 @@
+/**
+ * The bound on every wait: a network that should be Ready, is not, and makes no progress becomes Stalled with the
+ * reason NoProgress. The message has the cause and the next step.
+ */
+
+import { isRestoreOpen } from "../api/backup-spec.ts";
+import type { Cause } from "../api/kstatus.ts";
+import { type Advice, advice, nextStep } from "../api/next-steps.ts";
+import type { TimeCoinTask } from "../api/task.ts";
+import { stateOfRun } from "../plan/backup/facts.ts";
+import { hasLeft } from "../plan/consortium/membership.ts";
+import { type Facts, isStopped, type MemberFacts } from "../plan/facts.ts";
+import { hasFullDisk, repairOf, takesPart, whatFails } from "../plan/health/failing.ts";
+import { hasNoPeers } from "../plan/health/no-peers.ts";
+import { lostQuorumAdvice } from "../plan/health/repairs.ts";
+import { othersOf } from "../plan/keys/external-validators.ts";
+import { lacksSigner, signerTrouble } from "../plan/signers/signer-state.ts";
+import type { Assessment } from "./conditions.ts";
+import type { ProgressClock } from "./progress-clock.ts";
+
+/** For a cause that only a person can remove. The delay covers the pauses between the steps of a repair. */
+const KNOWN_CAUSE_MS = 60_000;
+/** For any other cause. It is also the time that a rollout allows for an image and a volume. */
+const DEADLINE_MS = 600_000;
+
+/** Whether the network is not Ready although it should be. */
+function awaitsReady(facts: Facts, { conditions: { Ready }, bucket }: Assessment): boolean {
+  const { spec, status } = facts.network;
+  if (spec.suspend || spec.paused || status.experiment !== undefined) return false;
+  if (Ready.reason === "AwaitingGenesis" || hasLeft(facts)) return false;
+  const restore = bucket?.restore;
+  return isRestoreOpen(restore) ? restore.state === "Restoring" : Ready.status !== "True";
+}
+
+interface Reading {
+  readonly clock: ProgressClock;
+  readonly key: string;
+  /** Monotonic. */
+  readonly nowMs: number;
+}
+
+export function withIdleTime(
+  facts: Facts,
+  assessment: Assessment,
+  { clock, key, nowMs }: Reading,
+): Assessment {
+  if (awaitsReady(facts, assessment))
+    return { ...assessment, idleMs: clock.idleMs(key, facts, nowMs) };
+  clock.forget(key);
+  return assessment;
+}
+
+export function noProgress(facts: Facts, assessment: Assessment): Cause | undefined {
+  const { idleMs = 0 } = assessment;
+  if (idleMs < KNOWN_CAUSE_MS) return undefined;
+  const found =
+    knownCause(facts, assessment) ??
+    (idleMs < DEADLINE_MS ? undefined : otherCause(facts, assessment));
+  return found && { reason: "NoProgress", ...found };
+}
+
+const REPAIRS: ReadonlySet<string> = new Set(["Restore", "RecoverQuorum", "Move"]);
+
+const holderOf = ({ network, tasks }: Facts): TimeCoinTask | undefined =>
+  tasks.find(({ uid }) => uid === network.status.task?.uid);
+
+const taskAdvice = (
+  { network }: Facts,
+  task: TimeCoinTask,
+  action: "ApproveTask" | "AwaitTask" | "DeleteTask",
+): Advice =>
+  advice(
+    `task ${task.name}: ${stateOfRun(task).message}`,
+    nextStep(network, action, { object: task.name }),
+  );
+
+/** A task that has failed, or a repair that waits for its approval. spec.restore approves its own tasks. */
+function taskThatNeedsUser(facts: Facts): Advice | undefined {
+  const holder = holderOf(facts);
+  if (holder !== undefined)
+    return stateOfRun(holder).reason === "Failed"
+      ? taskAdvice(facts, holder, "DeleteTask")
+      : undefined;
+  const isRestoring = isRestoreOpen(facts.network.status.restore);
+  const waiting = facts.tasks.find(
+    (task) =>
+      REPAIRS.has(task.spec.action) &&
+      stateOfRun(task).reason === "AwaitingApproval" &&
+      !(isRestoring && task.spec.member === undefined && task.spec.successor === undefined),
+  );
+  return waiting && taskAdvice(facts, waiting, "ApproveTask");
+}
+
+/** The step of a repair that the user has begun. It comes before the advice to begin another. */
+export function repairUnderWay(facts: Facts, assessment: Assessment): Advice | undefined {
+  const holder = holderOf(facts);
+  const needsUser = taskThatNeedsUser(facts);
+  if (needsUser !== undefined || holder === undefined) return needsUser;
+  if (!REPAIRS.has(holder.spec.action)) return undefined;
+  const { idleMs = 0 } = assessment;
+  return taskAdvice(facts, holder, idleMs < DEADLINE_MS ? "AwaitTask" : "DeleteTask");
+}
+
+const failingOf = (facts: Facts, { health }: Assessment): readonly MemberFacts[] =>
+  facts.members.filter(
+    (each) =>
+      each.workload !== undefined &&
+      !isStopped(facts, each) &&
+      (!takesPart(health, each) || each.response?.lowestPeerBlock !== undefined),
+  );
+
+/** Members come before the quorum, because RecoverQuorum needs their blocks. */
+function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
+  const ofTask = taskThatNeedsUser(facts);
+  if (ofTask !== undefined || facts.network.status.task !== undefined) return ofTask;
+  const failing = failingOf(facts, assessment);
+  const [ofMember] = failing.flatMap((each) => repairOf(facts, each) ?? []);
+  if (ofMember !== undefined) return ofMember;
+  // spec.restore recovers the quorum by itself, and a member that is down may still have the missing blocks.
+  const recoversItself = isRestoreOpen(assessment.bucket?.restore) && othersOf(facts) === 0;
+  if (recoversItself || failing.some(({ pod }) => pod?.running !== true)) return undefined;
+  return lostQuorumAdvice(facts, assessment.conditions.Quorate.message);
+}
+
+function otherCause(facts: Facts, assessment: Assessment): Advice {
+  const { network } = facts;
+  const { Ready, Quorate } = assessment.conditions;
+  const failing = failingOf(facts, assessment);
+  const [outside] = failing.flatMap((each) => diskOrSigner(facts, each) ?? []);
+  if (outside !== undefined) return outside;
+  const holder = holderOf(facts);
+  if (holder !== undefined) return taskAdvice(facts, holder, "DeleteTask");
+  const restore = assessment.bucket?.restore;
+  const state = isRestoreOpen(restore) ? restore.message : Ready.message;
+  // On a halted chain no validator signs, so only a member that is down or alone is a cause.
+  const suspect = failing.find(
+    (each) => Quorate.status === "True" || each.pod?.ready !== true || hasNoPeers(facts, each),
+  );
+  if (suspect !== undefined)
+    return advice(
+      [whatFails(facts, suspect), suspect.response?.joining ?? []].flat().join(": "),
+      nextStep(network, "Investigate", { member: suspect.member.name }),
+    );
+  const needsPartners = othersOf(facts) > 0 && Quorate.status !== "True";
+  return advice(state, nextStep(network, needsPartners ? "AskPartners" : "Investigate"));
+}
+
+/** Both may recover without the user: a volume grows, or Vault fails over. */
+function diskOrSigner(facts: Facts, subject: MemberFacts): Advice | undefined {
+  const member = subject.member.name;
+  if (hasFullDisk(facts, subject))
+    return advice(`${member} has a full disk`, nextStep(facts.network, "FreeDisk", { member }));
+  const trouble = lacksSigner(subject) ? signerTrouble(facts, member, subject) : undefined;
+  return trouble === undefined
+    ? undefined
+    : advice(trouble, nextStep(facts.network, "RepairSigner", { member }));
+}
