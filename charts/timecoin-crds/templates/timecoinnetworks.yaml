@@ -6009,6 +6009,14 @@ spec:
                       description: Hash of the fields that selected that backup
                       type: string
                       maxLength: 64
+                    otherSeries:
+                      description: The series in the bucket that other networks of this chain have written
+                      x-kubernetes-list-type: atomic
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 63
                     hasData:
                       description: The members have the backup's blocks
                       type: boolean

@@ -6,6 +6,8 @@ import { dateTime, duration, type Rule, text } from "./schema-parts.ts";
 
 export const DEFAULT_BACKUP_TIMEOUT = "6h";
 export const MAX_BACKUP_MESSAGE = 1024;
+/** As many as `timed backup genesis` reports. */
+const MAX_SERIES = 100;
 
 /** The person who writes it asserts both. It is long so that nobody sets it without reading it. */
 export const STATEMENT = "OldValidatorsAreOffAndLaterBlocksAreLost";
@@ -182,6 +184,12 @@ export const RestoreStatusSchema = z
     message: backupMessage("Its state for people, and the next step"),
     backup: StoredBackupSchema.optional().describe("The backup that is restored"),
     choice: z.string().max(64).optional().describe("Hash of the fields that selected that backup"),
+    otherSeries: z
+      .array(z.string().max(63))
+      .max(MAX_SERIES)
+      .optional()
+      .describe("The series in the bucket that other networks of this chain have written")
+      .meta({ "x-kubernetes-list-type": "atomic" }),
     hasData: z.boolean().optional().describe("The members have the backup's blocks"),
   })
   .optional()

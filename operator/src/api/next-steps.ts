@@ -156,6 +156,60 @@ export const NEXT_STEPS = {
   },
 
   // spec.restore.
+  RenewRestore: {
+    meaning:
+      "Make sure that the old validators are off, and set `spec.restore.requestedAt` to the current time.",
+    guide: "incidents/restore.md#restore-from-a-bucket",
+    text: () =>
+      "make sure that the old validators are off, and set spec.restore.requestedAt to the current time",
+  },
+  AddStatement: {
+    meaning: "Add `spec.restore.statement`, if no other node runs with the validators' keys.",
+    guide: "incidents/restore.md#restore-from-a-bucket",
+    text: () => "add spec.restore.statement, if no other node runs with the validators' keys",
+  },
+  ChooseBackup: {
+    meaning: "Name another backup of this network in `spec.restore.backupId`.",
+    guide: "incidents/restore.md#restore-from-a-bucket",
+    text: (network) =>
+      `set spec.restore.backupId to another backup of this network, from ${plugin(network, `backups ${network.name}`)}`,
+  },
+  UseNewestBackup: {
+    meaning:
+      "Remove `backupId` and `lastHash` from `spec.restore`, unless the newest backup is damaged.",
+    guide: "incidents/restore.md#restore-from-a-bucket",
+    text: () => "remove backupId and lastHash from spec.restore, to use the newest verified backup",
+  },
+  GiveUpBlocks: {
+    meaning:
+      "Set `spec.restore.giveUpBlocksUntil` to `value`. The payments in those blocks are undone.",
+    guide: "incidents/restore.md#restore-from-a-bucket",
+    text: (_, { value }) =>
+      `set spec.restore.giveUpBlocksUntil to "${value}", which undoes the payments in those blocks`,
+  },
+  SetLastHash: {
+    meaning:
+      "Set `spec.restore.lastHash` to the hash of the backup's last block, from a source that you trust.",
+    guide: "incidents/restore.md#restore-from-a-bucket",
+    text: () =>
+      "set spec.restore.lastHash to the hash of the backup's last block, from a source that you trust, such as the old operator's log",
+  },
+  RepairBucket: {
+    meaning:
+      "Correct the bucket's settings or its Secret, or repair the S3 service. The operator retries by itself.",
+    guide: "guides/kubernetes/backup.md#back-up-to-a-bucket",
+    text: () => "correct the bucket's settings or its Secret, or repair the S3 service",
+  },
+  RestoreFromPartners: {
+    meaning: "Remove `spec.restore`, and fetch the chain from the other parties.",
+    guide: "guides/consortium/consortium-restore.md",
+    text: () => "remove spec.restore, and fetch the chain from your partners",
+  },
+  SetTrustedBlock: {
+    meaning: "Set `spec.consortium.trustedBlock` to a recent block that two partners confirm.",
+    guide: "guides/consortium/consortium-restore.md",
+    text: () => "set spec.consortium.trustedBlock to a recent block that two partners confirm",
+  },
 
   // A cause that the operator cannot see.
   Investigate: {
