@@ -29,6 +29,7 @@ const NODES = 4;
 const WAIT_MS = 90_000;
 /** uid and gid of the image's user: the key files must be readable for it, and for nobody else. */
 const NODE_USER = 1000;
+const HAS_STARTED = `node -e 'fetch("http://127.0.0.1:${PORTS.ops}/startupz").then((r) => process.exit(r.ok ? 0 : 1))'`;
 
 describe("the node's image", () => {
   const directory = mkdtempSync(join(tmpdir(), "timecoin-image-"));
@@ -99,8 +100,7 @@ describe("the node's image", () => {
       .withName(`timecoin-${name}-${process.pid}`)
       .withNetwork(network)
       .withNetworkAliases(name)
-      .withExposedPorts(PORTS.ops)
-      .withWaitStrategy(Wait.forHttp("/startupz", PORTS.ops).forStatusCode(200))
+      .withWaitStrategy(Wait.forSuccessfulCommand(HAS_STARTED))
       .start();
 
   const containerOf = (index: number): StartedTestContainer => {
@@ -109,7 +109,7 @@ describe("the node's image", () => {
     return container;
   };
 
-  /** Fetches the status from inside the container, because a restart changes the mapped port. */
+  /** Fetches the status from inside the container, so that the test needs no route from the host. */
   const statusOf = async (index: number): Promise<NodeStatus | undefined> => {
     const script = `fetch("http://127.0.0.1:${PORTS.ops}/status").then((r) => r.text()).then(console.log)`;
     const args = ["exec", containerOf(index).getId(), "node", "-e", script];

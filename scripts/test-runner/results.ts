@@ -76,7 +76,7 @@ function failuresOf({ name, status, message, assertionResults }: FileReport): st
   const file = relative(process.cwd(), name);
   const failed = assertionResults.filter((test) => test.status === "failed");
   if (failed.length === 0 && status === "failed")
-    return [`${file}: ${reasonIn(message) || "its worker ended early"}`];
+    return [`${file}: ${reasonIn(message) || "a hook failed, or its worker ended early"}`];
   return failed.map(
     ({ fullName, failureMessages }) =>
       `${file} > ${fullName}: ${reasonIn(failureMessages?.[0] ?? "no reason given")}`,
