@@ -186,6 +186,27 @@ it("works over TLS, and names the cause of each wrong setting", async () => {
     expect(await (await open("tls", flags, token)).backend.keys()).toMatchObject(failure(reason));
 });
 
+it("follows its CA file to a new intermediate authority, and outlasts a half-written file", async () => {
+  const old = readFileSync(at("tls.crt"), "utf8");
+  writeFileSync(at("ca.pem"), old);
+  const tls = { vaultAddress: `https://127.0.0.1:${tlsPort}`, vaultCaFile: at("ca.pem") };
+  const { backend, clock, logged } = await open("authority", tls);
+  const keysWith = (authorities: string) => {
+    writeFileSync(at("ca.pem"), authorities);
+    clock.advance(1_000);
+    return backend.keys();
+  };
+  await writeCertificate(at("root"), "DNS:root");
+  await writeCertificate(at("issuing"), "DNS:issuing", at("root"));
+  const issuing = readFileSync(at("issuing/tls.crt"), "utf8");
+  expect(await keysWith(issuing + old.slice(0, 100))).toMatchObject(OK);
+  expect(logged("ends inside a PEM block")).toBe(1);
+  expect(await keysWith(issuing)).toMatchObject(failure(/not trusted/));
+  await writeCertificate(folder.path, "IP:127.0.0.1", at("issuing"));
+  vault.signal("SIGHUP");
+  await expect.poll(() => backend.keys()).toMatchObject(OK);
+});
+
 describe("a token in a file", () => {
   async function renewedAt(token: string): Promise<number> {
     const { data } = await vault.request<{ data: { last_renewal_time?: number } }>(

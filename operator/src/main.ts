@@ -7,7 +7,7 @@ import { obeySigtermAsFirstProcess } from "@timecoin/runtime/first-process";
 import { openLevelPort } from "@timecoin/runtime/level-port";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
-import { type Endpoint, kubeEndpoint, podEndpoint } from "./kube/connection/endpoint.ts";
+import { type Endpoint, podEndpoint } from "./kube/connection/endpoint.ts";
 import { levelControlOf, operatorLogger } from "./logger.ts";
 import { ownIdentity, restartInPlace } from "./restart.ts";
 
@@ -25,8 +25,8 @@ async function findEndpoint(): Promise<Endpoint> {
   const { kubeconfig: path, context } = config;
   const ofPod = (path ?? context) === undefined ? podEndpoint(process.env) : undefined;
   if (ofPod !== undefined) return ofPod;
-  const { loadKubeConfig } = await import("./kube/connection/kubeconfig.ts");
-  return kubeEndpoint(loadKubeConfig({ path, context }));
+  const { reloadingEndpoint } = await import("./kube/connection/reloading-kubeconfig.ts");
+  return reloadingEndpoint({ path, context, log: logger });
 }
 
 async function main(): Promise<void> {

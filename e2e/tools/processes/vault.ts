@@ -1,7 +1,8 @@
 // A real Vault on loopback. It stores in files, so it can be sealed and restarted. Vault is under the Business Source
 // License: it is fetched for tests and benchmarks, and never shipped.
 
-import { rmSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { scratchFolder } from "../cluster/cache.ts";
 import { ensureCondaPrograms } from "../cluster/packages/conda-programs.ts";
@@ -27,11 +28,36 @@ export const vaultConfig = (dataPath: string, listeners: readonly object[]): str
     disable_clustering: true,
   });
 
-/** Writes a self-signed certificate for a name such as `DNS:vault`, and returns a listener's settings for it. */
-export async function writeCertificate(folder: string, name: string) {
+/** As `vaultConfig`, for a server of a Raft cluster. It elects and promotes servers sooner than by default. */
+export const raftConfig = (
+  dataPath: string,
+  listeners: readonly object[],
+  addresses: object = {},
+): string =>
+  JSON.stringify({
+    storage: {
+      raft: {
+        path: dataPath,
+        performance_multiplier: "2",
+        autopilot_reconcile_interval: "1s",
+        autopilot_update_interval: "1s",
+      },
+    },
+    listener: listeners.map((tcp) => ({ tcp })),
+    disable_mlock: true,
+    ...addresses,
+  });
+
+/**
+ * Writes a certificate for a name such as `DNS:vault`, and returns a listener's settings for it.
+ * @param issuer the folder of the certificate that signs it. Without one, the certificate is self-signed.
+ */
+export async function writeCertificate(folder: string, name: string, issuer?: string) {
+  mkdirSync(folder, { recursive: true });
+  const signing = issuer ? ["-CA", join(issuer, "tls.crt"), "-CAkey", join(issuer, "tls.key")] : [];
   const [cert, key] = [join(folder, "tls.crt"), join(folder, "tls.key")];
-  const request = `req -x509 -newkey ed25519 -nodes -days 1 -subj /CN=vault -addext subjectAltName=${name}`;
-  await run("openssl", [...request.split(" "), "-keyout", key, "-out", cert], {
+  const request = `req -x509 -newkey ed25519 -nodes -days 1 -subj /CN=${randomUUID()} -addext subjectAltName=${name}`;
+  await run("openssl", [...request.split(" "), ...signing, "-keyout", key, "-out", cert], {
     timeoutMs: 60_000,
   });
   return { tls_cert_file: cert, tls_key_file: key };
@@ -42,20 +68,19 @@ export class LocalVault extends VaultAdmin implements AsyncDisposable {
   readonly #program: string;
   #process: LoggedProgram;
 
-  private constructor(program: string, address: string, listeners: readonly object[]) {
+  private constructor(program: string, address: string, configOf: (dataPath: string) => string) {
     super(`http://${address}`);
-    const config = vaultConfig(join(this.#folder, "data"), [
-      { address, tls_disable: true },
-      ...listeners,
-    ]);
-    writeFileSync(join(this.#folder, "config.json"), config);
+    mkdirSync(join(this.#folder, "data"));
+    writeFileSync(join(this.#folder, "config.json"), configOf(join(this.#folder, "data")));
     this.#program = program;
     this.#process = this.#run();
   }
 
   /** @param listeners beside the one of `url`, which has no TLS. */
   static async start(program: string, listeners: readonly object[] = []): Promise<LocalVault> {
-    const vault = new LocalVault(program, `127.0.0.1:${await freePort()}`, listeners);
+    const address = `127.0.0.1:${await freePort()}`;
+    const all = [{ address, tls_disable: true }, ...listeners];
+    const vault = new LocalVault(program, address, (dataPath) => vaultConfig(dataPath, all));
     try {
       await vault.initialize();
       return vault;
@@ -63,6 +88,19 @@ export class LocalVault extends VaultAdmin implements AsyncDisposable {
       await vault[Symbol.asyncDispose]();
       throw error;
     }
+  }
+
+  /** A server with Raft storage, which has yet to be initialized or to join a cluster. Addresses are HOST:PORT. */
+  static ofCluster(program: string, address: string, clusterAddress: string): LocalVault {
+    const listener = { address, cluster_address: clusterAddress, tls_disable: true };
+    const addresses = { api_addr: `http://${address}`, cluster_addr: `https://${clusterAddress}` };
+    return new LocalVault(program, address, (dataPath) =>
+      raftConfig(dataPath, [listener], addresses),
+    );
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#process.signal(signal);
   }
 
   async kill(): Promise<void> {
@@ -84,6 +122,6 @@ export class LocalVault extends VaultAdmin implements AsyncDisposable {
     const args = ["server", `-config=${join(this.#folder, "config.json")}`];
     // None of this machine's Vault or cloud settings, and no metadata service is asked.
     const env = { HOME: this.#folder, AWS_EC2_METADATA_DISABLED: "true" };
-    return new LoggedProgram("vault", this.#program, args, env);
+    return new LoggedProgram(`vault-${new URL(this.url).hostname}`, this.#program, args, env);
   }
 }

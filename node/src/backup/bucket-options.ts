@@ -6,9 +6,10 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
+import { Reloading } from "@timecoin/runtime/internal/reloading";
 import { readText } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
-import { authoritiesIn, originOf } from "../adapters/http/endpoint-flags.ts";
+import { originOf, trustIn } from "../adapters/http/endpoint-flags.ts";
 import { Bucket, type BucketOptions, type Credentials } from "../adapters/s3/bucket.ts";
 import type { ReportOptions } from "./reporting.ts";
 import { Repository } from "./repository.ts";
@@ -71,14 +72,12 @@ export function openRepository(
 ): Repository {
   const genesisHash = hexOf("--genesis-hash", flags.genesisHash, 32);
   const { root, ...address } = addressOf(flags, env);
-  const credentials = (): Credentials => credentialsOf(flags.credentialsDir, env);
-  credentials();
+  const credentials = new Reloading({ read: () => credentialsOf(flags.credentialsDir, env) });
+  credentials.current();
   const bucket = new Bucket({
     ...address,
-    ...(flags.caFile === undefined
-      ? {}
-      : { ca: authoritiesIn(flags.caFile, "BUCKET_MISCONFIGURED") }),
-    credentials,
+    ...(flags.caFile === undefined ? {} : { trust: trustIn(flags.caFile, "BUCKET_MISCONFIGURED") }),
+    credentials: () => credentials.current(),
     signal,
   });
   return new Repository(bucket, root, genesisHash);

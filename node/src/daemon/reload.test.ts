@@ -65,6 +65,17 @@ it("applies log level and token, to logs that exist already, and names the rest"
   expect(lines.join()).not.toContain(SECOND);
 });
 
+it("follows the token file without a reload, and ignores a half-written token", () => {
+  const reload = started();
+  for (const text of [SECOND, "", FIRST.slice(16)]) {
+    writeFileSync(tokenFile, text);
+    const accepted = [FIRST, SECOND, text].find((each) =>
+      reload.token?.matchesHeader(`Bearer ${each}`),
+    );
+    expect(accepted).toBe(SECOND);
+  }
+});
+
 it("replaces a temporary level with the configured one", () => {
   const levels = new LevelControl({ configured: "info", log });
   levels.set({ level: "debug", durationMs: 600_000 }, "set");

@@ -1,10 +1,12 @@
 // Reloads the configuration of a running node, on SIGHUP or through the admin API. The log level,
 // the admin token and the contents of the peers file take effect at once; every other change is
 // reported and waits for the next start. An invalid configuration is logged and changes nothing.
+// A new token in the same file needs no reload.
 
 import { fail, ok, orThrow, type Result, reasonOf } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import { Reloading } from "@timecoin/runtime/internal/reloading";
 import type { LevelControl } from "@timecoin/runtime/level-control";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { valueAt } from "@timecoin/sdk/node/config-layer";
@@ -34,19 +36,21 @@ export interface ReloadOptions {
 
 export class ConfigReload {
   readonly #options: ReloadOptions;
+  /** The token at the start or at the latest reload. */
   #token: BearerToken | undefined;
+  #tokenFile: Reloading<BearerToken> | undefined;
 
   /** @throws CodedError ADMIN_TOKEN_FILE if the configured file holds no token. */
   constructor(options: ReloadOptions) {
     this.#options = options;
     const { tokenFile } = options.config.admin;
     if (tokenFile === undefined) return;
-    this.#token = orThrow(this.#read(tokenFile));
+    this.#follow(tokenFile, orThrow(this.#read(tokenFile)));
   }
 
   /** Undefined if the admin API is disabled. */
   get token(): BearerToken | undefined {
-    return this.#token;
+    return this.#tokenFile?.current();
   }
 
   reload(): Result<Reloaded> {
@@ -80,7 +84,7 @@ export class ConfigReload {
       const token = this.#read(tokenFile);
       if (!token.ok) return fail(token.code, token.reason);
       if (!token.value.isSame(this.#token)) applied.push(TOKEN);
-      this.#token = token.value;
+      this.#follow(tokenFile, token.value);
     }
     if (next.value.log.level !== log.level()) applied.push(LEVEL);
     levels.configure(next.value.log.level);
@@ -90,6 +94,12 @@ export class ConfigReload {
       path === LEVEL || (path === TOKEN && this.#token !== undefined && tokenFile !== undefined);
     const needRestart = changed.filter((path) => !isAtOnce(path));
     return ok({ applied, needRestart });
+  }
+
+  #follow(path: string, initial: BearerToken): void {
+    const read = (): BearerToken => orThrow(readToken(path));
+    this.#token = initial;
+    this.#tokenFile = new Reloading({ read, initial, log: this.#options.log });
   }
 
   /** Also warns if the file is world-readable. */

@@ -16,7 +16,7 @@ import type { BearerToken } from "./bearer-token.ts";
 
 export interface AdminAppOptions {
   readonly controls: AdminControls;
-  /** Read for each request, because a reload may change it. */
+  /** Read for each request, because its file may change. */
   readonly token: () => BearerToken;
   readonly log: Log;
   /** Handles /rpc, and reads the body itself. */

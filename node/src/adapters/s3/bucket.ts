@@ -6,8 +6,10 @@ import { createHash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
+import type { Reloading } from "@timecoin/runtime/internal/reloading";
 import { printable } from "@timecoin/runtime/pure/print";
 import { AwsV4Signer } from "aws4fetch";
+import type { Trust } from "../http/endpoint-flags.ts";
 import { type ExchangeOptions, exchange, type Reply } from "./exchange.ts";
 import { type Refusal, refusalOfNetwork, refusalOfReply, unreachable } from "./refusals.ts";
 import { errorIn, type ListedObject, pageIn } from "./s3-xml.ts";
@@ -18,7 +20,7 @@ export interface Credentials {
   readonly sessionToken?: string;
 }
 
-export interface BucketOptions extends Pick<ExchangeOptions, "ca" | "lookup"> {
+export interface BucketOptions extends Pick<ExchangeOptions, "lookup"> {
   readonly endpoint: URL;
   readonly name: string;
   readonly region: string;
@@ -26,6 +28,8 @@ export interface BucketOptions extends Pick<ExchangeOptions, "ca" | "lookup"> {
   readonly isVirtualHosted: boolean;
   /** Called for each attempt, because temporary credentials are renewed. */
   readonly credentials: () => Credentials;
+  /** In place of Node's own authorities. */
+  readonly trust?: Reloading<Trust>;
   /** Ends every request with its reason. */
   readonly signal: AbortSignal;
   /** How long a connection may be silent. 30 s by default. */
@@ -178,7 +182,7 @@ export class Bucket {
   }
 
   async #attempt<T>(call: Call<T>, credentials: Credentials): Promise<Outcome<T>> {
-    const { region, signal, ca, lookup, idleMs = 30_000 } = this.#options;
+    const { region, signal, trust, lookup, idleMs = 30_000 } = this.#options;
     const { method, body, limit = 0, expected = {} } = call;
     const [url, skewMs] = [this.#urlOf(call), this.#skewMs];
     const headers = await this.#signedHeaders(url, call, credentials);
@@ -186,7 +190,16 @@ export class Bucket {
     const into = typeof limit === "number" ? Buffer.alloc(Math.max(limit, MAX_ERROR_BYTES)) : limit;
     let reply: Reply;
     try {
-      reply = await exchange(url, { method, headers, body, signal, ca, lookup, idleMs, into });
+      reply = await exchange(url, {
+        method,
+        headers,
+        body,
+        signal,
+        lookup,
+        idleMs,
+        into,
+        ...trust?.current(),
+      });
     } catch (error) {
       return refusalOfNetwork(error);
     }

@@ -5,7 +5,8 @@ import { once } from "node:events";
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 
-export interface ExchangeOptions extends Pick<RequestOptions, "ca" | "lookup" | "signal"> {
+export interface ExchangeOptions
+  extends Pick<RequestOptions, "ca" | "allowPartialTrustChain" | "lookup" | "signal"> {
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array | undefined;

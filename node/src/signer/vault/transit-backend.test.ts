@@ -125,3 +125,20 @@ it("keeps its connection, and repeats a request that finds it closed", async () 
   expect(new Set(seen.map(({ socket }) => socket)).size).toBe(2);
   expect(seen[3]?.headers).toMatchObject({ "x-vault-token": TOKEN, "x-vault-namespace": "team/a" });
 });
+
+it.each([
+  [307, 1],
+  [500, 1],
+  [503, 3],
+])(
+  "never uses a connection again after status %d, and makes %d attempts",
+  async (status, attempts) => {
+    const sockets = new Set<unknown>();
+    const backend = await backendAt((request, response) => {
+      sockets.add(request.socket);
+      response.writeHead(status).end('{"errors":[]}');
+    });
+    for (let call = 0; call < 2; call++) expect(await backend.keys()).toMatchObject({ ok: false });
+    expect(sockets.size).toBe(2 * attempts);
+  },
+);

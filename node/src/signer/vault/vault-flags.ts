@@ -4,10 +4,10 @@
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { foreignAccess } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
-import { authoritiesIn, originOf } from "../../adapters/http/endpoint-flags.ts";
+import { originOf, trustIn } from "../../adapters/http/endpoint-flags.ts";
 import type { Log } from "../../ports.ts";
 import type { TransitOptions } from "./transit-backend.ts";
-import { readCredential } from "./vault-session.ts";
+import { followCredential } from "./vault-session.ts";
 
 const SERVICE_ACCOUNT_TOKEN = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 /** What Vault accepts as the name of a key or role. It needs no escape in a URL. */
@@ -79,12 +79,11 @@ export function vaultSettingsOf(
     keyName: nameOf("--vault-key", vaultKey),
     mount: pathOf("--vault-mount", vaultMount),
     namespace: vaultNamespace && pathOf("--vault-namespace", vaultNamespace),
-    ca: vaultCaFile === undefined ? undefined : authoritiesIn(vaultCaFile, "CLI_FILE"),
+    trust: vaultCaFile === undefined ? undefined : trustIn(vaultCaFile, "CLI_FILE", log),
     ...credentialsOf(flags),
   };
   const { credentialFile: path, login } = settings;
-  const credential = readCredential(path);
-  if (!credential.ok) throw new CodedError("CLI_FILE", credential.reason);
+  const credential = followCredential(path, log);
   if (login === undefined && (foreignAccess(path) & READABLE_BY_ALL) !== 0)
     log.warn({ path }, "the Vault token can be read by every user: chmod 600");
   if (isPlain && !LOOPBACK.test(address.hostname))
@@ -92,7 +91,7 @@ export function vaultSettingsOf(
       { address: address.origin },
       "the Vault token crosses the network unencrypted: use https",
     );
-  return settings;
+  return { ...settings, credential };
 }
 
 function credentialsOf(flags: VaultFlags): Pick<VaultSettings, "credentialFile" | "login"> {

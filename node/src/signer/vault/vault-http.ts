@@ -1,22 +1,32 @@
 // Single requests to Vault's HTTP API, on connections that stay open. A redirect is never followed,
 // so credentials go only to the configured address.
+//
+// One address can lead to several servers, and a load balancer chooses a server only for a new
+// connection. So all connections are closed when a server cannot serve: it is sealed, silent or gone.
 
+import dns from "node:dns";
 import type { Agent, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
+import type { LookupFunction } from "node:net";
 import { urlToHttpOptions } from "node:url";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { Reloading } from "@timecoin/runtime/internal/reloading";
 import * as z from "zod";
+import type { Trust } from "../../adapters/http/endpoint-flags.ts";
 
 /** A key with 20,000 versions fits. */
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 const MAX_ERROR_CHARACTERS = 200;
-/** After a silent loss of the network, each idle connection costs one timeout. */
-const POOL = { keepAlive: true, maxSockets: 8, maxFreeSockets: 2 };
+const POOL = { keepAlive: true, maxSockets: 8, maxFreeSockets: 2, autoSelectFamily: true };
+/** Enough to try each server of a usual Vault cluster. After that, the node repeats its request. */
+const MAX_ATTEMPTS = 3;
+/** The statuses of a sealed server, and of a proxy that cannot reach its server. */
+const UNAVAILABLE = new Set([502, 503, 504]);
 
 export interface VaultHttpOptions {
   readonly address: URL;
   readonly namespace?: string | undefined;
   /** In place of Node's own authorities. */
-  readonly ca?: string[] | undefined;
+  readonly trust?: Reloading<Trust> | undefined;
 }
 
 export interface VaultRequest {
@@ -41,22 +51,33 @@ export type VaultResult<T> = Result<T, "SIGNER_BACKEND">;
 
 export const failed = (reason: string): VaultResult<never> => fail("SIGNER_BACKEND", reason);
 
+interface Attempt {
+  readonly result: VaultResult<VaultResponse>;
+  /** A new connection may get a better result at once. */
+  readonly mayRepeat: boolean;
+}
+
 export class VaultHttp {
   readonly #origin: string;
   readonly #agent: Agent;
   readonly #request: (options: RequestOptions) => ClientRequest;
   readonly #target: RequestOptions;
   readonly #headers: Readonly<Record<string, string>>;
+  readonly #caFile: Reloading<Trust> | undefined;
+  #trust: Trust | undefined;
+  #disconnects = 0;
   #isClosed = false;
 
-  constructor({ address, namespace, ca }: VaultHttpOptions) {
+  constructor({ address, namespace, trust }: VaultHttpOptions) {
     // An import statement would load a WebSocket client too.
     const transport =
       address.protocol === "https:"
         ? process.getBuiltinModule("node:https")
         : process.getBuiltinModule("node:http");
     const { hostname, port } = urlToHttpOptions(address);
-    const pool = { ...POOL, ca };
+    const pool = { ...POOL, lookup: rotatingLookup(() => this.#disconnects) };
+    this.#caFile = trust;
+    this.#trust = trust?.current();
     this.#origin = address.origin;
     this.#agent = new transport.Agent(pool);
     this.#request = transport.request;
@@ -69,38 +90,25 @@ export class VaultHttp {
   }
 
   /** Any status is a success here. Never rejects, and ends by the deadline. */
-  send(request: VaultRequest): Promise<VaultResult<VaultResponse>> {
-    if (this.#isClosed) return Promise.resolve(failed("the signer is stopping"));
-    const { path, body, token, deadlineMs } = request;
-    const leftMs = Math.ceil(deadlineMs - performance.now());
-    if (leftMs <= 0) return Promise.resolve(this.#late());
-    const { promise, resolve } = Promise.withResolvers<VaultResult<VaultResponse>>();
-    const outgoing = this.#request({
-      ...this.#target,
-      method: body === undefined ? "GET" : "POST",
-      path: `/v1/${path}`,
-      headers: { ...this.#headers, ...(token && { "x-vault-token": token }) },
-    });
-    let mayRepeat = true;
-    const timer = setTimeout(() => {
-      mayRepeat = false;
-      resolve(this.#late());
-      outgoing.destroy();
-    }, leftMs);
-    const onError = (error: NodeJS.ErrnoException): void => {
-      // The server may close an idle connection just as it is used. The pool bounds the repeats.
-      const isStale = mayRepeat && outgoing.reusedSocket;
-      resolve(isStale ? this.send(request) : failed(`Vault at ${this.#origin} ${faultOf(error)}`));
-    };
-    outgoing.on("error", onError).on("response", (incoming) => {
-      mayRepeat = false;
-      textOf(incoming).then(
-        (text) => resolve(ok(responseOf(request, incoming.statusCode ?? 0, text))),
-        onError,
-      );
-    });
-    outgoing.end(body && JSON.stringify(body));
-    return promise.finally(() => clearTimeout(timer));
+  async send(request: VaultRequest): Promise<VaultResult<VaultResponse>> {
+    for (let failures = 0; ; ) {
+      if (this.#isClosed) return failed("the signer is stopping");
+      const leftMs = Math.ceil(request.deadlineMs - performance.now());
+      if (leftMs <= 0) return this.#late();
+      const disconnects = this.#disconnects;
+      const { result, mayRepeat } = await this.#attempt(request, leftMs);
+      if (result.ok && isServed(result.value)) return result;
+      // The failure of another request has closed this request's connection.
+      if (disconnects !== this.#disconnects) continue;
+      this.#disconnect();
+      failures += 1;
+      if (!mayRepeat || failures === MAX_ATTEMPTS) return result;
+    }
+  }
+
+  /** Closes the connections if the CA file has changed, because their authority may have been removed. */
+  reloadTrust(): void {
+    if (this.#caFile?.current() !== this.#trust) this.#disconnect();
   }
 
   close(): void {
@@ -108,9 +116,62 @@ export class VaultHttp {
     this.#agent.destroy();
   }
 
+  #disconnect(): void {
+    this.#disconnects += 1;
+    this.#trust = this.#caFile?.current();
+    this.#agent.destroy();
+  }
+
+  #attempt(request: VaultRequest, leftMs: number): Promise<Attempt> {
+    const { path, body, token } = request;
+    const { promise, resolve } = Promise.withResolvers<Attempt>();
+    const outgoing = this.#request({
+      ...this.#target,
+      ...this.#trust,
+      method: body === undefined ? "GET" : "POST",
+      path: `/v1/${path}`,
+      headers: { ...this.#headers, ...(token && { "x-vault-token": token }) },
+    });
+    let hasResponded = false;
+    const timer = setTimeout(() => {
+      resolve({ result: this.#late(), mayRepeat: false });
+      outgoing.destroy();
+    }, leftMs);
+    const onError = (error: NodeJS.ErrnoException): void => {
+      const result = failed(`Vault at ${this.#origin} ${faultOf(error)}`);
+      resolve({ result, mayRepeat: !hasResponded });
+    };
+    outgoing.on("error", onError).on("response", (incoming) => {
+      hasResponded = true;
+      const status = incoming.statusCode ?? 0;
+      const mayRepeat = UNAVAILABLE.has(status);
+      textOf(incoming).then(
+        (text) => resolve({ result: ok(responseOf(request, status, text)), mayRepeat }),
+        onError,
+      );
+    });
+    outgoing.end(body && JSON.stringify(body));
+    return promise.finally(() => clearTimeout(timer));
+  }
+
   #late(): VaultResult<never> {
     return failed(`Vault at ${this.#origin} does not respond in time`);
   }
+}
+
+/** A success, or a refusal that every server would give. A redirect comes from a standby server. */
+const isServed = ({ status }: VaultResponse): boolean =>
+  status < 300 || (status >= 400 && status < 500);
+
+/** If a name has several addresses, each turn starts with the next one. A resolver may always list a sealed server first. */
+function rotatingLookup(turn: () => number): LookupFunction {
+  return (hostname, options, done) =>
+    dns.lookup(hostname, { ...options, all: true }, (error, found) => {
+      if (error !== null) return done(error, []);
+      const sorted = found.toSorted((a, b) => (a.address < b.address ? -1 : 1));
+      const first = turn() % sorted.length;
+      done(null, [...sorted.slice(first), ...sorted.slice(0, first)]);
+    });
 }
 
 function textOf(incoming: IncomingMessage): Promise<string> {

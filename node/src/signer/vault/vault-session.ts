@@ -2,9 +2,10 @@
 // token is renewed in the background and stays in use until another one is there, so a signature
 // waits for a login only at the start and after a refusal.
 
-import { ok, reasonOf } from "@timecoin/protocol/types/errors";
+import { CodedError, ok, reasonOf } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import { Reloading } from "@timecoin/runtime/internal/reloading";
 import * as z from "zod";
 import type { Clock, Log, Timer } from "../../ports.ts";
 import {
@@ -17,7 +18,7 @@ import {
   type VaultResult,
 } from "./vault-http.ts";
 
-/** How often the token file and the lease are checked, and the pause after a failed login. */
+/** How often the token file, the CA file and the lease are checked, and the pause after a failed login. */
 const CHECK_MS = 1_000;
 /** Longer than a signature may wait, because Vault asks the Kubernetes API server. */
 const AUTH_TIMEOUT_MS = 10_000;
@@ -37,6 +38,7 @@ export interface KubernetesLogin {
 export interface VaultSessionOptions extends VaultHttpOptions {
   /** Holds a service account's token if there is a `login`, and otherwise a Vault token. */
   readonly credentialFile: string;
+  readonly credential: Reloading<string>;
   readonly login?: KubernetesLogin | undefined;
   readonly clock: Clock;
   readonly log: Log;
@@ -55,15 +57,20 @@ const LoginSchema = z.object({
   auth: LeaseSchema.extend({ client_token: z.string().regex(CREDENTIAL) }),
 });
 
-export function readCredential(path: string): VaultResult<string> {
+/** @throws CodedError CLI_FILE if the file holds no token at the start. */
+export function followCredential(path: string, log: Pick<Log, "warn">): Reloading<string> {
+  const read = (): string => readCredential(path);
+  return new Reloading({ read, initial: read(), log });
+}
+
+function readCredential(path: string): string {
   try {
     const text = decodeText(readPlainFile(path, MAX_CREDENTIAL_BYTES)).trim();
-    return CREDENTIAL.test(text)
-      ? ok(text)
-      : failed(`${path} must hold one token and nothing else`);
+    if (CREDENTIAL.test(text)) return text;
   } catch (cause) {
-    return failed(`${path}: ${reasonOf(cause)}`);
+    throw new CodedError("CLI_FILE", `${path}: ${reasonOf(cause)}`, { cause });
   }
+  throw new CodedError("CLI_FILE", `${path} must hold one token and nothing else`);
 }
 
 export class VaultSession {
@@ -91,7 +98,8 @@ export class VaultSession {
     if (!sent.ok || sent.value.status !== 403) return sent;
     const next = await this.#acquireBy(request.deadlineMs);
     if (!next.ok) return next;
-    if (next.value === first.value) return sent;
+    const { problem } = this.#options.credential;
+    if (next.value === first.value) return problem === undefined ? sent : failed(problem);
     return await this.#http.send({ ...request, token: next.value.value });
   }
 
@@ -104,7 +112,7 @@ export class VaultSession {
   /** A login continues after the deadline, for a later request. */
   async #acquireBy(deadlineMs: number): Promise<VaultResult<Token>> {
     const { login, address } = this.#options;
-    if (login === undefined) return this.#readToken();
+    if (login === undefined) return ok(this.#readToken());
     const { promise: late, resolve } = Promise.withResolvers<VaultResult<Token>>();
     const reason = `Vault at ${address.origin} does not respond to the login in time`;
     using _timer = setTimeout(
@@ -114,16 +122,15 @@ export class VaultSession {
     return await Promise.race([this.#sharedLogin(login), late]);
   }
 
-  #readToken(): VaultResult<Token> {
-    const read = readCredential(this.#options.credentialFile);
-    if (!read.ok) return read;
-    if (this.#token?.value !== read.value) {
+  #readToken(): Token {
+    const value = this.#options.credential.current();
+    if (this.#token?.value !== value) {
       // Its first renewal shows how long it lasts.
-      this.#token = { value: read.value, renewAtMs: 0, leaseSeconds: 0 };
+      this.#token = { value, renewAtMs: 0, leaseSeconds: 0 };
       this.#lastWarning = undefined;
       this.#options.log.info({ path: this.#options.credentialFile }, "read a new Vault token");
     }
-    return ok(this.#token);
+    return this.#token;
   }
 
   #sharedLogin(login: KubernetesLogin): Promise<VaultResult<Token>> {
@@ -140,11 +147,10 @@ export class VaultSession {
 
   async #logIn({ role, mount }: KubernetesLogin): Promise<VaultResult<Token>> {
     // The kubelet replaces this file before its token expires.
-    const jwt = readCredential(this.#options.credentialFile);
-    if (!jwt.ok) return jwt;
+    const jwt = this.#options.credential.current();
     const sent = await this.#sendAuth({
       path: `auth/${mount}/login`,
-      body: { role, jwt: jwt.value },
+      body: { role, jwt },
     });
     const toCheck = `--vault-auth-mount, that the role ${role} admits this service account and its audience, and that Vault may review tokens`;
     const body = bodyOf(sent, LoginSchema, toCheck);
@@ -158,7 +164,7 @@ export class VaultSession {
 
   #check(): void {
     this.#timer = this.#options.clock.startTimer(CHECK_MS, () => this.#check());
-    // A file may be empty while it is replaced, so a failure is reported only once a token is refused.
+    this.#http.reloadTrust();
     if (this.#options.login === undefined) this.#readToken();
     if (this.#token !== undefined && this.#nowMs() >= this.#token.renewAtMs)
       void this.#keepValid(this.#token);

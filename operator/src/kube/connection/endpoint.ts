@@ -3,10 +3,10 @@
  * for kubeconfigs, exec plugins, OIDC and rotated token files, none of which a pod needs. Its agent has no keep-alive,
  * so it is replaced, except behind a proxy.
  */
-import { readFileSync } from "node:fs";
 import type { OutgoingHttpHeaders } from "node:http";
 import { Agent, type RequestOptions } from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
+import { Reloading, readCompleteText } from "@timecoin/runtime/internal/reloading";
 import { KubeError } from "../errors.ts";
 
 export interface EndpointOptions extends RequestOptions {
@@ -22,6 +22,8 @@ export interface Endpoint {
 /** At most this many connections at once; each watch holds one. */
 const MAX_SOCKETS = 128;
 const TCP_KEEP_ALIVE_MS = 30_000;
+/** As for kubectl, an intermediate authority is enough, without its root. */
+const TRUST = { allowPartialTrustChain: true };
 
 /** The endpoint of the current context of `config`. Throws Credentials if it has no cluster. */
 export function kubeEndpoint(config: KubeConfig): Endpoint {
@@ -40,7 +42,7 @@ export function kubeEndpoint(config: KubeConfig): Endpoint {
     server,
     async requestOptions() {
       const headers: OutgoingHttpHeaders = {};
-      const options = { headers };
+      const options = { headers, ...TRUST };
       await config.applyToHTTPSOptions(options);
       // A token file that ends in a newline would make an illegal header.
       const authorization = headers["Authorization"];
@@ -63,12 +65,13 @@ export function podEndpoint(
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = environment;
   if (host === undefined) return undefined;
   const agents = new RotatingAgent();
-  const read = (file: string) => readFileSync(`${folder}/${file}`, "utf8");
+  const token = new Reloading({ read: () => readCompleteText(`${folder}/token`) });
+  const authorities = new Reloading({ read: () => readCompleteText(`${folder}/ca.crt`) });
   return {
     server: new URL(`https://${host.includes(":") ? `[${host}]` : host}:${port}`),
     async requestOptions() {
-      const headers = { Authorization: `Bearer ${read("token").trim()}` };
-      const options = { headers, ca: read("ca.crt") };
+      const headers = { Authorization: `Bearer ${token.current()}` };
+      const options = { headers, ca: authorities.current(), ...TRUST };
       return { ...options, agent: agents.agentFor(options) };
     },
   };

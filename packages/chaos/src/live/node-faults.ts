@@ -1,6 +1,7 @@
 // Injects, clears and measures faults inside the nodes through their admin API.
 
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { Reloading, readCompleteText } from "@timecoin/runtime/internal/reloading";
 import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
 import { listOf } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
@@ -42,6 +43,7 @@ export class NodeFaults {
   readonly #members: () => readonly Member[];
   readonly #urlOf: UrlOf;
   readonly #tokenFileOf: (name: string) => string;
+  readonly #tokens = new Map<string, Reloading<string>>();
 
   constructor(
     members: () => readonly Member[],
@@ -88,13 +90,20 @@ export class NodeFaults {
     return Listed.parse(await this.#call(name, { method: "GET", path: "/faults" })).faults;
   }
 
+  #tokenOf(name: string): string {
+    const read = (): string => readCompleteText(this.#tokenFileOf(name));
+    const token = this.#tokens.get(name) ?? new Reloading({ read });
+    this.#tokens.set(name, token);
+    return token.current();
+  }
+
   async #call(name: string, call: AdminCall): Promise<unknown> {
     const url = this.#urlOf(name, "admin");
     const nodeId = this.#members().find((member) => member.name === name)?.nodeId;
     if (url === undefined || nodeId === undefined)
       throw new CodedError("CHAOS_FAULT", `${name} does not run`);
     try {
-      return await callAdmin({ url, nodeId, tokenFile: this.#tokenFileOf(name) }, call);
+      return await callAdmin({ url, nodeId, token: this.#tokenOf(name) }, call);
     } catch (cause) {
       const reason = `${name}: ${call.method} ${call.path}: ${reasonOf(cause)}`;
       throw new CodedError("CHAOS_FAULT", reason, { cause });
