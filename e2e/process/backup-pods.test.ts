@@ -8,7 +8,7 @@ import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/ope
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import type { KubeObject } from "@timecoin/operator/internal/api/manifest";
 import type { TimeCoinTask } from "@timecoin/operator/internal/api/task";
-import { bucketWorkerPod } from "@timecoin/operator/internal/controllers/task/bucket-worker";
+import { bucketWorkerPod } from "@timecoin/operator/internal/controllers/task/restore/bucket-pod";
 import {
   backupPod,
   restoreCommandPod,
@@ -126,7 +126,9 @@ it("backs up, returns the genesis and the validators, and checks and restores th
       spec,
       status,
     };
-    const ended = await runPod(bucketWorkerPod(context, facts, task, { subject, isCheck, access }));
+    const ended = await runPod(
+      bucketWorkerPod({ ...context, task }, facts, { name: "a", subject, isCheck }, access),
+    );
     expect([ended.failure, ended.backup]).toEqual([undefined, backup]);
   }
   const restored = await openLevelStore({

@@ -22,6 +22,7 @@ import {
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import { ChainSaved } from "@timecoin/sdk/node/backup";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { LocalNetwork, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
@@ -70,7 +71,12 @@ it("saves the chain of a node that is down, without its sign state, and never ov
   const saved = chain("save", backup);
   expect(saved).toMatch(/^saved blocks 1 to \d+/);
   expect(readdirSync(backup).toSorted()).toEqual(["backup.json", "chain", "genesis.json"]);
-  expect(chain("save", backup)).toBe(saved);
+  const report = join(network.directory, "report.json");
+  expect(chain("save", backup, "--report-file", report, "--report-format", "json")).toBe(saved);
+  const { firstHeight, height, blockHash } = ChainSaved.parse(
+    JSON.parse(readFileSync(report, "utf8")),
+  );
+  expect(saved).toContain(`blocks ${firstHeight} to ${height}; the last has the hash ${blockHash}`);
   await signsAgain();
   expect(chain("save", backup)).toContain("holds another backup");
 });

@@ -151,7 +151,7 @@ export class FakeCluster implements NodeProbe {
       (this.tagsWithoutStop.has(imageTag(pod.spec ?? {})) &&
         podFactsOf(pod).stopHeight !== undefined);
     const newest = this.#newestRulesOf(pod);
-    const message = newest === 0 || refuses ? "" : `rules ${newest}`;
+    const message = this.#savedBy(pod) ?? (newest === 0 || refuses ? "" : `rules ${newest}`);
     const state = this.brokenTags.has(imageTag(pod.spec ?? {}))
       ? { waiting: { reason: "ImagePullBackOff", message: "not found" } }
       : {
@@ -166,6 +166,16 @@ export class FakeCluster implements NodeProbe {
       ...pod,
       status: { containerStatuses: [{ name: "timed", state, imageID }] },
     });
+  }
+
+  /** The report of `timed chain save`; undefined for another command. */
+  #savedBy({ spec, metadata }: KubeObject): string | undefined {
+    if (!JSON.stringify(spec).includes('"chain","save"')) return undefined;
+    const head = this.chainOf(metadata.labels?.[NETWORK_LABEL] ?? "")?.head;
+    return (
+      head &&
+      JSON.stringify({ firstHeight: 1, height: head.height, blockHash: toHex(head.blockHash) })
+    );
   }
 
   #newestRulesOf(pod: KubeObject): number {

@@ -448,7 +448,8 @@ spec:
                   required:
                     - height
                     - hash
-                  description: The last block of the ended chain. The successor starts from the state after it
+                  description: The last block of a Snapshot, or of the ended chain. A successor starts from the state
+                    after it
                 failure:
                   type: string
                   maxLength: 2048

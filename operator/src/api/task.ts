@@ -9,6 +9,7 @@ import { MAX_NETWORK_NAME } from "./network-spec.ts";
 import { readStatus } from "./read-status.ts";
 import { dateTime, quantity, rules, StoredObjectSchema, text, unchanged } from "./schema-parts.ts";
 import { memberNames, TaskAction } from "./task-permit.ts";
+import { traitsOf } from "./task-traits.ts";
 import { MIN_STORAGE } from "./template-spec.ts";
 
 export const TASK_KIND = "TimeCoinTask";
@@ -214,7 +215,9 @@ export const TaskStatusSchema = z
         height: z.int().min(1).describe("Its height"),
         hash: z.string().max(64).describe("Its hash"),
       })
-      .describe("The last block of the ended chain. The successor starts from the state after it"),
+      .describe(
+        "The last block of a Snapshot, or of the ended chain. A successor starts from the state after it",
+      ),
     failure: z
       .string()
       .max(2048)
@@ -268,8 +271,6 @@ export function finalStatusOf(object: unknown): TaskStatus | undefined {
   return faults === "" && status.completionTime !== undefined ? status : undefined;
 }
 
-/**
- * Whether the plan with this hash may be carried out. A rotation, a backup and a move lose nothing, so they need no approval.
- */
-export const isApproved = ({ action, approvedPlan }: TaskSpec, planHash: string): boolean =>
-  ["RotateKey", "Snapshot", "Move"].includes(action) || approvedPlan === planHash;
+/** Whether the plan with this hash may be carried out. */
+export const isApproved = (spec: TaskSpec, planHash: string): boolean =>
+  !traitsOf(spec).needsApproval || spec.approvedPlan === planHash;

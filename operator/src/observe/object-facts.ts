@@ -184,7 +184,8 @@ export const workerFactsOf = (pods: Iterable<KubeObject>): readonly WorkerFacts[
     const message = hasPassed
       ? textIn(end, "message").trim().slice(0, MAX_MESSAGE_CHARS)
       : noNode || checkFailure(pod, state) || waiting;
-    const outcome = { hasPassed, hasFailed, message };
+    const isPending = !hasPassed && !hasFailed && !("running" in state);
+    const outcome = { hasPassed, hasFailed, isPending, message };
     return [{ name, uid, task, isOnClaim, createdAtMs, deleting, ...outcome, ...bindingOf(pod) }];
   });
 

@@ -8,6 +8,7 @@ import type { Logger } from "pino";
 import { parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { holderOf } from "../api/reservation.ts";
 import { parseTask, type TimeCoinTask } from "../api/task.ts";
+import { traitsOf } from "../api/task-traits.ts";
 import {
   BUCKET_LABEL,
   FAUCET_LABEL,
@@ -25,7 +26,6 @@ import { Reflector } from "../kube/controller/reflector.ts";
 import { ObjectStore } from "../kube/controller/store.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
-import type { KubeObject } from "../kube/types.ts";
 import { objectIn, textIn } from "./object-facts.ts";
 import { isRestored } from "./task/run-record.ts";
 
@@ -179,7 +179,7 @@ export const tasksOn = (reflectors: Reflectors, key: string): readonly TimeCoinT
     .filter((object) => taskKey(object).includes(key) && !isRestored(object))
     .flatMap((object) => parseTask(object) ?? [])
     .filter((task) => "spec" in task)
-    .filter(({ spec }) => spec.action !== "Backup");
+    .filter(({ spec }) => traitsOf(spec).needsPermit);
 
 /** The objects of one kind that belong to a network, by name, without those of its signers. */
 export function childrenOf(

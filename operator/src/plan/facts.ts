@@ -191,6 +191,8 @@ export interface WorkerFacts extends Omit<CheckFacts, "failure"> {
   readonly createdAtMs: number;
   readonly deleting: boolean;
   readonly hasFailed: boolean;
+  /** Its command has not started. */
+  readonly isPending?: boolean;
   /** What it has reported, or what it waits for; "" while it runs. */
   readonly message: string;
 }

@@ -2,12 +2,15 @@
 // operator runs all but `allocations` for a TimeCoinTask.
 
 import { writeFileSync } from "node:fs";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { ChainSaved } from "@timecoin/sdk/node/backup";
 import { type Command, Option } from "commander";
 import { addPruneCommand } from "../disk/prune-command.ts";
 import { readGenesis } from "../genesis-file.ts";
 import {
   type ChainCopyOptions,
   checkBackup,
+  describeChain,
   dropChain,
   restoreChain,
   saveChain,
@@ -16,13 +19,37 @@ import {
 import { lastAllocations, readLastState } from "./last-state.ts";
 import { type MoveOptions, moveData } from "./move-data.ts";
 
+/** The line to print. `report` replaces that line in the report file. */
+type Outcome = string | { readonly text: string; readonly report: string };
+
 const reporting =
-  <Options>(action: (options: Options) => Promise<string>) =>
+  <Options>(action: (options: Options) => Promise<Outcome>) =>
   async (options: Options & { readonly reportFile?: string }): Promise<void> => {
-    const text = `${await action(options)}\n`;
-    process.stdout.write(text);
-    if (options.reportFile !== undefined) writeFileSync(options.reportFile, text);
+    const outcome = await action(options);
+    const { text, report } =
+      typeof outcome === "string" ? { text: outcome, report: outcome } : outcome;
+    process.stdout.write(`${text}\n`);
+    if (options.reportFile !== undefined) writeFileSync(options.reportFile, `${report}\n`);
   };
+
+const reportFormatOption = (): Option =>
+  new Option(
+    "--report-format <format>",
+    "the format of the report file. Also read from TIMED_REPORT_FORMAT",
+  )
+    .choices(["text", "json"])
+    .default("text")
+    .env("TIMED_REPORT_FORMAT");
+
+async function saveAndReport(
+  options: ChainCopyOptions & { readonly reportFormat?: string },
+): Promise<Outcome> {
+  const saved = await saveChain(options);
+  const text = `saved ${describeChain(saved)}`;
+  const { height, blockHash } = saved.head;
+  const result: ChainSaved = { firstHeight: saved.base, height, blockHash: toHex(blockHash) };
+  return options.reportFormat === "json" ? { text, report: JSON.stringify(result) } : text;
+}
 
 /** Adds `chain`; errors are CodedErrors for the caller to print. */
 export function addChainCommands(program: Command): void {
@@ -31,7 +58,7 @@ export function addChainCommands(program: Command): void {
     .description(
       "back up, replace or move the chain of a stopped node; its sign state is not changed",
     );
-  const add = (name: string, description: string, action: typeof saveChain) =>
+  const add = (name: string, description: string, action: typeof saveAndReport) =>
     chain
       .command(name)
       .description(description)
@@ -41,8 +68,8 @@ export function addChainCommands(program: Command): void {
   const save = add(
     "save",
     "copy the chain into a backup, and check the copy for damage",
-    saveChain,
-  );
+    saveAndReport,
+  ).addOption(reportFormatOption());
   const check = add(
     "check",
     "verify a backup against the genesis without changing anything",

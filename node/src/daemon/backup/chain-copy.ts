@@ -70,7 +70,7 @@ const provenBy =
   };
 
 /**
- * Creates the backup and describes it. An existing backup is never replaced; one with the same head
+ * Creates the backup and returns its blocks. An existing backup is never replaced; one with the same head
  * counts as success.
  * @throws CodedError BACKUP_REFUSED, DATA_DIR_*, FORMAT_VERSION, NODE_HALTED, GENESIS_INVALID,
  * STORE_*.
@@ -79,14 +79,15 @@ export async function saveChain({
   dataDir,
   genesisFile,
   backup,
-}: ChainCopyOptions): Promise<string> {
+}: ChainCopyOptions): Promise<Audited> {
   requireDataDir(dataDir);
   const [from, to] = [chainDirectory(dataDir), chainDirectory(backup)];
   return await whileDown(dataDir, async () => {
     checkBackupFormat(backup);
     if (existsSync(to)) {
-      const there = await checked(to, genesisFile);
-      if (there === (await checked(from, genesisFile))) return `saved ${there}`;
+      const existing = await audited(to, genesisFile);
+      const there = describeChain(existing);
+      if (there === describeChain(await audited(from, genesisFile))) return existing;
       throw new CodedError("BACKUP_REFUSED", `${backup} holds another backup, with ${there}`);
     }
     const blocks = await copyChecked(from, restoringName(to), { genesisFile });
@@ -95,7 +96,7 @@ export async function saveChain({
     rmSync(manifest, { force: true });
     writeNewFile(manifest, `${JSON.stringify({ type: STORED_FORMATS.backup })}\n`, 0o644);
     moveTo(restoringName(to), to);
-    return `saved ${blocks}`;
+    return blocks;
   });
 }
 
@@ -176,7 +177,7 @@ export async function checkBackup(options: ChainCopyOptions): Promise<string> {
       linkOrCopy,
     );
     removeCopy(view);
-    return `checked ${blocks}`;
+    return `checked ${describeChain(blocks)}`;
   });
 }
 
@@ -250,7 +251,7 @@ async function copyChecked(
   to: string,
   { genesisFile, check }: { readonly genesisFile: string; readonly check?: ChainCheck },
   copy = copyDurably,
-): Promise<string> {
+): Promise<Audited> {
   try {
     // LevelDB's text log may be a large sparse file.
     const files = readdirSync(from).filter((file) => !file.startsWith("LOG"));
@@ -258,7 +259,7 @@ async function copyChecked(
     mkdirSync(to, { recursive: true });
     for (const file of files) copy(join(from, file), join(to, file));
     systemDisk.syncDirectory(to);
-    return describeChain(await audited(to, genesisFile, check));
+    return await audited(to, genesisFile, check);
   } catch (cause) {
     removeCopy(to);
     if (cause instanceof CodedError && cause.code === "STORE_VERSION")
@@ -307,6 +308,3 @@ export async function audited(
 
 export const describeChain = ({ head, base }: Audited): string =>
   `blocks ${base} to ${head.height}; the last has the hash ${toHex(head.blockHash)}`;
-
-const checked = async (directory: string, genesisFile: string): Promise<string> =>
-  describeChain(await audited(directory, genesisFile));

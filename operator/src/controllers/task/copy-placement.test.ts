@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { healthyFacts } from "../../../test/facts-fixture.ts";
 import type { TimeCoinTask } from "../../api/task.ts";
 import type { BuildContext } from "../../desired/context.ts";
-import { bucketWorkerPod } from "./bucket-worker.ts";
+import { bucketWorkerPod } from "./restore/bucket-pod.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const APART = {
@@ -28,9 +28,9 @@ function podsOf(member: string | undefined) {
     status: {},
   };
   const context = { network: facts.network } as unknown as BuildContext;
-  const work = { isCheck: false, access: { bucket, hasCa: false } };
+  const access = { bucket, hasCa: false };
   return facts.members.map((subject) =>
-    bucketWorkerPod(context, facts, task, { ...work, subject }),
+    bucketWorkerPod({ ...context, task }, facts, { name: "a", subject, isCheck: false }, access),
   );
 }
 

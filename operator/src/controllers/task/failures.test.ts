@@ -116,6 +116,10 @@ describe("a backup", () => {
   it.each<[string, () => Promise<unknown>]>([
     ["the disk is full", () => tasks.failWorker()],
     ["did not start", neverStarts],
+    [
+      "its result has no block hash",
+      () => tasks.stopWorker({ terminated: { exitCode: 0, message: "saved 9 blocks" } }),
+    ],
     ["the chain needs val-2", () => tasks.stopWorker(RUNS).then(stopChain)],
     ["403 Forbidden", isRefusedOnce],
   ])("gives up, and its member starts again: %s", async (text, injectFault) => {
@@ -226,7 +230,7 @@ describe("while a task has stopped its member", () => {
   });
 });
 
-it("a backup notes its last hash on its claim, and a restore demands that hash", async () => {
+it("a backup notes the last hash of an older image, and a restore demands that hash", async () => {
   const hash = "ab".repeat(32);
   tasks.apply(SNAPSHOT);
   const message = `saved blocks 5 to 9; the last has the hash ${hash}`;

@@ -9,7 +9,7 @@ import {
 } from "../../../test/facts-fixture.ts";
 import type { Facts, ResponseFacts } from "../../plan/facts.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
-import { recoveryOf } from "./recovery-plan.ts";
+import { recoveryOf } from "./recover-quorum/plan.ts";
 
 /** A chain that is halted, with one full node. Its first `lost` validators have no sign states. */
 function chainState(replicas: number, lost: number): Facts {

@@ -14,6 +14,8 @@ export interface TaskState {
 export const waiting = (message: string): TaskState => ({ reason: "Waiting", message });
 export const unsafe = (message: string): TaskState => ({ reason: "Unsafe", message });
 export const refused = (message: string): TaskState => ({ reason: "Refused", message });
+/** The task goes on once the cause is removed. */
+export const failed = (message: string): TaskState => ({ reason: "Failed", message });
 export const running = (message: string, fields: TaskStatus = {}): TaskState => ({
   reason: "Running",
   message,

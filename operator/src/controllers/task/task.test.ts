@@ -70,9 +70,12 @@ describe("a task", () => {
     expect(JSON.stringify(worker())).not.toContain("secret");
     await tasks.finish();
     await bench.converge();
-    expect(
-      bench.object("PersistentVolumeClaim", "saved")?.metadata.ownerReferences,
-    ).toBeUndefined();
+    const { ownerReferences, annotations } =
+      bench.object("PersistentVolumeClaim", "saved")?.metadata ?? {};
+    expect(ownerReferences).toBeUndefined();
+    expect(tasks.status().lastBlock).toMatchObject({
+      hash: annotations?.["timecoin.dev/last-hash"],
+    });
     expect(bench.object("PodDisruptionBudget", "demo-validators")?.spec?.["minAvailable"]).toBe(3);
     const writes = bench.writes;
     await tasks.turns(3);

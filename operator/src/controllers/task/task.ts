@@ -12,11 +12,11 @@ import {
   isApproved,
   parseTask,
   TASK_KIND,
-  type TaskSpec,
   type TaskStatus,
   TaskStatusSchema,
   type TimeCoinTask,
 } from "../../api/task.ts";
+import { traitsOf } from "../../api/task-traits.ts";
 import { intentHash } from "../../desired/intent-hash.ts";
 import { BUCKET_LABEL } from "../../desired/labels.ts";
 import type { Reconcile, Source } from "../../kube/controller/controller.ts";
@@ -33,8 +33,7 @@ import type { Facts } from "../../plan/facts.ts";
 import { withLastingSuspension } from "../../plan/lifecycle/lifecycle.ts";
 import { whyNotAdopted } from "../../plan/permits/tasks.ts";
 import { applyStatus } from "../shared/apply-status.ts";
-import type { NetworkView } from "../shared/build.ts";
-import { build } from "../shared/build.ts";
+import { build, contextOf } from "../shared/build.ts";
 import { keepFinalStatus } from "../shared/final-status.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import {
@@ -43,14 +42,13 @@ import {
   RESTORED_WITHOUT_RESULT,
   recordedStatus,
 } from "../shared/run-record.ts";
-import { perform } from "./acts.ts";
-import { BACKUP_FOLLOW_MS, backupState } from "./backup-task.ts";
-import { nextBucketStep } from "./bucket-restore.ts";
-import { type Findings, findingsOf } from "./findings.ts";
-import { nextMoveStep } from "./move-steps.ts";
-import { proposalOf } from "./proposal.ts";
+import type { ActionModule, TaskContext, TaskInput } from "./action.ts";
+import { BACKUP_FOLLOW_MS, backupState } from "./backup.ts";
+import { moduleOf } from "./dispatch.ts";
+import { startJob } from "./jobs.ts";
 import {
   aborted,
+  failed,
   isOver,
   refused,
   running,
@@ -59,8 +57,6 @@ import {
   taskKstatus,
   waiting,
 } from "./states.ts";
-import { nextStep, type TaskInput } from "./steps.ts";
-import { nextSuccessorStep } from "./successor-steps.ts";
 
 const FOLLOW_MS = 1_000;
 /** An approval may take days, and triggers a reconcile at once. */
@@ -115,7 +111,7 @@ export function taskReconcile(given: ReconcileOptions): Reconcile {
       recordEvent(options, object, task.status, state);
     }
     if (isOver(state)) return {};
-    if ("spec" in task && task.spec.action === "Backup")
+    if ("spec" in task && !traitsOf(task.spec).needsPermit)
       return { requeueAfterMs: BACKUP_FOLLOW_MS };
     return { requeueAfterMs: status.startTime === undefined ? PENDING_MS : FOLLOW_MS };
   };
@@ -160,17 +156,19 @@ async function stateOf(
   const network = withLastingSuspension(parsed.network);
   const view = build(options, await observe(options, network, "Everything"));
   const { facts } = view;
-  if (spec.action === "Backup") return await backupState(options, view, task);
+  const module = moduleOf(spec);
+  if (module === undefined) return await backupState(options, view, task);
   if (facts.genesis.state !== "Present") return waits(`network ${name} has no usable genesis`);
   const genesisHash = facts.genesis.genesis.hash;
-  const findings = await findingsOf(options, view, task);
+  const context = { ...contextOf(options, view), options, view, task };
+  const findings = await module.read(context);
   const { plan, startTime } = status;
   if (startTime === undefined || plan === undefined)
-    return stateBeforeStart(facts, task, { findings, genesisHash });
+    return stateBeforeStart(facts, task, module, { findings, genesisHash });
   if (plan.genesisHash !== genesisHash) return refused(`network ${name} runs another chain now`);
   if (!hasPermit(facts.network, task) || facts.network.spec.paused)
     return running(`it waits for its permit: ${whyNoPermit(facts, task)}`);
-  return await takeStep(options, view, { facts, task, plan, findings }, regarding);
+  return await takeStep(context, module, { facts, task, plan, findings }, regarding);
 }
 
 const hasPermit = ({ status }: TimeCoinNetwork, { uid }: TimeCoinTask) => status.task?.uid === uid;
@@ -189,9 +187,10 @@ function whyNoPermit(facts: Facts, task: TimeCoinTask): string {
 function stateBeforeStart(
   facts: Facts,
   task: TimeCoinTask,
-  { findings, genesisHash }: { readonly findings: Findings; readonly genesisHash: string },
+  module: ActionModule,
+  { findings, genesisHash }: { readonly findings: object; readonly genesisHash: string },
 ): TaskState {
-  const proposal = proposalOf(facts, task.spec, findings);
+  const proposal = module.plan({ facts, spec: task.spec, findings });
   if ("reason" in proposal) return proposal;
   const plan = { genesisHash, ...proposal };
   // The UID is included, so that an approval copied to another task is invalid.
@@ -208,49 +207,33 @@ function stateBeforeStart(
   return running(plan.steps.join(" "), {
     ...fields,
     startTime: rfc3339(facts.nowMs),
-    step: firstStep(task.spec),
+    step: module.prepares?.(task.spec) === true ? "Preparing" : "Stopping",
   });
 }
 
-const firstStep = ({ action, source, backup, successor }: TaskSpec) =>
-  action === "RotateKey" || source === "Bucket" || backup !== undefined || successor !== undefined
-    ? "Preparing"
-    : "Stopping";
-
 async function takeStep(
-  options: ReconcileOptions,
-  view: NetworkView,
+  context: TaskContext,
+  module: ActionModule,
   input: TaskInput,
   regarding: KubeObject,
 ): Promise<TaskState> {
-  const { task, plan } = input;
-  const [asked, planned] = [task.spec.successor, plan.successor];
-  const usual = task.spec.source === "Bucket" ? nextBucketStep : nextStep;
-  const next = task.spec.action === "Move" ? nextMoveStep : usual;
-  const { act, ...state } =
-    asked && planned ? nextSuccessorStep({ ...input, asked, planned }) : next(input);
+  const { options, task } = context;
+  const { act, ...state } = module.next(input);
   if (act === undefined) return state;
-  const { kind } = act.kind === "Move" ? act.move : act;
-  const what = `${kind} of task ${task.namespace}/${task.name}`;
+  const { kind: reason } = act;
+  const what = `${reason} of task ${task.namespace}/${task.name}`;
   try {
     const note = await options.backoff.run({ what, intent: task.uid, maxPauseMs: RETRY_MS }, () =>
-      perform(options, view, task, act),
+      "job" in act ? startJob(context, module, act.job, input.findings) : act.perform(context),
     );
     if (note !== undefined)
-      options.events.record({
-        regarding,
-        type: "Normal",
-        reason: kind,
-        action: "RunTask",
-        note,
-      });
+      options.events.record({ regarding, type: "Normal", reason, action: "RunTask", note });
     return state;
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    if (task.spec.action === "Snapshot" && act.kind === "StartWorker")
-      return aborted(describeRefusal(error));
-    const message = `${describeRefusal(error)}. It will be retried. To give up, delete task ${task.name}`;
-    return { reason: "Failed", message };
+    const cause = describeRefusal(error);
+    if ("job" in act && traitsOf(task.spec).onlyReads) return aborted(cause);
+    return failed(`${cause}. It will be retried. To give up, delete task ${task.name}`);
   }
 }
 

@@ -2,24 +2,18 @@
  * The pods that use the bucket and no member's claim. They mount no key and no scratch space, and no budget counts
  * them, so they delay no rollout and no drain.
  */
-import type { JsonObject, Manifest, OwnerReference } from "../../api/manifest.ts";
-import { API_VERSION, ownerOf } from "../../api/network.ts";
-import { TASK_KIND } from "../../api/task.ts";
+
+import type { Manifest } from "../../api/manifest.ts";
+import { ownerOf } from "../../api/network.ts";
 import type { BuildContext, GenesisFacts } from "../context.ts";
 import { ATTEMPT_ANNOTATION, MEMBERS_ANNOTATION, NOT_BACKED_UP } from "../labels.ts";
 import { CONFIG_FOLDER } from "../member/paths.ts";
-import { CONTAINER_SECURITY, podBasics } from "../member/pod-template.ts";
 import { portsOf } from "../ports.ts";
 import { resourcesBeside } from "../resources-beside.ts";
+import { configMount, oneShotPod, type PodParts, taskOwner } from "../task/one-shot-pod.ts";
 import { imageOf, pinned, pinnedImageOf } from "../upgrade/member-image.ts";
 import { withoutEmpty } from "../without-empty.ts";
-import {
-  type BucketAccess,
-  bucketArgs,
-  bucketPodMetadata,
-  CREDENTIALS_MOUNT,
-  credentialsVolume,
-} from "./bucket.ts";
+import { type BucketAccess, bucketArgs, bucketPodMetadata, credentialsMount } from "./bucket.ts";
 import { formatSavedMembers } from "./saved-members.ts";
 
 export const BUCKET_CONTAINER = "timed";
@@ -56,66 +50,33 @@ export const tokenSecret = (
   data: { [TOKEN_KEY]: btoa(token) },
 });
 
-interface PodParts {
-  readonly name: string;
-  readonly owner: OwnerReference;
-  readonly access: BucketAccess;
-  readonly image: string;
-  readonly args: readonly string[];
-  readonly annotations?: Readonly<Record<string, string>>;
-  /** The sources of a projected volume at CONFIG_FOLDER. */
-  readonly files?: readonly JsonObject[];
-}
-
-function bucketPod(context: BuildContext, parts: PodParts): Manifest {
+function bucketPod(
+  context: BuildContext,
+  { bucket }: BucketAccess,
+  parts: Omit<PodParts, "resources">,
+): Manifest {
   const { network } = context;
-  const { name, owner, access, image, args, files: sources } = parts;
   const { labels, annotations } = bucketPodMetadata(network);
-  const { scheduling } = network.spec.template;
-  const { nodeSelector, tolerations, affinity } = scheduling;
-  const container = {
-    name: BUCKET_CONTAINER,
-    image,
-    imagePullPolicy: network.spec.image.pullPolicy,
-    args,
-    env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${HEAP_MIB}` }],
+  const { nodeSelector, tolerations, affinity } = network.spec.template.scheduling;
+  return oneShotPod(context, {
+    ...parts,
+    labels: { ...labels, ...NOT_BACKED_UP },
+    annotations: { ...annotations, ...parts.annotations },
     resources: resourcesBeside(network.spec, { requests: REQUESTS, memoryLimit: MEMORY_LIMIT }),
-    securityContext: CONTAINER_SECURITY,
-    terminationMessagePolicy: "FallbackToLogsOnError",
-    volumeMounts: [
-      CREDENTIALS_MOUNT,
-      ...(sources ? [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }] : []),
-    ],
-  };
-  return {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: {
-      name,
-      namespace: network.namespace,
-      labels: { ...labels, ...NOT_BACKED_UP },
-      annotations: { ...annotations, ...parts.annotations },
-      ownerReferences: [owner],
-    },
+    mounts: [credentialsMount(bucket), ...(parts.mounts ?? [])],
+    container: { env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${HEAP_MIB}` }] },
     spec: {
-      ...podBasics(context),
       // It runs where the members may run. It lacks their priority, so that they can preempt it.
       ...withoutEmpty({
         nodeSelector,
         tolerations,
         affinity: { nodeAffinity: affinity?.nodeAffinity },
       }),
-      restartPolicy: "Never",
       // Its deletion then needs no kubelet, so a pod on a dead worker does not keep its name from the next one. The
       // commands may be killed at any point, and may overlap (docs/design/backups.md#buckets).
       terminationGracePeriodSeconds: 0,
-      containers: [container],
-      volumes: [
-        credentialsVolume(access.bucket),
-        ...(sources ? [{ name: "etc", projected: { defaultMode: 0o440, sources } }] : []),
-      ],
     },
-  };
+  });
 }
 
 export interface Upload {
@@ -135,11 +96,9 @@ export function backupPod(context: BuildContext, upload: Upload): Manifest {
   const host = source.address.includes(":") ? `[${source.address}]` : source.address;
   const fieldRef = { fieldPath: `metadata.annotations['${MEMBERS_ANNOTATION}']` };
   const items = [{ key: TOKEN_KEY, path: TOKEN_KEY }];
-  const { name, uid } = task;
-  return bucketPod(context, {
+  return bucketPod(context, access, {
     name: backupPodName(network.name),
-    owner: { apiVersion: API_VERSION, kind: TASK_KIND, name, uid, controller: true },
-    access,
+    owner: taskOwner(task),
     image: pinnedImageOf(network, source.member),
     args: [
       ...bucketArgs("create", access, genesis.hash),
@@ -153,9 +112,11 @@ export function backupPod(context: BuildContext, upload: Upload): Manifest {
       [ATTEMPT_ANNOTATION]: `${attempt}`,
       [MEMBERS_ANNOTATION]: formatSavedMembers(genesis),
     },
-    files: [
-      { secret: { name: tokenName(network.name, source.nodeID), items } },
-      { downwardAPI: { items: [{ path: MEMBERS_FILE, fieldRef }] } },
+    mounts: [
+      configMount(
+        { secret: { name: tokenName(network.name, source.nodeID), items } },
+        { downwardAPI: { items: [{ path: MEMBERS_FILE, fieldRef }] } },
+      ),
     ],
   });
 }
@@ -173,10 +134,9 @@ export function restoreCommandPod(
   { name, command, flags }: RestoreCommand,
 ): Manifest {
   const { network } = context;
-  return bucketPod(context, {
+  return bucketPod(context, access, {
     name,
     owner: ownerOf(network),
-    access,
     image: pinned(network, imageOf(network, "restore")),
     args: [...bucketArgs(command, access, network.spec.expectedGenesisHash ?? ""), ...flags],
   });

@@ -2,14 +2,16 @@
  * What a pod needs to reach the bucket: the flags of `timed backup`, the credentials, and a NetworkPolicy. Credentials
  * are files of a volume, and never an argument or a variable. Only the known keys of their Secret are mounted.
  */
+
 import type { BucketSpec } from "../../api/backup-spec.ts";
-import type { JsonObject, Manifest } from "../../api/manifest.ts";
+import type { Manifest } from "../../api/manifest.ts";
 import { DNS_RULES, needsEgressRules, tcp } from "../access/network-policy.ts";
 import { type BuildContext, ownedUnless } from "../context.ts";
 import { withIntentHash } from "../intent-hash.ts";
 import { BUCKET_LABEL, NETWORK_LABEL, networkLabels, networkSelector } from "../labels.ts";
 import { portsOf } from "../ports.ts";
 import { jobMetadata, NATIVE_SIDECAR, NO_SIDECAR } from "../task/job-metadata.ts";
+import { type Mount, REPORT_FILE } from "../task/one-shot-pod.ts";
 
 type Network = BuildContext["network"];
 
@@ -17,8 +19,6 @@ export const CREDENTIAL_KEYS = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"] as
 export const CA_KEY = "ca.crt";
 const MOUNTED_KEYS = [...CREDENTIAL_KEYS, "AWS_SESSION_TOKEN", CA_KEY];
 const CREDENTIALS_FOLDER = "/etc/bucket";
-/** The kubelet copies this file into the pod's status. */
-const REPORT_FILE = "/dev/termination-log";
 
 /** A bucket whose Secret is usable. */
 export interface BucketAccess {
@@ -60,16 +60,18 @@ export function bucketArgs(
   ];
 }
 
-export const CREDENTIALS_MOUNT = { name: "bucket", mountPath: CREDENTIALS_FOLDER, readOnly: true };
-
 /** It is optional because two of its keys are. The operator checks the others before it creates a pod. */
-export const credentialsVolume = ({ secretRef }: BucketSpec): JsonObject => ({
-  name: CREDENTIALS_MOUNT.name,
-  secret: {
-    secretName: secretRef.name,
-    defaultMode: 0o440,
-    optional: true,
-    items: MOUNTED_KEYS.map((key) => ({ key, path: key })),
+export const credentialsMount = ({ secretRef }: BucketSpec): Mount => ({
+  name: "bucket",
+  mountPath: CREDENTIALS_FOLDER,
+  readOnly: true,
+  source: {
+    secret: {
+      secretName: secretRef.name,
+      defaultMode: 0o440,
+      optional: true,
+      items: MOUNTED_KEYS.map((key) => ({ key, path: key })),
+    },
   },
 });
 

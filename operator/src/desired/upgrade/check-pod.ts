@@ -3,10 +3,12 @@
  * port. It has no role label either, so no disruption budget counts it. An image with rule changes reports its newest
  * version as the termination message.
  */
+
 import { stringify } from "yaml";
 import type { Manifest } from "../../api/manifest.ts";
+import { ownerOf } from "../../api/network.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
-import { type BuildContext, ownedUnless } from "../context.ts";
+import type { BuildContext } from "../context.ts";
 import { intentHash } from "../intent-hash.ts";
 import { CHECK_LABEL, CONFIG_ANNOTATION, networkLabels } from "../labels.ts";
 import { templateOf } from "../member/member-template.ts";
@@ -17,9 +19,10 @@ import {
   GENESIS_FILE,
   NODE_KEY,
 } from "../member/paths.ts";
-import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "../member/pod-template.ts";
+import { CONFIG_SOURCE } from "../member/pod-template.ts";
 import type { Member } from "../names.ts";
 import { jobMetadata, NO_SIDECAR } from "../task/job-metadata.ts";
+import { CHECK_REQUESTS, oneShotPod } from "../task/one-shot-pod.ts";
 import { imageName, pinned, STOP_FLAG } from "./member-image.ts";
 
 export interface Check {
@@ -65,9 +68,6 @@ export const FIRST_CONFIG = stringify({
   keys: { nodeKeyFile: NODE_KEY },
 });
 
-/** Small, so that the pod fits on a worker that the members have filled. */
-export const CHECK_REQUESTS = { cpu: "10m", memory: "16Mi" };
-
 export function checkPod(context: BuildContext, check: Check, config: string): Manifest {
   const { network } = context;
   const { image } = network.spec;
@@ -75,46 +75,22 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
   const metadata = jobMetadata(network.spec, ofMember, NO_SIDECAR);
   const { nodeSelector, tolerations } = scheduling;
   const { stop } = check;
-  const container = {
+  return oneShotPod(context, {
+    name: checkName(network, check),
+    owner: ownerOf(network),
+    labels: { ...metadata.labels, ...networkLabels(network.name), [CHECK_LABEL]: "image" },
+    annotations: { ...metadata.annotations, [CONFIG_ANNOTATION]: config },
     image: check.image ?? pinned(network, stop?.image ?? imageName(image)),
-    imagePullPolicy: image.pullPolicy,
     resources: { requests: CHECK_REQUESTS, limits: resources.limits },
-    securityContext: CONTAINER_SECURITY,
-  };
-  return {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: {
-      name: checkName(network, check),
-      namespace: network.namespace,
-      labels: { ...metadata.labels, ...networkLabels(network.name), [CHECK_LABEL]: "image" },
-      annotations: { ...metadata.annotations, [CONFIG_ANNOTATION]: config },
-      ...ownedUnless(false, context),
-    },
+    ...(checksSigner(network.spec, check) && {
+      init: { name: SIGNER_CHECK, args: ["help", "signer"] },
+    }),
+    args: ["config", "--config", CONFIG_FILE, ...(stop ? [`${STOP_FLAG}${stop.height}`] : [])],
+    mounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true, source: CONFIG_SOURCE }],
     spec: {
-      ...podBasics(context),
       ...(check.worker === "" ? { nodeSelector } : { nodeName: check.worker }),
       tolerations,
-      restartPolicy: "Never",
       activeDeadlineSeconds: 600,
-      ...(checksSigner(network.spec, check) && {
-        initContainers: [{ name: SIGNER_CHECK, ...container, args: ["help", "signer"] }],
-      }),
-      containers: [
-        {
-          name: "timed",
-          ...container,
-          args: [
-            "config",
-            "--config",
-            CONFIG_FILE,
-            ...(stop ? [`${STOP_FLAG}${stop.height}`] : []),
-          ],
-          terminationMessagePolicy: "FallbackToLogsOnError",
-          volumeMounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }],
-        },
-      ],
-      volumes: [{ name: "etc", ...CONFIG_SOURCE }],
     },
-  };
+  });
 }

@@ -9,10 +9,10 @@ import { isFenced } from "../../api/lifecycle-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { isApproved, type TimeCoinTask } from "../../api/task.ts";
 import { isHeldByTask, type TaskPermit } from "../../api/task-permit.ts";
+import { traitsOf } from "../../api/task-traits.ts";
 import { servesRpc } from "../../desired/access/rpc-servers.ts";
 import { isTurnNext, takesTurns } from "../consortium/turns.ts";
-import type { Decision } from "../decision.ts";
-import { pendingChange } from "../decision.ts";
+import { type Decision, pendingChange } from "../decision.ts";
 import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
 import { hasFullDisk } from "../health/failing.ts";
 import { healthOf, quorateState, reportedQuorate, validResponse } from "../health/health.ts";
@@ -121,7 +121,7 @@ function permitOf({ name, uid, spec: { action, source }, status }: TimeCoinTask)
     held: [],
     ...(source === "PeerSnapshot" && step === "Starting" ? { bySnapshot: true } : {}),
     ...(nextKeyNumber === undefined ? {} : { nextKeyNumber }),
-    ...(action === "RotateKey" && step === "Rotating" ? { isRotating: true } : {}),
+    ...(step === "Rotating" ? { isRotating: true } : {}),
   };
 }
 
@@ -180,14 +180,13 @@ export function whyNotAdopted(
     return `network ${network.name} is not accepted: ${Accepted.message}`;
   if (hasStarted(task)) return undefined;
   const subjects = subjectsOf(facts, task);
-  const { action } = task.spec;
+  const { changesKey, repairs } = traitsOf(task.spec);
   const isDown = subjects.every(({ pod }) => pod?.ready !== true);
-  if (action === "RotateKey" && isDown) return `${task.spec.member} must be ready first`;
+  if (changesKey && isDown) return `${task.spec.member} must be ready first`;
   // A rollout or a join may be waiting for the very member that the task repairs.
   const isBroken = isDown || isReportedHalted(facts);
-  const repairs =
-    action === "RecoverQuorum" || (isBroken && (action === "Restore" || action === "Move"));
-  if (Progressing.status === "True" && !repairs)
+  const isRepair = repairs === "Chain" || (isBroken && repairs === "Member");
+  if (Progressing.status === "True" && !isRepair)
     return `network ${network.name} is not at rest: ${Progressing.message}`;
   return subjects
     .map((each) => whyNotStop(facts, task, each, "Soon"))
@@ -211,21 +210,20 @@ export function whyNotStop(
   const [risk] = claim === undefined && !isRunning ? [] : risksOf(facts, subject);
   if (risk !== undefined) return `${member.name} is left alone: ${risk}`;
   const fault = nextKeyFault(facts, subject, subject.nextIdentity);
-  if (spec.action === "RotateKey" && fault !== undefined) return fault;
+  const { changesKey, replacesChain, onlyReads, movesData } = traitsOf(spec);
+  if (changesKey && fault !== undefined) return fault;
   const { isEmpty = false, keepsOldChain = false } = status.plan ?? {};
-  const losesData =
-    spec.action === "Restore" && mayHaveBlocks(facts, subject) && !isEmpty && !keepsOldChain;
+  const losesData = replacesChain && mayHaveBlocks(facts, subject) && !isEmpty && !keepsOldChain;
   if (losesData && mayBeLastCopy(facts, subject))
     return `${member.name} may have the last copy of the old blocks now. It waits until an archive has them`;
   if (losesData && quorate.status !== "True")
     return `the data of ${member.name} is deleted only while blocks are decided, because else it may have the only copy of a block: ${quorate.message}. A new Restore without newClaim sets the old chain aside instead`;
   // A pod that is down for a moment would come back. A backup keeps it down, so that is checked like a stop.
-  if (!isRunning && (spec.action !== "Snapshot" || isMeantDown(facts, subject))) return undefined;
+  if (!isRunning && (!onlyReads || isMeantDown(facts, subject))) return undefined;
   if (network.spec.suspend) return `${member.name} is being suspended`;
-  if ((keepsOldChain || spec.action === "Move") && isReportedHalted(facts)) return undefined;
+  if ((keepsOldChain || movesData) && isReportedHalted(facts)) return undefined;
   // Its container runs for a moment between two crashes.
-  if (spec.action !== "Snapshot" && pod?.ready === false && hasFullDisk(facts, subject))
-    return undefined;
+  if (!onlyReads && pod?.ready === false && hasFullDisk(facts, subject)) return undefined;
   // On a halted chain, a validator without its sign state cannot sign. So stopping it loses no vote.
   const isLost = validResponse(facts, subject, FRESH_MS)?.isStateLost === true;
   if (isLost && quorate.status !== "True") return undefined;

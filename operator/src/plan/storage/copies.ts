@@ -9,6 +9,7 @@ import {
   MAX_COMPLETE_COPIES,
   type StorageStatus,
 } from "../../api/storage-spec.ts";
+import { traitsOf } from "../../api/task-traits.ts";
 import {
   discardsOldBlocks,
   followsArchive,
@@ -74,7 +75,8 @@ const keepersOf = (facts: Facts): readonly MemberFacts[] =>
 export const stayingKeepersOf = (facts: Facts): readonly MemberFacts[] =>
   keepersOf(facts).filter(({ member }) =>
     facts.tasks.every(
-      ({ spec, status }) => spec.action !== "Move" || !status.plan?.members.includes(member.name),
+      ({ spec, status }) =>
+        !traitsOf(spec).movesData || !status.plan?.members.includes(member.name),
     ),
   );
 

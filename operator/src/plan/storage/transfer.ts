@@ -3,6 +3,7 @@
  * from that claim alone, so they also hold if the task or the network's status is deleted.
  */
 
+import { traitsOf } from "../../api/task-traits.ts";
 import { transferName } from "../../desired/names.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 
@@ -15,7 +16,7 @@ export function unfinishedMove({ network, tasks }: Facts, subject: MemberFacts) 
   const { member, transfer, pod } = subject;
   const isMoving = tasks.some(
     ({ spec, status }) =>
-      spec.action === "Move" && spec.member === member.name && status.startTime !== undefined,
+      traitsOf(spec).movesData && spec.member === member.name && status.startTime !== undefined,
   );
   if (transfer === undefined || transfer.deleting || isMoving) return undefined;
   const claim = `claim ${transferName(network.name, member.name)}`;

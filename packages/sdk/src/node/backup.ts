@@ -38,6 +38,14 @@ export const Backup = z.object({
 });
 export type Backup = z.infer<typeof Backup>;
 
+/** The report of `timed chain save --report-format json`. */
+export const ChainSaved = z.object({
+  firstHeight: z.int().min(0),
+  height: z.int().min(1),
+  blockHash: Hash,
+});
+export type ChainSaved = z.infer<typeof ChainSaved>;
+
 /** Counts backups of one series. Leftovers count as deleted, but never as kept. */
 export const Pruned = z.object({ kept: z.int(), deleted: z.int(), failure: Failure.optional() });
 export type Pruned = z.infer<typeof Pruned>;

@@ -1,4 +1,5 @@
-/** Performs the steps of a Backup task, which plan/backup/upload.ts chooses. */
+/** The action Backup, which has no plan and no permit. Performs the steps that plan/backup/upload.ts chooses. */
+
 import { backupToken } from "@timecoin/sdk/node/backup";
 import type { TimeCoinTask } from "../../api/task.ts";
 import { backupPod, backupPodName, tokenSecret } from "../../desired/backup/bucket-pods.ts";

@@ -1,23 +1,41 @@
 /**
- * The next step of a task that ends a chain (docs/design/backups.md#successors). Its only lasting change is the last
- * one, the creation of a ConfigMap. Before that it can abort, and the members start again. Pure, and resumable as
- * steps.ts is.
+ * The action RecoverQuorum with a successor, which ends a chain (docs/design/backups.md#successors). Its only lasting
+ * change is the last one, the creation of a ConfigMap. Before that it can abort, and the members start again.
  */
 
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
-import type { SuccessorSpec, TaskPlan } from "../../api/task.ts";
-import { isHeldByTask } from "../../api/task-permit.ts";
+import type { Manifest } from "../../../api/manifest.ts";
+import type { SuccessorSpec, TaskPlan } from "../../../api/task.ts";
+import { isHeldByTask } from "../../../api/task-permit.ts";
 import {
   lastStateConfigMap,
   SUCCESSOR_KEY,
   successorSpec,
-} from "../../desired/backup/last-state.ts";
-import { genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";
-import { lastStateName } from "../../desired/names.ts";
-import { whyNoGenesis } from "../../observe/backup/last-state.ts";
-import type { MemberFacts } from "../../plan/facts.ts";
-import { provenOf } from "../../plan/health/trusted-block.ts";
-import { subjectsOf, whyNotEnd } from "../../plan/permits/tasks.ts";
+} from "../../../desired/backup/last-state.ts";
+import { genesisPlanOf } from "../../../desired/keys/genesis-config-map.ts";
+import { DATA_FOLDER, GENESIS_FILE } from "../../../desired/member/paths.ts";
+import { lastStateName, workloadName } from "../../../desired/names.ts";
+import { configMount, REPORT_FILE } from "../../../desired/task/one-shot-pod.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { whyNoGenesis } from "../../../observe/backup/last-state.ts";
+import type { MemberFacts } from "../../../plan/facts.ts";
+import { provenOf } from "../../../plan/health/trusted-block.ts";
+import { subjectsOf, whyNotEnd } from "../../../plan/permits/tasks.ts";
+import { createOnce } from "../../shared/bucket-objects.ts";
+import { wouldLoseClaim } from "../../shared/guards.ts";
+import {
+  type ActionModule,
+  acting,
+  type Job,
+  type Step,
+  type TaskContext,
+  type TaskInput,
+} from "../action.ts";
+import { checkJob, claimJob, ended, runJobs } from "../jobs.ts";
+import { stoppingPod } from "../member-steps.ts";
+import { aborted, failed, refused, running } from "../states.ts";
+import { dataMount, genesisSource, specImage, taskPod } from "../task-pod.ts";
+import { beforeEnd, duringEnd } from "./findings.ts";
 import {
   type ClaimReport,
   contradictionOf,
@@ -25,19 +43,25 @@ import {
   reportOf,
   reportsOf,
 } from "./newest-claim.ts";
-import { aborted, refused, running } from "./states.ts";
-import {
-  describeWorker,
-  ended,
-  type Step,
-  stoppingPod,
-  type TaskInput,
-  workerFailure,
-} from "./steps.ts";
-import { lostBlocks, NO_BLOCKS } from "./successor-plan.ts";
-import { checkerName, workerName } from "./worker-pod.ts";
+import { lostBlocks, NO_BLOCKS, type SuccessorFindings, successorOf } from "./plan.ts";
 
-interface Input extends TaskInput {
+const WORK_FOLDER = "/work";
+
+export const successorModule = (asked: SuccessorSpec): ActionModule<SuccessorFindings> => ({
+  read: (context) =>
+    context.task.status.startTime === undefined
+      ? beforeEnd(context, asked.name)
+      : duringEnd(context),
+  plan: ({ facts, findings }) => successorOf(facts, asked, findings),
+  prepares: () => true,
+  next: (input) => {
+    const planned = input.plan.successor;
+    return planned ? next({ ...input, asked, planned }) : refused("status.plan has no successor");
+  },
+  pod,
+});
+
+interface Input extends TaskInput<SuccessorFindings> {
   readonly asked: SuccessorSpec;
   readonly planned: NonNullable<TaskPlan["successor"]>;
 }
@@ -45,7 +69,7 @@ interface Input extends TaskInput {
 const NO_PROOF =
   "no claim has a block that can be proven. Restore a claim or a backup that has all blocks (docs/guides/kubernetes/backup.md#restore-a-member), and create this task again";
 
-export function nextSuccessorStep(input: Input): Step {
+function next(input: Input): Step {
   const { facts, task, plan, asked, planned } = input;
   const { name, lastBlock } = facts.network;
   // The network controller shares this cache, so it keeps the members stopped once the permit ends.
@@ -70,15 +94,12 @@ export function nextSuccessorStep(input: Input): Step {
 function counting(input: Input, read: readonly MemberFacts[]): Step {
   const { facts, task } = input;
   const stops = running("all members stop", { step: "Stopping" });
-  const name = checkerName(task);
-  const checker = facts.workers.find((each) => each.name === name);
   const subject = read.find(({ claim }) => (claim?.signsFor ?? "") !== "");
   if (subject === undefined) return stops;
-  if (checker === undefined)
-    return { ...running(`pod ${name} starts`), act: { kind: "CountOwners", subject } };
-  if (!checker.hasPassed && workerFailure(facts, checker) === undefined)
-    return running(describeWorker(checker));
-  const excess = whyTooMany(input, reportOf(checker)?.owners ?? 0);
+  const job = checkJob(task, subject);
+  const step = runJobs(input, "CountOwners", [job], () => stops);
+  if (step !== undefined) return step;
+  const excess = whyTooMany(input, reportOf(facts, job.name)?.owners ?? 0);
   return excess === undefined ? stops : aborted(excess);
 }
 
@@ -105,7 +126,7 @@ function stopping({ facts, findings }: Input, subjects: readonly MemberFacts[]):
       whyNotEnd(facts, each) === undefined,
   );
   if (subject !== undefined)
-    return { ...running(`${subject.member.name} stops`), act: { kind: "ScaleDown", subject } };
+    return acting(`${subject.member.name} stops`, "ScaleDown", scaleDown, subject.member.name);
   const up = subjects.find(
     (each) =>
       !isHeld(each) ||
@@ -118,29 +139,19 @@ function stopping({ facts, findings }: Input, subjects: readonly MemberFacts[]):
   return running(whyNotEnd(facts, up) ?? `${up.member.name} stops`);
 }
 
-/** All claims are read at the same time. */
-function reading({ facts, task }: Input, read: readonly MemberFacts[]): Step {
-  const pods = read.map((subject) => {
-    const name = workerName(task, subject.member);
-    return { subject, name, worker: facts.workers.find((each) => each.name === name) };
-  });
-  const missing = pods.find(({ worker }) => worker === undefined);
-  if (missing !== undefined) {
-    const { subject, name } = missing;
-    return { ...running(`pod ${name} starts`), act: { kind: "ReadClaim", subject } };
-  }
-  const open = pods.filter(({ worker }) => reportOf(worker) === undefined);
-  for (const { subject, name, worker } of open) {
-    const failure =
-      worker?.hasPassed === true
-        ? `pod ${name} has reported no block`
-        : worker && workerFailure(facts, worker);
-    if (failure === undefined) continue;
-    const message = `${failure}. To try again, delete that pod. To continue without that claim, delete task ${task.name} and create one with ${subject.member.name} in successor.skipMembers`;
-    return { reason: "Failed", message };
-  }
-  const worker = open[0]?.worker;
-  return running(worker === undefined ? "the claims are read" : describeWorker(worker));
+function reading(input: Input, read: readonly MemberFacts[]): Step {
+  const { facts, task } = input;
+  const jobs = read.map((subject) => claimJob(task, subject));
+  const onFailure = (cause: string, { subject }: Job): Step =>
+    failed(
+      `${cause}. To try again, delete that pod. To continue without that claim, delete task ${task.name} and create one with ${subject.member.name} in successor.skipMembers`,
+    );
+  const open = jobs.find(({ name }) => reportOf(facts, name) === undefined);
+  if (open === undefined) return running("the claims are read");
+  return (
+    runJobs(input, "ReadClaim", jobs, onFailure) ??
+    onFailure(`pod ${open.name} has reported no block`, open)
+  );
 }
 
 function recording(input: Input, reports: readonly ClaimReport[]): Step {
@@ -170,8 +181,39 @@ function recording(input: Input, reports: readonly ClaimReport[]): Step {
   const fault = whyNoGenesis({ ...network, spec }, output.state);
   if (fault !== undefined) return aborted(`the last state gives no valid genesis: ${fault}`);
   const configMap = lastStateConfigMap(network, successor, output.state);
-  return {
-    ...running(`creating ConfigMap ${configMap.metadata.name}`),
-    act: { kind: "EndChain", configMap },
-  };
+  return acting(`creating ConfigMap ${configMap.metadata.name}`, "EndChain", endChain, configMap);
+}
+
+async function endChain({ options }: TaskContext, record: Manifest): Promise<string | undefined> {
+  const isCreated = await createOnce(options, KINDS.ConfigMap, record);
+  return isCreated ? `ended the chain: created ConfigMap ${record.metadata.name}` : undefined;
+}
+
+async function scaleDown(
+  { options, view }: TaskContext,
+  member: string,
+): Promise<string | undefined> {
+  if (await wouldLoseClaim(options, view, member)) return undefined;
+  const { name: network, namespace } = view.facts.network;
+  const ref = { kind: KINDS.StatefulSet, namespace, name: workloadName(network, member) };
+  await options.http.mergePatch(ref, { spec: { replicas: 0 } });
+  return `stopped ${member}, whose key is lost`;
+}
+
+/** Reads the last state from a claim that it mounts read-only, and needs no key. */
+function pod(context: TaskContext, job: Job): Manifest {
+  // A volume is attached to one worker at a time.
+  const nodeName = job.isCheck ? (job.subject.pod?.nodeName ?? "") : "";
+  const files = ["--genesis-file", GENESIS_FILE, "--report-file", REPORT_FILE];
+  return taskPod(context, job, {
+    isBound: false,
+    image: specImage(context),
+    args: ["chain", "last-state", "--data-dir", DATA_FOLDER, "--work-dir", WORK_FOLDER, ...files],
+    mounts: [
+      configMount(genesisSource(context)),
+      { ...dataMount(context, job), ...(job.isCheck && { name: "running-data" }), readOnly: true },
+      { name: "work", mountPath: WORK_FOLDER, source: { emptyDir: {} } },
+    ],
+    spec: nodeName === "" ? {} : { nodeName },
+  });
 }

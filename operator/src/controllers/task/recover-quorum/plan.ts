@@ -1,25 +1,26 @@
 /**
  * The plan for a chain that is halted because too many validators have lost their sign states
  * (docs/design/backups.md#lost-quorum). It lets as few of them sign again as a quorum needs. There is no plan while any
- * node may have a block that the others lack. Pure. As in proposal.ts, the steps and risks are part of the plan's hash.
+ * node may have a block that the others lack. Pure.
  */
 
-import type { TaskPlan } from "../../api/task.ts";
-import { counted, shareOf } from "../../api/wording.ts";
-import { type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
-import { healthOf, quorateState, validResponse } from "../../plan/health/health.ts";
-import { toleratedFaults } from "../../plan/health/quorum.ts";
-import { provenOf } from "../../plan/health/trusted-block.ts";
-import { hasAcceptedGenesis } from "../../plan/keys/founding.ts";
-import { usesSigner } from "../../plan/signers/signer-state.ts";
-import { refused, type TaskState, unsafe, waiting } from "./states.ts";
+import type { TaskPlan } from "../../../api/task.ts";
+import { counted, shareOf } from "../../../api/wording.ts";
+import { type Facts, isVoter, type MemberFacts } from "../../../plan/facts.ts";
+import { healthOf, quorateState, validResponse } from "../../../plan/health/health.ts";
+import { toleratedFaults } from "../../../plan/health/quorum.ts";
+import { provenOf } from "../../../plan/health/trusted-block.ts";
+import { hasAcceptedGenesis } from "../../../plan/keys/founding.ts";
+import { usesSigner } from "../../../plan/signers/signer-state.ts";
+import type { Proposal } from "../action.ts";
+import { refused, unsafe, waiting } from "../states.ts";
 
 /** Three probe rounds of a large network. */
 const MAX_RESPONSE_AGE_MS = 15_000;
 
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
-export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskState {
+export function recoveryOf(facts: Facts): Proposal {
   const { members, chain } = facts;
   const health = healthOf(facts);
   const responseOf = (each: MemberFacts) =>

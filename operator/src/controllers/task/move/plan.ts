@@ -1,24 +1,22 @@
 /** The plan of a Move task. Pure. */
 
-import { quantityBytes, quantityText } from "../../api/quantity.ts";
-import type { TaskPlan, TaskSpec } from "../../api/task.ts";
-import { templateOf } from "../../desired/member/member-template.ts";
-import { claimName, transferName } from "../../desired/names.ts";
-import type { Facts, MemberFacts } from "../../plan/facts.ts";
-import { rpcWarnings } from "../../plan/permits/tasks.ts";
-import { usedBytesOf } from "../../plan/storage/growth.ts";
-import { isInTransfer } from "../../plan/storage/transfer.ts";
-import type { Findings } from "./findings.ts";
-import { refused, type TaskState, waiting } from "./states.ts";
+import { quantityBytes, quantityText } from "../../../api/quantity.ts";
+import { templateOf } from "../../../desired/member/member-template.ts";
+import { claimName, transferName } from "../../../desired/names.ts";
+import type { MemberFacts } from "../../../plan/facts.ts";
+import { rpcWarnings } from "../../../plan/permits/tasks.ts";
+import { usedBytesOf } from "../../../plan/storage/growth.ts";
+import { isInTransfer } from "../../../plan/storage/transfer.ts";
+import type { Proposal } from "../action.ts";
+import type { MemberInput } from "../member-plan.ts";
+import { refused, waiting } from "../states.ts";
 
-interface MoveInput {
-  readonly facts: Facts;
-  readonly spec: TaskSpec;
-  readonly findings: Findings;
-  readonly subject: MemberFacts;
+export interface MoveFindings {
+  /** The StorageClass that the task names is missing. Checked only until the task starts. */
+  readonly lacksTransferClass?: boolean;
 }
 
-export function moveOf(input: MoveInput): Omit<TaskPlan, "genesisHash"> | TaskState {
+export function moveOf(input: MemberInput<MoveFindings>): Proposal {
   const { facts, spec, subject } = input;
   const { member, claim, transfer } = subject;
   const { name } = member;
@@ -62,7 +60,7 @@ function newClaimSizeOf({ claim, transfer }: MemberFacts): string | undefined {
 }
 
 function moveFault(
-  { spec: { move }, findings, subject }: MoveInput,
+  { spec: { move }, findings, subject }: MemberInput<MoveFindings>,
   size: string,
   own: string,
 ): string | undefined {

@@ -1,21 +1,34 @@
 /**
  * The plan that ends a chain and prepares its successor (docs/design/backups.md#successors). It needs no key and no
- * running member. Pure. As in proposal.ts, the steps and risks are part of the plan's hash.
+ * running member. Pure.
  */
 
+import type { LastStateOutput } from "@timecoin/protocol/genesis/last-state";
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
-import type { SuccessorSpec, TaskPlan } from "../../api/task.ts";
-import { counted, noSuchMember } from "../../api/wording.ts";
-import { hasFaultInjection } from "../../desired/keys/chaos-secret.ts";
-import { chaosSecretName, lastStateName } from "../../desired/names.ts";
-import { type Facts, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
-import { healthOf, reportedQuorate, validResponse } from "../../plan/health/health.ts";
-import { hasLostVolume, lostVolumeOf } from "../../plan/health/lost-volume.ts";
-import { provenOf } from "../../plan/health/trusted-block.ts";
-import { isShared, othersOf } from "../../plan/keys/external-validators.ts";
-import { whyNotEnd } from "../../plan/permits/tasks.ts";
-import type { Findings } from "./findings.ts";
-import { refused, type TaskState, unsafe, waiting } from "./states.ts";
+import type { SuccessorSpec } from "../../../api/task.ts";
+import { counted, noSuchMember } from "../../../api/wording.ts";
+import { hasFaultInjection } from "../../../desired/keys/chaos-secret.ts";
+import { chaosSecretName, lastStateName } from "../../../desired/names.ts";
+import { type Facts, type MemberFacts, STALE_MS } from "../../../plan/facts.ts";
+import { healthOf, reportedQuorate, validResponse } from "../../../plan/health/health.ts";
+import { hasLostVolume, lostVolumeOf } from "../../../plan/health/lost-volume.ts";
+import { provenOf } from "../../../plan/health/trusted-block.ts";
+import { isShared, othersOf } from "../../../plan/keys/external-validators.ts";
+import { whyNotEnd } from "../../../plan/permits/tasks.ts";
+import type { Proposal } from "../action.ts";
+import { refused, type TaskState, unsafe, waiting } from "../states.ts";
+
+export interface SuccessorFindings {
+  /** Why a name that a successor needs is not free. Checked only until the task starts, as is `treasury`. */
+  readonly taken?: string | undefined;
+  /** The treasury's Secret, if it holds a key. */
+  readonly treasury?: string | undefined;
+  /** The members whose StatefulSets ask for a pod. */
+  readonly scaledUp?: readonly string[];
+  /** What the pod on the newest claim has printed, or why that cannot be read. */
+  readonly output?: LastStateOutput | undefined;
+  readonly outputFault?: string;
+}
 
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
@@ -36,8 +49,8 @@ export const NO_BLOCKS =
 export function successorOf(
   facts: Facts,
   successor: SuccessorSpec,
-  findings: Findings,
-): Omit<TaskPlan, "genesisHash"> | TaskState {
+  findings: SuccessorFindings,
+): Proposal {
   const obstacle = obstacleOf(facts, successor, findings);
   if (obstacle !== undefined) return obstacle;
   const { skipMembers = [], acceptLostBlocks = false } = successor;
@@ -83,7 +96,7 @@ export function successorOf(
 function obstacleOf(
   facts: Facts,
   { chainId, skipMembers = [] }: SuccessorSpec,
-  { taken }: Findings,
+  { taken }: SuccessorFindings,
 ): TaskState | undefined {
   const { network, members } = facts;
   if (taken !== undefined) return refused(taken);

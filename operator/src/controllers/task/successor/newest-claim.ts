@@ -5,28 +5,25 @@ import {
   LastBlockReportSchema,
   type LastStateOutput,
 } from "@timecoin/protocol/genesis/last-state";
-import { parseJson } from "@timecoin/sdk/http";
-import type { TimeCoinTask } from "../../api/task.ts";
-import { type Facts, isValidator, type WorkerFacts } from "../../plan/facts.ts";
-import { toleratedFaults } from "../../plan/health/quorum.ts";
-import { workerName } from "./worker-pod.ts";
+import type { TimeCoinTask } from "../../../api/task.ts";
+import { type Facts, isValidator } from "../../../plan/facts.ts";
+import { toleratedFaults } from "../../../plan/health/quorum.ts";
+import { jobName, resultOf } from "../jobs.ts";
 
 export interface ClaimReport extends LastBlockReport {
   readonly member: string;
   readonly pod: string;
 }
 
-export const reportOf = (worker: WorkerFacts | undefined): LastBlockReport | undefined =>
-  worker?.hasPassed === true
-    ? LastBlockReportSchema.safeParse(parseJson(worker.message)).data
-    : undefined;
+export const reportOf = (facts: Facts, pod: string): LastBlockReport | undefined =>
+  resultOf(facts, pod, LastBlockReportSchema);
 
 /** The highest first. Undefined until every claim of the plan has been read. */
-export function reportsOf({ workers }: Facts, task: TimeCoinTask): ClaimReport[] | undefined {
+export function reportsOf(facts: Facts, task: TimeCoinTask): ClaimReport[] | undefined {
   const reads = task.status.plan?.successor?.reads ?? [];
   const reports = reads.flatMap((member) => {
-    const pod = workerName(task, { name: member });
-    const report = reportOf(workers.find(({ name }) => name === pod));
+    const pod = jobName(task, member);
+    const report = reportOf(facts, pod);
     return report === undefined ? [] : [{ ...report, member, pod }];
   });
   return reports.length < reads.length

@@ -3,11 +3,12 @@
  * first pod, and stays there. The members' rules alone would not separate these pods: no member runs meanwhile, and the
  * pods lack the labels of a member, which Services and budgets select. So they get those labels under other keys.
  */
-import type { JsonObject } from "../../api/manifest.ts";
-import { memberLabels, roleSelector, TASK_LABEL } from "../../desired/labels.ts";
-import type { MemberTemplate } from "../../desired/member/member-template.ts";
-import { schedulingOf } from "../../desired/member/scheduling.ts";
-import type { Member } from "../../desired/names.ts";
+
+import type { JsonObject } from "../../../api/manifest.ts";
+import { memberLabels, roleSelector, TASK_LABEL } from "../../../desired/labels.ts";
+import type { MemberTemplate } from "../../../desired/member/member-template.ts";
+import { schedulingOf } from "../../../desired/member/scheduling.ts";
+import type { Member } from "../../../desired/names.ts";
 
 type Affinity = NonNullable<MemberTemplate["scheduling"]["affinity"]>;
 type Terms = NonNullable<Affinity["podAntiAffinity"]>;

@@ -1,0 +1,77 @@
+/** The pod that checks a backup in the bucket, or copies it to a member's claim. It mounts no key. */
+
+import type { Manifest } from "../../../api/manifest.ts";
+import type { TimeCoinTask } from "../../../api/task.ts";
+import { type BucketAccess, bucketArgs, credentialsMount } from "../../../desired/backup/bucket.ts";
+import { BUCKET_LABEL } from "../../../desired/labels.ts";
+import { templateOf } from "../../../desired/member/member-template.ts";
+import { DATA_FOLDER } from "../../../desired/member/paths.ts";
+import { discardsOldBlocks, retainBlocksOf } from "../../../desired/storage/retention.ts";
+import type { Facts } from "../../../plan/facts.ts";
+import { keepsAllBlocks } from "../../../plan/storage/copies.ts";
+import type { Job } from "../action.ts";
+import { dataMount, type PodContext, taskPod } from "../task-pod.ts";
+import { copyPlacement } from "./copy-placement.ts";
+import { publicKeyOf } from "./restore.ts";
+
+/**
+ * The copy must end with the block that was checked. The check of one member's backup takes the hash from the network's
+ * status, which whoever can write to the bucket cannot change.
+ */
+function choiceOf({ network }: Facts, { spec, status }: TimeCoinTask) {
+  if (status.backup !== undefined) return status.backup;
+  const last = spec.member === undefined ? undefined : network.status.backup?.last;
+  const id = spec.backupId ?? last?.id;
+  return { id, hash: spec.lastHash ?? (id === last?.id ? last?.hash : undefined) };
+}
+
+/** The claim of a member that prunes may be too small for all blocks. But some member must keep them. */
+function mayPrune(facts: Facts, { spec }: TimeCoinTask): boolean {
+  const { network, members } = facts;
+  if (spec.member !== undefined) return network.holdsPruning !== true;
+  return discardsOldBlocks(network.spec) || members.some((each) => keepsAllBlocks(facts, each));
+}
+
+function argsOf(facts: Facts, task: TimeCoinTask, { subject, isCheck }: Job): readonly string[] {
+  const { id, hash } = choiceOf(facts, task);
+  const flags = [
+    ...(id === undefined ? [] : [`--id=${id}`]),
+    ...(hash === undefined ? [] : [`--last-hash=${hash}`]),
+  ];
+  const known = facts.members.flatMap(({ identity }) =>
+    identity.state === "Present" ? [identity.identity] : [],
+  );
+  if (isCheck) return [...flags, ...known.map(({ nodeID }) => `--signer=${nodeID}`)];
+  const { member } = subject;
+  const retainBlocks = mayPrune(facts, task) ? retainBlocksOf(facts.network.spec, member) : 0;
+  const publicKey = publicKeyOf(facts, subject);
+  return [
+    ...flags,
+    `--data-dir=${DATA_FOLDER}`,
+    ...(publicKey === undefined ? [] : [`--public-key=${publicKey}`]),
+    ...(retainBlocks === 0 ? [] : [`--retain-blocks=${retainBlocks}`]),
+    ...(task.status.plan?.keepsOldChain === true ? ["--keep-old"] : []),
+  ];
+}
+
+export function bucketWorkerPod(
+  context: PodContext,
+  facts: Facts,
+  job: Job,
+  access: BucketAccess,
+): Manifest {
+  const { network, task } = context;
+  const { member } = job.subject;
+  const command = job.isCheck ? "check" : "restore";
+  const genesisHash = task.status.plan?.genesisHash ?? "";
+  const placement =
+    job.isCheck || task.spec.member !== undefined
+      ? undefined
+      : copyPlacement(network.name, task.uid, member, templateOf(network.spec, member));
+  return taskPod(context, job, {
+    ...placement,
+    labels: { ...placement?.labels, [BUCKET_LABEL]: network.name },
+    args: [...bucketArgs(command, access, genesisHash), ...argsOf(facts, task, job)],
+    mounts: [credentialsMount(access.bucket), ...(job.isCheck ? [] : [dataMount(context, job)])],
+  });
+}
