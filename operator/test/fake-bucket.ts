@@ -14,6 +14,9 @@ import type { OperatorBench } from "./operator-bench.ts";
 
 type Flags = Readonly<Record<string, string | undefined>>;
 
+/** What a backup records of the node that it is made from. */
+export type BackupSource = Omit<Backup, "id" | "series" | "createdAt" | "sizeBytes">;
+
 interface Stored {
   readonly backup: Backup;
   readonly genesis: string;
@@ -40,8 +43,11 @@ export class FakeBucket {
   refusesDeletion = false;
   #made = 0;
   readonly #bench: OperatorBench;
+  readonly #sourceAt: (url: string) => BackupSource | undefined;
 
-  constructor(bench: OperatorBench) {
+  /** @param sourceAt defaults to the head of the fake cluster's chain. */
+  constructor(bench: OperatorBench, sourceAt?: (url: string) => BackupSource | undefined) {
+    this.#sourceAt = sourceAt ?? (() => this.#head());
     this.#bench = bench;
   }
 
@@ -56,14 +62,16 @@ export class FakeBucket {
       const hasEnded = JSON.stringify(pod.status ?? {}).includes("terminated");
       if (hasEnded || pod.spec?.["schedulingGates"] !== undefined) continue;
       const [, command = ""] = argsOf(pod);
-      const state = this.slow.has(command) ? { running: {} } : this.#end(pod, command);
+      const state = this.slow.has(command) ? { running: {} } : this.end(pod);
       const status = { containerStatuses: [{ name: "timed", state }] };
       if (JSON.stringify(status) === JSON.stringify(pod.status)) continue;
       this.#bench.change("Pod", pod.metadata.name ?? "", (live) => ({ ...live, status }));
     }
   }
 
-  #end(pod: KubeObject, command: string): JsonObject {
+  /** Runs the pod, and returns the state of its container. */
+  end(pod: KubeObject): JsonObject {
+    const [, command = ""] = argsOf(pod);
     this.runs.push(argsOf(pod));
     const flags = parseArgs({ args: argsOf(pod), strict: false }).values as Flags;
     const code = this.failing.get(command);
@@ -89,31 +97,40 @@ export class FakeBucket {
     return { backup };
   }
 
-  #create(pod: KubeObject, { series = "", keep }: Flags): BackupCreated {
+  #head(): BackupSource {
     const chain = this.#bench.cluster.chainOf("demo");
     if (chain === undefined) throw new Error("there is no chain to back up");
-    const { height, blockHash } = chain.head;
-    const now = new Date().toISOString();
-    const time = rfc3339(Date.now()).replaceAll(/[-:]/g, "");
-    const digits = (value: number, count: number) => `${value}`.padStart(count, "0");
-    const backup = {
-      id: `${time}-${digits(height, 12)}-${digits(++this.#made, 20)}-${series}`,
-      series,
-      genesisHash: chain.genesisHash,
+    const { genesisHash, head } = chain;
+    const block = { height: head.height, blockHash: toHex(head.blockHash) };
+    return {
+      genesisHash,
       firstHeight: 1,
-      height,
-      blockHash: toHex(blockHash),
-      blockTime: now,
-      createdAt: now,
-      sizeBytes: 1_000 * height,
+      ...block,
+      blockTime: new Date().toISOString(),
       signer: "",
     };
+  }
+
+  add(source: BackupSource, series: string, files: Omit<Stored, "backup">): Backup {
+    const time = rfc3339(Date.parse(source.blockTime)).replaceAll(/[-:]/g, "");
+    const digits = (value: number, count: number) => `${value}`.padStart(count, "0");
+    const backup = {
+      id: `${time}-${digits(source.height, 12)}-${digits(++this.#made, 20)}-${series}`,
+      series,
+      ...source,
+      createdAt: new Date().toISOString(),
+      sizeBytes: 1_000 * source.height,
+    };
+    this.stored.push({ backup, ...files });
+    return backup;
+  }
+
+  #create(pod: KubeObject, { series = "", keep, from = "" }: Flags): BackupCreated | BackupFailed {
+    const source = this.#sourceAt(from);
+    if (source === undefined) return failure("BACKUP_SOURCE_FAILED");
     const genesis = this.#bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"] ?? "";
-    this.stored.push({
-      backup,
-      genesis,
-      note: pod.metadata.annotations?.[MEMBERS_ANNOTATION] ?? "",
-    });
+    const note = pod.metadata.annotations?.[MEMBERS_ANNOTATION] ?? "";
+    const backup = this.add(source, series, { genesis, note });
     if (keep === undefined) return { backup, provenBy: "Genesis" };
     const own = this.stored.filter((each) => each.backup.series === series);
     const old = this.refusesDeletion ? [] : own.slice(0, -Number(keep));

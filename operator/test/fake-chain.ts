@@ -37,6 +37,9 @@ const atOnce = (error: Error | undefined): void => {
 
 export class FakeChain {
   readonly genesisHash: string;
+  readonly genesis: Genesis;
+  readonly #begin: () => FakeChain;
+  readonly #commits: Parameters<MemoryStore["commit"]>[0][number][] = [];
   readonly #rules: TxRules;
   readonly #store = new MemoryStore((run) => run());
   readonly #mempool: Mempool;
@@ -57,6 +60,8 @@ export class FakeChain {
     const genesis: Genesis = parsed.value;
     const hash = genesisHashOf(genesis);
     this.genesisHash = toHex(hash);
+    this.genesis = genesis;
+    this.#begin = () => new FakeChain(genesisText, coins, knownHash);
     this.#rules = { params: ledgerParamsOf(genesis, hash), verify: verifySignature };
     this.#mempool = new Mempool(this.#rules);
     const parts = { ...this.#rules, mempool: this.#mempool, store: this.#store };
@@ -90,8 +95,17 @@ export class FakeChain {
     return this.head.validatorState.validators.map(({ publicKey }) => toHex(publicKey));
   }
 
-  /** Commits a block with all pending transactions. */
-  grow(): void {
+  /** The chain of a node that has only the blocks up to this height. */
+  copyUpTo(height: number): FakeChain {
+    const copy = this.#begin();
+    copy.#commits.push(...this.#commits.slice(0, height));
+    if (height > 0) copy.#store.commit([...copy.#commits], atOnce);
+    copy.#mempool.follow(paramsAfter(copy.head.validatorState, this.#rules.params));
+    return copy;
+  }
+
+  /** Commits a block with all pending transactions. Its certificate has the validators whose key `signs` accepts. */
+  grow(signs = (_key: string) => true, timestampMs = this.head.timestampMs + 1_000): void {
     const { head } = this;
     const { params } = this.#rules;
     const lastCommit = this.#store.block(head.height)?.certificate;
@@ -104,7 +118,7 @@ export class FakeChain {
         lastCommit,
         round: 0,
         proposer: proposer.publicKey,
-        timestampMs: head.timestampMs + 1_000,
+        timestampMs,
         candidates: this.#mempool.select(params.maxBlockBytes, params.maxBlockTxs),
         evidence: [],
       },
@@ -113,6 +127,7 @@ export class FakeChain {
     const { blockHash, created, spent, txids } = applied;
     const vote = { type: PRECOMMIT, height: block.header.height, round: 0, blockHash } as const;
     const signed = head.validatorState.validators.map(({ publicKey }) => {
+      if (!signs(toHex(publicKey))) return undefined;
       if (this.signingKeys.length === 0) return new Uint8Array(64);
       const key = this.signingKeys.find((each) => equalBytes(each.publicKey, publicKey));
       return key?.sign(voteSignBytes(params.genesisHash, vote));
@@ -120,10 +135,9 @@ export class FakeChain {
     const signatures = signed.filter((signature) => signature !== undefined);
     const certificate = { ...vote, signers: signed.map(Boolean), signatures };
     const certified = { block, certificate };
-    this.#store.commit(
-      [{ certified, blockHash, created, spent, txids, head: applied.head }],
-      atOnce,
-    );
+    const commit = { certified, blockHash, created, spent, txids, head: applied.head };
+    this.#commits.push(commit);
+    this.#store.commit([commit], atOnce);
     this.#mempool.removeCommitted(block.transactions.map(identify), applied.head);
     this.#mempool.follow(paramsAfter(applied.head.validatorState, params));
     for (const id of refused) this.#mempool.remove(toHex(id));

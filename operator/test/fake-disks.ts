@@ -42,7 +42,7 @@ export const retentionOf = (pod: KubeObject | undefined): number =>
     /retainBlocks: (\d+)/.exec(pod?.metadata.annotations?.[CONFIG_ANNOTATION] ?? "")?.[1] ?? 0,
   );
 
-const archivedHeightOf = ({ spec, metadata }: KubeObject): number =>
+export const archivedHeightOf = ({ spec, metadata }: KubeObject): number =>
   JSON.stringify(spec).includes(ARCHIVED_HEIGHT_ANNOTATION)
     ? Number(metadata.annotations?.[ARCHIVED_HEIGHT_ANNOTATION] ?? 0)
     : Number.POSITIVE_INFINITY;

@@ -4,13 +4,10 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { systemDisk } from "@timecoin/node/internal/adapters/disk";
 import type { KeyBackend } from "@timecoin/node/internal/signer/key-backend";
 import { SignerGuard } from "@timecoin/node/internal/signer/signer-guard";
 import { SignerService } from "@timecoin/node/internal/signer/signer-service";
+import { MemoryDisk } from "@timecoin/node/test/memory/memory-disk";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import {
@@ -65,6 +62,8 @@ export class FakeSigners {
   /** The versions of each transit key. */
   readonly vault = new Map<string, KeyPair[]>();
   isSealed = false;
+  /** The source of Vault's keys. */
+  randomBytes: (sizeBytes: number) => Uint8Array = randomBytes;
   /** Where Vault listens. */
   address = VAULT.address;
   /** Images without `timed signer`. */
@@ -74,14 +73,10 @@ export class FakeSigners {
   readonly #fake: FakeApiServer;
   /** By the UID of the pod. */
   readonly #processes = new Map<string | undefined, Process>();
-  #folder: string | undefined;
+  readonly #disk = new MemoryDisk();
 
   constructor(fake: FakeApiServer) {
     this.#fake = fake;
-  }
-
-  close(): void {
-    if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true });
   }
 
   /** Starts the pod's process if it can. Returns the status that the kubelet would report. */
@@ -169,8 +164,7 @@ export class FakeSigners {
     });
     if (claim === undefined || identity === undefined || files.length + 1 < mounted.length)
       return undefined;
-    this.#folder ??= mkdtempSync(join(tmpdir(), "timecoin-signers-"));
-    const guard = new SignerGuard(join(this.#folder, claim.metadata.uid ?? ""), systemDisk);
+    const guard = new SignerGuard(`/${claim.metadata.uid}`, this.#disk);
     const backends = [
       backendOf(() => files),
       ...(signerFlag(pod.spec, "vault-key") ? [this.#transit(pod)] : []),
@@ -189,7 +183,7 @@ export class FakeSigners {
     };
     const create = (version: number) => {
       const versions = this.#versionsFor(pod);
-      while (versions.length < version) versions.push(generateKeyPair(randomBytes(32)));
+      while (versions.length < version) versions.push(generateKeyPair(this.randomBytes(32)));
       this.vault.set(signerFlag(pod.spec, "vault-key") ?? "", versions);
       return ok(heldKey(versions[version - 1] as KeyPair));
     };

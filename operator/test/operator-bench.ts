@@ -93,6 +93,8 @@ export class OperatorBench {
   writesLeft = Number.POSITIVE_INFINITY;
   /** Called with the name of an object before the operator reads it from the API server. */
   beforeGet: (name: string) => void = () => undefined;
+  /** The source of the operator's keys and nonces. */
+  randomBytes = (sizeBytes: number): Uint8Array => new Uint8Array(randomBytes(sizeBytes));
   /** Advances with each reconcile. With the real clock, a busy machine would make the members' responses stale. */
   #elapsedMs = 0;
   #aheadMs = 0;
@@ -124,7 +126,6 @@ export class OperatorBench {
 
   async close(): Promise<void> {
     this.#stop.abort();
-    this.cluster.signers.close();
     await this.fake.close();
   }
 
@@ -261,8 +262,13 @@ export class OperatorBench {
     const reconcile = networkReconcile(this.#options);
     const signal = this.#stop.signal;
     await reconcile(`${this.#namespace}/${name}`, { signal, logger: silent });
-    await this.#options.collector.askRound(`${this.#namespace}/${name}`);
+    await this.probe(name);
     return this.writes - before;
+  }
+
+  /** The operator probes the network's members once. */
+  probe(name = "demo"): Promise<void> {
+    return this.#options.collector.askRound(`${this.#namespace}/${name}`);
   }
 
   /** Runs one reconcile of another controller of this operator. */
@@ -363,7 +369,7 @@ export class OperatorBench {
         operatorClass: this.#operatorClass,
         isPossessed: verifyPossessionNative,
         connectSigner: this.cluster.signers.connect,
-        randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
+        randomBytes: (sizeBytes) => this.randomBytes(sizeBytes),
       },
       { logger: this.logger, pauses: this.pauses, memory },
     );
