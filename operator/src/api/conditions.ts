@@ -240,7 +240,7 @@ export const NETWORK_CONDITIONS = {
       None: "Nothing needs attention.",
       MoveUnfinished: "A Move task was deleted, and has left its transfer claim. Create it again.",
       CannotExpand:
-        "The API server refuses to expand a claim, because of its StorageClass or a quota.",
+        "The StorageClass, a quota or the storage driver refuses to expand a PVC. The message has the cause.",
       LastCompleteCopy:
         "No member that keeps all blocks is known to have them. Until one has, nobody prunes, and removed full nodes stay.",
       DiskLow:

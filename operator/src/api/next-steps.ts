@@ -40,6 +40,13 @@ export const NEXT_STEPS = {
     guide: "guides/kubernetes/upgrading.md",
     text: () => "correct spec.image and spec.upgrade, or return to the previous image",
   },
+  RecreateService: {
+    meaning:
+      "Delete the Service `object`. The operator recreates the Service, usually with a new address.",
+    guide: "guides/kubernetes/platforms.md#change-the-class-of-a-load-balancer",
+    text: ({ namespace }, { object }) =>
+      `run kubectl delete service ${object} -n ${namespace}. The operator recreates the Service, usually with a new address`,
+  },
   FundTreasury: {
     meaning: "Send coins to the treasury's address.",
     guide: "guides/kubernetes/treasury.md",
@@ -93,6 +100,11 @@ export const NEXT_STEPS = {
     guide: "incidents/recovery.md#a-claim-that-has-lost-its-volume",
     text: (_, { member, object }) =>
       `annotate PVC ${object} with timecoin.dev/confirm-deletion=true, and delete that PVC and the pod of ${member}`,
+  },
+  RepairStorage: {
+    meaning: "Remove the cause that keeps the volume of `member` from growing, such as a quota.",
+    guide: "guides/kubernetes/storage.md#if-a-pvc-does-not-grow",
+    text: () => "remove that cause, and wait for Kubernetes to retry the expansion",
   },
   MoveMember: {
     meaning: "Run a Move task for `member`.",

@@ -48,6 +48,8 @@ export interface ClaimFacts {
   readonly grownAtMs?: number;
   /** Its volume has grown, and its file system has not. */
   readonly awaitsRestart?: true;
+  /** The storage driver's message, if the last attempt to expand the volume has failed. */
+  readonly resizeError?: string;
 }
 
 /** The claim through which a Move task carries a member's data. */

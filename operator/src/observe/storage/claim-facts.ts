@@ -20,17 +20,34 @@ function bytesIn(amounts: JsonObject): number | undefined {
 const requestOf = ({ spec }: KubeObject): JsonObject =>
   objectIn(objectIn(spec, "resources"), "requests");
 
+const trueCondition = (claim: KubeObject, wanted: string): JsonObject | undefined =>
+  listIn(claim.status, "conditions").find(
+    ({ type, status }) => type === wanted && status === "True",
+  );
+
+/** Leaves space for the next step in a condition's message. */
+const MAX_ERROR_LENGTH = 600;
+
+function resizeErrorOf(claim: KubeObject, awaitsRestart: boolean): string | undefined {
+  // After a successful retry, the resizer leaves its earlier error on the PVC until the file system has grown too.
+  const failure =
+    trueCondition(claim, "NodeResizeError") ??
+    (awaitsRestart ? undefined : trueCondition(claim, "ControllerResizeError"));
+  if (failure === undefined) return undefined;
+  return textIn(failure, "message").slice(0, MAX_ERROR_LENGTH) || textIn(failure, "type");
+}
+
 export function sizedClaimFactsOf(claim: KubeObject): ClaimFacts {
   const grownAtMs = Date.parse(claim.metadata.annotations?.[GROWN_AT_ANNOTATION] ?? "");
-  const awaitsRestart = listIn(claim.status, "conditions").some(
-    ({ type, status }) => type === "FileSystemResizePending" && status === "True",
-  );
+  const awaitsRestart = trueCondition(claim, "FileSystemResizePending") !== undefined;
+  const resizeError = resizeErrorOf(claim, awaitsRestart);
   return {
     ...claimFactsOf(claim),
     sizeBytes: bytesIn(requestOf(claim)),
     capacityBytes: bytesIn(objectIn(claim.status, "capacity")),
     ...(Number.isNaN(grownAtMs) ? {} : { grownAtMs }),
     ...(awaitsRestart ? { awaitsRestart } : {}),
+    ...(resizeError === undefined ? {} : { resizeError }),
   };
 }
 

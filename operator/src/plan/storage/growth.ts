@@ -6,6 +6,7 @@
 import { largerOf, quantityBytes, quantityText } from "../../api/quantity.ts";
 import { GROW_DEFAULTS } from "../../api/storage-spec.ts";
 import { templateOf } from "../../desired/member/member-template.ts";
+import { claimName } from "../../desired/names.ts";
 import type { Growth } from "../decision.ts";
 import { type ClaimFacts, type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { hasFullDisk } from "../health/failing.ts";
@@ -35,13 +36,26 @@ export function usedBytesOf({ claim, response, node }: MemberFacts): number | un
   return Math.min(disk.totalBytes - disk.freeBytes, sizeBytesOf(claim));
 }
 
+/** Why the volume has not reached its requested size, whoever requested it. Undefined if no failure is known. */
+export function expansionFailure(
+  { network }: Facts,
+  { member, claim }: MemberFacts,
+): string | undefined {
+  if (claim?.resizeError === undefined || claim.deleting || !isResizing(claim)) return undefined;
+  return `the storage driver cannot expand PVC ${claimName(network.name, member.name)}: ${claim.resizeError}`;
+}
+
 /** Why a claim that fills does not grow now; undefined if it does. */
 export function whyNoGrowth(facts: Facts, subject: MemberFacts): string | undefined {
   const { claim, response, node } = subject;
   const grow = growOf(facts, subject);
+  const failure = expansionFailure(facts, subject);
+  if (failure !== undefined) return failure;
   if (claim === undefined || grow === undefined) return "storage.grow is not set";
   if (claim.awaitsRestart === true) return "its file system grows when its pod restarts";
-  if (isResizing(claim)) return "its volume is being expanded";
+  // Older clusters report a driver's error only as an Event.
+  if (isResizing(claim))
+    return "its volume has not grown yet; if that lasts, read the Events of its PVC";
   if (sizeBytesOf(claim) >= quantityBytes(grow.max))
     return `its claim has reached storage.grow.max, ${grow.max}`;
   const { totalBytes = 0 } = response?.disk ?? node?.status.disk ?? {};

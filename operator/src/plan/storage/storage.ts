@@ -1,6 +1,7 @@
 /** Adds what concerns the disks to a decision: the claims to expand, the full nodes to keep, and two conditions. */
 
 import type { ConditionState } from "../../api/condition.ts";
+import { advice, nextStep } from "../../api/next-steps.ts";
 import { named } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/storage/retention.ts";
 import type { Decision } from "../decision.ts";
@@ -17,7 +18,7 @@ import {
   stayingKeepersOf,
   storageStatusOf,
 } from "./copies.ts";
-import { growthOf, whyNoGrowth } from "./growth.ts";
+import { expansionFailure, growthOf, whyNoGrowth } from "./growth.ts";
 import { unfinishedMove } from "./transfer.ts";
 
 export function withStorage(facts: Facts, decision: Decision): Decision {
@@ -25,7 +26,8 @@ export function withStorage(facts: Facts, decision: Decision): Decision {
     ? []
     : facts.members.flatMap((each) => growthOf(facts, each) ?? []);
   const keepsRemoved = mustKeepRemoved(facts);
-  const risk = moveRisk(facts) ?? copyRisk(facts, keepsRemoved) ?? lowDisk(facts);
+  const risk =
+    moveRisk(facts) ?? expansionRisk(facts) ?? copyRisk(facts, keepsRemoved) ?? lowDisk(facts);
   const findings = { diskFull: diskFull(facts), storageRisk: risk };
   return {
     ...decision,
@@ -54,6 +56,24 @@ function diskFull(facts: Facts): ConditionState | undefined {
 function moveRisk(facts: Facts): ConditionState | undefined {
   const [message] = facts.members.flatMap((each) => unfinishedMove(facts, each) ?? []);
   return message === undefined ? undefined : atRisk("MoveUnfinished", message);
+}
+
+function expansionRisk(facts: Facts): ConditionState | undefined {
+  const [first, ...others] = facts.members.filter(
+    (each) => expansionFailure(facts, each) !== undefined,
+  );
+  if (first === undefined) return undefined;
+  const more = others.length === 0 ? "" : `. ${named(namesOf(others), "is", "are")} also affected`;
+  const target = { member: first.member.name };
+  return {
+    status: "True",
+    reason: "CannotExpand",
+    ...advice(
+      `${expansionFailure(facts, first)}${more}`,
+      nextStep(facts.network, "RepairStorage", target),
+      nextStep(facts.network, "MoveMember", target),
+    ),
+  };
 }
 
 /** A member keeps its retention until it is restarted, and a task or a missing quorum can delay that for long. */

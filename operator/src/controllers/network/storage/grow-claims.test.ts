@@ -80,6 +80,37 @@ it("a class that cannot expand is reported, and holds up nothing", async () => {
   expect([bench.condition("Ready").status, await bench.reconcile()]).toEqual(["True", 0]);
 });
 
+it("a driver's refusal is reported at once with its message, until a retry succeeds", async () => {
+  const riskWith = async (...types: readonly string[]) => {
+    const conditions = types.map((type) => ({ type, status: "True", message: `text of ${type}` }));
+    bench.change("PersistentVolumeClaim", "demo-val-1-data", (claim) => ({
+      ...claim,
+      status: { ...claim.status, conditions },
+    }));
+    await turns(1);
+    const { reason, message } = bench.condition("StorageAtRisk");
+    return `${reason}: ${message}`;
+  };
+  disks.isResizing = false;
+  disks.fill("val-1", 0.85);
+  await turns();
+  expect(await riskWith("Resizing", "ControllerResizeError")).toMatch(
+    /^CannotExpand.*demo-val-1-data: text of ControllerResizeError.*Move task for val-1/,
+  );
+  expect(bench.condition("Ready").status).toBe("True");
+  expect(await riskWith("ControllerResizeError", "FileSystemResizePending")).toMatch(/^None/);
+  expect(await riskWith("FileSystemResizePending", "NodeResizeError")).toMatch(
+    /^CannotExpand.*text of NodeResizeError/,
+  );
+  await riskWith("ControllerResizeError");
+  disks.fill("val-1", 1);
+  await turns(2);
+  expect(bench.condition("DiskFull").message).toContain("text of ControllerResizeError");
+  disks.isResizing = true;
+  await turns(2);
+  expect(bench.condition("StorageAtRisk").reason).toBe("None");
+});
+
 it("a member's status has its free space and days, and is not written at every probe", async () => {
   disks.daysLeft = 214.7;
   aheadMs += 61_000;
