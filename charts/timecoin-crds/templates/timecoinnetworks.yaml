@@ -4070,6 +4070,15 @@ spec:
                             - ClusterIP
                             - NodePort
                             - LoadBalancer
+                        loadBalancerClass:
+                          description: Selects the load balancer's implementation, with type LoadBalancer. An existing load
+                            balancer keeps its class until you delete its Service. If unset, a new
+                            Service gets the cluster's default
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([a-z0-9]([a-z0-9.-]*[a-z0-9])?\/)?[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                              message: must be a name with an optional DNS prefix, e.g. service.k8s.aws/nlb
                         servedBy:
                           default: All
                           description: Which members serve clients. FullNodes keeps the load off the validators. Groups takes
@@ -4383,6 +4392,10 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
+                      x-kubernetes-validations:
+                        - rule: "!has(self.loadBalancerClass) || (has(self.type) && self.type == 'LoadBalancer')"
+                          message: loadBalancerClass needs type LoadBalancer
+                          fieldPath: .loadBalancerClass
                     p2p:
                       description: How external nodes reach the members. If unset, the members accept no external
                         connections
@@ -4396,6 +4409,15 @@ spec:
                           enum:
                             - NodePort
                             - LoadBalancer
+                        loadBalancerClass:
+                          description: Selects the load balancer's implementation, with type LoadBalancer. An existing load
+                            balancer keeps its class until you delete its Service. If unset, a new
+                            Service gets the cluster's default
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([a-z0-9]([a-z0-9.-]*[a-z0-9])?\/)?[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$')
+                              message: must be a name with an optional DNS prefix, e.g. service.k8s.aws/nlb
                         host:
                           description: Host at which outside peers reach a member. {member} stands for the member's name. The
                             operator creates no DNS record
@@ -4600,6 +4622,9 @@ spec:
                         - rule: "!has(self.type) || self.type != 'NodePort' || has(self.firstPort)"
                           message: NodePort needs firstPort, e.g. 30100, so that the ports are known in advance
                           fieldPath: .firstPort
+                        - rule: "!has(self.loadBalancerClass) || (has(self.type) && self.type == 'LoadBalancer')"
+                          message: loadBalancerClass needs type LoadBalancer
+                          fieldPath: .loadBalancerClass
                     metrics:
                       description: Access to metrics
                       default:

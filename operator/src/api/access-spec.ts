@@ -122,6 +122,23 @@ const IngressSchema = z.object({
   annotations: annotations("Annotations of the Ingress, e.g. for cert-manager"),
 });
 
+const loadBalancerClass = () =>
+  text(
+    253,
+    /^([a-z0-9]([a-z0-9.-]*[a-z0-9])?\/)?[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?$/,
+    "must be a name with an optional DNS prefix, e.g. service.k8s.aws/nlb",
+  )
+    .optional()
+    .describe(
+      "Selects the load balancer's implementation, with type LoadBalancer. An existing load balancer keeps its class until you delete its Service. If unset, a new Service gets the cluster's default",
+    );
+
+const CLASS_RULE: Rule = {
+  rule: "!has(self.loadBalancerClass) || (has(self.type) && self.type == 'LoadBalancer')",
+  message: "loadBalancerClass needs type LoadBalancer",
+  fieldPath: ".loadBalancerClass",
+};
+
 const RpcSchema = z.object({
   type: z
     .enum(["ClusterIP", "NodePort", "LoadBalancer"])
@@ -129,6 +146,7 @@ const RpcSchema = z.object({
     .describe(
       "Type of the Service NETWORK-rpc. RPC has no authentication: anyone who can reach it can use it",
     ),
+  loadBalancerClass: loadBalancerClass(),
   servedBy: z
     .enum(["All", "FullNodes", "Groups"])
     .default("All")
@@ -225,6 +243,7 @@ const P2pSchema = z
       .describe(
         "Gives each validator a Service NETWORK-MEMBER-peer of this type, and an outside address. Setting or removing it restarts the members, whose image must have the config key p2p.peersFile. A change of an address restarts none",
       ),
+    loadBalancerClass: loadBalancerClass(),
     host: peerHost()
       .optional()
       .describe(
@@ -277,11 +296,12 @@ const P2pSchema = z
         message: "NodePort needs firstPort, e.g. 30100, so that the ports are known in advance",
         fieldPath: ".firstPort",
       },
+      CLASS_RULE,
     ),
   );
 
 export const ExposeSchema = z.object({
-  rpc: RpcSchema.prefault({}).describe("How clients reach RPC"),
+  rpc: RpcSchema.meta(rules(CLASS_RULE)).prefault({}).describe("How clients reach RPC"),
   p2p: P2pSchema.optional().describe(
     "How external nodes reach the members. If unset, the members accept no external connections",
   ),

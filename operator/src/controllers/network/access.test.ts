@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench } from "../../../test/operator-bench.ts";
+import { TaskBench } from "../../../test/task-bench.ts";
 import type { JsonObject } from "../../api/manifest.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 
@@ -59,6 +60,48 @@ it("RPC that is shown to the outside is open to those alone that the spec names"
   expect(bench.object("Service", "demo-rpc")?.spec).not.toHaveProperty("loadBalancerSourceRanges");
   await expose({ from: [office], externalTrafficPolicy: "Local" });
   expect(bench.object("Service", "demo-rpc")?.spec).not.toHaveProperty("externalTrafficPolicy");
+});
+
+it("a load balancer keeps its class until its Service is deleted, and all other changes apply", async () => {
+  const type = "LoadBalancer";
+  const classes = () =>
+    ["demo-rpc", "demo-val-0-peer"].map(
+      (name) => bench.object("Service", name)?.spec?.["loadBalancerClass"],
+    );
+  const p2p = { type, host: "{member}.example.org" } as const;
+  bench.applyNetwork({
+    spec: { expose: { rpc: { type }, p2p: { ...p2p, loadBalancerClass: "old" } } },
+  });
+  await bench.converge();
+  const { uid } = bench.object("Service", "demo-rpc")?.metadata ?? {};
+
+  const rpc = { type, loadBalancerClass: "new", annotations: { team: "a" } } as const;
+  bench.applyNetwork({ spec: { expose: { rpc, p2p }, logLevel: "debug" } });
+  await new TaskBench(bench).turns(6);
+  expect(classes()).toEqual([undefined, "old"]);
+  expect(bench.object("Service", "demo-rpc")?.metadata).toMatchObject({
+    uid,
+    annotations: { team: "a" },
+  });
+  expect(bench.cluster.evicted).not.toEqual([]);
+  expect(bench.object("TimeCoinNetwork", "demo")?.status?.["nextSteps"]).toMatchObject([
+    { action: "CorrectSpec" },
+    { action: "RecreateService", object: "demo-rpc" },
+  ]);
+
+  bench.remove("Service", "demo-rpc");
+  await bench.converge();
+  expect(classes()).toEqual(["new", "old"]);
+  expect([bench.condition("Ready").status, await bench.reconcile()]).toEqual(["True", 0]);
+
+  bench.applyNetwork({
+    spec: { expose: { p2p: { ...p2p, loadBalancerClass: "new" } }, logLevel: "debug" },
+  });
+  await bench.settle();
+  expect(classes()).toEqual([undefined, "old"]);
+  expect(bench.condition("Stalled").message).toContain(
+    "Service demo-val-0-peer has the loadBalancerClass old",
+  );
 });
 
 it("the Service selects the named groups from the first reconcile on, and only they restart", async () => {

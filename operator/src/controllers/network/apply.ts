@@ -41,6 +41,7 @@ import { membersToWrite } from "../../plan/validation/spec-checks.ts";
 import type { NetworkView } from "../shared/build.ts";
 import { contextOf } from "../shared/build.ts";
 import { refuseStaleDecision, wouldComeBack } from "../shared/guards.ts";
+import { classConflict, withLiveClass } from "../shared/load-balancer-class.ts";
 import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
 import { hasFieldsToTake, withoutRestorer } from "../shared/restored-fields.ts";
 import type { Refusals } from "./failures/refusals.ts";
@@ -73,6 +74,7 @@ export async function applyShared(
     );
   const mayStop = await apply(shared.filter((each) => !isAccess(each)));
   await apply(shared.filter(isAccess));
+  refusals.noteServiceClass(classConflict(options.reflectors, facts.network));
   return mayStop;
 }
 
@@ -145,20 +147,21 @@ export function whyApplied(live: KubeObject | undefined, hasDrifted: boolean): s
 export async function applyOne(
   options: ReconcileOptions,
   network: NetworkObject,
-  manifest: Manifest,
+  wanted: Manifest,
 ): Promise<void> {
-  const kind = manifest.kind as ChildKind;
+  const kind = wanted.kind as ChildKind;
   const { http, reflectors, backoff, pace, actionLog } = options;
   const { name = "", namespace = "", uid = "" } = network.metadata;
-  const known = childOf(reflectors[kind], { name, namespace }, manifest.metadata.name);
-  const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
+  const known = childOf(reflectors[kind], { name, namespace }, wanted.metadata.name);
+  const what = `apply ${kind} ${namespace}/${wanted.metadata.name}`;
   // The UID is part of the intent, so a refused object that someone deletes is recreated without backoff.
-  const action = { what, intent: `${intentOf(manifest)}/${known?.metadata.uid}` };
+  const action = { what, intent: `${intentOf(wanted)}/${known?.metadata.uid}` };
   // During the backoff, skip the read as well.
   if (known === undefined) backoff.refuseIfPaused(action);
-  const live = known ?? (await refuseUnowned(http, manifest));
+  const live = known ?? (await refuseUnowned(http, wanted));
   if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(options, live);
   if (live !== undefined) refuseForeign(live, uid);
+  const manifest = withLiveClass(wanted, live);
   const isClaim = kind === "PersistentVolumeClaim";
   const lost =
     live === undefined ? [] : driftOf(isClaim ? { ...manifest, spec: {} } : manifest, live);

@@ -27,6 +27,7 @@ import { hasNeverStarted, isUncreated } from "../../plan/validation/spec-checks.
 import { type ActionBackoff } from "./action-backoff.ts";
 import type { BuildOptions, NetworkView } from "./build.ts";
 import { contextOf } from "./build.ts";
+import { withLiveClass } from "./load-balancer-class.ts";
 
 export interface DryRunOptions {
   readonly http: Pick<KubeHttp, "get" | "list" | "tryApply" | "tryCreate">;
@@ -105,8 +106,8 @@ export class DryRun {
       else if (!isEdited(view, subject)) {
         await this.#findClass(subject.spec?.["storageClassName"]);
         // Check the owner first: a dry run merged into someone else's object would give a misleading error.
-        await refuseUnowned(this.#options.http, subject);
-        await this.#ask(subject);
+        const live = await refuseUnowned(this.#options.http, subject);
+        await this.#ask(withLiveClass(subject, live));
       }
     }
   }

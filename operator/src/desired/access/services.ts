@@ -60,9 +60,10 @@ export function runnerService(context: BuildContext): Manifest | undefined {
 export function rpcService(context: BuildContext): Manifest {
   const { chain, expose } = context.network.spec;
   const { rpc } = portsOf(chain.profile);
-  const { type, annotations, servedBy, ipFamilyPolicy } = expose.rpc;
+  const { type, annotations, servedBy, ipFamilyPolicy, loadBalancerClass } = expose.rpc;
   const manifest = service(context, rpcServiceName(context.network.name), {
     type,
+    ...(loadBalancerClass === undefined ? {} : { loadBalancerClass }),
     ...clientFilter(expose.rpc),
     ...(ipFamilyPolicy === undefined ? {} : { ipFamilyPolicy }),
     ...(servedBy === "All" ? {} : { selector: rpcSelector(context.network) }),

@@ -26,7 +26,7 @@ export function peerService(
 ): Manifest {
   const { name, namespace, spec } = context.network;
   const p2p: P2p = spec.expose.p2p ?? {};
-  const { type = "NodePort", from, externalTrafficPolicy = "Local" } = p2p;
+  const { type = "NodePort", from, externalTrafficPolicy = "Local", loadBalancerClass } = p2p;
   const own = p2p.members?.find((each) => each.name === member.name);
   const annotations = Object.fromEntries(
     Object.entries({ ...p2p.annotations, ...own?.annotations }).map(([key, value]) => [
@@ -47,6 +47,7 @@ export function peerService(
     },
     spec: {
       type,
+      ...(loadBalancerClass === undefined ? {} : { loadBalancerClass }),
       ...clientFilter({ type, from, externalTrafficPolicy, annotations }),
       publishNotReadyAddresses: true,
       selector: memberSelector(name, member),

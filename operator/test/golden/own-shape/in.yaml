@@ -10,6 +10,7 @@ spec:
   expose:
     rpc:
       type: LoadBalancer
+      loadBalancerClass: example.com/internal
       servedBy: FullNodes
       corsOrigins: [https://shop.example]
       annotations: {example.com/scheme: internal}

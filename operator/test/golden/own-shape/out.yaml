@@ -83,12 +83,13 @@ metadata:
       blockOwnerDeletion: true
   annotations:
     example.com/scheme: internal
-    timecoin.dev/intent: e043cd1611ae288f17423828c666a9604794ef8597ed04cc73460fb10821350f
+    timecoin.dev/intent: c33d5f0891199dc4b0df6e60158c7c19e8d8ed45052d0d36e6f70f50dd88f26e
 spec:
   selector:
     timecoin.dev/network: shaped
     timecoin.dev/role: FullNode
   type: LoadBalancer
+  loadBalancerClass: example.com/internal
   externalTrafficPolicy: Local
   loadBalancerSourceRanges:
     - 192.0.2.0/24

@@ -4,6 +4,7 @@
  */
 
 import type { ConditionState } from "../../../api/condition.ts";
+import type { Advice } from "../../../api/next-steps.ts";
 import { describeRefusal, isRefusal } from "../../../kube/refusal.ts";
 import type { ActionResults } from "../../../status/conditions.ts";
 import { ScaleRefusal } from "../../shared/scale-refusal.ts";
@@ -13,6 +14,7 @@ export class Refusals {
   #ofBudget: string | undefined;
   #ofGrowth: string | undefined;
   #ofScale: ScaleRefusal | undefined;
+  #ofServiceClass: ConditionState | undefined;
   #ofVote: ConditionState | undefined;
 
   /** False if the action is refused. Any other failure is thrown. */
@@ -57,9 +59,14 @@ export class Refusals {
     this.#ofGrowth ??= message;
   }
 
+  /** A Service cannot get the spec's loadBalancerClass. That blocks nothing, so any other refusal is reported first. */
+  noteServiceClass(conflict: Advice | undefined): void {
+    this.#ofServiceClass = conflict && { status: "False", reason: "Refused", ...conflict };
+  }
+
   get results(): ActionResults {
     return {
-      refused: stateOf("False", "Refused", this.#refused),
+      refused: stateOf("False", "Refused", this.#refused) ?? this.#ofServiceClass,
       evictionRefused: stateOf("True", "EvictionRefused", this.#ofBudget),
       growthRefused: stateOf("True", "CannotExpand", this.#ofGrowth),
       voteRefused: this.#ofVote,
