@@ -1,6 +1,10 @@
 # Name of the network. Empty means the release name. At most 24 characters.
 name: ""
 
+# Whether an upgrade keeps a field that was changed by hand and not in these values. If unset, Helm keeps such a change,
+# and Flux reverts it: docs/reference/kubernetes-gitops.md#changes-by-hand.
+# keepManualChanges: false
+
 # The whole spec of the TimeCoinNetwork: docs/reference/crd.md lists every field. The API server validates it.
 spec:
   image: {repository: timecoin/timed, tag: 0.3.0}

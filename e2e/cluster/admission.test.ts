@@ -388,6 +388,24 @@ describe("the operator", () => {
     );
     await expect.poll(warnings).toContainEqual(expect.stringContaining("deprecated since v1.14"));
   });
+
+  it("updates a load balancer whose class cannot change, and sets the class on a new Service", async () => {
+    const apply = (rpc: object) => {
+      const expose = { rpc: { type: "LoadBalancer", ...rpc } };
+      return kube.apply(smallNetwork("classed", product, { rules: { version: 1 }, expose }));
+    };
+    const path = "-o=jsonpath={.spec.loadBalancerClass} {.metadata.annotations.step}";
+    const live = async () => (await kube.run(["get", "service/classed-rpc", path])).stdout;
+    await expect(apply({ type: "NodePort", loadBalancerClass: "old" })).rejects.toThrow(
+      "needs type LoadBalancer",
+    );
+    for (const [step, loadBalancerClass] of ["old", undefined, "example.org/new"].entries()) {
+      await apply({ loadBalancerClass, annotations: { step: `${step}` } });
+      await expect.poll(live).toBe(`old ${step}`);
+    }
+    await kube.run(["delete", "service/classed-rpc"]);
+    await expect.poll(live).toBe("example.org/new 2");
+  });
 });
 
 describe("an invalid spec", () => {
@@ -622,5 +640,13 @@ describe.each(["server-side", "client-side"])("helm upgrade after a change by ha
     const isServerSide = isHelm4 && name === "server-side";
     expect(await upgrade(5, "e")).toContain(isServerSide ? "8 e" : "was scaled to 8 validators");
     expect(await upgrade(8, "e")).toBe("8 e");
+    if (!isServerSide) return;
+    // The chart recognizes Flux by this field manager. The benchmark cluster.gitops runs Flux itself.
+    await kube.run(["label", "tcn", name, "team=a", "--field-manager=helm-controller"]);
+    await kube.run(["patch", "tcn", name, "--type=merge", "-p", '{"spec":{"image":{"tag":"f"}}}']);
+    await scale(9);
+    expect(await upgrade(8, "e", ...force, "--set=keepManualChanges=true")).toBe("9 f");
+    expect(await upgrade(8, "e", ...force)).toContain("was scaled to 9 validators");
+    expect(await upgrade(9, "e", ...force)).toBe("9 e");
   });
 });

@@ -84,6 +84,12 @@ const NetworkValues = z.object({
     .max(MAX_NETWORK_NAME)
     .optional()
     .describe("Name of the network. Empty means the release name"),
+  keepManualChanges: z
+    .boolean()
+    .optional()
+    .describe(
+      "Whether an upgrade keeps a field that was changed by hand and not in the values. Defaults to false under Flux, and to true otherwise",
+    ),
   spec: NetworkSpecSchema.describe("The spec of the TimeCoinNetwork"),
 });
 

@@ -2,6 +2,8 @@
 Merges the values with manual changes, such as `kubectl scale`: a field whose value is unchanged since the last release
 keeps its live value. Helm's client-side patch of a custom resource does this by itself. Its server-side apply sends
 every field, so in that mode the template has to fill in the live value.
+
+Under Flux the merge is off by default. Flux enforces the rendered manifest, so a merged change would override Git.
 */ -}}
 
 {{- define "timecoin-network.name" -}}
@@ -36,12 +38,19 @@ every field, so in that mode the template has to fill in the live value.
 {{- if $network }}
   {{- $isServerSide := false }}
   {{- $isScaledByHand := false }}
+  {{- $keepsChanges := true }}
   {{- range $network.metadata.managedFields }}
+    {{- if eq .manager "helm-controller" }}
+      {{- $keepsChanges = false }}
+    {{- end }}
     {{- if eq .operation "Apply" }}
       {{- $isServerSide = or $isServerSide (hasPrefix "helm" .manager) }}
     {{- else if not (hasPrefix "helm" .manager) }}
       {{- $isScaledByHand = or $isScaledByHand (hasKey (dig "f:spec" "f:validators" dict .fieldsV1) "f:replicas") }}
     {{- end }}
+  {{- end }}
+  {{- if kindIs "bool" .Values.keepManualChanges }}
+    {{- $keepsChanges = .Values.keepManualChanges }}
   {{- end }}
   {{- $wanted := int $spec.validators.replicas }}
   {{- $live := int $network.spec.validators.replicas }}
@@ -54,14 +63,15 @@ every field, so in that mode the template has to fill in the live value.
     {{- $isUnsafe = not $isServerSide }}
   {{- end }}
   {{- $before := int (dig "validators" "replicas" $live $last) }}
-  {{- if or $isUnsafe (and (ne $wanted $before) (ne $live $before) (lt $wanted $live)) }}
+  {{- $setsReplicas := or (ne $wanted $before) (and $isServerSide (not $keepsChanges)) }}
+  {{- if or $isUnsafe (and $setsReplicas (ne $live $before) (lt $wanted $live)) }}
     {{- $advice := printf "To remove them, run this first: kubectl scale tcn/%s -n %s --replicas %d" $name .Release.Namespace $wanted }}
     {{- if lt $wanted 4 }}
       {{- $advice = "To remove some, use kubectl scale first. A chain cannot shrink below 4 validators, unless it began with fewer" }}
     {{- end }}
     {{- fail (printf "network %s was scaled to %d validators outside of Helm, and spec.validators.replicas=%d could remove some of them. Set it to %d. %s" $name $live $wanted $live $advice) }}
   {{- end }}
-  {{- if $isServerSide }}
+  {{- if and $isServerSide $keepsChanges }}
     {{- include "timecoin-network.keepChanges" (dict "spec" $spec "last" $last "live" $network.spec) }}
   {{- end }}
 {{- end }}
