@@ -16,7 +16,11 @@ import {
 import { parseSavedMembers } from "@timecoin/operator/internal/desired/backup/saved-members";
 import { MEMBERS_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
 import { bucketPodFactsOf } from "@timecoin/operator/internal/observe/backup/bucket-pods";
-import { genesisCommand, markCommand } from "@timecoin/operator/internal/plan/backup/restore";
+import {
+  genesisCommand,
+  type MarkScope,
+  markCommand,
+} from "@timecoin/operator/internal/plan/backup/restore";
 import { genesisOf, healthyFacts } from "@timecoin/operator/test/facts-fixture";
 import { argsOf } from "@timecoin/operator/test/fake-bucket";
 import { BackupGenesis } from "@timecoin/sdk/node/backup";
@@ -101,7 +105,11 @@ it("backs up, returns the genesis and the validators, and checks and restores th
 
   const { facts, context, access } = partsOf();
   const { log } = await runPod(restoreCommandPod(context, access, genesisCommand("a", origin?.id)));
-  const { genesis, note = "" } = BackupGenesis.parse(JSON.parse(log));
+  const { genesis, note = "", series } = BackupGenesis.parse(JSON.parse(log));
+  expect(series).toMatchObject([
+    { name: "restored", newestVerifiedId: backup?.id, note },
+    { name: "first", newestVerifiedId: origin?.id, note },
+  ]);
   expect(genesis).toBe(readFileSync(chain.genesisFile, "utf8"));
   expect(parseSavedMembers(note)?.rosterText).toBe(JSON.stringify(genesisOf(4).roster));
 
@@ -141,13 +149,13 @@ it("backs up, returns the genesis and the validators, and checks and restores th
 
 it("gives the mark of a statement to one task, and to none if the chain went on", async () => {
   const { context, access } = partsOf();
-  const mark = async (holder: string, time: string) =>
+  const mark = async (holder: string, time: string, scope?: MarkScope) =>
     (
       await runPod(
         restoreCommandPod(
           context,
           access,
-          markCommand("a", { use: "RecoverQuorum", holder }, time),
+          markCommand("a", { use: "RecoverQuorum", holder }, time, scope),
         ),
       )
     ).failure?.code;
@@ -157,6 +165,18 @@ it("gives the mark of a statement to one task, and to none if the chain went on"
   expect(await mark(results[0] === undefined ? "one" : "two", time)).toBeUndefined();
   expect(await mark("one", "2000-01-01T00:00:00Z")).toBe("BACKUP_CHAIN_WENT_ON");
   expect(await store.keys("chains", `a/b/${chain.genesisHash}/marks/`)).toHaveLength(1);
+
+  // In a shared bucket each network has its own mark, and a mark without a scope still counts.
+  const scope = (name: string) => ({ name, ignoredSeries: ["first", "restored", ""] });
+  const early = "2000-01-01T00:00:00Z";
+  const parties = ["north", "east"].map((name) => mark(name, early, scope(name)));
+  expect(await Promise.all(parties)).toEqual([undefined, undefined]);
+  const late = [
+    mark("copy", early, scope("north")),
+    mark("copy", early),
+    mark("copy", time, scope("north")),
+  ];
+  expect(new Set(await Promise.all(late))).toEqual(new Set(["BACKUP_MARK_TAKEN"]));
 });
 
 it("reports wrong credentials without repeating them", async () => {

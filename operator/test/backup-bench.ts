@@ -4,9 +4,10 @@ import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import { NetworkStatusSchema } from "../src/api/network-status.ts";
 import { taskReconcile } from "../src/controllers/task/task.ts";
 import { KINDS } from "../src/kube/kinds.ts";
+import type { KubeObject } from "../src/kube/types.ts";
 import { argsOf, FakeBucket } from "./fake-bucket.ts";
 import { NAMESPACE } from "./kube-harness.ts";
-import { Crash, OperatorBench } from "./operator-bench.ts";
+import { Crash, OperatorBench, OWNED } from "./operator-bench.ts";
 import { TaskBench } from "./task-bench.ts";
 
 export type Spec = Partial<NetworkSpecInput>;
@@ -105,6 +106,40 @@ export class BackupBench {
       }
     }
     bench.crashAt = undefined;
+  }
+
+  /** The Secrets that a user would save now. */
+  savedKeys(): readonly KubeObject[] {
+    return this.bench.fake.table
+      .all(KINDS.Secret)
+      .filter(({ metadata }) => !metadata.ownerReferences);
+  }
+
+  /** A new cluster has only the keys and this manifest. Its members will have the backup's blocks, and no sign states. */
+  async applyInNewCluster(keys: readonly KubeObject[], spec: Spec): Promise<void> {
+    const { bench, bucket } = this;
+    for (const kind of [...OWNED, "Pod", "TimeCoinTask", "TimeCoinKeyReservation"] as const)
+      for (const { metadata } of bench.fake.table.all(KINDS[kind])) {
+        const row = bench.fake.table.row(KINDS[kind], metadata.namespace, metadata.name ?? "");
+        if (row !== undefined) bench.fake.table.remove(row);
+      }
+    for (const { metadata, ...secret } of keys) {
+      const { name = "", namespace = "", labels = {}, annotations = {} } = metadata;
+      await bench.createForeign("Secret", {
+        ...secret,
+        metadata: { name, namespace, labels, annotations },
+      });
+      if (!name.endsWith("-keys")) continue;
+      const pod = name.replace(/-keys$/, "-0");
+      if (name.includes("-val-")) bench.cluster.lostStates.add(pod);
+      bench.cluster.behind.set(pod, bucket.stored.at(-1)?.backup.height ?? 0);
+    }
+    bench.reapplyNetwork({ spec });
+    bench.restart();
+  }
+
+  nextActions(): string[] {
+    return (this.status().nextSteps ?? []).map(({ action }) => action);
   }
 
   /** The commands that have let a validator sign again. */

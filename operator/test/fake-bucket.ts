@@ -4,7 +4,13 @@
  */
 import { parseArgs } from "node:util";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import type { Backup, BackupCreated, BackupFailed, BackupGenesis } from "@timecoin/sdk/node/backup";
+import type {
+  Backup,
+  BackupCreated,
+  BackupFailed,
+  BackupGenesis,
+  BackupSeries,
+} from "@timecoin/sdk/node/backup";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { BUCKET_LABEL, MEMBERS_ANNOTATION } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";
@@ -30,6 +36,17 @@ export function argsOf({ spec }: KubeObject): string[] {
 
 const failure = (code: string): BackupFailed => ({ error: { code, message: "as the test asks" } });
 
+function seriesOf(stored: readonly Stored[]): BackupSeries[] {
+  const newest = new Map(stored.map((each) => [each.backup.series ?? "", each]));
+  return [...newest].map(([name, { backup, note }]) => ({
+    name,
+    newestBlockTime: backup.blockTime,
+    newestVerifiedId: backup.id,
+    backup,
+    note,
+  }));
+}
+
 export class FakeBucket {
   /** The oldest first. */
   stored: Stored[] = [];
@@ -41,6 +58,8 @@ export class FakeBucket {
   /** Commands that start and do not end. */
   readonly slow = new Set<string>();
   refusesDeletion = false;
+  /** The commands behave as in 0.2.0, which reports no series. */
+  isOldImage = false;
   #made = 0;
   readonly #bench: OperatorBench;
   readonly #sourceAt: (url: string) => BackupSource | undefined;
@@ -83,7 +102,7 @@ export class FakeBucket {
 
   #run(pod: KubeObject, command: string, flags: Flags): object {
     if (command === "create") return this.#create(pod, flags);
-    if (command === "mark") return this.#mark(flags);
+    if (command === "mark") return this.#mark(flags, argsOf(pod));
     const { id, "genesis-hash": chain } = flags;
     const ofChain = this.stored.filter(({ backup }) => backup.genesisHash === chain);
     const found = ofChain.findLast(({ backup }) => backup.id === (id ?? backup.id));
@@ -92,7 +111,8 @@ export class FakeBucket {
     if ((flags["last-hash"] ?? backup.blockHash) !== backup.blockHash)
       return failure("BACKUP_UNPROVEN");
     const newestBlockTime = ofChain.at(-1)?.backup.blockTime ?? "";
-    const output: BackupGenesis = { ...found, newestBlockTime };
+    const series = this.isOldImage ? {} : { series: seriesOf(ofChain) };
+    const output: BackupGenesis = { ...found, newestBlockTime, ...series };
     if (command === "genesis") this.#bench.fake.logs.set(pod.metadata.name ?? "", output);
     return { backup };
   }
@@ -140,10 +160,16 @@ export class FakeBucket {
     return { backup, provenBy: "Genesis", pruned };
   }
 
-  #mark({ name = "", holder = "", "backups-until": limit = "" }: Flags): object {
-    const isLater = ({ backup }: Stored) => Date.parse(backup.blockTime) > Date.parse(limit);
-    if (!this.marks.has(name) && this.stored.some(isLater)) return failure("BACKUP_CHAIN_WENT_ON");
-    if (!this.marks.has(name)) this.marks.set(name, holder);
-    return this.marks.get(name) === holder ? { name, holder } : failure("BACKUP_MARK_TAKEN");
+  #mark(flags: Flags, args: readonly string[]): object {
+    const { name = "", holder = "", scope, "backups-until": limit = "" } = flags;
+    const isLater = ({ backup }: Stored) =>
+      Date.parse(backup.blockTime) > Date.parse(limit) &&
+      !args.includes(`--ignore-series=${backup.series ?? ""}`);
+    const isDivided = scope !== undefined && (this.marks.get(name) ?? "*") === "*";
+    const key = isDivided ? `${name}.${scope}` : name;
+    if (!this.marks.has(key) && this.stored.some(isLater)) return failure("BACKUP_CHAIN_WENT_ON");
+    if (isDivided) this.marks.set(name, "*");
+    if (!this.marks.has(key)) this.marks.set(key, holder);
+    return this.marks.get(key) === holder ? { name, holder } : failure("BACKUP_MARK_TAKEN");
   }
 }

@@ -53,6 +53,8 @@ interface Flags extends BucketFlags {
   readonly name: string;
   readonly holder: string;
   readonly backupsUntil?: string;
+  readonly ignoreSeries?: readonly string[];
+  readonly scope?: string;
 }
 
 type Action = (repository: Repository, flags: Flags, signal: AbortSignal) => Promise<Outcome>;
@@ -91,10 +93,9 @@ export function addBackupCommands(program: Command): void {
   const restoring = addRestoreOptions(
     add("restore", "replace the chain of a stopped node with a verified backup", restore),
   );
-  add("mark", "record in the bucket that a one-time permission is used, and by whom", mark)
-    .requiredOption("--name <name>", "the permission")
-    .requiredOption("--holder <name>", "who uses it. The command fails for every other holder")
-    .option("--backups-until <time>", "make no mark if a backup has a block after this time");
+  addMarkOptions(
+    add("mark", "record in the bucket that a one-time permission is used, and by whom", mark),
+  );
   const pruning = add("prune", "delete old backups and leftovers", pruneOld).addOption(
     keep().makeOptionMandatory(),
   );
@@ -112,6 +113,20 @@ export function addBackupCommands(program: Command): void {
     .requiredOption("--node-key-file <file>", "the node's node key")
     .action((flags: Flags) => void process.stdout.write(`${tokenOf(flags)}\n`));
 }
+
+const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
+const addMarkOptions = (command: Command): Command =>
+  command
+    .requiredOption("--name <name>", "the permission")
+    .requiredOption("--holder <name>", "who uses it. The command fails for every other holder")
+    .option("--backups-until <time>", "make no mark if a backup has a block after this time")
+    .option(
+      "--ignore-series <name>",
+      "a series that --backups-until skips; can be repeated",
+      collect,
+    )
+    .option("--scope <name>", "let the permission be used once in each scope, such as a network");
 
 const addRestoreOptions = (command: Command): Command =>
   command
@@ -138,7 +153,7 @@ function addTrustOptions(command: Command): void {
     .option(
       "--signer <node-id>",
       "a node whose signature proves a backup without old blocks; can be repeated",
-      (id: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), id],
+      collect,
     );
 }
 
@@ -250,7 +265,9 @@ async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
   const { text } = await repository.genesis(manifest.id);
   const report = { backup: backupOf(manifest), newestBlockTime: (folders[0] ?? chosen).blockTime };
   const note = manifest.note === undefined ? {} : { note: manifest.note };
-  return { result: { ...report, genesis: text, ...note } satisfies BackupGenesis, report, text };
+  const series = await repository.series(folders);
+  const result: BackupGenesis = { ...report, genesis: text, ...note, series };
+  return { result, report, text };
 }
 
 async function restore(repository: Repository, flags: Flags): Promise<Outcome> {
@@ -265,7 +282,7 @@ async function restore(repository: Repository, flags: Flags): Promise<Outcome> {
 }
 
 async function mark(repository: Repository, flags: Flags): Promise<Outcome> {
-  const { name, holder, backupsUntil } = flags;
-  await takeMark(repository, { name, holder, backupsUntil });
+  const { name, holder } = flags;
+  await takeMark(repository, flags);
   return { result: { name, holder }, text: `${holder} has the mark ${name}\n` };
 }

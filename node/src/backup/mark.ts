@@ -6,19 +6,25 @@ import type { Repository } from "./repository.ts";
 
 const WORD = /^[0-9A-Za-z-]{1,64}$/;
 const MAX_MARK_BYTES = 1_024;
+/** The holder of a mark that is divided into scopes. It keeps out callers without a scope, such as older releases. */
+const DIVIDED = "*";
 
 export interface MarkRequest {
   readonly name: string;
   readonly holder: string;
   /** No mark is made if a backup has a later block. */
   readonly backupsUntil?: string | undefined;
+  /** Series whose backups may have later blocks. "" stands for the backups without a series. */
+  readonly ignoreSeries?: readonly string[] | undefined;
+  /** Each scope has its own holder, unless a caller without a scope has taken the mark first. */
+  readonly scope?: string | undefined;
 }
 
-function limitMsOf({ name, holder, backupsUntil }: MarkRequest): number {
-  if (!WORD.test(name) || !WORD.test(holder))
+function limitMsOf({ name, holder, scope, backupsUntil }: MarkRequest): number {
+  if ([name, holder, scope].some((word) => word !== undefined && !WORD.test(word)))
     throw new CodedError(
       "CLI_USAGE",
-      "--name and --holder take 1 to 64 letters, digits and hyphens",
+      "--scope, --name and --holder take 1 to 64 letters, digits and hyphens",
     );
   if (backupsUntil === undefined) return Number.POSITIVE_INFINITY;
   const isTime = /^\d{4}-\d\d-\d\dT.*(Z|[+-]\d\d:\d\d)$/i.test(backupsUntil);
@@ -32,25 +38,42 @@ function limitMsOf({ name, holder, backupsUntil }: MarkRequest): number {
  * @throws CodedError BACKUP_MARK_TAKEN, BACKUP_CHAIN_WENT_ON, CLI_USAGE, and what the bucket does.
  */
 export async function takeMark(repository: Repository, request: MarkRequest): Promise<void> {
+  const { name, holder, scope } = request;
+  const key = `${repository.prefix}marks/${name}`;
+  let stored = await writeOnce(repository, request, key, scope === undefined ? holder : DIVIDED);
+  if (scope !== undefined && stored === DIVIDED)
+    stored = await writeOnce(repository, request, `${key}.${scope}`, holder);
+  if (stored !== holder)
+    throw new CodedError(
+      "BACKUP_MARK_TAKEN",
+      `${repository.bucket.nameOf(key)} has another holder`,
+    );
+}
+
+/** Returns the holder that the object has afterwards. */
+async function writeOnce(
+  repository: Repository,
+  request: MarkRequest,
+  key: string,
+  holder: string,
+): Promise<string> {
   const limitMs = limitMsOf(request);
-  const { bucket, prefix } = repository;
-  const key = `${prefix}marks/${request.name}`;
-  const own = Buffer.from(`${request.holder}\n`);
+  const { bucket } = repository;
   let stored = await bucket.get(key, MAX_MARK_BYTES);
   if (stored === undefined) {
+    const ignored = new Set(request.ignoreSeries);
     // An unfinished backup also shows that its node was running.
-    const [newest] = await repository.folders();
+    const newest = (await repository.folders()).find(({ series = "" }) => !ignored.has(series));
     if (newest !== undefined && Date.parse(newest.blockTime) > limitMs)
       throw new CodedError(
         "BACKUP_CHAIN_WENT_ON",
         `backup ${newest.id} has a block of ${newest.blockTime}`,
       );
-    await bucket.put(key, own, { isCreateOnly: true });
+    await bucket.put(key, Buffer.from(`${holder}\n`), { isCreateOnly: true });
     // The result of a retried write does not say whose mark it is.
     stored = await bucket.get(key, MAX_MARK_BYTES);
   }
   if (stored === undefined)
     throw new CodedError("BUCKET_UNREACHABLE", `${bucket.nameOf(key)} is missing after its write`);
-  if (!stored.equals(own))
-    throw new CodedError("BACKUP_MARK_TAKEN", `${bucket.nameOf(key)} has another holder`);
+  return stored.toString().trimEnd();
 }

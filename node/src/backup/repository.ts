@@ -8,7 +8,11 @@ import {
   typeInJson,
 } from "@timecoin/protocol/types/stored-formats";
 import { decodeText } from "@timecoin/protocol/types/user-text";
-import type { ListedBackup } from "@timecoin/sdk/node/backup";
+import {
+  type BackupSeries,
+  type ListedBackup,
+  MAX_REPORTED_SERIES,
+} from "@timecoin/sdk/node/backup";
 import type * as z from "zod";
 import type { Bucket } from "../adapters/s3/bucket.ts";
 import { MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
@@ -31,6 +35,8 @@ import {
 
 /** An hourly backup for ten years. */
 const MAX_BACKUPS = 100_000;
+/** How many backups of a series are tried for its summary. */
+const MAX_TRIED = 5;
 
 /** What a listing shows of one backup. */
 export interface Folder extends IdFacts {
@@ -102,6 +108,35 @@ export class Repository {
     const backups: ListedBackup[] = [];
     for (const folder of await this.folders()) backups.push(await this.inspect(folder));
     return backups;
+  }
+
+  /** @param folders the newest first. */
+  async series(folders: readonly Folder[]): Promise<BackupSeries[]> {
+    const groups = [...Map.groupBy(folders, ({ series = "" }) => series)];
+    const summaries: BackupSeries[] = [];
+    for (const [name, group] of groups.slice(0, MAX_REPORTED_SERIES)) {
+      const verified = group.filter(({ names }) => names.has(VERIFIED));
+      const manifest = await this.#firstManifest(verified.length > 0 ? verified : group);
+      summaries.push({
+        name,
+        newestBlockTime: group[0]?.blockTime ?? "",
+        newestVerifiedId: verified[0]?.id,
+        backup: manifest && backupOf(manifest),
+        note: manifest?.note,
+      });
+    }
+    return summaries;
+  }
+
+  async #firstManifest(folders: readonly Folder[]): Promise<Manifest | undefined> {
+    for (const folder of folders.slice(0, MAX_TRIED)) {
+      try {
+        return (await this.open(folder)).manifest;
+      } catch (error) {
+        if (!(error instanceof CodedError && error.code in STATE_OF_CODE)) throw error;
+      }
+    }
+    return undefined;
   }
 
   /** A backup is Verified only while all of its objects are there. */

@@ -1,18 +1,20 @@
 /**
  * What backups and a restore add to a network's status. Backups change only the condition BackedUp, so they never make
  * a network unready or unhealthy for a GitOps tool. An open restore takes the place of the lost genesis or claims in
- * Ready and in the summary, so that such a tool waits for it instead of failing.
+ * Ready and in the summary, so that such a tool waits for it instead of failing. While the restore only waits for the
+ * network, the network's own cause and Stalled are reported.
  */
-import { type BackupStatus, isRestoreOpen, type RestoreStatus } from "../api/backup-spec.ts";
+import { type BackupStatus, isRestoreOpen } from "../api/backup-spec.ts";
 import type { ConditionState } from "../api/condition.ts";
 import { type Kstatus, reconciling, stalled } from "../api/kstatus.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
+import type { RestoreReport } from "../plan/backup/restore-report.ts";
 import { NO_BACKUPS } from "../plan/backup/schedule.ts";
 
 export interface BucketResults {
   readonly condition: ConditionState;
   readonly backup?: BackupStatus | undefined;
-  readonly restore?: RestoreStatus | undefined;
+  readonly restore?: RestoreReport | undefined;
 }
 
 interface BucketReport {
@@ -24,16 +26,36 @@ interface BucketReport {
   readonly summary?: { readonly doing: string; readonly detail: string };
 }
 
-export function bucketReport(results: BucketResults = { condition: NO_BACKUPS }): BucketReport {
-  const { condition: BackedUp, backup, restore } = results;
-  const fields = { ...(backup && { backup }), ...(restore && { restore }) };
+/** What the network would report without a restore. */
+interface OwnReport {
+  readonly kstatus: Kstatus;
+  readonly summary: { readonly detail: string };
+}
+
+export function bucketReport(results: BucketResults | undefined, own: OwnReport): BucketReport {
+  const { condition: BackedUp = NO_BACKUPS, backup, restore: report } = results ?? {};
+  if (report === undefined) return { fields: { ...(backup && { backup }) }, states: { BackedUp } };
+  const { nextSteps = [], awaitsNetwork = false, ...restore } = report;
+  const fields = { ...(backup && { backup }), restore };
   if (!isRestoreOpen(restore)) return { fields, states: { BackedUp } };
-  const { state: reason, message } = restore;
-  const Ready = { status: "False", reason, message } as const;
-  const kstatus = reason === "Restoring" ? reconciling(Ready) : stalled(Ready);
-  return {
+  const { state: reason } = restore;
+  const reported = (message: string, kstatus: Kstatus): BucketReport => ({
     fields,
-    states: { BackedUp, Ready, ...kstatus },
+    states: { BackedUp, Ready: { status: "False", reason, message }, ...kstatus },
     summary: { doing: reason, detail: message },
-  };
+  });
+  if (reason !== "Restoring")
+    return reported(restore.message, stalled({ reason, message: restore.message, nextSteps }));
+  const { Stalled } = own.kstatus;
+  // Until the PVCs are filled, the network's faults are those that the restore is about to repair.
+  const needsUser = awaitsNetwork || restore.hasData === true || Stalled.reason === "NoProgress";
+  if (Stalled.status === "True" && needsUser)
+    return reported(withCause(restore.message, Stalled.message), own.kstatus);
+  const message = withCause(restore.message, awaitsNetwork ? own.summary.detail : "");
+  return reported(message, reconciling({ reason, message }));
+}
+
+function withCause(step: string, cause: string): string {
+  if (step.includes(cause)) return step;
+  return cause.includes(step) ? cause : `${step}; ${cause}`;
 }

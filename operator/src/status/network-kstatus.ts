@@ -42,7 +42,8 @@ function whyStalled(facts: Facts, assessment: Assessment): Cause | undefined {
   const idle = noProgress(facts, assessment);
   if (fault === undefined) return idle;
   const restore = assessment.bucket?.restore;
-  if (isRestoreOpen(restore) && restore.hasData !== true) return idle ?? fault;
+  if (isRestoreOpen(restore) && restore.hasData !== true && !restore.awaitsNetwork)
+    return idle ?? fault;
   return LOSSES.has(fault.reason) ? { ...fault, ...repairUnderWay(facts, assessment) } : fault;
 }
 
@@ -53,7 +54,10 @@ function faultOf(
 ): Cause | undefined {
   const { Accepted, ScaleRefused } = conditions;
   // A secret store may deliver the imported keys after the network was created.
-  const awaitsImport = Accepted.reason === "KeyMissing" && hasNeverStarted(facts);
+  const awaitsImport =
+    Accepted.reason === "KeyMissing" &&
+    hasNeverStarted(facts) &&
+    facts.network.status.restore?.hasData !== true;
   if (Accepted.status === "False" && !awaitsImport) return Accepted;
   if (findings.digestUnchanged !== undefined) return findings.digestUnchanged;
   if (progress?.status === "False" && progress.reason in UPGRADE_FAULTS) return progress;

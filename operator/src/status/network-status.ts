@@ -51,8 +51,9 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
   const validators = members.filter(isVoter);
   const pinnedImages = pinnedImagesOf(facts, assessment.upgrade.status);
   const kstatus = networkKstatus(facts, assessment);
-  const bucket = bucketReport(assessment.bucket);
-  const { doing, detail } = bucket.summary ?? summaryOf(facts, assessment, kstatus);
+  const summary = summaryOf(facts, assessment, kstatus);
+  const bucket = bucketReport(assessment.bucket, { kstatus, summary });
+  const { doing, detail } = bucket.summary ?? summary;
   const Progressing = { ...assessment.conditions.Progressing, message: detail };
   const states = { ...assessment.conditions, Progressing, ...kstatus, ...bucket.states };
   const ready = validators.filter(isReady).length;

@@ -117,7 +117,8 @@ function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
   const [ofMember] = failing.flatMap((each) => repairOf(facts, each) ?? []);
   if (ofMember !== undefined) return ofMember;
   // spec.restore recovers the quorum by itself, and a member that is down may still have the missing blocks.
-  const recoversItself = isRestoreOpen(assessment.bucket?.restore) && othersOf(facts) === 0;
+  const restore = assessment.bucket?.restore;
+  const recoversItself = isRestoreOpen(restore) && !restore.awaitsNetwork;
   if (recoversItself || failing.some(({ pod }) => pod?.running !== true)) return undefined;
   return lostQuorumAdvice(facts, assessment.conditions.Quorate.message);
 }

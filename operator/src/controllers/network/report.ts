@@ -3,6 +3,7 @@
  * written with the resourceVersion that the decision was based on, so a permit is never granted on stale state.
  */
 
+import { isRestoreOpen } from "../../api/backup-spec.ts";
 import type { Condition, ConditionState } from "../../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../../api/conditions.ts";
 import { API_VERSION, NETWORK_KIND, type NetworkHead } from "../../api/network.ts";
@@ -122,9 +123,15 @@ async function putStatus(
   await applyStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
   recordTransitions(options, object, {
     previous: network.status.conditions ?? [],
-    next: next.conditions ?? [],
+    next: (next.conditions ?? []).filter((each) => !isRepairedByRestore(next, each)),
   });
 }
+
+/** A restore begins without a genesis and without PVCs, which deserves no warning. */
+const isRepairedByRestore = ({ restore }: NetworkStatus, { reason }: Condition): boolean =>
+  isRestoreOpen(restore) &&
+  restore.hasData !== true &&
+  ["GenesisMismatch", "StateLost"].includes(reason);
 
 /** Records the measurement that a canary is evaluated by. */
 function recordPace(

@@ -9,26 +9,29 @@
  * statement counts once in all clusters.
  * 4. Validators that get blocks from outside sign by themselves after ten. So then the Restore needs the same,
  * and a spec that adds such peers afterwards is refused without the statement.
+ * 5. A fault of the restore has next steps. If the restore only waits for the network, the network reports the cause.
  */
 import {
   isRestoreOpen,
-  MAX_BACKUP_MESSAGE,
   type RestoreSpec,
-  type RestoreStatus,
   STATEMENT,
   type StoredBackup,
 } from "../../api/backup-spec.ts";
+import { type Advice, advice, nextStep } from "../../api/next-steps.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import type { TaskSpec } from "../../api/task.ts";
 import { bucketUrlOf, restoreBucketOf } from "../../desired/backup/bucket.ts";
 import type { RestoreCommand } from "../../desired/backup/bucket-pods.ts";
 import { intentHash } from "../../desired/intent-hash.ts";
+import { imageOf } from "../../desired/upgrade/member-image.ts";
 import type { Findings } from "../decision.ts";
-import { type Facts, STALE_MS } from "../facts.ts";
-import { validResponse } from "../health/health.ts";
-import { provenOf } from "../health/trusted-block.ts";
+import { type Facts, isVoter, STALE_MS } from "../facts.ts";
+import { credibleHeight, healthOf, validResponse } from "../health/health.ts";
+import { needsLightClient, provenOf } from "../health/trusted-block.ts";
 import { findsNoData } from "../keys/custody.ts";
 import { isShared, othersOf } from "../keys/external-validators.ts";
+import { allowsRepairs, lacksKey } from "../keys/lost-keys.ts";
+import { originOf } from "./choice.ts";
 import {
   type BucketPodFacts,
   failureOfPod,
@@ -36,18 +39,20 @@ import {
   stateOfRun,
   type TaskRun,
 } from "./facts.ts";
+import {
+  adviceOf,
+  podFault,
+  type RestoreReport,
+  renewal,
+  restoreReport,
+  storedReport,
+  taskFault,
+} from "./restore-report.ts";
 
 const VALID_MS = 24 * 3_600_000;
 const CLOCK_SKEW_MS = 5 * 60_000;
 const RETRY_MS = 30_000;
 const GUIDE = "docs/incidents/restore.md";
-
-/** A request that has stayed in Git since an earlier loss may still name the bucket of that time. */
-function renewal(request: RestoreSpec): string {
-  const renew = "set spec.restore.requestedAt to the current time";
-  if (request.bucket === undefined) return renew;
-  return `${renew}. First check spec.restore.bucket: the blocks of newer backups in another bucket would be lost`;
-}
 
 /** With these codes the bucket has refused the statement, and a retry changes nothing. */
 const REFUSED_MARKS: Readonly<Record<string, string>> = {
@@ -59,12 +64,13 @@ export type RestoreAction =
   | { readonly kind: "StartPod"; readonly command: RestoreCommand }
   | { readonly kind: "ReadGenesis"; readonly pod: string; readonly choice: string }
   | { readonly kind: "CreateTask"; readonly name: string; readonly spec: TaskFields }
-  | { readonly kind: "Approve"; readonly task: TaskRun };
+  | { readonly kind: "Approve"; readonly task: TaskRun }
+  | { readonly kind: "CheckRotations" };
 
 type TaskFields = Omit<TaskSpec, "networkRef">;
 
 export interface RestoreStep {
-  readonly status: RestoreStatus;
+  readonly status: RestoreReport;
   readonly act?: RestoreAction;
   /** The pods and the one unstarted task of the restore that are still needed. */
   readonly pods?: readonly string[];
@@ -79,27 +85,20 @@ export interface RestoreInput {
   readonly pods: readonly BucketPodFacts[];
 }
 
-/** The stored status with another state. */
-export const restoreStatus = (
-  { network }: Facts,
-  state: RestoreStatus["state"],
-  message: string,
-): RestoreStatus => ({
-  ...network.status.restore,
-  state,
-  message: message.slice(0, MAX_BACKUP_MESSAGE),
-});
-
 const restoring = (facts: Facts, message: string): RestoreStep => ({
-  status: restoreStatus(facts, "Restoring", message),
+  status: restoreReport(facts, "Restoring", { message }),
 });
 
-const failed = (facts: Facts, message: string): RestoreStep => ({
-  status: restoreStatus(facts, "RestoreFailed", message),
+const awaitingNetwork = (facts: Facts, message: string): RestoreStep => ({
+  status: restoreReport(facts, "Restoring", { message, awaitsNetwork: true }),
+});
+
+const failed = (facts: Facts, fault: Advice): RestoreStep => ({
+  status: restoreReport(facts, "RestoreFailed", fault),
 });
 
 export function nextRestoreStep(input: RestoreInput): RestoreStep {
-  const { facts, findings, request } = input;
+  const { facts, request } = input;
   const { network } = facts;
   const before = network.status.restore;
   if (before?.state === "Restored") return { status: before };
@@ -109,12 +108,8 @@ export function nextRestoreStep(input: RestoreInput): RestoreStep {
     return { status: { state: "NotNeeded", message } };
   }
   if (backup === undefined) return choosing(input);
-  const { decidedHeight = 0 } = provenOf(facts);
-  const goesOn = findings.quorate.status === "True" && decidedHeight > backup.height;
-  if (goesOn || network.lastBlock !== undefined) {
-    const message = `the chain is restored from backup ${backup.id} of height ${backup.height}. You can remove spec.restore`;
-    return { status: restoreStatus(facts, "Restored", message) };
-  }
+  if (hasContinued(input, backup) || network.lastBlock !== undefined)
+    return restored(facts, backup);
   if (before?.hasData === true) return continuing(input, backup);
   const started = input.runs.find(
     (run) => isOwn(run, "Restore") && run.status.startTime !== undefined && !isFinished(run),
@@ -125,6 +120,27 @@ export function nextRestoreStep(input: RestoreInput): RestoreStep {
   return isChosen || isFilled || hasBlocks(facts, backup)
     ? filling(input, backup)
     : choosing(input);
+}
+
+/**
+ * The members' own reports suffice. A small party cannot prove a height without a trusted block, and its last trusted
+ * block was lost with its status. If the chain has removed all its validators, any member's height counts.
+ */
+function hasContinued({ facts, findings }: RestoreInput, backup: StoredBackup): boolean {
+  const height = facts.members.some(isVoter) ? credibleHeight(facts) : healthOf(facts).height;
+  return findings.quorate.status === "True" && (height ?? 0) > backup.height;
+}
+
+function restored(facts: Facts, { id, height }: StoredBackup): RestoreStep {
+  const { network } = facts;
+  const trusted = network.spec.consortium?.trustedBlock ?? provenOf(facts).trustedBlock;
+  const trust =
+    needsLightClient(facts) && trusted === undefined
+      ? ". If status.chain.trustedBlock stays empty, set spec.consortium.trustedBlock: new members, repairs and pruning need a trusted block"
+      : "";
+  const message = `the chain is restored from backup ${id} of height ${height}. You can remove spec.restore${trust}`;
+  const status = restoreReport(facts, "Restored", { message });
+  return network.lastBlock === undefined ? { status, act: { kind: "CheckRotations" } } : { status };
 }
 
 function hasHadData(facts: Facts): boolean {
@@ -153,29 +169,11 @@ function choiceOf({ network }: Facts, { backupId, lastHash, requestedAt }: Resto
   return intentHash([uid, place, backupId ?? "", lastHash ?? "", requestedAt]).slice(0, 10);
 }
 
-function whyExpired({ nowMs }: Facts, request: RestoreSpec): string | undefined {
-  const ageMs = nowMs - Date.parse(request.requestedAt);
+function whyExpired(facts: Facts, request: RestoreSpec): Advice | undefined {
+  const ageMs = facts.nowMs - Date.parse(request.requestedAt);
   if (ageMs >= -CLOCK_SKEW_MS && ageMs <= VALID_MS) return undefined;
   const fault = ageMs < 0 ? "is in the future" : "is more than 24 hours old";
-  return `spec.restore.requestedAt ${fault}. If you want this restore now, read ${GUIDE} and ${renewal(request)}`;
-}
-
-/** Why the backup that the bucket has returned must not be restored; undefined if it may. */
-export function whyNotThis(request: RestoreSpec, backup: StoredBackup, newestBlockMs: number) {
-  const { lastHash = backup.hash, statement, requestedAt } = request;
-  if (lastHash !== backup.hash)
-    return `backup ${backup.id} does not end with the block of spec.restore.lastHash. Name that backup in spec.restore.backupId`;
-  if (statement === undefined || newestBlockMs <= Date.parse(requestedAt))
-    return whyNotOlder(request, backup, rfc3339(newestBlockMs));
-  return `the bucket has a block of ${rfc3339(newestBlockMs)}, so validators were running after spec.restore.requestedAt. Make sure that they are off, and ${renewal(request)}`;
-}
-
-/** The consent names the bucket's newest block, so one that has stayed in Git does not cover later backups. */
-function whyNotOlder(request: RestoreSpec, backup: StoredBackup, newest: string) {
-  const { backupId, giveUpBlocksUntil = "" } = request;
-  const isOlder = backupId !== undefined && Date.parse(backup.blockTime) < Date.parse(newest);
-  if (!isOlder || Date.parse(giveUpBlocksUntil) === Date.parse(newest)) return undefined;
-  return `backup ${backup.id} ends at ${backup.blockTime}, and the bucket has later blocks. If the newest verified backup is sound, remove spec.restore.backupId. To lose those blocks and their payments, set spec.restore.giveUpBlocksUntil to "${newest}"`;
+  return renewal(facts, `spec.restore.requestedAt ${fault}`);
 }
 
 export const genesisCommand = (name: string, backupId: string | undefined): RestoreCommand => ({
@@ -184,11 +182,18 @@ export const genesisCommand = (name: string, backupId: string | undefined): Rest
   flags: ["--json", ...(backupId === undefined ? [] : [`--id=${backupId}`])],
 });
 
+/** What keeps the marks of networks apart that share a bucket. An image before 0.3.0 lacks these flags. */
+export interface MarkScope {
+  readonly name: string;
+  readonly ignoredSeries: readonly string[];
+}
+
 /** A request has one mark for its network, and one for each action. */
 export const markCommand = (
   name: string,
   { use, holder }: { readonly use: TaskSpec["action"] | "Network"; readonly holder: string },
   time: string,
+  scope?: MarkScope,
 ): RestoreCommand => ({
   name,
   command: "mark",
@@ -196,38 +201,42 @@ export const markCommand = (
     `--name=${use}-${time.replaceAll(/[-:]/g, "")}`,
     `--holder=${holder}`,
     `--backups-until=${time}`,
+    ...(scope === undefined ? [] : [`--scope=${scope.name}`]),
+    ...(scope?.ignoredSeries ?? []).map((series) => `--ignore-series=${series}`),
   ],
 });
 
 /** Runs a command in a pod, again and again while it fails. Undefined once it has succeeded. */
 function commandStep(input: RestoreInput, command: RestoreCommand, doing: string) {
-  const { facts, pods, request } = input;
+  const { facts, pods } = input;
   const { name } = command;
   const pod = pods.find((each) => each.name === name);
-  const before = facts.network.status.restore;
-  // A failure stays in the status during the retry.
-  const isRetry = before?.state === "RestoreFailed";
+  const before = storedReport(facts);
+  // A failure stays in the status during the retry, until the user changes the spec.
+  const { status, generation } = facts.network;
+  const isRetry = before?.state === "RestoreFailed" && status.observedGeneration === generation;
   const waits = isRetry ? { status: before } : restoring(facts, doing);
   if (pod === undefined)
     return { ...waits, pods: [name], act: { kind: "StartPod", command } as const };
   const failure = failureOfPod(pod, facts.nowMs);
   if (failure === undefined) return pod.end === undefined ? { ...waits, pods: [name] } : undefined;
-  const refusal = REFUSED_MARKS[pod.end?.failure?.code ?? ""];
-  if (refusal !== undefined) {
-    const message = `${refusal}, so no validator signs. Make sure that no other node runs with their keys, and ${renewal(request)}`;
-    return { ...failed(facts, message), pods: [name] };
-  }
+  const code = pod.end?.failure?.code ?? "";
+  const refusal = REFUSED_MARKS[code];
+  if (refusal !== undefined)
+    return { ...failed(facts, renewal(facts, `${refusal}, so no validator signs`)), pods: [name] };
   const isKept = facts.nowMs - (pod.end?.atMs ?? 0) < RETRY_MS;
-  return { ...failed(facts, `${failure}. It is tried again`), ...(isKept ? { pods: [name] } : {}) };
+  return { ...failed(facts, podFault(facts, code, failure)), ...(isKept ? { pods: [name] } : {}) };
 }
 
 function choosing(input: RestoreInput): RestoreStep {
-  const { facts, request, findings } = input;
+  const { facts, request } = input;
   const expired = whyExpired(facts, request);
   if (expired !== undefined) return failed(facts, expired);
-  if (facts.genesis.state === "Invalid") return failed(facts, findings.accepted.message);
+  if (facts.genesis.state === "Invalid") return notAccepted(input);
   const choice = choiceOf(facts, request);
-  const name = `${facts.network.name}-genesis-${choice}`;
+  // A newer image may report more, so it gets a new pod.
+  const intent = intentHash([choice, imageOf(facts.network, "restore")]);
+  const name = `${facts.network.name}-genesis-${intent.slice(0, 10)}`;
   const doing = "reading the genesis from the bucket";
   return (
     commandStep(input, genesisCommand(name, request.backupId), doing) ?? {
@@ -238,15 +247,15 @@ function choosing(input: RestoreInput): RestoreStep {
   );
 }
 
+const notAccepted = ({ facts, findings }: RestoreInput): RestoreStep =>
+  awaitingNetwork(facts, `the restore waits: ${findings.accepted.message}`);
+
 function followed(facts: Facts, task: TaskRun): RestoreStep {
-  const { reason, message } = stateOfRun(task);
-  const text = `task ${task.name}: ${message}`;
-  if (reason === "Refused")
-    return failed(
-      facts,
-      `${text}. To try again, delete that task. If the backup is damaged, name an older one in spec.restore.backupId`,
-    );
-  return { ...(reason === "Failed" ? failed : restoring)(facts, text), task: task.name };
+  const state = stateOfRun(task);
+  const step = ["Refused", "Failed"].includes(state.reason)
+    ? failed(facts, taskFault(facts, task.name, state))
+    : restoring(facts, `task ${task.name}: ${state.message}`);
+  return { ...step, task: task.name };
 }
 
 export const hasPeersOutside = ({ network }: Facts): boolean =>
@@ -267,8 +276,11 @@ export function restoreSpecFault(facts: Facts): string | undefined {
 /** Why validators that could get blocks from outside must not start; undefined if they may. */
 function whyNotJoin({ facts, request }: RestoreInput): RestoreStep | undefined {
   if (request.statement !== STATEMENT) {
-    const message = `the validators would get blocks from external nodes and then sign, so nothing is restored without spec.restore.statement (${GUIDE})`;
-    return { status: restoreStatus(facts, "AwaitingStatement", message) };
+    const cause =
+      "the validators would get blocks from external nodes and then sign, so nothing is restored without spec.restore.statement";
+    return {
+      status: restoreReport(facts, "AwaitingStatement", adviceOf(facts, cause, "AddStatement")),
+    };
   }
   const expired = whyExpired(facts, request);
   return expired === undefined ? undefined : failed(facts, expired);
@@ -287,10 +299,8 @@ function filling(input: RestoreInput, backup: StoredBackup): RestoreStep {
   const isJoining = hasPeersOutside(facts);
   const refusal = isJoining ? whyNotJoin(input) : undefined;
   if (refusal !== undefined) return refusal;
-  const { accepted } = findings;
+  if (!allowsRepairs(findings.accepted)) return { ...notAccepted(input), task: name };
   if (task === undefined) {
-    if (accepted.status !== "True" && accepted.reason !== "StateLost")
-      return restoring(facts, `it waits: ${accepted.message}`);
     const { lastHash } = request;
     const spec = { action: "Restore", source: "Bucket", backupId: backup.id } as const;
     const act = {
@@ -321,14 +331,41 @@ function continuing(input: RestoreInput, backup: StoredBackup): RestoreStep {
     (run) => run.spec.action === "RecoverQuorum" && run.status.startTime && !isFinished(run),
   );
   if (started !== undefined) return followed(facts, started);
+  const filled = `the members have block ${backup.height}`;
   if (othersOf(facts) > 0)
-    return restoring(facts, "the members wait for newer blocks of the external validators");
-  if (request.statement !== STATEMENT) {
-    const message = `the members have block ${backup.height}, and no validator signs. To continue this chain, add spec.restore.statement. For a new chain with these balances, run a task with a successor (${GUIDE})`;
-    return { status: restoreStatus(facts, "AwaitingStatement", message) };
-  }
+    return awaitingNetwork(
+      facts,
+      `${filled}, and need the later blocks from the external validators`,
+    );
+  const keys = facts.members.filter((each) => isVoter(each) && !lacksKey(facts, each)).length;
+  const { needed } = healthOf(facts);
+  if (keys < needed)
+    return awaitingNetwork(
+      facts,
+      `${filled}, but only ${keys} of the ${needed} keys that a quorum needs`,
+    );
+  if (request.statement === STATEMENT) return recovering(input, backup);
+  const fault = adviceOf(
+    facts,
+    `${filled}, and no validator signs`,
+    "AddStatement",
+    "StartSuccessor",
+  );
+  return { status: restoreReport(facts, "AwaitingStatement", fault) };
+}
+
+/** True also after a RecoverQuorum task that the user has run or deleted. Another one would be refused. */
+const hasQuorumOfSignStates = (facts: Facts): boolean =>
+  facts.members.filter(
+    (each) => isVoter(each) && validResponse(facts, each, STALE_MS)?.isStateLost === false,
+  ).length >= healthOf(facts).needed;
+
+function recovering(input: RestoreInput, backup: StoredBackup): RestoreStep {
+  const { facts, request, runs } = input;
   const name = `${facts.network.name}-recover-${intentHash([facts.network.uid, timeOf(request)]).slice(0, 10)}`;
   const task = runs.find((run) => run.name === name && isOwn(run, "RecoverQuorum"));
+  if ((task !== undefined && isDone(task)) || hasQuorumOfSignStates(facts))
+    return awaitingNetwork(facts, `the validators may sign again above block ${backup.height}`);
   if (task !== undefined && isFinished(task)) return followed(facts, task);
   const expired = whyExpired(facts, request);
   if (expired !== undefined) return failed(facts, expired);
@@ -338,17 +375,27 @@ function continuing(input: RestoreInput, backup: StoredBackup): RestoreStep {
   }
   const { signedUpTo = backup.height } = task.status.plan ?? {};
   if (signedUpTo === backup.height) return approvingOnce(input, task);
-  const message = `the members have block ${signedUpTo}, and the statement is about block ${backup.height}. Read the plan of task ${name}`;
-  return { ...failed(facts, message), task: name };
+  const cause = `the members have block ${signedUpTo}, and the statement is about block ${backup.height}`;
+  const step = nextStep(facts.network, "ApproveTask", { object: name });
+  return { ...failed(facts, advice(cause, step)), task: name };
+}
+
+/** A later block in a partner's backup is expected, unless the validators are about to sign that height again. */
+function markScopeOf({ network, genesis }: Facts, task: TaskRun): MarkScope | undefined {
+  const { otherSeries } = network.status.restore ?? {};
+  if (otherSeries === undefined || genesis.state !== "Present") return undefined;
+  const ignoredSeries = task.spec.action === "Restore" ? otherSeries : [];
+  return { name: originOf(genesis.genesis), ignoredSeries };
 }
 
 /** Approves the task's plan once the bucket's marks for this request name the network and the task. */
 function approvingOnce(input: RestoreInput, task: TaskRun): RestoreStep {
   const { facts, request } = input;
   const name = `${facts.network.name}-mark-${task.uid.slice(0, 8)}`;
+  const [time, scope] = [timeOf(request), markScopeOf(facts, task)];
   const commands = [
-    markCommand(`${name}-network`, { use: "Network", holder: facts.network.uid }, timeOf(request)),
-    markCommand(name, { use: task.spec.action, holder: task.uid }, timeOf(request)),
+    markCommand(`${name}-network`, { use: "Network", holder: facts.network.uid }, time, scope),
+    markCommand(name, { use: task.spec.action, holder: task.uid }, time, scope),
   ];
   const pods = commands.map((command) => command.name);
   if (stateOfRun(task).reason !== "AwaitingApproval") return { ...followed(facts, task), pods };

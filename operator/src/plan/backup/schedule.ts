@@ -14,6 +14,7 @@ import { rfc3339 } from "../../api/rfc3339.ts";
 import { bucketUrlOf } from "../../desired/backup/bucket.ts";
 import { discardsOldBlocks } from "../../desired/storage/retention.ts";
 import type { Facts } from "../facts.ts";
+import { awaitsGenesis } from "../keys/founding.ts";
 import { nextTimeOf } from "./cron.ts";
 import { isFinished, stateOfRun, type TaskRun } from "./facts.ts";
 import { whyNoBackups } from "./source.ts";
@@ -45,7 +46,9 @@ export function planBackups(
   const runs = tasks.filter((each) => each.spec.action === "Backup");
   const hold = whyNoBackups(facts);
   const recorded = recordOf(network.status.backup, bucketUrlOf(spec.bucket), runs);
-  const { since = hold === undefined ? rfc3339(nowMs) : undefined, ...results } = recorded;
+  // Any other hold counts towards Late, so that backups cannot stop unnoticed.
+  const isExpected = !network.spec.suspend && !awaitsGenesis(network);
+  const { since = isExpected ? rfc3339(nowMs) : undefined, ...results } = recorded;
   const record = { ...results, ...(spec.schedule && since && { since }) };
   const nextMs = nextRunMs(facts, spec, record);
   const isDue = nextMs !== undefined && nextMs <= nowMs && hold === undefined;

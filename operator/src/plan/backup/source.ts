@@ -3,6 +3,7 @@ import { isRestoreOpen } from "../../api/backup-spec.ts";
 import { discardsOldBlocks } from "../../desired/storage/retention.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
+import { lacksKey } from "../keys/lost-keys.ts";
 import { keepsAllBlocks, lacksOldBlocks } from "../storage/copies.ts";
 
 /** Why no backup may be taken now; undefined if one may. A halted chain is backed up too. */
@@ -14,7 +15,9 @@ export function whyNoBackups(facts: Facts): string | undefined {
   if (genesis.state !== "Present") return "the network has no usable genesis";
   const responses = members.flatMap((each) => validResponse(facts, each, STALE_MS) ?? []);
   if (responses.every(({ height }) => height === 0)) return "no member that responds has a block";
-  const voting = members.filter(isVoter).map((each) => validResponse(facts, each, STALE_MS));
+  const voting = members
+    .filter((each) => isVoter(each) && !lacksKey(facts, each))
+    .map((each) => validResponse(facts, each, STALE_MS));
   // Its blocks are those of a backup, and the network that wrote it may still be running.
   const isCopy = voting.length > 0 && voting.every((each) => each?.isStateLost === true);
   return isCopy ? "all validators have lost their sign states" : undefined;
@@ -31,7 +34,8 @@ export interface Source {
  * whose pod is being replaced, because the backup's pod could take that pod's share of a quota.
  */
 export function sourceOf(facts: Facts, isPatient: boolean): Source | { readonly wait: string } {
-  const { network, members } = facts;
+  const { network } = facts;
+  const members = facts.members.filter((each) => !lacksKey(facts, each));
   const isComplete = (each: MemberFacts) =>
     keepsAllBlocks(facts, each) && !lacksOldBlocks(facts, each);
   const replaced = members.find(({ workload, pod }) => workload && (pod?.deleting ?? true));

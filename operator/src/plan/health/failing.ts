@@ -185,6 +185,11 @@ export function repairOf(facts: Facts, subject: MemberFacts): Advice | undefined
     return pod?.crash?.cause === "STORE_CORRUPT" && !pod.halted
       ? advice(`${member.name} has crashed with STORE_CORRUPT`, restoreStep(facts, subject))
       : undefined;
+  if (pod?.awaitsTrust === true)
+    return advice(
+      `${member.name} needs a trusted block to sync (TRUST_OLD)`,
+      nextStep(network, "SetTrustedBlock"),
+    );
   if (pod === undefined || response?.lowestPeerBlock === undefined) return undefined;
   const step = restoreStep(facts, subject);
   const losesBlocks = step.value === "PeerSnapshot" && retainBlocksOf(network.spec, member) === 0;

@@ -5,7 +5,7 @@ import { retainBlocksOf, startFromOf } from "../../desired/storage/retention.ts"
 import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { othersOf } from "../keys/external-validators.ts";
 import { healthOf, lostStates, reportedQuorate, validResponse } from "./health.ts";
-import { provenOf } from "./trusted-block.ts";
+import { lacksTrustedBlock, provenOf } from "./trusted-block.ts";
 
 /** The lowest block that the member can get from a peer; undefined if no peer's blocks are known. */
 function lowestPeerBlock(facts: Facts, subject: MemberFacts): number | undefined {
@@ -32,15 +32,17 @@ export function sourceFor(facts: Facts, subject: MemberFacts): "Peers" | "PeerSn
   return canCatchUp ? "Bucket" : "PeerSnapshot";
 }
 
-export const restoreStep = (
+/** The Restore of this member, or the step that must come before it. */
+export function restoreStep(
   facts: Facts,
   subject: MemberFacts,
   action: "RestoreMember" | "ReplaceClaim" = "RestoreMember",
-): NextStep =>
-  nextStep(facts.network, action, {
-    member: subject.member.name,
-    value: sourceFor(facts, subject),
-  });
+): NextStep {
+  const source = sourceFor(facts, subject);
+  return source === "PeerSnapshot" && lacksTrustedBlock(facts, lowestPeerBlock(facts, subject) ?? 1)
+    ? nextStep(facts.network, "SetTrustedBlock")
+    : nextStep(facts.network, action, { member: subject.member.name, value: source });
+}
 
 function mayHaveBlocks(facts: Facts, subject: MemberFacts): boolean {
   const { claim, transfer } = subject;

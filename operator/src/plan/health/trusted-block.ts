@@ -62,6 +62,13 @@ export function trustedBlocksOf(
   return [proven, spec.consortium?.trustedBlock].filter((block) => block !== undefined);
 }
 
+/** Whether a party has no trusted block at or above this height. Peers cannot serve a snapshot for a pruned block. */
+export function lacksTrustedBlock(facts: Facts, lowest: number): boolean {
+  const { consortium } = facts.network.spec;
+  if (consortium === undefined) return false;
+  return heightOf(newestOf([provenOf(facts).trustedBlock, consortium.trustedBlock])) < lowest;
+}
+
 interface TrustFacts {
   readonly genesis: GenesisFacts;
   readonly claim: ClaimFacts | undefined;

@@ -63,6 +63,22 @@ export type BackupCreated = z.infer<typeof BackupCreated>;
 export const BackupRestored = BackupChecked.extend({ oldChain: z.string().optional() });
 export type BackupRestored = z.infer<typeof BackupRestored>;
 
+export const MAX_REPORTED_SERIES = 100;
+
+/** A summary of one series, from which a reader can find out who writes it. */
+export const BackupSeries = z.object({
+  /** "" for the backups without a series. */
+  name: z.string().max(63),
+  /** Of its backups in any state. To the second. */
+  newestBlockTime: z.iso.datetime(),
+  /** The newest backup that is marked as verified. It may be damaged. */
+  newestVerifiedId: z.string().optional(),
+  /** The newest backup that can be opened, and its note. A verified backup is preferred. */
+  backup: Backup.optional(),
+  note: z.string().optional(),
+});
+export type BackupSeries = z.infer<typeof BackupSeries>;
+
 /** Only the genesis is checked. The rest is what the bucket says. */
 export const BackupGenesis = z.object({
   backup: Backup,
@@ -70,6 +86,8 @@ export const BackupGenesis = z.object({
   note: z.string().optional(),
   /** Of all backups of the chain, in any state and series. To the second. */
   newestBlockTime: z.iso.datetime(),
+  /** The series with the newest blocks first. Absent before 0.3.0. */
+  series: z.array(BackupSeries).max(MAX_REPORTED_SERIES).optional(),
 });
 export type BackupGenesis = z.infer<typeof BackupGenesis>;
 

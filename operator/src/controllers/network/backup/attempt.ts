@@ -1,4 +1,6 @@
 /** Runs the writes of backups and restores so that their failures do not end the network's reconcile. */
+import { type Advice, advice } from "../../../api/next-steps.ts";
+import { TerminalError } from "../../../kube/controller/controller.ts";
 import { KubeError } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { describeRefusal, isRefusal } from "../../../kube/refusal.ts";
@@ -9,19 +11,30 @@ import type { ReconcileOptions } from "../../shared/options.ts";
 
 const RETRY_MS = 20_000;
 
+/** A refusal whose next steps are known. */
+export class AdvisedError extends TerminalError {
+  readonly advice: Advice;
+
+  constructor(fault: Advice) {
+    super(fault.message);
+    this.advice = fault;
+  }
+}
+
 /** Returns the refusal, if there is one. The next reconcile repeats a call that has failed, and the backoff turns a lasting failure into a refusal. */
 export async function attempt(
   { backoff }: ReconcileOptions,
   { key, facts: { network } }: NetworkView,
   what: string,
   step: () => Promise<void>,
-): Promise<string | undefined> {
+): Promise<Advice | undefined> {
   const intent = `${network.uid}/${network.generation}`;
   try {
     await backoff.run({ what: `${what} of network ${key}`, intent, maxPauseMs: RETRY_MS }, step);
     return undefined;
   } catch (error) {
-    if (isRefusal(error)) return describeRefusal(error);
+    if (error instanceof AdvisedError) return error.advice;
+    if (isRefusal(error)) return advice(describeRefusal(error));
     if (error instanceof KubeError) return undefined;
     throw error;
   }

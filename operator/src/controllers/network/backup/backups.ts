@@ -40,7 +40,7 @@ export async function keepBackups(
   const facts = { ...view.facts, network: { ...network, status } };
   const backups = await keepSchedule(options, { ...view, facts }, { ...work, spec, isIdle });
   const condition: ConditionState =
-    policyFault === undefined ? backups.condition : failedBackups(policyFault);
+    policyFault === undefined ? backups.condition : failedBackups(policyFault.message);
   return { restore, backup: backups.status, condition };
 }
 
@@ -77,5 +77,5 @@ async function keepSchedule(
       await createOnce(options, KINDS.TimeCoinTask, ownTask(network, create, { action: "Backup" }));
     for (const run of surplus) await deleteTask(options, view, run);
   });
-  return { status, condition: fault === undefined ? condition : failedBackups(fault) };
+  return { status, condition: fault === undefined ? condition : failedBackups(fault.message) };
 }

@@ -7,41 +7,56 @@ import { genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { BackupGenesis } from "@timecoin/sdk/node/backup";
 import type { RestoreStatus } from "../../../api/backup-spec.ts";
 import { BUCKET_CONTAINER } from "../../../desired/backup/bucket-pods.ts";
-import { parseSavedMembers } from "../../../desired/backup/saved-members.ts";
 import { genesisConfigMap } from "../../../desired/keys/genesis-config-map.ts";
 import { ROSTER_ANNOTATION } from "../../../desired/labels.ts";
 import { formatRoster } from "../../../desired/membership/roster.ts";
-import { genesisName } from "../../../desired/names.ts";
-import { TerminalError } from "../../../kube/controller/controller.ts";
+import { genesisName, keysName, validatorNamed, withNextKey } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { storedBackupOf } from "../../../observe/backup/bucket-pods.ts";
-import { whyNotThis } from "../../../plan/backup/restore.ts";
+import { chooseBackup, seriesIn, validatorsIn } from "../../../plan/backup/choice.ts";
+import { adviceOf, renewal } from "../../../plan/backup/restore-report.ts";
+import type { Facts } from "../../../plan/facts.ts";
 import { createOnce } from "../../shared/bucket-objects.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
+import { AdvisedError } from "./attempt.ts";
 
-/** @throws TerminalError if the backup must not be restored. */
+/** The operator cannot list Secrets, so it reads those of its members and of the validators that the backups name. */
+async function ownNodeIDs(
+  { custody }: ReconcileOptions,
+  { network, members }: Facts,
+  found: BackupGenesis,
+): Promise<ReadonlySet<string>> {
+  const candidates = seriesIn(found)
+    .flatMap(validatorsIn)
+    .map(({ name, keyNumber }) => ({ ...validatorNamed(name), keyNumber }))
+    .flatMap((member) => [member, withNextKey(member)]);
+  const bySecret = new Map(candidates.map((member) => [keysName(network.name, member), member]));
+  const secrets = members.map(({ identity }) => identity);
+  for (const member of bySecret.values()) secrets.push(await custody.identityOf(network, member));
+  return new Set(secrets.flatMap((each) => (each.state === "Present" ? each.identity.nodeID : [])));
+}
+
+/** @throws AdvisedError if the backup must not be restored. */
 async function readChoice(options: ReconcileOptions, { facts }: NetworkView, pod: string) {
   const { namespace, spec } = facts.network;
   const { expectedGenesisHash: hash = "", restore: request } = spec;
   const log = await options.http.jsonLog({ namespace, name: pod }, BUCKET_CONTAINER);
-  const output = BackupGenesis.safeParse(log).data;
-  if (output === undefined || request === undefined)
-    throw new TerminalError(`pod ${pod} has printed no genesis. Delete it to try again`);
-  const { genesis: text, note, newestBlockTime } = output;
-  const backup = storedBackupOf(output.backup);
+  const found = BackupGenesis.safeParse(log).data;
+  if (found === undefined || request === undefined)
+    throw new AdvisedError(renewal(facts, `pod ${pod} has printed no genesis`));
+  const { genesis: text } = found;
   const parsed = parseGenesisFor(hash, text, options.isPossessed);
-  if (!parsed.ok || toHex(genesisHashOf(parsed.value)) !== hash)
-    throw new TerminalError(`backup ${backup.id} does not have the genesis of chain ${hash}`);
-  const fault = whyNotThis(request, backup, Date.parse(newestBlockTime));
-  if (fault !== undefined) throw new TerminalError(fault);
-  // A backup that the operator has not made names no members. They are then those of the genesis.
-  const members = note === undefined ? undefined : parseSavedMembers(note);
-  if (note !== undefined && members === undefined)
-    throw new TerminalError(
-      `this operator cannot read the list of validators in backup ${backup.id}. Name another backup, or use the operator that made it`,
-    );
-  return { backup, genesis: { text, hash, firstClaims: {}, ...members } };
+  if (!parsed.ok || toHex(genesisHashOf(parsed.value)) !== hash) {
+    const cause = `backup ${found.backup.id} does not have the genesis of chain ${hash}`;
+    throw new AdvisedError(adviceOf(facts, cause, "ChooseBackup"));
+  }
+  const nodeIDs = await ownNodeIDs(options, facts, found);
+  const choice = chooseBackup({ facts, request, found, nodeIDs });
+  if ("nextSteps" in choice) throw new AdvisedError(choice);
+  const { backup, members, otherSeries } = choice;
+  const genesis = { text, hash, firstClaims: {}, ...members };
+  return { backup: storedBackupOf(backup), genesis, otherSeries: [...otherSeries] };
 }
 
 export async function genesisFromBucket(
@@ -51,7 +66,7 @@ export async function genesisFromBucket(
   { pod, choice }: { readonly pod: string; readonly choice: string },
 ): Promise<RestoreStatus> {
   const { network, genesis: present } = view.facts;
-  const { backup, genesis } = await readChoice(options, view, pod);
+  const { backup, genesis, otherSeries } = await readChoice(options, view, pod);
   const configMap = genesisConfigMap(contextOf(options, view), genesis);
   const isCreated = await createOnce(options, KINDS.ConfigMap, configMap);
   // A genesis that is there may have the validators of another time.
@@ -64,5 +79,11 @@ export async function genesisFromBucket(
   const message = `backup ${backup.id} is being restored. Its last block ${backup.height} is of ${backup.blockTime}, and has the hash ${backup.hash}`;
   const event = { type: "Normal", reason: "BackupChosen", action: "Restore" } as const;
   options.events.record({ regarding: object, ...event, note: message });
-  return { state: "Restoring", message, backup, choice };
+  return {
+    state: "Restoring",
+    message,
+    backup,
+    choice,
+    ...(otherSeries.length > 0 && { otherSeries }),
+  };
 }

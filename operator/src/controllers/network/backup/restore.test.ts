@@ -2,7 +2,6 @@
 
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { BackupBench, HOUR_MS, HOURLY, type Spec } from "../../../../test/backup-bench.ts";
-import { OWNED } from "../../../../test/operator-bench.ts";
 import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 import { KINDS } from "../../../kube/kinds.ts";
@@ -26,7 +25,7 @@ async function backUp(spec: Spec = {}): Promise<void> {
   await bench.settle();
   bench.applyNetwork({ spec: { ...spec, backup: HOURLY } });
   await world.reach("Verified");
-  keys = bench.fake.table.all(KINDS.Secret).filter(({ metadata }) => !metadata.ownerReferences);
+  keys = world.savedKeys();
   inGit = { ...spec, backup: HOURLY, expectedGenesisHash: world.status().chain?.genesisHash };
 }
 
@@ -37,28 +36,7 @@ const request = (fields: Request = {}): Spec => ({
   restore: { requestedAt: rfc3339(Date.now()), statement: STATEMENT, ...fields },
 });
 
-/** A new cluster has only the keys and this manifest. Its members will have the backup's blocks, and no sign states. */
-async function applyInNewCluster(spec: Spec): Promise<void> {
-  const { bench, bucket } = world;
-  for (const kind of [...OWNED, "Pod", "TimeCoinTask", "TimeCoinKeyReservation"] as const)
-    for (const { metadata } of bench.fake.table.all(KINDS[kind])) {
-      const row = bench.fake.table.row(KINDS[kind], metadata.namespace, metadata.name ?? "");
-      if (row !== undefined) bench.fake.table.remove(row);
-    }
-  for (const { metadata, ...secret } of keys) {
-    const { name = "", namespace = "", labels = {}, annotations = {} } = metadata;
-    await bench.createForeign("Secret", {
-      ...secret,
-      metadata: { name, namespace, labels, annotations },
-    });
-    if (!name.endsWith("-keys")) continue;
-    const pod = name.replace(/-keys$/, "-0");
-    if (name.includes("-val-")) bench.cluster.lostStates.add(pod);
-    bench.cluster.behind.set(pod, bucket.stored.at(-1)?.backup.height ?? 0);
-  }
-  bench.reapplyNetwork({ spec });
-  bench.restart();
-}
+const applyInNewCluster = (spec: Spec) => world.applyInNewCluster(keys, spec);
 
 const PEER = `${"a".repeat(40)}@peer.example:24100`;
 const idOf = (digit: number) => `20270301T100000Z-000000000001-${`${digit}`.repeat(20)}`;
@@ -77,12 +55,21 @@ it("brings back a network that has grown, and never deletes the backups that it 
     template: { storage: { retainBlocks: 100_000 } },
   });
   const [origin] = bucket.stored;
+  // A rotation after the backup has left the Secret of a next key.
+  const rotated =
+    keys.find(({ metadata }) => metadata.name === "demo-val-1-keys") ?? expect.unreachable();
+  keys = [...keys, { ...rotated, metadata: { ...rotated.metadata, name: "demo-val-1-keys-2" } }];
+  bench.events.length = 0;
   await applyInNewCluster(request());
   await world.until(() => {
     if (world.status().conditions !== undefined && !isRestored())
       expect([world.status().doing, kstatus()]).toEqual(["Restoring", ["True", "False"]]);
     return isRestored();
   });
+  expect(world.status().restore?.message).toContain("has undone a key rotation: val-1 has");
+  const warnings = bench.events.filter(({ type }) => type === "Warning");
+  expect(warnings.map(({ reason }) => reason)).toContain("RotationUndone");
+  expect(warnings.map(({ note }) => note).join()).not.toContain("begin-again");
   const copies = bucket.runs.filter(([, command]) => command === "restore");
   const flagsOf = (args: readonly string[]) =>
     args.join().match(/--(public-key|retain-blocks=\d+)/g);
@@ -137,10 +124,11 @@ it("creates no claim for a request that is old, early or overtaken, or for a bac
   const { bench, bucket } = world;
   await backUp();
   await applyInNewCluster(inGit);
-  const expectRefusal = async (fields: Request, cause: string) => {
+  const expectRefusal = async (fields: Request, cause: string, action = "RenewRestore") => {
     bench.applyNetwork({ spec: request(fields) });
     await world.until(() => world.state("Ready").includes(cause));
     expect([world.status().doing, created()]).toEqual(["RestoreFailed", [[], []]]);
+    expect(world.nextActions()[0]).toBe(action);
   };
   const inHours = (hours: number) => ({ requestedAt: rfc3339(Date.now() + hours * HOUR_MS) });
   await expectRefusal(inHours(-25), "is more than 24 hours old");
@@ -150,18 +138,21 @@ it("creates no claim for a request that is old, early or overtaken, or for a bac
   );
   await expectRefusal(inHours(1), "is in the future");
   await expectRefusal(inHours(-1), "validators were running after spec.restore.requestedAt");
-  await expectRefusal({ backupId: idOf(1) }, "BACKUP_NOT_FOUND");
-  await expectRefusal({ lastHash: "0".repeat(64) }, "does not end with the block");
+  await expectRefusal({ backupId: idOf(1) }, "BACKUP_NOT_FOUND", "ChooseBackup");
+  await expectRefusal({ lastHash: "0".repeat(64) }, "does not end with the block", "ChooseBackup");
   const [stored] = bucket.stored;
   if (stored === undefined) throw new Error("there is no backup");
   bucket.stored = [{ ...stored, genesis: stored.genesis.replace(/"nonce": "./, '"nonce": "g') }];
-  await expectRefusal({}, "does not have the genesis of chain");
+  await expectRefusal({}, "does not have the genesis of chain", "ChooseBackup");
   bucket.stored = [{ ...stored, note: "{}" }];
-  await expectRefusal({}, "cannot read the list of validators");
+  await expectRefusal({}, "cannot read the list of validators", "ChooseBackup");
   expect(bench.names("ConfigMap")).toEqual([]);
   bucket.stored = [stored];
+  bucket.failing.set("genesis", "BUCKET_DENIED");
+  await expectRefusal({}, "BUCKET_DENIED", "RepairBucket");
+  bucket.failing.clear();
   bucket.failing.set("check", "BACKUP_DAMAGED");
-  await expectRefusal({}, "BACKUP_DAMAGED: as the test asks. To try again");
+  await expectRefusal({}, "BACKUP_DAMAGED: as the test asks. Next step", "ChooseBackup");
 
   bucket.failing.clear();
   const { restore } = request();
@@ -169,6 +160,8 @@ it("creates no claim for a request that is old, early or overtaken, or for a bac
   await world.reach("AwaitingStatement", "Ready");
   world.skip(HOUR_MS);
   await world.turns(5);
+  expect(world.nextActions()).toEqual(["AddStatement", "StartSuccessor"]);
+  expect(world.state()).toMatch(/^Late: .*the network is being restored$/);
   expect([world.overrides(), bucket.stored, bucket.pods()]).toEqual([[], [stored], []]);
 });
 

@@ -1,5 +1,5 @@
 /** Performs the steps of spec.restore, which plan/backup/restore.ts chooses. */
-import type { RestoreStatus } from "../../../api/backup-spec.ts";
+import type { Advice } from "../../../api/next-steps.ts";
 import { restoreBucketOf } from "../../../desired/backup/bucket.ts";
 import { type RestoreCommand, restoreCommandPod } from "../../../desired/backup/bucket-pods.ts";
 import { serviceAccount } from "../../../desired/desired.ts";
@@ -11,37 +11,44 @@ import { bucketPodsOf } from "../../../observe/backup/bucket-pods.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
 import { runsOf } from "../../../observe/task/task-runs.ts";
 import { isFinished, type TaskRun } from "../../../plan/backup/facts.ts";
-import { nextRestoreStep, type RestoreStep, restoreStatus } from "../../../plan/backup/restore.ts";
+import { nextRestoreStep, type RestoreStep } from "../../../plan/backup/restore.ts";
+import {
+  adviceOf,
+  type RestoreReport,
+  restoreReport,
+  storedReport,
+} from "../../../plan/backup/restore-report.ts";
 import { createOnce, evictBucketPod } from "../../shared/bucket-objects.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 import { applyOne, type Work } from "../apply.ts";
-import { attempt, deleteTask } from "./attempt.ts";
+import { AdvisedError, attempt, deleteTask } from "./attempt.ts";
 import { genesisFromBucket } from "./genesis-from-bucket.ts";
+import { withUndoneRotations } from "./undone-rotations.ts";
 
 interface RestoreWork extends Work {
   /** Nothing may be written. */
   readonly isIdle: boolean;
-  readonly policyFault: string | undefined;
+  readonly policyFault: Advice | undefined;
 }
 
 export async function keepRestore(
   options: ReconcileOptions,
   view: NetworkView,
   work: RestoreWork,
-): Promise<RestoreStatus | undefined> {
+): Promise<RestoreReport | undefined> {
   const { facts } = view;
   const { network } = facts;
   const { restore: request } = network.spec;
-  if (work.isIdle || (request ?? network.status.restore) === undefined)
-    return network.status.restore;
+  if (work.isIdle || (request ?? network.status.restore) === undefined) return storedReport(facts);
   const [runs, pods] = [
     runsOf(options.reflectors, network),
     bucketPodsOf(options.reflectors, network),
   ];
   const { findings } = work.decision;
   const step = request && nextRestoreStep({ facts, findings, request, runs, pods });
-  let status = step?.status;
+  // The restore ends only once the rotations are checked, because its last message is final.
+  let status = step?.act?.kind === "CheckRotations" ? storedReport(facts) : step?.status;
   const fault = await attempt(options, view, `restore (${step?.act?.kind ?? "wait"})`, async () => {
     for (const pod of pods.filter(({ ownerUid }) => ownerUid === network.uid))
       if (step?.pods?.includes(pod.name) !== true && !pod.deleting)
@@ -51,7 +58,7 @@ export async function keepRestore(
     if (step !== undefined) status = await perform(options, view, work, step);
   });
   if (fault === undefined || step === undefined || step.act === undefined) return status;
-  return restoreStatus(facts, "RestoreFailed", fault);
+  return restoreReport(facts, "RestoreFailed", fault);
 }
 
 /** A task of the restore that has changed nothing. It goes with the request that it was created for. */
@@ -63,9 +70,11 @@ async function perform(
   view: NetworkView,
   work: RestoreWork,
   { act, status }: RestoreStep,
-): Promise<RestoreStatus> {
+): Promise<RestoreReport> {
   const { network } = view.facts;
   if (act?.kind === "ReadGenesis") return await genesisFromBucket(options, view, work.object, act);
+  if (act?.kind === "CheckRotations")
+    return await withUndoneRotations(options, view, work.object, status);
   if (act?.kind === "StartPod") await startPod(options, view, work, act.command);
   if (act?.kind === "CreateTask")
     await createOnce(options, KINDS.TimeCoinTask, ownTask(network, act.name, act.spec));
@@ -83,9 +92,9 @@ async function startPod(
   const bucket = restoreBucketOf(network);
   if (bucket === undefined)
     throw new TerminalError("neither spec.restore nor spec.backup names a bucket");
-  if (policyFault !== undefined) throw new TerminalError(policyFault);
+  if (policyFault !== undefined) throw new AdvisedError(policyFault);
   const access = await accessTo(options.http, network.namespace, bucket);
-  if ("fault" in access) throw new TerminalError(access.fault);
+  if ("fault" in access) throw new AdvisedError(adviceOf(view.facts, access.fault, "RepairBucket"));
   const context = contextOf(options, view);
   // A network that waits for its genesis has no object yet.
   await applyOne(options, object, withIntentHash(serviceAccount(context)));

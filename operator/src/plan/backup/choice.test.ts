@@ -1,0 +1,57 @@
+import type { BackupSeries } from "@timecoin/sdk/node/backup";
+import { expect, it } from "vitest";
+import { genesisOf, healthyFacts } from "../../../test/facts-fixture.ts";
+import { type RestoreSpec, STATEMENT } from "../../api/backup-spec.ts";
+import { formatSavedMembers } from "../../desired/backup/saved-members.ts";
+import { firstRoster } from "../../desired/membership/roster.ts";
+import { chooseBackup } from "./choice.ts";
+
+const GENESIS = genesisOf(4);
+const PARTY = healthyFacts({ spec: { consortium: { party: "north" } } });
+const validator = (number: number) => GENESIS.validators.slice(number, number + 1);
+
+/** The series of a party whose first validator has been replaced by `current`. */
+function seriesOf(name: string, hour: number, first: number, current = first) {
+  const [id, blockTime] = [`${hour}-${name}`, `2027-03-01T0${hour}:00:00Z`];
+  const sizes = { firstHeight: 1, height: hour, sizeBytes: 1 };
+  const rest = { genesisHash: "", blockHash: "", createdAt: blockTime, signer: "" };
+  const members = { firstMembers: validator(first), roster: firstRoster(validator(current)) };
+  const backup = { id, series: name, blockTime, ...sizes, ...rest };
+  const note = formatSavedMembers({ ...GENESIS, ...members });
+  return { name, newestBlockTime: blockTime, newestVerifiedId: id, backup, note };
+}
+
+const NORTH = seriesOf("north", 1, 0, 1);
+const EAST = seriesOf("east", 9, 3);
+
+/** The chosen id, or the first next step. The command has opened the backup of the first series. */
+function outcome(series: BackupSeries[], fields: Partial<RestoreSpec> = {}, keys = validator(1)) {
+  const { backup = expect.unreachable(), note } = series[0] ?? {};
+  const choice = chooseBackup({
+    facts: PARTY,
+    request: { requestedAt: "2027-03-01T05:00:00Z", statement: STATEMENT, ...fields },
+    found: { backup, note, genesis: "", newestBlockTime: EAST.newestBlockTime, series },
+    nodeIDs: new Set(keys.map(({ nodeID }) => nodeID)),
+  });
+  return "backup" in choice ? choice.backup.id : choice.nextSteps[0]?.action;
+}
+
+it("neither takes nor compares the backups of a partner's operator or standalone node", () => {
+  expect(outcome([EAST, NORTH])).toBe("1-north");
+  expect(outcome([{ ...EAST, note: undefined }, NORTH])).toBe("1-north");
+  expect(outcome([NORTH, EAST], { backupId: "1-north" })).toBe("1-north");
+  expect(outcome([EAST, NORTH], { backupId: "9-east" })).toBe("UseNewestBackup");
+  expect(outcome([EAST])).toBe("RepairBucket");
+});
+
+it("overlooks no later backup of its own that has unsaved keys or cannot be read", () => {
+  expect(outcome([EAST, seriesOf("restored", 2, 0, 2), NORTH])).toBe("2-restored");
+  expect(outcome([EAST, { ...NORTH, newestVerifiedId: "2-north" }])).toBe("ChooseBackup");
+  const unfinished = { name: "unknown", newestBlockTime: EAST.newestBlockTime };
+  expect(outcome([NORTH, unfinished])).toBe("RenewRestore");
+});
+
+it("does not guess without any key", () => {
+  expect(outcome([EAST, NORTH], {}, [])).toBe("RestoreKeys");
+  expect(outcome([NORTH, EAST], { backupId: "1-north" }, [])).toBe("1-north");
+});

@@ -1,0 +1,170 @@
+/**
+ * Which backup spec.restore takes (docs/design/backups.md#shared-buckets). Several networks of one chain may write to
+ * one bucket. A backup of another network is never restored, and its blocks are not compared with the request.
+ */
+import type { Backup, BackupGenesis, BackupSeries } from "@timecoin/sdk/node/backup";
+import type { RestoreSpec } from "../../api/backup-spec.ts";
+import { type Advice, advice, nextStep } from "../../api/next-steps.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { parseSavedMembers, type SavedMembers } from "../../desired/backup/saved-members.ts";
+import type { GenesisFacts, GenesisValidatorFacts } from "../../desired/context.ts";
+import { parseRoster } from "../../desired/membership/roster.ts";
+import type { Facts } from "../facts.ts";
+import { isShared } from "../keys/external-validators.ts";
+import { adviceOf, renewal, withoutBackup } from "./restore-report.ts";
+
+export interface ChoiceInput {
+  readonly facts: Facts;
+  readonly request: RestoreSpec;
+  readonly found: BackupGenesis;
+  /** The node ids in this network's Secrets. A key rotation does not change them. */
+  readonly nodeIDs: ReadonlySet<string>;
+}
+
+export interface Choice {
+  readonly backup: Backup;
+  /** Undefined for a backup that the operator has not made. The members are then those of the genesis. */
+  readonly members: SavedMembers | undefined;
+  readonly otherSeries: readonly string[];
+}
+
+/** An image before 0.3.0 reports only one backup. */
+export const seriesIn = ({
+  series,
+  backup,
+  note,
+  newestBlockTime,
+}: BackupGenesis): readonly BackupSeries[] =>
+  series ?? [
+    { name: backup.series ?? "", newestVerifiedId: backup.id, backup, note, newestBlockTime },
+  ];
+
+/** The current and the first validators of the network that wrote a backup. */
+export function validatorsIn({
+  note = "",
+}: Pick<BackupSeries, "note">): readonly GenesisValidatorFacts[] {
+  const { rosterText, firstMembers = [] } = parseSavedMembers(note) ?? {};
+  return [...(parseRoster(rosterText)?.validators ?? []), ...firstMembers];
+}
+
+/** Names a network among those of its chain. Unlike the UID and the roster, its first validator never changes. */
+export const originOf = ({ firstMembers }: Pick<GenesisFacts, "firstMembers">): string =>
+  firstMembers?.[0]?.nodeID ?? "genesis";
+
+function originIn({ note = "" }: BackupSeries): string | undefined {
+  const members = parseSavedMembers(note);
+  return members && originOf(members);
+}
+
+/** A series that cannot be read counts as this network's, so that its blocks are not given up unnoticed. */
+function seriesOfOthers({ facts, request, found, nodeIDs }: ChoiceInput): readonly BackupSeries[] {
+  const all = seriesIn(found);
+  const hasPartners = isShared(facts.network);
+  const recognised = all.filter(
+    (each) =>
+      nodeIDs.has(each.backup?.signer ?? "") ||
+      validatorsIn(each).some(({ nodeID }) => nodeIDs.has(nodeID)) ||
+      // Without any key, only the user can say which backup is this network's.
+      (nodeIDs.size === 0 &&
+        request.backupId !== undefined &&
+        each.name === (found.backup.series ?? "")),
+  );
+  const origins = new Set([...recognised.map(originIn), ...(hasPartners ? [] : [originOf({})])]);
+  return all.filter((each) => {
+    if (each.backup === undefined || recognised.includes(each)) return false;
+    const origin = originIn(each);
+    if (origin !== undefined) return !origins.has(origin);
+    // No operator has written it. On a shared chain, that is a partner's standalone node.
+    return each.note === undefined && hasPartners && recognised.length > 0;
+  });
+}
+
+/** The backup to restore, or why there is none. */
+export function chooseBackup(input: ChoiceInput): Choice | Advice {
+  const { facts, request, found } = input;
+  const otherSeries = seriesOfOthers(input).map(({ name }) => name);
+  const own = seriesIn(found).filter(({ name }) => !otherSeries.includes(name));
+  const id =
+    request.backupId ??
+    own
+      .flatMap((each) => each.newestVerifiedId ?? [])
+      .toSorted()
+      .at(-1);
+  const { backup, note } = [found, ...own].find((each) => each.backup?.id === id) ?? {};
+  if (id === undefined || (backup !== undefined && otherSeries.includes(backup.series ?? "")))
+    return notOurs(input, own);
+  if (backup === undefined)
+    return adviceOf(
+      facts,
+      `the newest backup of this network, ${id}, cannot be read`,
+      "ChooseBackup",
+    );
+  const times = [backup.blockTime, ...own.map((each) => each.newestBlockTime)].map(Date.parse);
+  const fault = whyNotThis(input, backup, rfc3339(Math.max(...times)));
+  if (fault !== undefined) return fault;
+  const members = note === undefined ? undefined : parseSavedMembers(note);
+  if (note === undefined || members !== undefined) return { backup, members, otherSeries };
+  const cause = `this operator cannot read the list of validators in backup ${id}, which a newer operator may have made`;
+  return adviceOf(facts, cause, "ChooseBackup");
+}
+
+function notOurs({ facts, found, nodeIDs }: ChoiceInput, own: readonly BackupSeries[]): Advice {
+  const cause = `backup ${found.backup.id} belongs to another network of this chain`;
+  if (own.some((each) => each.newestVerifiedId !== undefined))
+    return adviceOf(facts, cause, "UseNewestBackup", "ChooseBackup");
+  if (nodeIDs.size === 0)
+    return adviceOf(
+      facts,
+      "the key Secrets are missing, so the operator cannot tell this network's backups from those of its partners",
+      "RestoreKeys",
+      "ChooseBackup",
+    );
+  if (found.series === undefined)
+    return adviceOf(
+      facts,
+      `${cause}. In a shared bucket, only a node image of 0.3.0 or newer finds this network's backups`,
+      "ChangeImage",
+      "ChooseBackup",
+    );
+  return adviceOf(
+    facts,
+    `${cause}, and no verified backup matches the keys in this network's Secrets`,
+    "RepairBucket",
+    ...withoutBackup(facts),
+  );
+}
+
+/** `newest` is the time of the newest block in this network's backups. */
+function whyNotThis(
+  { facts, request }: ChoiceInput,
+  backup: Backup,
+  newest: string,
+): Advice | undefined {
+  const {
+    lastHash = backup.blockHash,
+    statement,
+    requestedAt,
+    backupId,
+    giveUpBlocksUntil = "",
+  } = request;
+  if (lastHash !== backup.blockHash)
+    return adviceOf(
+      facts,
+      `backup ${backup.id} does not end with the block of spec.restore.lastHash`,
+      "ChooseBackup",
+      "SetLastHash",
+    );
+  if (statement !== undefined && Date.parse(newest) > Date.parse(requestedAt))
+    return renewal(
+      facts,
+      `the bucket has a block of ${newest}, so validators were running after spec.restore.requestedAt`,
+    );
+  const isOlder = backupId !== undefined && Date.parse(backup.blockTime) < Date.parse(newest);
+  // The consent names the newest block, so a consent that has stayed in Git does not cover later backups.
+  if (!isOlder || Date.parse(giveUpBlocksUntil) === Date.parse(newest)) return undefined;
+  return advice(
+    `backup ${backup.id} ends at ${rfc3339(Date.parse(backup.blockTime))}, and the bucket has later blocks`,
+    nextStep(facts.network, "UseNewestBackup"),
+    nextStep(facts.network, "GiveUpBlocks", { value: newest }),
+  );
+}
