@@ -17,6 +17,7 @@ import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
 import { hasFullDisk } from "../health/failing.ts";
 import { healthOf, quorateState, reportedQuorate, validResponse } from "../health/health.ts";
 import { podsAtRisk, risksOf, signerRisks } from "../keys/at-risk.ts";
+import { allowsRepairs } from "../keys/lost-keys.ts";
 import { nextKeyFault } from "../keys/next-key.ts";
 import { frozenUpgrade } from "../lifecycle/lifecycle.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
@@ -176,7 +177,7 @@ export function whyNotAdopted(
   const { Accepted, Progressing } = conditions;
   // A chain is ended because something of it is lost, which is also why its network may not be accepted.
   const isEnding = task.spec.successor !== undefined;
-  if (Accepted.status !== "True" && Accepted.reason !== "StateLost" && !isEnding)
+  if (!allowsRepairs(Accepted) && !isEnding)
     return `network ${network.name} is not accepted: ${Accepted.message}`;
   if (hasStarted(task)) return undefined;
   const subjects = subjectsOf(facts, task);
