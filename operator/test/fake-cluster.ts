@@ -118,6 +118,7 @@ export class FakeCluster implements NodeProbe {
       if (isOwned) this.#orphans.delete(set);
       else this.#orphans.add(set);
     }
+    this.#retryMounts();
     this.#runSigners();
     for (const network of this.#networks()) this.#grow(network);
   }
@@ -195,9 +196,9 @@ export class FakeCluster implements NodeProbe {
     const running = new Set(this.#runningKeys(network, chain.head.height));
     for (const [key, signs] of this.outsiders)
       if (signs) running.add(toHex(keyHashOf(fromHex(key))));
-    const voters = chain.voters.map((key) => toHex(keyHashOf(fromHex(key))));
-    const signing = voters.filter((key) => running.has(key)).length;
-    if (signing > (2 * voters.length) / 3) chain.grow();
+    const signs = (key: string): boolean => running.has(toHex(keyHashOf(fromHex(key))));
+    const { voters } = chain;
+    if (voters.filter(signs).length > (2 * voters.length) / 3) chain.grow(signs);
     else if (chain.head.height > 0) this.stalls.push(network);
   }
 
@@ -344,6 +345,34 @@ export class FakeCluster implements NodeProbe {
       spec: { ...spec, nodeName },
       status: nodeName === "" ? UNSCHEDULABLE : status,
     };
+    if (works && nodeName !== "" && !isSignerPod(pod) && this.#lacksKeys(pod)) {
+      this.#unmounted.set(pod.metadata.uid, status);
+      this.#put("Pod", { ...pod, status: UNMOUNTED });
+    } else this.#runPod(pod, works);
+  }
+
+  /** By the UID of a pod that waits for a key Secret: the status that it gets once it starts. */
+  readonly #unmounted = new Map<string | undefined, JsonObject>();
+
+  #lacksKeys({ spec }: KubeObject): boolean {
+    return listIn(spec, "volumes")
+      .flatMap((volume) => [volume, ...listIn(objectIn(volume, "projected"), "sources")])
+      .map((source) => objectIn(source, "secret"))
+      .map((secret) => textIn(secret, "name") || textIn(secret, "secretName"))
+      .filter((name) => /-keys(-\d+)?$/.test(name))
+      .some((name) => this.#fake.table.row(KINDS.Secret, NAMESPACE, name) === undefined);
+  }
+
+  #retryMounts(): void {
+    for (const pod of this.#fake.table.all(KINDS.Pod)) {
+      const status = this.#unmounted.get(pod.metadata.uid);
+      if (status === undefined || this.#lacksKeys(pod)) continue;
+      this.#unmounted.delete(pod.metadata.uid);
+      this.#runPod({ ...pod, status }, true);
+    }
+  }
+
+  #runPod(pod: KubeObject, works: boolean): void {
     this.#loadNextKey(pod);
     if (works && podFactsOf(pod).hasInit === true) this.firstStarts.begin(pod);
     // If a quota or limit rejects the pod, the StatefulSet exists without it.
@@ -399,6 +428,10 @@ const UNSCHEDULABLE: JsonObject = {
   conditions: [
     { type: "PodScheduled", status: "False", reason: "Unschedulable", message: "no node fits" },
   ],
+};
+
+const UNMOUNTED: JsonObject = {
+  containerStatuses: [{ name: "timed", state: { waiting: { reason: "ContainerCreating" } } }],
 };
 
 const NEW_TURN = {

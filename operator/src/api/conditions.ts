@@ -205,7 +205,12 @@ export const NETWORK_CONDITIONS = {
         "The chain's admission key is not the treasury's key. The message has the command.",
       AwaitingExit:
         "membership.mode is Manual, and a member that should leave is still in the validator set. The message has the command.",
-      TreasuryMissing: "The treasury's Secret does not exist, or has no key.",
+      AwaitingRemoval:
+        "A validator's key is lost, and the chain has yet to remove that validator for its silence.",
+      RemovalNeedsVote:
+        "A validator's key is lost, and the chain removes no silent validator. The message has the spec.rules to set.",
+      TreasuryMissing:
+        "The treasury's Secret does not exist or has no key, or a lost treasury was the admission key.",
       TreasuryEmpty:
         "The treasury has insufficient funds. The message says how much to send to which address.",
       ChainRefused: "The chain rejected the request. The message quotes the reason.",
@@ -326,6 +331,7 @@ export const NETWORK_CONDITIONS = {
         "BelowMinimum",
         "BelowReserve",
         "KeyUnusable",
+        "RemovalNeedsVote",
         "TreasuryMissing",
         "TreasuryEmpty",
       ),

@@ -28,6 +28,10 @@ interface StepDefinition {
 const plugin = ({ namespace }: Network, words: string): string =>
   `kubectl timecoin ${words} -n ${namespace}`;
 
+/** A sentence for each Event that announces a new key. */
+export const howToSaveKeys = (network: Network): string =>
+  `Save the keys now: ${plugin(network, `save-keys ${network.name} --file FILE`)}`;
+
 export const NEXT_STEPS = {
   // The spec.
   CorrectSpec: {
@@ -48,7 +52,7 @@ export const NEXT_STEPS = {
       `run kubectl delete service ${object} -n ${namespace}. The operator recreates the Service, usually with a new address`,
   },
   FundTreasury: {
-    meaning: "Send coins to the treasury's address.",
+    meaning: "Send coins to the treasury's address, which is in `value`.",
     guide: "guides/kubernetes/treasury.md",
     text: () => "send the missing amount to the treasury",
   },
@@ -62,14 +66,73 @@ export const NEXT_STEPS = {
   },
   DeclareKeyLost: {
     meaning: "Set `keyLost: true` for `member` in `spec.validators.members`.",
-    guide: "incidents/recovery.md#a-key",
+    guide: "incidents/lost-key.md",
     text: (network, { member }) =>
       `give up the key with ${plugin(network, `declare-lost ${network.name} ${member}`)}`,
   },
   SetRules: {
     meaning: "Replace `spec.rules` with the JSON in `value`.",
-    guide: "incidents/recovery.md#a-key",
+    guide: "incidents/lost-key.md",
     text: (_, { value }) => `set spec.rules to ${value}`,
+  },
+  AssumeRuleSupport: {
+    meaning:
+      "Set `consensus.assumeRuleSupport` in `spec.template.settings`, and restart the members.",
+    guide: "incidents/lost-key.md#the-chain-has-never-voted",
+    text: () =>
+      "set consensus.assumeRuleSupport in spec.template.settings, and restart the members",
+  },
+  ReplaceTreasury: {
+    meaning: "Create the Secret `object` with a new key. The old treasury's coins stay lost.",
+    guide: "incidents/lost-key.md#the-treasury-is-lost-too",
+    text: (_, { object }) => `create Secret ${object} with a new key for the treasury`,
+  },
+  DeleteSecret: {
+    meaning:
+      "Keep a copy of the Secret `object`, and delete it. The status then names the next step.",
+    guide: "incidents/lost-key.md",
+    text: (_, { object }) =>
+      `keep a copy of Secret ${object}, annotate the Secret with timecoin.dev/confirm-deletion=true, and delete it, so that the right key can be restored`,
+  },
+  CopyKey: {
+    meaning: "Copy the key of `member` from the pod `object` into a new Secret.",
+    guide: "incidents/recovery.md#a-key",
+    text: (_, { object }) => `copy the key from pod ${object} before that pod stops`,
+  },
+  DiscardKey: {
+    meaning: "Delete the pod `object`, and with it the last copy of the key of `member`.",
+    guide: "incidents/lost-key.md",
+    text: (_, { object }) => `delete pod ${object}, which destroys the last copy of the key`,
+  },
+  ImportKey: {
+    meaning: "Import the keys of `member`.",
+    guide: "guides/kubernetes/keys.md#import-a-key",
+    text: (network, { member }) =>
+      `stop every other node that has the key, and run ${plugin(network, `import ${network.name} ${member} --validator-key FILE --node-key FILE`)}`,
+  },
+  StopDuplicate: {
+    meaning: "Two networks have the key of `member`. Delete one of them.",
+    guide: "runbooks/key-or-state-at-risk.md",
+    text: (_, { member }) => `delete one of the two networks that have the key of ${member}`,
+  },
+  CopyGenesis: {
+    meaning: "Copy the genesis from the pod of `member` into a new ConfigMap.",
+    guide: "incidents/recovery.md#the-genesis",
+    text: (_, { member }) => `copy the genesis from the pod of ${member}`,
+  },
+  BeginAgain: {
+    meaning:
+      "Give up all balances. Remove `spec.expectedGenesisHash`, and annotate the network with `timecoin.dev/begin-again` set to `value`.",
+    guide: "incidents/recovery.md#begin-again",
+    text: ({ name, namespace }, { value }) =>
+      `begin a new chain, which has none of the old balances: remove any spec.expectedGenesisHash, and run kubectl annotate --overwrite -n ${namespace} tcn ${name} timecoin.dev/begin-again=${value}`,
+  },
+  DeleteChain: {
+    meaning:
+      "Give up all balances. Delete the network and all its PVCs, and apply the network again.",
+    guide: "incidents/recovery.md#begin-again",
+    text: () =>
+      "begin a new chain, which has none of the old balances: remove any spec.expectedGenesisHash, delete the network and all its PVCs, those of full nodes and former validators too, and apply the network again",
   },
   SaveData: {
     meaning: "Save a key, genesis or volume that only a running pod still has.",

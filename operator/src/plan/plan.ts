@@ -30,6 +30,7 @@ import {
 } from "./keys/custody.ts";
 import { firstStartSteps, podsToRemove } from "./keys/first-start.ts";
 import { foundingKeysPresent } from "./keys/founding.ts";
+import { isKeyLost } from "./keys/lost-keys.ts";
 import { withReservations } from "./keys/reservations.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle/lifecycle.ts";
 import { planScaling, type ScalingDecision, type ScalingInput } from "./membership/scaling.ts";
@@ -139,7 +140,11 @@ function planRunning(all: Facts): Decision {
 const healthFindings = (facts: Facts, health: Health, quorate: ConditionState) => ({
   quorate,
   faultTolerant: faultTolerantState(facts, health, quorate),
-  failing: failures(facts, health),
+  failing: failures(
+    facts,
+    health,
+    facts.members.filter((each) => !isKeyLost(facts, each)),
+  ),
   noRpcEndpoint: noRpcEndpoint(facts),
 });
 

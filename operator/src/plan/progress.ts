@@ -13,6 +13,8 @@ import { isAtRisk } from "./keys/at-risk.ts";
 import { genesisDecision } from "./keys/custody.ts";
 import { awaitsFirstStart } from "./keys/first-start.ts";
 import { awaitingGenesis } from "./keys/founding.ts";
+import { lacksKey } from "./keys/lost-keys.ts";
+import { staleDeclarations } from "./membership/keyless-removal.ts";
 import type { ScalingDecision } from "./membership/scaling.ts";
 import { membersToUpdate, outdatedMembers, type RolloutDecision } from "./permits/rollout.ts";
 import { awaitingSigners, lacksSigner } from "./signers/signer-state.ts";
@@ -62,6 +64,7 @@ function membersProgress(
   const missing = facts.members.filter(
     (each) =>
       (isVoter(each) || each.member.role === "FullNode") &&
+      !lacksKey(facts, each) &&
       (each.workload === undefined ||
         (isNew && !hasStarted(facts, each) && !isStopped(facts, each))),
   );
@@ -78,7 +81,7 @@ function membersProgress(
     const message = stuck === undefined ? count : `${count}; ${whatFails(facts, stuck)}`;
     return { status: "True", reason: "Creating", message };
   }
-  const moving = awaitingSigners(facts).length;
+  const moving = awaitingSigners(facts).filter((each) => !lacksKey(facts, each)).length;
   if (moving > 0) {
     const message = counted(
       moving,
@@ -112,7 +115,7 @@ function completeText(facts: Facts): string {
       if (subject === undefined) return `${name} is not a member, so its fence does nothing`;
       return `${name} ${subject.pod?.running === true ? "waits for its fence" : "is fenced"}`;
     });
-  return [outdatedText(facts), ...fences].join("; ");
+  return [outdatedText(facts), ...fences, ...staleDeclarations(facts)].join("; ");
 }
 
 export const ALL_CURRENT = "all members run the current spec";

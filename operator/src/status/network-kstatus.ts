@@ -20,6 +20,7 @@ const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
   "BelowMinimum",
   "BelowReserve",
   "KeyUnusable",
+  "RemovalNeedsVote",
   "TreasuryMissing",
   "TreasuryEmpty",
 ]);

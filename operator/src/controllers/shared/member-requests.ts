@@ -133,20 +133,25 @@ export async function isWithoutVote(
     publicKey,
     genesis,
     treasury,
+    isKeyless = false,
   }: Omit<MemberRequest, "kind" | "keys" | "treasury"> & {
     /** Its address; undefined if there is none, so that nothing was ever paid. */
     readonly treasury: string | undefined;
+    /** Its key is lost. If it is only registered, it can then never get a vote. */
+    readonly isKeyless?: boolean;
   },
   members: readonly RpcClient[],
 ): Promise<boolean> {
   const stateAt = async (node: RpcClient): Promise<ChainState> =>
     chainStateOf(await ask(node, "getvalidators", { publicKey }, ListSchema), publicKey, genesis);
   const chainState = await stateAt(client);
-  if (!GONE.has(chainState)) return false;
-  if (chainState !== "New" || treasury === undefined) return true;
+  const isGone = (state: ChainState): boolean =>
+    GONE.has(state) || (isKeyless && state === "Registered");
+  if (!isGone(chainState)) return false;
+  if (chainState === "Left" || chainState === "Ejected" || treasury === undefined) return true;
   // In this order, so that a registration that is committed between the two calls shows in the second.
   const isClearAt = async (node: RpcClient): Promise<boolean> =>
-    !(await coinsOf(node, treasury)).hasPending && GONE.has(await stateAt(node));
+    !(await coinsOf(node, treasury)).hasPending && isGone(await stateAt(node));
   const others = members.filter(({ url }) => url !== client.url);
   return (await pLimit(CONCURRENCY).map([client, ...others], isClearAt)).every(Boolean);
 }

@@ -6,6 +6,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { nextStep } from "../../api/next-steps.ts";
 import type { BuildContext } from "../../desired/context.ts";
 import type { GenesisTreasury } from "../../desired/keys/genesis-config-map.ts";
 import { TREASURY_KEY_FILE, treasurySecret } from "../../desired/keys/treasury-secret.ts";
@@ -27,7 +28,10 @@ export async function openTreasury(
 ): Promise<Treasury> {
   const found = await readTreasury(options, context);
   if (found.ok) return found;
-  throw new ScaleRefusal("TreasuryMissing", missingText(context, found.reason));
+  throw new ScaleRefusal("TreasuryMissing", missingText(context, found.reason), [
+    nextStep(context.network, "RestoreKeys"),
+    nextStep(context.network, "ReplaceTreasury", { object: secretNameOf(context) }),
+  ]);
 }
 
 /**

@@ -59,7 +59,7 @@ async function expectToWait(reason: string): Promise<void> {
   const { uid } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
   expect(bench.condition("Ready")).toMatchObject({ status: "False", reason });
   expect(bench.condition("Ready").message).toMatch(
-    new RegExp(`docs/incidents/restore.md.*timecoin.dev/begin-again=${uid}$`),
+    new RegExp(`restore.*timecoin.dev/begin-again=${uid} `),
   );
   expect(bench.names("StatefulSet")).toEqual([]);
 }

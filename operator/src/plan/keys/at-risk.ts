@@ -8,6 +8,7 @@ import { claimName, genesisName, keysName, workloadName } from "../../desired/na
 import { type Facts, isVoter, type MemberFacts } from "../facts.ts";
 import { hasLostVolume, lostVolumeOf } from "../health/lost-volume.ts";
 import { signerHasKey } from "../signers/signer-state.ts";
+import { hasRun, isKeyLost } from "./lost-keys.ts";
 import { nextKeyRisk } from "./next-key.ts";
 
 /** One sentence for each object that the member's next pod would lack; empty if it may stop. */
@@ -22,12 +23,13 @@ export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
   const nodeText = `TimeCoinNode ${workloadName(name, member.name)}`;
   const ofNode =
     node?.deleting === true ? [`${nodeText} is being deleted, and a finalizer holds it`] : [];
+  if (isKeyLost(facts, subject)) return ofNode;
   const ofNextKey = nextKeyRisk(facts, subject);
   // A full node can get a new key, but cannot start while its Secret is being deleted.
   if (!isVoter(subject)) return [...ofNode, ...leavingMounts(facts, subject), ...ofNextKey];
   return [
     ...ofNode,
-    ...(claim === undefined ? [`${claimText} is gone`] : []),
+    ...(claim === undefined && hasRun(pod) ? [`${claimText} is gone`] : []),
     ...keyRisk(facts, subject),
     ...ofNextKey,
     ...genesisRisk(facts),
@@ -36,7 +38,7 @@ export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
 
 /** The risks for which the pod of the member's signer may have the last copy. */
 export function signerRisks(facts: Facts, subject: MemberFacts): readonly string[] {
-  if (!signerHasKey(subject)) return [];
+  if (!signerHasKey(subject) || isKeyLost(facts, subject)) return [];
   return [...(isVoter(subject) ? keyRisk(facts, subject) : []), ...nextKeyRisk(facts, subject)];
 }
 
@@ -61,10 +63,9 @@ function leavingMounts(facts: Facts, subject: MemberFacts): readonly string[] {
   ];
 }
 
-function keyRisk(
-  { genesis, network }: Facts,
-  { member, identity }: MemberFacts,
-): readonly string[] {
+function keyRisk({ genesis, network }: Facts, subject: MemberFacts): readonly string[] {
+  const { member, identity, pod } = subject;
+  if (identity.state !== "Present" && !hasRun(pod) && !signerHasKey(subject)) return [];
   const text = `Secret ${keysName(network.name, member)}`;
   if (identity.state === "Missing") return [`${text} is gone`];
   if (identity.state === "Damaged") return [`${text} ${identity.reason}`];

@@ -84,16 +84,15 @@ describe("what is lost", () => {
   });
 
   it.each([
-    [1, "a Restore task with source Peers", false],
-    [2, "recovery.md#the-quorum-is-lost", false],
-    [4, "restore.md", true],
-  ])("the way back from %i lost claims of 4 is %s", (lost, way, isAllLost) => {
+    [1, ["RestoreVolumes", "RestoreMember"]],
+    [2, ["RestoreVolumes", "RestoreMember"]],
+    [4, ["RestoreVolumes", "RestoreBackup", "BeginAgain"]],
+  ])("the steps after %i lost claims of 4 are %j", (lost, actions) => {
     const facts = withMembers(healthyFacts({ status: { chain: {} } }), (member, index) =>
       index < lost ? { ...member, claim: undefined } : member,
     );
-    const { message } = assessed(facts).conditions.Accepted;
-    expect(message).toContain(way);
-    expect(message.includes("new chain")).toBe(isAllLost);
+    const { nextSteps } = assessed(facts).conditions.Accepted;
+    expect(nextSteps?.map(({ action }) => action)).toEqual(actions);
   });
 
   it("the genesis of a Devnet is replaced if all claims are gone and nothing runs", () => {

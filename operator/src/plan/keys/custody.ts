@@ -13,16 +13,19 @@ import type { GenesisDecision } from "../decision.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { isInTransfer } from "../storage/transfer.ts";
+import { isShared } from "./external-validators.ts";
 import { awaitsFirstStart } from "./first-start.ts";
 import { awaitsGenesis, hasPartyGenesis } from "./founding.ts";
 import { importsKeys } from "./imported.ts";
+import { hasLostKey, hasQuorumOfKeys, isKeyLost } from "./lost-keys.ts";
 
-/** Validators whose claim existed when the genesis was created, and is gone now. */
+/** Validators whose claim existed when the genesis was created, and is gone now. One that is replaced needs no claim. */
 export function lostMembers(facts: Facts): readonly MemberFacts[] {
   if (facts.genesis.state !== "Present" || hasEnded(facts)) return [];
   return facts.members
-    .filter(isVoter)
-    .filter((each) => each.claim === undefined && !isInTransfer(each));
+    .filter((each) => isVoter(each) && each.claim === undefined && !isInTransfer(each))
+    .filter((each) => !(isKeyLost(facts, each) && hasQuorumOfKeys(facts)))
+    .filter((each) => !isOnlyReplacement(facts, each));
 }
 
 /**
@@ -95,13 +98,31 @@ export function claimsToApply(facts: Facts): readonly MemberFacts[] {
   const mayCreate = genesis.state === "Missing" && !hasLostGenesis(facts);
   return facts.members.filter((member) => {
     if (member.claim?.deleting === true || isInTransfer(member)) return false;
-    return member.claim !== undefined || !isValidator(member) || mayCreate || isJoining(member);
+    if (member.claim !== undefined || !isValidator(member) || mayCreate) return true;
+    return isJoining(member) || isOnlyReplacement(facts, member);
   });
 }
 
 /** Its key has never had a vote, so an empty claim is the right one. */
 const isJoining = ({ chainState }: MemberFacts) =>
   chainState === "New" || chainState === "Registered";
+
+/**
+ * Whether this validator was added after a party had lost all its keys. No member can report that its key is new. An
+ * empty claim is safe even so, because a node without a sign state first asks its peers.
+ */
+function isOnlyReplacement(facts: Facts, subject: MemberFacts): boolean {
+  const { network, members } = facts;
+  if (!isShared(network) || subject.chainState !== "Unknown" || subject.workload !== undefined)
+    return false;
+  const validators = members.filter(isValidator);
+  return (
+    !awaitsRestoredData(facts) &&
+    validators.length > 1 &&
+    validators.at(-1) === subject &&
+    validators.every((each) => isKeyLost(facts, each) === (each !== subject))
+  );
+}
 
 export function genesisDecision(facts: Facts): GenesisDecision {
   const { genesis } = facts;
@@ -162,7 +183,11 @@ function mayBeginAgain(facts: Facts): boolean {
   return spec.chain.profile === "Devnet" && facts.backup === undefined;
 }
 
-const hasEnded = (facts: Facts): boolean => findsNoData(facts) && mayBeginAgain(facts);
+/** A party keeps its genesis while a key is lost, because a new copy would need every key. */
+const hasEnded = (facts: Facts): boolean =>
+  findsNoData(facts) &&
+  mayBeginAgain(facts) &&
+  !(hasPartyGenesis(facts.network) && hasLostKey(facts));
 
 /** What, besides claims and workloads, shows that the missing genesis must be restored; undefined if nothing does. */
 export function traceOfGenesis(facts: Facts): string | undefined {
@@ -186,3 +211,9 @@ export function traceOfGenesis(facts: Facts): string | undefined {
 /** Whether the user must restore the genesis first. Whatever the operator created now would be in the way. */
 export const awaitsRestoredGenesis = (facts: Facts): boolean =>
   traceOfGenesis(facts) !== undefined && mayAskToBeginAgain(facts) && !isGenesisRestorable(facts);
+
+/** Whether spec.restore has yet to fill the claims. */
+export function awaitsRestoredData({ network: { spec, status } }: Facts): boolean {
+  const { state, hasData = false } = status.restore ?? {};
+  return spec.restore !== undefined && !hasData && state !== "Restored" && state !== "NotNeeded";
+}

@@ -10,6 +10,7 @@ import { ANYONE } from "@timecoin/protocol/consortium/party-entry";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf, checkGenesisPlan } from "@timecoin/protocol/genesis";
 import type { ConditionState } from "../../api/condition.ts";
+import { nextStep } from "../../api/next-steps.ts";
 import { coinsOf, genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";
 import { keysName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
@@ -57,7 +58,8 @@ export function foundingKeysPresent(facts: Facts): ConditionState | undefined {
     ? "To found a new chain, remove spec.chain.genesis.from"
     : "To join as a newcomer, replace spec.chain.genesis.from with awaited: {}, and send the entry";
   const message = `Secret ${keysName(network.name, keyless.member)} is not there, and no key is generated for a genesis that exists. Restore it and the treasury, as docs/incidents/restore.md says. If validators.replicas has grown since the entry, undo that. ${anew}`;
-  return { status: "False", reason: "KeyMissing", message };
+  const nextSteps = [nextStep(network, "RestoreKeys"), nextStep(network, "CorrectSpec")];
+  return { status: "False", reason: "KeyMissing", message, nextSteps };
 }
 
 export function awaitingGenesis({ name, namespace }: Network): ConditionState {

@@ -1,5 +1,6 @@
 /** Validator keys that the user imports, and the operator never creates (docs/design/custody.md#imported-keys). */
 import type { ConditionState } from "../../api/condition.ts";
+import { nextStep } from "../../api/next-steps.ts";
 import type { GenesisFacts, Identity } from "../../desired/context.ts";
 import { keysName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
@@ -28,5 +29,6 @@ export function keysImported({ network, genesis, members }: Facts): ConditionSta
   const [first] = missing;
   if (first === undefined) return undefined;
   const message = `keys to import: ${missing.length}. ${howToImport(network, first.member.name)}`;
-  return { status: "False", reason: "KeyMissing", message };
+  const nextSteps = [nextStep(network, "ImportKey", { member: first.member.name })];
+  return { status: "False", reason: "KeyMissing", message, nextSteps };
 }

@@ -1,19 +1,100 @@
-/** Validators whose key is missing, or is declared lost (docs/design/custody.md). */
+/**
+ * Validators whose key is missing, or is declared lost (docs/design/custody.md#lost-keys). A declaration counts only
+ * while the facts agree with it, so a mistaken one gives up no key.
+ */
 
 import { isDeclaredLost } from "../../api/lifecycle-spec.ts";
-import { type Facts, isValidator, type MemberFacts, usableIdentity } from "../facts.ts";
-import { isInVault } from "../signers/signer-state.ts";
+import { type NextStep, nextStep } from "../../api/next-steps.ts";
+import {
+  type Facts,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+  type PodFacts,
+  runsRetiredKey,
+  usableIdentity,
+} from "../facts.ts";
+import { healthOf } from "../health/health.ts";
+import { isToLeave } from "../membership/shares.ts";
+import { isInVault, signerHasKey } from "../signers/signer-state.ts";
+import { isShared } from "./external-validators.ts";
+
+/** Its Secret is missing, is damaged, or has another key than the roster. */
+const lacksSecret = ({ genesis }: Facts, subject: MemberFacts): boolean =>
+  genesis.state === "Present" &&
+  subject.identity.state !== "Unknown" &&
+  usableIdentity(genesis.genesis, subject) === undefined;
+
+/** The chain has replaced the roster's key, as after a restore of keys that were saved before a rotation. */
+const hasNewerKey = (subject: MemberFacts): boolean =>
+  isVoter(subject) && subject.isKeyCurrent === false;
 
 /**
- * Whether the validator's next pod could not sign with the roster's key. A Secret only names a key in Vault, so for
- * such a key the spec's declaration decides.
+ * Whether the validator's next pod could not sign. A Secret does not show whether Vault still has its key, or whether
+ * a newer key exists. In those cases the spec's declaration decides, unless the validator signs.
  */
-export function lacksKey({ genesis, network }: Facts, subject: MemberFacts): boolean {
+export function lacksKey(facts: Facts, subject: MemberFacts): boolean {
   const { member, identity } = subject;
-  if (!isValidator(subject) || genesis.state !== "Present") return false;
-  if (identity.state === "Unknown" || isInVault(identity))
-    return isDeclaredLost(network.spec, member);
-  return usableIdentity(genesis.genesis, subject) === undefined;
+  if (!isValidator(subject) || facts.genesis.state !== "Present") return false;
+  if (lacksSecret(facts, subject)) return true;
+  if (!isDeclaredLost(facts.network.spec, member)) return false;
+  const isUnproven = identity.state === "Unknown" || isInVault(identity) || hasNewerKey(subject);
+  return isUnproven && !healthOf(facts).signing.has(member.name);
+}
+
+/** Whether its container has ever started. Nothing can be copied from a pod that has not. */
+export const hasRun = (pod: PodFacts | undefined): boolean =>
+  pod !== undefined && (pod.running || pod.restarts > 0 || pod.halted || pod.crash !== undefined);
+
+/** For a validator that lacks its key: the name of the pod from which the key can still be copied. */
+export function podWithLastCopy(facts: Facts, subject: MemberFacts): string | undefined {
+  const { pod, signer } = subject;
+  const wasMounted = hasNewerKey(subject)
+    ? pod?.nextKey !== undefined
+    : lacksSecret(facts, subject);
+  if (!wasMounted || runsRetiredKey(subject)) return undefined;
+  if (signerHasKey(subject)) return signer?.pod?.name;
+  // With a key in Vault, the node's pod has all that the Secret had.
+  const isInNode = pod?.signer === undefined || signer?.pod?.hasKeyFile === false;
+  return isInNode && hasRun(pod) ? pod?.name : undefined;
+}
+
+/** The spec gives the key up: by `keyLost`, or by `state: Leave`, which a validator without a key cannot follow. */
+export const isGivenUp = ({ network: { spec } }: Facts, { member }: MemberFacts): boolean =>
+  isDeclaredLost(spec, member) || isToLeave(spec.validators, member);
+
+/** Whether the operator replaces this validator, and no longer waits for it. */
+export const isKeyLost = (facts: Facts, subject: MemberFacts): boolean =>
+  isGivenUp(facts, subject) &&
+  lacksKey(facts, subject) &&
+  podWithLastCopy(facts, subject) === undefined;
+
+export const hasLostKey = (facts: Facts): boolean =>
+  facts.members.some((each) => isKeyLost(facts, each));
+
+/** Whether the validators that have their keys can decide blocks. External validators are assumed to have theirs. */
+export function hasQuorumOfKeys(facts: Facts, alsoLost?: MemberFacts): boolean {
+  const { total, needed } = healthOf(facts);
+  const lacking = facts.members
+    .filter(isVoter)
+    .filter((each) => each === alsoLost || lacksKey(facts, each));
+  return total - lacking.length >= needed;
+}
+
+/** What is left to do if the key of this validator cannot be restored. */
+export function stepWithoutKey(facts: Facts, subject: MemberFacts): NextStep {
+  const { network } = facts;
+  if (hasQuorumOfKeys(facts, subject))
+    return nextStep(network, "DeclareKeyLost", { member: subject.member.name });
+  return nextStep(network, isShared(network) ? "AskPartners" : "StartSuccessor");
+}
+
+/** The last steps for a validator that has its Secret and does not sign. Empty if a lost key cannot be the cause. */
+export function stepsIfKeyIsLost(facts: Facts, subject: MemberFacts): readonly NextStep[] {
+  if (isKeyLost(facts, subject)) return [];
+  if (hasNewerKey(subject))
+    return [nextStep(facts.network, "RestoreKeys"), stepWithoutKey(facts, subject)];
+  return isInVault(subject.identity) ? [stepWithoutKey(facts, subject)] : [];
 }
 
 /** Whether restores and repair tasks may run. A lost key or PVC of one member does not block the others. */

@@ -4,6 +4,7 @@ import { keysName, withNextKey } from "../../desired/names.ts";
 import type { Facts, IdentityFacts, MemberFacts } from "../facts.ts";
 import { healthOf, quorateState } from "../health/health.ts";
 import { isInVault } from "../signers/signer-state.ts";
+import { hasRun } from "./lost-keys.ts";
 
 /** Why this Secret must not be mounted, nor its key sent to the chain; undefined if it is usable. */
 export function nextKeyFault(
@@ -40,6 +41,5 @@ function mayHaveSuccessor(facts: Facts, { member, pod, isKeyCurrent }: MemberFac
   if (isKeyCurrent !== true) return true;
   if (task?.isRotating === true && task.members.includes(member.name)) return true;
   // While no block is decided, the transaction may wait in a mempool. None is sent for a pod that has never run.
-  const hasRun = pod !== undefined && (pod.running || pod.restarts > 0);
-  return hasRun && quorateState(facts, healthOf(facts)).status !== "True";
+  return hasRun(pod) && quorateState(facts, healthOf(facts)).status !== "True";
 }

@@ -4,6 +4,7 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
+import { nextStep } from "../../api/next-steps.ts";
 import { reservationName } from "../../api/reservation.ts";
 import { counted } from "../../api/wording.ts";
 import type { Decision } from "../decision.ts";
@@ -22,7 +23,7 @@ export function withReservations(facts: Facts, decision: Decision): Decision {
 }
 
 /** The check of Accepted: whether someone else in the cluster has the key of a validator. */
-export function keysReserved({ reservations }: Facts): ConditionState | undefined {
+export function keysReserved({ reservations, network }: Facts): ConditionState | undefined {
   const [first, ...more] = [...(reservations ?? [])].filter(([, { state }]) => state === "Taken");
   if (first === undefined) return undefined;
   const [name, { key, holder, isInUse, isUnreserved = false }] = first;
@@ -41,5 +42,6 @@ export function keysReserved({ reservations }: Facts): ConditionState | undefine
       ? ""
       : ` (${counted(more.length, "more key is", "more keys are")} taken, too)`;
   const message = `${who} has the key of ${name} on this chain${rest}. ${effect}`;
-  return { status: "False", reason: "DuplicateKey", message };
+  const nextSteps = [nextStep(network, "StopDuplicate", { member: name })];
+  return { status: "False", reason: "DuplicateKey", message, nextSteps };
 }

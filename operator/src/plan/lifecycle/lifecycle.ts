@@ -8,6 +8,7 @@ import { imageName, isPromoted } from "../../desired/upgrade/member-image.ts";
 import { type Decision, pendingChange, type UpgradeDecision } from "../decision.ts";
 import { type Facts, isStopped } from "../facts.ts";
 import { dataAtRisk } from "../keys/at-risk.ts";
+import { isKeyLost, lacksKey } from "../keys/lost-keys.ts";
 import { NOT_BLOCKED, patchPending } from "../permits/rollout.ts";
 
 export function withLifecycle(facts: Facts, decision: Decision): Decision {
@@ -84,7 +85,9 @@ function suspended(facts: Facts, decision: Decision): Decision {
   if (decision.isHeld) return decision;
   const { members, network } = facts;
   const risk = dataAtRisk(facts);
-  const pods = members.flatMap(({ pod, signer }) =>
+  // Without a key no StatefulSet can be built, so the pod that waits for the key stays.
+  const stoppable = members.filter((each) => each.pod?.running === true || !lacksKey(facts, each));
+  const pods = stoppable.flatMap(({ pod, signer }) =>
     [pod ?? [], (signer?.wanted && signer.pod) ?? []].flat(),
   ).length;
   const pending = members.filter(patchPending).map(({ member }) => member.name);
@@ -115,7 +118,9 @@ function resuming(facts: Facts, decision: Decision): Decision {
     return type === "Progressing" && reason === "Resuming" && isYoung;
   });
   if (!wasAway || findings.accepted.status !== "True") return decision;
-  const away = facts.members.filter((each) => each.pod?.ready !== true && !isStopped(facts, each));
+  const away = facts.members.filter(
+    (each) => each.pod?.ready !== true && !isStopped(facts, each) && !isKeyLost(facts, each),
+  );
   if (away.length === 0 && findings.quorate.status === "True") return decision;
   const message = `${shareOf(away.length, facts.members.length, "member", ["is", "are"])} not ready yet; ${findings.quorate.message}`;
   const progress = { status: "True", reason: "Resuming", message } as const;

@@ -8,6 +8,7 @@ import { counted } from "../../api/wording.ts";
 import { type ChainState, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
 import type { Health } from "../health/health.ts";
 import { neededBeside, reserveOf } from "../health/quorum.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
 import { guestsOf, wantedValidators } from "../permits/experiments.ts";
 import { excessOf, isToLeave } from "./shares.ts";
 
@@ -24,9 +25,10 @@ export const LEAVES_FIRST: readonly ChainState[] = ["Ejected", "New", "Registere
 
 /**
  * After LEAVES_FIRST, validators that do not sign leave first. Ties go to those that the spec marks Leave, then to the
- * highest index in the fullest group.
+ * highest index in the fullest group. A validator whose key is lost cannot exit, and counts as gone.
  */
-export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signing }: Health): Gap {
+export function gapOf(facts: Facts, all: readonly MemberFacts[], { signing }: Health): Gap {
+  const validators = all.filter((each) => !isKeyLost(facts, each));
   const spec = wantedValidators(facts);
   const excess = excessOf(
     spec,

@@ -15,12 +15,15 @@ import { type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts"
 import { type Health, signersOf } from "../health/health.ts";
 import { neededBeside, quorumOf } from "../health/quorum.ts";
 import { risksOf } from "../keys/at-risk.ts";
-import { freshSignersBeside } from "../permits/arbiter.ts";
+import { awaitsRestoredData } from "../keys/custody.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
+import { freshSignersBeside, isAboutToSign } from "../permits/arbiter.ts";
 import { lacksGuest, wantedReserve, wantedValidators } from "../permits/experiments.ts";
 import { permitHolder } from "../permits/holder.ts";
 import { lacksSigner } from "../signers/signer-state.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
 import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
+import { keylessVoter, removalAwaitsJoin, removalWait } from "./keyless-removal.ts";
 import { isToLeave } from "./shares.ts";
 
 export interface ScalingDecision {
@@ -92,7 +95,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   if (syncing !== undefined) return { ...AT_REST, progress: syncing };
   const gap = gapOf(facts, validators, input.health);
   if (facts.chain === undefined && isClosed(gap)) return AT_REST;
-  const next = nextPlan(facts, validators, gap, input);
+  const next = withKeylessVoter(facts, input.health, nextPlan(facts, validators, gap, input));
   if (next === undefined) return AT_REST;
   const {
     step,
@@ -109,6 +112,19 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     isSetChanging: isLeaving || step?.kind === "Begin" || step?.kind === "Exit",
     needsFreshResponses,
   };
+}
+
+/** Other steps continue while the chain has yet to remove a validator whose key is lost. */
+function withKeylessVoter(facts: Facts, health: Health, next: Plan | undefined): Plan | undefined {
+  const keyless = keylessVoter(facts);
+  if (keyless === undefined) return next;
+  const wait = removalWait(facts, keyless);
+  if (wait.reason === "RemovalNeedsVote")
+    return { step: undefined, ...next, text: wait.message, refused: wait };
+  if (next !== undefined) return { ...next, text: `${next.text}; ${wait.message}` };
+  const stays = removalAwaitsJoin(facts, health) ? whyItStays(facts, keyless, health) : undefined;
+  const { message, reason } = stays ?? wait;
+  return waits(message, reason);
 }
 
 /** The operator sees the chain through its validators, so the next one is added before the last one is removed. */
@@ -146,10 +162,16 @@ function nextPlan(
   input: ScalingInput,
 ): Plan | undefined {
   const { chain, network } = facts;
+  const keyed = validators.filter((each) => !isKeyLost(facts, each));
+  // A party that has lost its only key sees the chain again through the replacement.
   if (chain === undefined)
-    return waits("too few members report the validator set", "ProbeUnanswered");
+    return keyed.length === 0 && gap.short !== undefined && !awaitsRestoredData(facts)
+      ? addition(facts, gap.short)
+      : waits("too few members report the validator set", "ProbeUnanswered");
   const wanted = wantedValidators(facts).replicas;
-  const gone = validators.find(({ chainState }) => chainState === "Left");
+  const gone = validators.find(
+    (each) => each.chainState === "Left" || !(isVoter(each) || keyed.includes(each)),
+  );
   if (gone !== undefined) {
     const task = permitHolder(network, "RemoveMember");
     return task === undefined ? removal(gone) : waits(task.message, task.reason);
@@ -168,8 +190,12 @@ function nextPlan(
   if (spare !== undefined && leavesFirst(facts, spare, input.health))
     return leave(facts, spare, input);
   if (newcomer !== undefined) return join(facts, newcomer, input);
-  if (validators.length > wanted || gap.short === undefined) return leave(facts, spare, input);
-  const add = { kind: "Add", group: gap.short } as const;
+  if (keyed.length > wanted || gap.short === undefined) return leave(facts, spare, input);
+  return addition(facts, gap.short);
+}
+
+function addition(facts: Facts, group: string): Plan {
+  const add = { kind: "Add", group } as const;
   const step: ScaleStep = lacksGuest(facts) ? { ...add, isGuest: true } : add;
   return { step, text: "the next one gets its key" };
 }
@@ -239,6 +265,19 @@ interface SetChange {
   readonly change: Plan;
 }
 
+/**
+ * How many validators must sign, besides the one that joins or leaves, so that the set may have `total` validators.
+ * A join beside a lost key needs no reserve, because only joins bring the reserve back. At the chain's minimum the
+ * newcomer's own vote counts. Example: with 3 of 4 keys, the fifth validator makes the quorum of 4.
+ */
+function othersNeeded(facts: Facts, health: Health, total: number): number {
+  if (total > health.total && keylessVoter(facts) !== undefined)
+    return quorumOf(total) - Number(removalAwaitsJoin(facts, health));
+  // A set below four has no spare validator, so all others must sign.
+  const staying = Math.min(total, health.total);
+  return Math.min(neededBeside(total, wantedReserve(facts)), Math.max(1, staying));
+}
+
 /** The change, or why the set may not change now. Fresh responses are requested only once nothing else blocks it. */
 function changeOfSet(
   facts: Facts,
@@ -248,9 +287,7 @@ function changeOfSet(
   const { chain } = facts;
   const others = signersOf(health) - Number(health.signing.has(subject.member.name));
   if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
-  // A set below four has no spare validator, so all others must sign.
-  const staying = Math.min(total, health.total);
-  const needed = Math.min(neededBeside(total, wantedReserve(facts)), Math.max(1, staying));
+  const needed = othersNeeded(facts, health, total);
   if (others < needed) {
     const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(others, "does", "do")}`;
     return waits(text, "QuorumReserve");
@@ -267,6 +304,10 @@ function changeOfSet(
   const isManual = facts.network.spec.validators.membership.mode === "Manual";
   const turn =
     !isManual && total < health.total ? turnWait(facts, subject, fresh - needed) : undefined;
+  if (needed < quorumOf(total) && keylessVoter(facts) && !isAboutToSign(facts, subject)) {
+    const silent = `${subject.member.name} is needed for the quorum, and has not responded just now`;
+    return { ...waits(silent, "ProbeUnanswered"), needsFreshResponses: true };
+  }
   const inTurn = turn === undefined ? change : waits(turn.message, turn.reason);
   return {
     ...(fresh < needed ? waits(text, "ProbeUnanswered") : inTurn),

@@ -120,7 +120,7 @@ const isGoing = (subject: MemberFacts) =>
   subject.pod !== undefined &&
   (subject.pod.deleting || !subject.pod.running || lacksSigner(subject));
 
-const isAboutToSign = (facts: Facts, joiner: MemberFacts | undefined) =>
+export const isAboutToSign = (facts: Facts, joiner: MemberFacts | undefined) =>
   joiner?.pod?.ready === true &&
   !isGoing(joiner) &&
   validResponse(facts, joiner, FRESH_MS) !== undefined;

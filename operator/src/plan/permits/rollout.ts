@@ -31,6 +31,7 @@ import {
 } from "../health/health.ts";
 import { canEverStopOne, neededBeside } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
+import { hasLostKey, isKeyLost } from "../keys/lost-keys.ts";
 import {
   dependsOnSigner,
   isSignerOutdated,
@@ -75,7 +76,8 @@ const nodeOutdated = ({ pod, wanted }: MemberFacts) =>
   pod !== undefined && wanted !== undefined && pod.templateHash !== wanted.templateHash;
 
 /** Members whose pod does not run the current spec. A change that affects no pod is written at once (freeSteps). */
-export const outdatedMembers = (facts: Facts) => facts.members.filter(podOutdated);
+export const outdatedMembers = (facts: Facts) =>
+  facts.members.filter((each) => podOutdated(each) && !isKeyLost(facts, each));
 
 /** The outdated members that will get a new pod. One that is replaced for a drain leaves with the pod that it has. */
 export const membersToUpdate = (facts: Facts) =>
@@ -171,7 +173,7 @@ interface Step {
 function withPermit(facts: Facts, step: Step & { readonly permit: Disruption }): RolloutDecision {
   const { permit, base } = step;
   const subject = facts.members.find(({ member }) => member.name === permit.member);
-  if (subject === undefined) return { ...base, disruptions: [] };
+  if (subject === undefined || isKeyLost(facts, subject)) return { ...base, disruptions: [] };
   const { pod } = subject;
   if (isAtRisk(facts, subject)) return base;
   if (patchPending(subject)) return { ...base, update: [...base.update, permit.member] };
@@ -216,8 +218,11 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
   if (givesWay(facts, subject, quorate))
     return { ...base, disruptions: [], needsFreshResponses: true };
   const stop = mayStop(facts, subject, quorate);
-  if (!stop.allowed) return { ...base, blocked: stop.state, needsFreshResponses: true };
-  return { ...base, evict: evictionOf(subject), needsFreshResponses: true };
+  if (stop.allowed) return { ...base, evict: evictionOf(subject), needsFreshResponses: true };
+  // An open permit would block the replacement that brings the missing vote.
+  const isReturned = stop.state.reason === "QuorumReserve" && hasLostKey(facts);
+  const disruptions = isReturned ? [] : base.disruptions;
+  return { ...base, disruptions, blocked: stop.state, needsFreshResponses: true };
 }
 
 /** Whether the permit should go to a member that does not take part instead. */

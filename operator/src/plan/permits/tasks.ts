@@ -17,7 +17,7 @@ import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
 import { hasFullDisk } from "../health/failing.ts";
 import { healthOf, quorateState, reportedQuorate, validResponse } from "../health/health.ts";
 import { podsAtRisk, risksOf, signerRisks } from "../keys/at-risk.ts";
-import { allowsRepairs } from "../keys/lost-keys.ts";
+import { allowsRepairs, hasLostKey } from "../keys/lost-keys.ts";
 import { nextKeyFault } from "../keys/next-key.ts";
 import { frozenUpgrade } from "../lifecycle/lifecycle.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
@@ -187,7 +187,9 @@ export function whyNotAdopted(
   // A rollout or a join may be waiting for the very member that the task repairs.
   const isBroken = isDown || isReportedHalted(facts);
   const isRepair = repairs === "Chain" || (isBroken && repairs === "Member");
-  if (Progressing.status === "True" && !isRepair)
+  // The chain may take a day to remove a validator whose key is lost.
+  const awaitsRemoval = Progressing.reason === "Scaling" && hasLostKey(facts);
+  if (Progressing.status === "True" && !isRepair && !awaitsRemoval)
     return `network ${network.name} is not at rest: ${Progressing.message}`;
   return subjects
     .map((each) => whyNotStop(facts, task, each, "Soon"))

@@ -2,6 +2,7 @@
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { PARAMETER_NAMES, type ParameterName } from "@timecoin/protocol/types/rules";
 import { type ChangeView, changeView, NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
+import { type NextStep, nextStep } from "../../api/next-steps.ts";
 import type { RulesSpec, RulesStatus, ShownParameters } from "../../api/rules-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { changeOfSpec } from "../../desired/rules/rule-change.ts";
@@ -95,3 +96,19 @@ export function differencesOf(active: RulesStatus, spec: RulesSpec): readonly Ru
 
 export const differenceText = ({ name, from, to }: RuleDifference): string =>
   `${name} changes ${from === undefined ? "" : `from ${valueText(name, from)} `}to ${valueText(name, to)}`;
+
+/** The step that adds `change` to spec.rules. It drops an activation height, which may have passed. */
+export function stepToSetRules(
+  { network, chain }: Facts,
+  change: Pick<RulesSpec, "parameters" | "admissionKey">,
+): NextStep {
+  const { rules } = network.spec;
+  const active = chain?.rules?.active.version ?? network.status.rules?.version ?? 1;
+  const value: RulesSpec = {
+    // A chain of version 0 can vote only for version 2 or later.
+    version: Math.max(active === 0 ? 2 : active, rules?.version ?? 0),
+    parameters: { ...rules?.parameters, ...change.parameters },
+    admissionKey: change.admissionKey ?? rules?.admissionKey,
+  };
+  return nextStep(network, "SetRules", { value: JSON.stringify(value) });
+}

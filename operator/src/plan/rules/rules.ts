@@ -6,6 +6,7 @@ import type { GenesisFacts } from "../../desired/context.ts";
 import { imageOf } from "../../desired/upgrade/member-image.ts";
 import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
+import { hasLostKey } from "../keys/lost-keys.ts";
 import { outdatedMembers } from "../permits/rollout.ts";
 import { outdatedText } from "../progress.ts";
 import { hasNeverStarted } from "../validation/spec-checks.ts";
@@ -29,10 +30,19 @@ function withVote(facts: Facts, genesis: GenesisFacts, decision: Decision): Deci
   const vote = rules === undefined ? {} : planVote(facts, rules, obstacleIn(facts, decision));
   const observed = observedRules(facts, genesis);
   const { progress = rules && lagOf(facts, observed), approver, ...status } = vote;
+  // Progressing reports the replacement of a lost key, which may wait for this vote.
+  const { change: own } = decision.findings;
+  const isAwaited = progress !== undefined && own.reason === "Scaling" && hasLostKey(facts);
+  const change = isAwaited ? { ...own, message: `${own.message}; ${progress.message}` } : own;
   return {
     ...decision,
     rules: { status: { ...observed, ...status }, approver },
-    findings: { ...decision.findings, vote: progress, imageTooOld: imageTooOld(facts, decision) },
+    findings: {
+      ...decision.findings,
+      change,
+      vote: progress,
+      imageTooOld: imageTooOld(facts, decision),
+    },
     ...(approver === undefined ? {} : { requeueAfterMs: VOTING_MS }),
   };
 }
@@ -59,17 +69,20 @@ function withFirstRules(facts: Facts, decision: Decision): Decision {
 /** Scaling is none: it may itself wait for a lower `minValidators`, or for another admission key. */
 function obstacleIn(facts: Facts, { findings, experiment }: Decision): string | undefined {
   const { accepted, quorate, change, upgrade, pause, suspension, resuming, task } = findings;
-  const isAtRest = change.reason === "Complete" || change.reason === "Scaling";
   const obstacle =
     pause?.progress ??
     suspension?.state ??
     findings.lostUpgrade ??
     task?.progress ??
     resuming ??
-    [accepted, quorate].find(({ status }) => status !== "True") ??
-    (isAtRest ? upgrade : change);
+    findings.specFault ??
+    [accepted, quorate].find(({ status, reason }) => status !== "True" && reason !== "KeyMissing");
   if (obstacle !== undefined) return obstacle.message;
   if (experiment !== undefined) return `experiment ${experiment.name} is running`;
+  // A rollout may be waiting for the replacement of a lost key, which waits for this vote.
+  if (hasLostKey(facts)) return undefined;
+  const update = change.reason === "Complete" || change.reason === "Scaling" ? upgrade : change;
+  if (update !== undefined) return update.message;
   return outdatedMembers(facts).length > 0 ? outdatedText(facts) : undefined;
 }
 

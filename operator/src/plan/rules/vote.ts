@@ -22,6 +22,7 @@ import { imageOf } from "../../desired/upgrade/member-image.ts";
 import { missingApprovalsText, rivalsText } from "../consortium/parties.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
+import { lacksKey } from "../keys/lost-keys.ts";
 import { newestOf, supportText } from "./chain-rules.ts";
 
 export interface Vote extends Pick<RulesStatus, "proposal" | "reached"> {
@@ -158,6 +159,7 @@ function supportWait(facts: Facts, wish: ChangeView, missingSupport: number): Vo
   const { network } = facts;
   const lacking = facts.members
     .filter(({ chainState }) => chainState !== "Left" && chainState !== "Ejected")
+    .filter((each) => each.pod?.running === true || !lacksKey(facts, each))
     .flatMap((subject) => {
       const { name } = subject.member;
       const image = subject.pod?.image ?? imageOf(network, name);
@@ -183,7 +185,7 @@ function approving(facts: Facts, rules: Rules, wish: ChangeView): Vote {
     isKeyCurrent !== false &&
     identity.state === "Present" &&
     needsApproval(rules, wish, identity.identity.publicKey ?? "");
-  const next = facts.members.find(isDue)?.member.name;
+  const next = facts.members.find((each) => isDue(each) && !lacksKey(facts, each))?.member.name;
   const approvals = proposalOf(rules, wish)?.power ?? 0;
   const count = `proposal ${wish.id} has ${approvals} of ${counted(rules.quorum, "approval")}`;
   if (next !== undefined) return { approver: next, ...busy("Voting", `${count}; ${next} is next`) };

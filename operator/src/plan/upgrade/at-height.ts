@@ -12,6 +12,7 @@ import type { UpgradeDecision } from "../decision.ts";
 import { type Facts, hasStoppedAtHeight, type MemberFacts } from "../facts.ts";
 import { takesPart } from "../health/failing.ts";
 import { credibleHeight, type Health, isChainHalted } from "../health/health.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
 import { preparationOf } from "./preparation.ts";
 import { isCurrent } from "./upgrade.ts";
 
@@ -63,7 +64,7 @@ export function planAtHeight(facts: Facts, chainHealth: ChainHealth): UpgradeDec
     return before.stopHeight === undefined ? undefined : cancelled(before.stable);
   const height = credibleHeight(facts);
   const members = facts.members.filter(
-    ({ chainState }) => !["Left", "Ejected"].includes(chainState),
+    (each) => !["Left", "Ejected"].includes(each.chainState) && !isKeyLost(facts, each),
   );
   const input = { ...chainHealth, facts, before, target, stopHeight, height, members };
   if (switched !== undefined) return afterSwitch(input, switched);

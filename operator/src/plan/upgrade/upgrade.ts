@@ -22,6 +22,7 @@ import { isFailing, takesPart } from "../health/failing.ts";
 import { type Health, isChainHalted } from "../health/health.ts";
 import { canEverStopOne } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
 import { membersToUpdate } from "../permits/rollout.ts";
 import { newestOf, whyTooOld } from "../rules/chain-rules.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
@@ -76,7 +77,7 @@ export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts
     .filter(({ chainState }) => chainState !== "Left" && chainState !== "Ejected")
     .filter(({ member }) => ownImageOf(network.spec, member.name) === undefined)
     .filter(({ member }) => !replacedForDrain(facts).includes(member.name))
-    .filter((each) => !isUnplacedNewcomer(each))
+    .filter((each) => !isUnplacedNewcomer(each) && !isKeyLost(facts, each))
     .filter((each) => !isAtRisk(facts, each) && !isFenced(network.spec, each.member))
     .toSorted((a, b) => rank(a) - rank(b));
 }
@@ -145,7 +146,10 @@ function rolling(input: UpgradeInput): UpgradeDecision {
     return continues(input, `it waits until ${nameOf(away)} ${step}`, { reading: undefined });
   }
   const fenced = facts.members.find(
-    (each) => isFenced(facts.network.spec, each.member) && !isStopped(facts, each),
+    (each) =>
+      isFenced(facts.network.spec, each.member) &&
+      !isStopped(facts, each) &&
+      !isKeyLost(facts, each),
   );
   if (fenced !== undefined) return continues(input, `it waits until ${nameOf(fenced)} is fenced`);
   const isUnmeasured =
@@ -267,7 +271,9 @@ function stopped({ facts, state }: UpgradeInput): UpgradeDecision {
     return waitsForUser(state, "Degraded", message);
   }
   const isOpen = membersToUpdate(facts).length > 0 || (status.disruptions ?? []).length > 0;
-  const kept = facts.members.filter((each) => isKeptForDrain(facts, each));
+  const kept = facts.members.filter(
+    (each) => isKeptForDrain(facts, each) || isKeyLost(facts, each),
+  );
   const isWritten = facts.members.every(
     (each) => kept.includes(each) || each.workload?.intent === each.wanted?.intent,
   );

@@ -5,11 +5,11 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { BEGIN_AGAIN_ANNOTATION } from "../../api/network.ts";
+import { advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { counted } from "../../api/wording.ts";
 import { claimName, genesisName, keysName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
-import { healthOf } from "../health/health.ts";
+import { stepsForLostClaims } from "../health/repairs.ts";
 import {
   claimsWithoutGenesis,
   isGenesisRestorable,
@@ -22,28 +22,31 @@ import {
 import { membersKnown } from "../keys/external-validators.ts";
 import { foundingKeysPresent } from "../keys/founding.ts";
 import { keysImported } from "../keys/imported.ts";
+import { keysDistinct, keysOfGenesis, keysPresent } from "../keys/key-checks.ts";
 import { keysReserved } from "../keys/reservations.ts";
 import { hasNeverStarted, specFault } from "./spec-checks.ts";
 
 type Check = (facts: Facts) => ConditionState | undefined;
 
-const refused = (reason: ConditionState["reason"], message: string): ConditionState => ({
+const refused = (
+  reason: ConditionState["reason"],
+  cause: string,
+  ...steps: readonly NextStep[]
+): ConditionState => ({
   status: "False",
   reason,
-  message,
+  ...advice(cause, ...steps),
 });
 
-const RESTORE_GUIDE = "docs/incidents/restore.md";
-
-/** The sentence that says how to begin a new chain from here. */
-function howToBeginAgain(facts: Facts): string {
-  const { name, namespace, uid, spec } = facts.network;
-  const first = spec.expectedGenesisHash === undefined ? "" : "remove spec.expectedGenesisHash, ";
+/** The step that gives up the chain. A user who has asked for a restore is not offered it. */
+function stepsToBeginAgain(facts: Facts): readonly NextStep[] {
+  const { network } = facts;
+  if (network.spec.restore !== undefined) return [];
   const hasClaims = facts.members.some(({ claim }) => (claim?.signsFor ?? "") !== "");
   const hasData = facts.genesis.state === "Missing" && facts.genesis.claimWithData !== undefined;
   if (mayAskToBeginAgain(facts) && !hasClaims && !hasData && orphanedWorkloads(facts).length === 0)
-    return `To begin a new chain instead, which replaces the genesis and has none of the old balances, ${first}run: kubectl annotate --overwrite -n ${namespace} tcn ${name} ${BEGIN_AGAIN_ANNOTATION}=${uid}`;
-  return `To begin a new chain, ${first}delete the network and all of its claims, those of full nodes and of former validators too, apply it again, and follow its status`;
+    return [nextStep(network, "BeginAgain", { value: network.uid })];
+  return [nextStep(network, "DeleteChain")];
 }
 
 const names = (list: readonly { readonly member: { readonly name: string } }[]) =>
@@ -58,117 +61,60 @@ function genesisReadable({ genesis, network }: Facts): ConditionState | undefine
   return refused(
     "GenesisMismatch",
     `ConfigMap ${name} cannot serve as the genesis of this chain: ${genesis.reason}`,
+    nextStep(network, "CorrectSpec"),
   );
 }
 
 function genesisPresent(facts: Facts): ConditionState | undefined {
-  if (facts.genesis.state !== "Missing") return undefined;
-  const name = genesisName(facts.network.name);
-  if (isGenesisRestorable(facts)) return undefined;
-  const holders = claimsWithoutGenesis(facts);
-  if (holders.length > 0) {
-    const hash = holders[0]?.claim?.signsFor;
-    return refused(
-      "GenesisMismatch",
-      `${claimsOf(holders, "holds", "hold")} the data of chain ${hash}, and ConfigMap ${name} with its genesis is gone: restore it. ${howToBeginAgain(facts)}`,
-    );
-  }
-  const { claimWithData } = facts.genesis;
-  if (claimWithData !== undefined) {
-    return refused(
-      "GenesisMismatch",
-      `claim ${claimWithData} of a former member holds the data of a chain, and ConfigMap ${name} with its genesis is gone: restore it. ${howToBeginAgain(facts)}`,
-    );
-  }
-  const orphans = orphanedWorkloads(facts);
-  if (orphans.length > 0) {
-    return refused(
-      "GenesisMismatch",
-      `ConfigMap ${name} is gone while ${names(orphans)} ran from it: restore it; the members keep running. ${howToBeginAgain(facts)}`,
-    );
-  }
-  const trace = traceOfGenesis(facts);
+  const { network, members } = facts;
+  const trace = whyGenesisIsNeeded(facts);
   if (trace === undefined) return undefined;
+  const member = members.find(({ pod }) => pod?.running === true)?.member.name;
   return refused(
     "GenesisMismatch",
-    `${trace}, and ConfigMap ${name} with its genesis is missing: restore the keys and the genesis, as ${RESTORE_GUIDE} says. ${howToBeginAgain(facts)}`,
+    `${trace}, and ConfigMap ${genesisName(network.name)} with its genesis is missing`,
+    nextStep(network, "RestoreKeys"),
+    ...(member === undefined ? [] : [nextStep(network, "CopyGenesis", { member })]),
+    ...stepsToBeginAgain(facts),
   );
 }
 
-function keysDistinct({ members, network }: Facts): ConditionState | undefined {
-  const seen = new Map<string, string>();
-  for (const { member, identity } of members) {
-    if (identity.state !== "Present") continue;
-    const { keyHash, nodeID } = identity.identity;
-    const other = seen.get(keyHash) ?? seen.get(nodeID);
-    if (other !== undefined) {
-      const which = seen.has(keyHash) ? "key" : "node key";
-      const secret = keysName(network.name, member);
-      const message = `${other} and ${member.name} hold the same ${which}. Each needs its own keys: check Secret ${secret}`;
-      return refused("DuplicateKey", message);
-    }
-    seen.set(keyHash, member.name).set(nodeID, member.name);
-  }
-  return undefined;
-}
-
-function keysPresent(facts: Facts): ConditionState | undefined {
-  const { network, genesis, members } = facts;
-  // A newcomer that has lost its key is replaced by another (scaling.ts).
-  for (const { member, identity } of members.filter(({ chainState }) => chainState !== "New")) {
-    const secret = keysName(network.name, member);
-    if (identity.state === "Damaged") {
-      return refused("KeyMissing", `Secret ${secret}: ${identity.reason}; restore it`);
-    }
-    if (identity.state !== "Missing" || member.role !== "Validator") continue;
-    if (genesis.state !== "Present") continue;
-    return refused(
-      "KeyMissing",
-      `Secret ${secret} is gone and the genesis names its key: restore it; keys are never regenerated`,
-    );
-  }
-  return undefined;
-}
-
-function keysOfGenesis({ genesis, members, network }: Facts): ConditionState | undefined {
-  if (genesis.state !== "Present") return undefined;
-  for (const { member, identity } of members.filter(isValidator)) {
-    if (identity.state !== "Present") continue;
-    const entry = genesis.genesis.roster.validators.find(({ name }) => name === member.name);
-    if (entry?.publicKey === identity.identity.publicKey) continue;
-    return refused(
-      "GenesisMismatch",
-      `${member.name} holds another key than the genesis names: restore Secret ${keysName(network.name, member)}, as docs/incidents/recovery.md says`,
-    );
-  }
-  return undefined;
+/** What shows that the user must restore the genesis; undefined if nothing does. */
+function whyGenesisIsNeeded(facts: Facts): string | undefined {
+  if (facts.genesis.state !== "Missing" || isGenesisRestorable(facts)) return undefined;
+  const holders = claimsWithoutGenesis(facts);
+  if (holders.length > 0)
+    return `${claimsOf(holders, "holds", "hold")} the data of chain ${holders[0]?.claim?.signsFor}`;
+  const { claimWithData } = facts.genesis;
+  if (claimWithData !== undefined)
+    return `claim ${claimWithData} of a former member holds the data of a chain`;
+  const orphans = orphanedWorkloads(facts);
+  return orphans.length > 0 ? `${names(orphans)} ran a chain` : traceOfGenesis(facts);
 }
 
 function signStatePresent(facts: Facts): ConditionState | undefined {
   const lost = lostMembers(facts);
   if (lost.length === 0) return undefined;
+  const steps = stepsForLostClaims(facts, lost);
+  const hasNoCopy = steps.some(({ action }) => action === "RestoreBackup");
   return refused(
     "StateLost",
-    `${claimsOf(lost, "is gone, and with it what this validator has", "are gone, and with them what these validators have")} signed. Never put an old copy of a volume in their place. ${recoveryAdvice(facts, lost.length)}`,
+    `${claimsOf(lost, "is gone, and with it what this validator has", "are gone, and with them what these validators have")} signed`,
+    ...steps,
+    ...(hasNoCopy ? stepsToBeginAgain(facts) : []),
   );
-}
-
-/** The recovery advice for this number of lost claims. */
-function recoveryAdvice(facts: Facts, lost: number): string {
-  const { total, needed } = healthOf(facts);
-  if (lost === total)
-    return `Bring back the volumes themselves, or restore a backup as ${RESTORE_GUIDE} says. ${howToBeginAgain(facts)}`;
-  if (total - lost < needed)
-    return "The others are not a quorum: bring back the volumes themselves, or follow docs/incidents/recovery.md#the-quorum-is-lost";
-  return "For one validator at a time, run a Restore task with source Peers, or make an empty claim as docs/incidents/recovery.md#a-claim-that-is-gone says";
 }
 
 function claimsOfThisChain(facts: Facts): ConditionState | undefined {
   const strays = membersOfAnotherChain(facts);
-  if (strays.length === 0) return undefined;
+  const [first] = strays;
+  if (first === undefined) return undefined;
+  const { network } = facts;
+  const member = first.member.name;
   return refused(
     "GenesisMismatch",
-    `${claimsOf(strays, "holds", "hold")} the data of chain ${strays[0]?.claim?.signsFor}, and this network runs another one. If nobody needs that data, delete those claims and their pods`,
+    `${claimsOf(strays, "holds", "hold")} the data of chain ${first.claim?.signsFor}, and this network runs another one. Check that nobody needs that data`,
+    nextStep(network, "DeleteClaim", { member, object: claimName(network.name, member) }),
   );
 }
 
@@ -202,9 +148,10 @@ const CHECKS: readonly Check[] = [
   genesisPresent,
   membersKnown,
   keysDistinct,
-  keysPresent,
   keysOfGenesis,
   keysReserved,
+  // Repairs run although these two fail, so the checks of keys that must stop a repair come first.
+  keysPresent,
   signStatePresent,
   claimsOfThisChain,
   specFault,

@@ -39,7 +39,7 @@ export class Refusals {
         this.#ofVote =
           error.reason === "ChainRefused"
             ? { status: "True", reason: "Voting", message }
-            : { status: "False", reason: "RulesRefused", message };
+            : { status: "False", reason: "RulesRefused", message, nextSteps: error.nextSteps };
       }),
     );
   }
@@ -70,7 +70,12 @@ export class Refusals {
       evictionRefused: stateOf("True", "EvictionRefused", this.#ofBudget),
       growthRefused: stateOf("True", "CannotExpand", this.#ofGrowth),
       voteRefused: this.#ofVote,
-      scaleRefused: this.#ofScale && stateOf("True", this.#ofScale.reason, this.#ofScale.message),
+      scaleRefused: this.#ofScale && {
+        status: "True",
+        reason: this.#ofScale.reason,
+        message: this.#ofScale.message,
+        nextSteps: this.#ofScale.nextSteps,
+      },
     };
   }
 }

@@ -6,6 +6,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { type GenesisFile, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { tierOfGroup } from "../../../api/group-spec.ts";
+import { howToSaveKeys } from "../../../api/next-steps.ts";
 import { counted } from "../../../api/wording.ts";
 import { withLastState } from "../../../desired/backup/last-state.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
@@ -142,7 +143,7 @@ async function createGenesis(
     type: "Normal",
     reason: "GenesisCreated",
     action: "CreateGenesis",
-    note: `genesis ${hash} of ${counted(validators.length, "validator")}, with rules version ${rulesVersion}`,
+    note: `genesis ${hash} of ${counted(validators.length, "validator")}, with rules version ${rulesVersion}. ${howToSaveKeys(context.network)}`,
   });
   warnOfMissingOwners(options, view.facts, object);
 }

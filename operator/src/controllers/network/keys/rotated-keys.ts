@@ -6,6 +6,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Genesis } from "@timecoin/protocol/genesis";
+import { howToSaveKeys } from "../../../api/next-steps.ts";
 import { firstRoster, formatRoster, withKey } from "../../../desired/membership/roster.ts";
 import { keysName, type Member, namedGroupOf, withNextKey } from "../../../desired/names.ts";
 import type { NodeResponse } from "../../../observe/health/node-probe.ts";
@@ -42,8 +43,8 @@ export async function followRotations(
     const secret = `Secret ${keysName(network.name, other.member)}`;
     const note =
       known.identity.vaultKey === undefined
-        ? `${member.name} has the key in ${secret} from now on. Back it up`
-        : `${member.name} has the key in Vault that is named in ${secret} from now on. Back up Vault and that Secret`;
+        ? `${member.name} has the key in ${secret} from now on. ${howToSaveKeys(network)}`
+        : `${member.name} has the key in Vault that is named in ${secret} from now on. Back up Vault and that Secret. ${howToSaveKeys(network)}`;
     const event = { type: "Normal", reason: "KeyRotated", action: "RotateKey", note } as const;
     events.record({ regarding: object, ...event });
     return;

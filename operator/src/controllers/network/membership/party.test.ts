@@ -147,6 +147,25 @@ describe("the trusted block of a small party", () => {
   });
 });
 
+it("replaces its only validator after the loss of that key", async () => {
+  await join(1);
+  bench.remove("Secret", "demo-val-0-keys");
+  bench.remove("Pod", "demo-val-0-0");
+  bench.restart();
+  const validators = { replicas: 1, members: [{ name: "val-0", keyLost: true }] };
+  apply({}, { validators });
+  await runUntil(bench, () => refusal().reason === "RemovalNeedsVote");
+  const change = { version: 2, parameters: { maxSilentBlocks: 100n }, activationHeight: 0 };
+  for (const number of FOUNDERS) {
+    await approveAs(bench, number, change);
+    bench.cluster.turn();
+  }
+  for (let i = 0; i < 180; i++) bench.cluster.turn();
+  await runUntil(bench, () => status().doing === "Complete" && chainOf(bench).voters.length === 5);
+  expect(bench.names("StatefulSet")).toEqual(["demo-val-1"]);
+  expect(bench.condition("Ready").status).toBe("True");
+});
+
 it("waits for a trusted block, and does not sync without one", async () => {
   bench.cluster.mute.add("demo-val-0-0");
   await start(jointGenesis({}, MONTH_MS));

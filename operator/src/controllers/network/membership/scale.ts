@@ -5,12 +5,14 @@
 
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { tierOfGroup } from "../../../api/group-spec.ts";
+import { howToSaveKeys } from "../../../api/next-steps.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { signingKeysOf } from "../../../observe/keys/signing-keys.ts";
 import { resultOrNothing } from "../../../observe/membership/validator-list.ts";
 import type { Decision, RequestKind } from "../../../plan/decision.ts";
+import { isKeyLost } from "../../../plan/keys/lost-keys.ts";
 import { sameJson } from "../../../status/worth-writing.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { refuseStaleDecision } from "../../shared/guards.ts";
@@ -18,6 +20,7 @@ import { isWithoutVote, sendRequest } from "../../shared/member-requests.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { findTreasury, openFirstTreasury, openTreasury } from "../../shared/treasury.ts";
 import { addValidator, removeValidator } from "./roster-steps.ts";
+import { withTreasuryAdvice } from "./treasury-advice.ts";
 
 interface Work {
   readonly decision: Decision;
@@ -37,7 +40,10 @@ export async function takeScaleStep(
   if (scale.kind === "Add") {
     const name = await addValidator(options, view, genesis.genesis, { ...scale, object });
     if (name !== undefined)
-      record("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
+      record(
+        "ValidatorAdded",
+        `${name} has its key: it starts, and joins once it has caught up. ${howToSaveKeys(view.facts.network)}`,
+      );
     return;
   }
   const { kind, member: name } = scale;
@@ -92,7 +98,11 @@ async function mayRemove(
   const treasury = await findTreasury(options, contextOf(options, view));
   const { publicKey } = entry;
   const members = options.collector.respondingClientsOf(view.key);
-  const check = isWithoutVote(client, { publicKey, genesis, treasury }, members);
+  const { facts } = view;
+  const isKeyless = facts.members.some(
+    (each) => each.member.name === name && isKeyLost(facts, each),
+  );
+  const check = isWithoutVote(client, { publicKey, genesis, treasury, isKeyless }, members);
   return (await resultOrNothing(check)) ?? false;
 }
 
@@ -132,6 +142,8 @@ async function request(
       genesis,
       ruledOn: { chainState: subject.chainState, setChanges: view.facts.chain?.setChanges },
     });
+  } catch (error) {
+    throw withTreasuryAdvice(view.facts, treasury, error);
   } finally {
     treasury.key.seed.fill(0);
     firstTreasury?.seed.fill(0);

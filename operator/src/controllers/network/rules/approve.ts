@@ -10,6 +10,7 @@ import type { ReconcileOptions } from "../../shared/options.ts";
 import { openTreasury } from "../../shared/treasury.ts";
 import type { Work } from "../apply.ts";
 import { isStillWanted } from "../membership/scale.ts";
+import { withTreasuryAdvice } from "../membership/treasury-advice.ts";
 
 /** @throws ScaleRefusal if the treasury or the chain refuses. */
 export async function approveRules(
@@ -42,6 +43,8 @@ export async function approveRules(
         ...changes,
       ].join("; "),
     });
+  } catch (error) {
+    throw withTreasuryAdvice(view.facts, treasury, error);
   } finally {
     treasury.key.seed.fill(0);
   }
