@@ -442,14 +442,15 @@ export const CASES: readonly AlertCase[] = [
     11: [],
   }),
   fires(
-    "a failed backup to a bucket",
+    "a failed backup to a bucket, and an unsaved key",
     17,
     gauges({
       [condition("BackedUp", "False", "Failed")]: 1,
+      [condition("KeysSaved", "False", "NeverSaved")]: 1,
       [operator("task_completion_timestamp_seconds", 'task="a",action="Backup",result="Refused"')]:
         frozen,
     }),
-    { 14: [], 16: ["BackupFailing"], 18: [] },
+    { 14: [], 16: ["BackupFailing", "KeysNotSaved"], 18: [] },
   ),
   fires(
     "a plan that nobody approves",

@@ -105,6 +105,11 @@ export class FakeBucket {
     if (command === "mark") return this.#mark(flags, argsOf(pod));
     const { id, "genesis-hash": chain } = flags;
     const ofChain = this.stored.filter(({ backup }) => backup.genesisHash === chain);
+    if (command === "list") {
+      const backups = ofChain.map(({ backup }) => ({ ...backup, state: "Verified" })).toReversed();
+      this.#bench.fake.logs.set(pod.metadata.name ?? "", { backups });
+      return { backups };
+    }
     const found = ofChain.findLast(({ backup }) => backup.id === (id ?? backup.id));
     if (found === undefined) return failure("BACKUP_NOT_FOUND");
     const { backup } = found;

@@ -6575,9 +6575,10 @@ spec:
                     member down because its disk is full? False when healthy. StorageAtRisk: Does a
                     disk, or the last copy of the old blocks, need attention? False when healthy.
                     BackedUp: Does the bucket have the backups that spec.backup asks for? True when
-                    healthy. Reconciling: Is a creation or a change in progress? False when healthy.
-                    Stalled: Does the network need manual intervention to reach its spec? False when
-                    healthy."
+                    healthy. KeysSaved: Were the validators' keys saved outside the cluster? True
+                    when healthy. Reconciling: Is a creation or a change in progress? False when
+                    healthy. Stalled: Does the network need manual intervention to reach its spec?
+                    False when healthy."
                   maxItems: 16
                   type: array
                   items:

@@ -468,6 +468,17 @@ alerts:
         description: The backups of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} are not as its spec asks. Its condition BackedUp has the cause.
         runbook: docs/runbooks/backup-failing.md
   - rule:
+      alert: TimeCoinKeysNotSaved
+      expr: max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="KeysSaved", status="False"})
+      for: 15m
+      labels:
+        severity: warning
+        area: operations
+      annotations:
+        summary: A validator key has no copy outside the cluster.
+        description: A validator key of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} was never saved. Its condition KeysSaved names the Secret.
+        runbook: docs/runbooks/keys-not-saved.md
+  - rule:
       alert: TimeCoinTaskNeedsAttention
       expr: |-
         group by (namespace, timecoin_dev_network, task) (

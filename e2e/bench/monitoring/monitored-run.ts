@@ -67,7 +67,13 @@ async function accidents(stage: Stage): Promise<void> {
   const spec = { chain: { id: "demo", profile: "Testnet" } };
   await network.prove({
     alerts: ["FailureDomainTooLarge"],
-    cause: () => network.apply(spec),
+    cause: () =>
+      network.prove({
+        alerts: ["KeysNotSaved"],
+        cause: () => network.start(spec),
+        fix: () =>
+          network.follow("save-keys", "Save the keys", { variables: { KEYS: "keys.json" } }),
+      }),
     fix: async () => {
       const { deletedKey, missingImage, restoredVolume, divergedState, lostBlock } = manual;
       const causes = [deletedKey, missingImage, restoredVolume, divergedState, lostBlock];

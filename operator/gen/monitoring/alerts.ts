@@ -419,6 +419,15 @@ export const ALERTS = {
     for: "15m",
     expr: [perNetwork(condition("network", "BackedUp", 'status="False"'))],
   },
+  TimeCoinKeysNotSaved: {
+    severity: "warning",
+    area: "operations",
+    ignoresSuspension: true,
+    summary: "A validator key has no copy outside the cluster.",
+    description: `A validator key of ${IN_NETWORK} was never saved. Its condition KeysSaved names the Secret.`,
+    for: "15m",
+    expr: [perNetwork(condition("network", "KeysSaved", 'status="False"'))],
+  },
   TimeCoinTaskNeedsAttention: {
     severity: "warning",
     area: "operations",

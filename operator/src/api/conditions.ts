@@ -266,6 +266,16 @@ export const NETWORK_CONDITIONS = {
       NotApplicable: "spec.backup is not set.",
     },
   },
+  KeysSaved: {
+    question: "Were the validators' keys saved outside the cluster?",
+    good: "True",
+    reasons: {
+      Saved:
+        "Each validator's Secret was saved with `kubectl timecoin save-keys`, or was imported.",
+      NeverSaved: "The Secrets that the message names would be lost with the namespace.",
+      NotApplicable: "No validator has a key, or the unsaved keys are those of a Devnet.",
+    },
+  },
   Reconciling: {
     question: "Is a creation or a change in progress?",
     good: "False",
@@ -501,10 +511,10 @@ type ReasonsOf<Table extends ConditionTable> = {
   [Type in keyof Table]: keyof Table[Type]["reasons"];
 }[keyof Table];
 
-/** The conditions that plan/ computes. status/ derives Reconciling and Stalled from them, and none from BackedUp. */
+/** The conditions that plan/ computes. status/ derives Reconciling and Stalled only from these. */
 export type ConditionType = Exclude<
   keyof typeof NETWORK_CONDITIONS,
-  "Reconciling" | "Stalled" | "BackedUp"
+  "Reconciling" | "Stalled" | "BackedUp" | "KeysSaved"
 >;
 export type Reason =
   | ReasonsOf<typeof NETWORK_CONDITIONS>

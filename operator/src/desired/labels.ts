@@ -73,6 +73,8 @@ export const EXPERIMENT_RESTART_ANNOTATION = "timecoin.dev/restarted-by";
 export const KUBECTL_RESTART_ANNOTATION = "kubectl.kubernetes.io/restartedAt";
 /** On a claim, once its node has run, and on a validator's key: the genesis hash of their chain. */
 export const SIGNS_FOR_ANNOTATION = "timecoin.dev/signs-for";
+/** On an object that has a copy outside the cluster: the name of the network that it was saved for. */
+export const SAVED_ANNOTATION = "timecoin.dev/saved-for";
 /** On a validator's first claim: who was granted the first start (plan/keys/first-start.ts). */
 export const FIRST_START_ANNOTATION = "timecoin.dev/first-start";
 /** On a claim: when the operator last expanded it. */

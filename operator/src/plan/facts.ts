@@ -26,6 +26,10 @@ export type IdentityFacts =
       readonly createdAt?: string | undefined;
       /** The genesis hash of a chain that the key has served. */
       readonly signsFor?: string;
+      /** A user has recorded that a copy exists outside the cluster. */
+      readonly isSaved?: boolean;
+      /** The operator has created the Secret. */
+      readonly isGenerated?: boolean;
     }
   | { readonly state: "Missing" }
   | { readonly state: "Damaged"; readonly reason: string }

@@ -22,7 +22,9 @@ async function change(view: View, patch: object, message: string): Promise<Outpu
 }
 
 function requested({ network: { name, spec } }: View, text: string): Output {
-  const stopped = spec.suspend ? "; the network is suspended" : "";
+  const stopped = spec.suspend
+    ? "; the network is suspended until you set spec.suspend to false"
+    : "";
   const message = `${text}${spec.paused ? "; nothing happens while it is paused" : stopped}`;
   return { value: { network: name, message }, lines: [`${name}: ${message}`] };
 }
@@ -82,9 +84,23 @@ export async function restart(view: View, member: string | undefined): Promise<O
 }
 
 /** Reads the raw list, because parsing the spec turns numeric quantities into strings. */
-async function storedMembers({ kubectl, network }: View) {
+export async function storedMembers({ kubectl, network }: View) {
   const text = await kubectl.run(["get", NETWORKS, network.name, "--output=json"]);
   return (JSON.parse(text) as { spec: NetworkSpecInput }).spec.validators.members ?? [];
+}
+
+export async function setMembers(
+  view: View,
+  listed: readonly object[],
+  members: readonly object[],
+): Promise<void> {
+  // The patch replaces the whole list, so `test` keeps it from overwriting a concurrent change.
+  const path = "/spec/validators/members";
+  const patch = JSON.stringify([
+    { op: "test", path, value: listed },
+    { op: "add", path, value: members },
+  ]);
+  await view.kubectl.run(["patch", NETWORKS, view.network.name, "--type=json", `--patch=${patch}`]);
 }
 
 export async function fence(view: View, name: string, isLifted: boolean): Promise<Output> {
@@ -102,15 +118,9 @@ export async function fence(view: View, name: string, isLifted: boolean): Promis
     throw new PluginError("PLUGIN_USAGE", `${name} is a full node; only validators can be fenced`);
   }
   const entry = { ...own, name, state: isLifted ? "Run" : "Stop" };
-  const isPlain = own?.resources === undefined && own?.image === undefined;
+  const isPlain = Object.keys(entry).every((field) => field === "name" || field === "state");
   const members = isLifted && isPlain ? others : [...others, entry];
-  // The patch replaces the whole list, so `test` keeps it from overwriting a concurrent fence.
-  const path = "/spec/validators/members";
-  const patch = JSON.stringify([
-    { op: "test", path, value: listed },
-    { op: "add", path, value: members },
-  ]);
-  await view.kubectl.run(["patch", NETWORKS, view.network.name, "--type=json", `--patch=${patch}`]);
+  await setMembers(view, listed, members);
   const result = isLifted ? "may run" : `stops once the chain can spare it${inTurn(view)}`;
   return requested(view, `${name} ${result}`);
 }

@@ -2,6 +2,7 @@
 import { LOG_LEVELS } from "@timecoin/protocol/types/log-level";
 import type { Command } from "commander";
 import type { Kubectl, Target } from "./kubectl.ts";
+import { TASKS } from "./task/tasks.ts";
 import { listBy, NETWORKS, viewOf } from "./view.ts";
 
 const DURATIONS = ["1m", "10m", "1h"];
@@ -30,6 +31,8 @@ export async function completionsOf(
   // The option whose value is being typed.
   const open = command.options.find(({ long, required }) => required && long === before.at(-1));
   if (open?.long === "--for") return matching(DURATIONS);
+  if (open?.argChoices !== undefined) return matching(open.argChoices);
+  if (open?.flags.endsWith("<file>") === true) return undefined;
   const isMember = open?.long === "--member";
   const given = command.parseOptions(isMember ? before.slice(0, -1) : before).operands;
   // --operator takes the place of the network.
@@ -42,7 +45,9 @@ export async function completionsOf(
   const [network] = given;
   const found =
     network === undefined
-      ? (await listBy(kubectl, [NETWORKS])).map(({ metadata }) => metadata)
+      ? (await listBy(kubectl, [wanted === "task" ? TASKS : NETWORKS])).map(
+          ({ metadata }) => metadata,
+        )
       : (await viewOf(kubectl, network)).members;
   return matching(found.map((each) => each.name ?? ""));
 }

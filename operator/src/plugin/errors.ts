@@ -22,6 +22,42 @@ export const PLUGIN_ERRORS = {
     "A key file is unreadable, or is not the required key. Nothing was created.",
     "Pass the files that the node's configuration names as validatorKeyFile and nodeKeyFile. `time-cli keys inspect FILE` checks a file.",
   ),
+  PLUGIN_INPUT: entry(
+    "A file of saved keys or a manifest is damaged, or is not for this network. Nothing was changed.",
+    "--file takes the file of `save-keys`, or Secrets that kubectl has exported. --manifest takes the TimeCoinNetwork. For a single key file, see docs/incidents/recovery.md#a-key.",
+  ),
+  PLUGIN_OTHER_CHAIN: entry(
+    "The saved keys belong to another chain than the network. Nothing was changed.",
+    "Check --context and --namespace, and use one file for each chain. If a new chain has begun by mistake, see docs/incidents/restore.md#remove-a-new-chain.",
+  ),
+  PLUGIN_KEYS_MISSING: entry(
+    "The file lacks a key, or has a damaged or different key in its place.",
+    "If the cluster has the key, run `save-keys`. Otherwise see docs/incidents/recovery.md#a-key.",
+  ),
+  PLUGIN_KEY_CONFLICT: entry(
+    "A key was not restored, because it is damaged or a Secret with its name exists. The other keys were restored.",
+    "Run `check-keys`. If the cluster has the wrong key, annotate its Secret with timecoin.dev/confirm-deletion=true, delete the Secret, and repeat the command.",
+  ),
+  PLUGIN_BUCKET: entry(
+    "The temporary pod could not read the bucket. The bucket is unchanged.",
+    "Look up the cause in docs/runbooks/backup-failing.md.",
+  ),
+  PLUGIN_NOT_CONFIRMED: entry(
+    "You have not confirmed the plan or the statement, so it has no effect.",
+    "Repeat the command, and answer yes. --help shows the flag that a script passes instead.",
+  ),
+  PLUGIN_TASK_FAILED: entry(
+    "The task was refused, or one of its steps has failed.",
+    "Fix the cause in the message, and repeat the command. A Failed task keeps its member stopped until the step succeeds or you delete the task.",
+  ),
+  PLUGIN_RESTORE_STALLED: entry(
+    "The restore has not continued for 45 seconds. The request stays in spec.restore.",
+    "Fix the cause in the message, and repeat the command.",
+  ),
+  PLUGIN_UNFINISHED: entry(
+    "The plugin has stopped waiting. A task or a restore continues.",
+    "The last line of progress shows the cause of the wait. Repeat the command to wait again.",
+  ),
   PLUGIN_EXISTS: entry(
     "An experiment with this name already exists. Nothing was started.",
     "If it has finished, --replace deletes it and its report. Otherwise wait for it, abort it, or choose another name.",

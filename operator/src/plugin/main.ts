@@ -1,6 +1,19 @@
 /** The entry point of `kubectl timecoin`, started by operator/bin/kubectl-timecoin. */
+import { createInterface } from "node:readline";
 import { kubectlOf } from "./kubectl.ts";
 import { runPlugin } from "./program.ts";
+
+async function readLine(): Promise<string> {
+  if (process.stdin.readableEnded) return "";
+  const lines = createInterface({ input: process.stdin });
+  const line = await new Promise<string>((resolve) => {
+    lines.once("line", resolve).once("close", () => resolve(""));
+  });
+  lines.close();
+  // A terminal has echoed the end of the line.
+  if (!process.stdin.isTTY) process.stderr.write("\n");
+  return line;
+}
 
 // A reader such as `head` may exit first. That must not change the exit code of a verdict.
 process.stdout.on("error", ({ code }: NodeJS.ErrnoException) =>
@@ -10,6 +23,7 @@ process.stderr.on("error", () => undefined);
 process.exitCode = await runPlugin(
   {
     connect: kubectlOf,
+    readLine,
     out: (text) => process.stdout.write(text),
     err: (text) => process.stderr.write(text),
   },

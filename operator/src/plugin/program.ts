@@ -5,9 +5,10 @@ import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError, Option } from "commander";
+import manifest from "../../package.json" with { type: "json" };
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { podName } from "../desired/names.ts";
-import { backUp } from "./backup.ts";
+import { backUp } from "./backup/backup.ts";
 import { fence, hold, promote, restart, resume } from "./changes.ts";
 import { exitCodeWithoutVerdict } from "./chaos-report.ts";
 import { runChaos } from "./chaos-run.ts";
@@ -16,15 +17,19 @@ import { completionsOf } from "./completion.ts";
 import { addConsole } from "./console/console-command.ts";
 import { addConsortium } from "./consortium/consortium-command.ts";
 import { diagnose } from "./diagnose.ts";
+import type { Dialog } from "./dialog.ts";
 import { PluginError } from "./errors.ts";
 import { fund } from "./fund.ts";
-import { importKeys } from "./import-keys.ts";
-import { exportKey, showKeys } from "./keys.ts";
+import { addIncidentCommands } from "./incident-commands.ts";
+import { importKeys } from "./keys/import-keys.ts";
+import { exportKey, showKeys } from "./keys/keys.ts";
 import type { Kubectl, Target } from "./kubectl.ts";
+import { operatorOf } from "./log-level.ts";
 import { addLogLevel } from "./log-level-command.ts";
 import type { Output } from "./output.ts";
 import { type Proposal, showPlan } from "./preview.ts";
 import { showStatus } from "./status.ts";
+import { forCluster } from "./suggestions.ts";
 import { showTop } from "./top.ts";
 import { memberNamed, type View, viewOf } from "./view.ts";
 
@@ -32,6 +37,8 @@ export interface PluginIo {
   readonly connect: (target: Target) => Kubectl;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
+  /** Reads the answer to a question. Without it, the answer is no. */
+  readonly readLine?: () => Promise<string>;
 }
 
 /** The options of all commands, and the member argument. */
@@ -53,8 +60,29 @@ interface Row {
   readonly usage: string;
   readonly what: string;
   readonly options?: readonly Option[];
-  readonly run: (view: View, given: CommandOptions) => Output | Promise<Output | undefined>;
+  readonly run: (
+    view: View,
+    given: CommandOptions,
+    io: PluginIo,
+  ) => Output | Promise<Output | undefined>;
 }
+
+/** The headings of the help, with their commands. */
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  "Inspect a network:": ["status", "top", "logs", "log-level", "diagnose", "console"],
+  "Change a network:": ["plan", "hold", "promote", "resume", "restart", "fence", "consortium"],
+  "Back up and recover:": ["backup", "backups", "restore", "recover-quorum", "task", "approve"],
+  "Manage keys:": [
+    "keys",
+    "import",
+    "save-keys",
+    "check-keys",
+    "restore-keys",
+    "rotate-key",
+    "declare-lost",
+  ],
+  "Test a network:": ["fund", "chaos"],
+};
 
 const COMMANDS: readonly Row[] = [
   {
@@ -81,7 +109,11 @@ const COMMANDS: readonly Row[] = [
     what: "roll the spec's image out to all members, despite a hold or a failure",
     run: promote,
   },
-  { usage: "resume <network>", what: "end the hold, for this image and later ones", run: resume },
+  {
+    usage: "resume <network>",
+    what: "end the hold of upgrades, for this image and later ones; does not end a suspension",
+    run: resume,
+  },
   {
     usage: "restart <network> [member]",
     what: "restart one member or all, each once the chain can spare it",
@@ -128,7 +160,7 @@ const COMMANDS: readonly Row[] = [
   },
   {
     usage: "logs <network> [member]",
-    what: "print the log of one member or of all",
+    what: "print the log of all members, of one, or of a signer such as val-0-signer",
     options: [
       new Option("--tail <lines>", "number of recent lines per member").default("20"),
       new Option("-f, --follow", "stream new lines"),
@@ -138,9 +170,12 @@ const COMMANDS: readonly Row[] = [
   },
   {
     usage: "diagnose <network>",
-    what: "write objects, events, logs and each node's status to one file; reads no Secret",
+    what: "write objects, tasks, events, logs and each node's status to one file; reads no Secret",
     options: [new Option("--out <file>", "a new file; defaults to NETWORK-diagnosis.json")],
-    run: (view, { out = `${view.network.name}-diagnosis.json` }) => diagnose(view, out),
+    run: (view, { out = `${view.network.name}-diagnosis.json`, ...target }, { connect }) =>
+      diagnose(view, out, () =>
+        operatorOf(connect, { ...target, namespace: view.network.namespace }),
+      ),
   },
   {
     usage: "top <network>",
@@ -155,6 +190,7 @@ async function showLogs(
   { member, tail, json, follow, previous }: CommandOptions,
 ): Promise<undefined> {
   const { name } = view.network;
+  if (member !== undefined) memberNamed(view, member.replace(/-signer$/, ""));
   const pods =
     member === undefined
       ? [
@@ -163,7 +199,7 @@ async function showLogs(
           "--max-log-requests=1000",
           "--ignore-errors",
         ]
-      : [podName(name, memberNamed(view, member).name)];
+      : [podName(name, member)];
   const how = [`--tail=${tail}`, `--follow=${follow === true}`, `--previous=${previous === true}`];
   await view.kubectl.show(["logs", ...pods, "--container=timed", ...how]);
 }
@@ -172,8 +208,28 @@ async function showLogs(
 const textOf = (lines: readonly string[]) =>
   lines.map((line) => `${line.replaceAll(/\p{Cc}/gu, " ")}\n`).join("");
 
-const outputText = ({ value, lines }: Output, { json }: CommandOptions) =>
-  textOf(json ? [JSON.stringify(value)] : lines);
+function outputText({ value, lines, isManifest }: Output, given: CommandOptions): string {
+  if (given.json) return textOf([JSON.stringify(value)]);
+  return isManifest
+    ? `${lines.join("\n")}\n`
+    : textOf(lines.map((line) => forCluster(line, given)));
+}
+
+function dialogOf(io: PluginIo, program: Command): Dialog {
+  const given = (): CommandOptions => program.opts();
+  let lastProgress = "";
+  return {
+    progress(line) {
+      if (line !== lastProgress) io.err(textOf([`==> ${forCluster(line, given())}`]));
+      lastProgress = line;
+    },
+    show: (lines) => (given().json ? io.err : io.out)(textOf(lines)),
+    async confirm(question) {
+      io.err(`${question} Type yes to continue: `);
+      return (await io.readLine?.())?.trim().toLowerCase() === "yes";
+    },
+  };
+}
 
 function errorText(error: unknown, given: CommandOptions): string {
   if (
@@ -242,6 +298,11 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     .option("--context <name>", "as for kubectl")
     .option("--kubeconfig <file>", "as for kubectl")
     .option("--json", "print the result, or the error, as one line of JSON")
+    .version(
+      manifest.version,
+      "--version",
+      "print the plugin's version, which should match the operator's",
+    )
     .configureOutput({ writeOut: io.out, writeErr: io.err })
     .configureHelp({ showGlobalOptions: true })
     .exitOverride();
@@ -251,12 +312,13 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     command.action(async () => {
       const [network = "", member] = command.args;
       const given: CommandOptions = { ...command.optsWithGlobals(), member };
-      const output = await run(await viewOf(io.connect(given), network), given);
+      const output = await run(await viewOf(io.connect(given), network), given, io);
       if (output === undefined) return;
       io.out(outputText(output, given));
     });
   }
   const print = (output: Output) => io.out(outputText(output, program.opts()));
+  addIncidentCommands(program, { connect: io.connect, print, dialog: dialogOf(io, program) });
   program
     .command("fund <network> <address> [amount]")
     .description(
@@ -271,7 +333,10 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
   const chaos = program.command("chaos").description("run fault injection experiments");
   addChaosRun(chaos, io, end);
   addChaosValidate(chaos, io, end);
-  return program;
+  for (const [heading, names] of Object.entries(GROUPS))
+    for (const command of program.commands)
+      if (names.includes(command.name())) command.helpGroup(heading);
+  return program.commandsGroup("Other:").helpCommand(true);
 }
 
 /** Runs a command line and returns its exit code. */

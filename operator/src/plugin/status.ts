@@ -5,9 +5,10 @@ import { withoutKstatus } from "../api/kstatus.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { counted } from "../api/wording.ts";
 import { parametersText } from "../plan/rules/parameters.ts";
-import { backupLines } from "./backup.ts";
+import { backupLines } from "./backup/backup.ts";
 import { columns, type Output } from "./output.ts";
 import { partyLines, turnText } from "./parties.ts";
+import { nextStepLines, withoutNextSteps } from "./suggestions.ts";
 import { conditionIn, type MemberView, type View, warningsOf } from "./view.ts";
 
 function conditionRows(status: NetworkStatus, trouble: string | undefined): string[][] {
@@ -15,7 +16,8 @@ function conditionRows(status: NetworkStatus, trouble: string | undefined): stri
   const primary = { conditions: withoutKstatus(status.conditions ?? []) };
   return Object.entries(NETWORK_CONDITIONS).flatMap(([type, { good }]) => {
     const condition = conditionIn(primary, type);
-    if (type === "BackedUp" && condition?.reason === "NotApplicable") return [];
+    if (["BackedUp", "KeysSaved"].includes(type) && condition?.reason === "NotApplicable")
+      return [];
     const isShown = type === "Ready" || type === "Progressing" || condition?.status !== good;
     // If there is a problem, the "state" line replaces the healthy conditions.
     if (trouble !== undefined && condition?.status === good) return [];
@@ -63,9 +65,18 @@ export function showStatus({ network, members }: View): Output {
       ...treeOf(status, members),
       ...partyLines(status),
       "",
-      ...columns([...figures, ...conditionRows(status, trouble)]),
+      ...columns([...figures, ...conditionRows(status, trouble)]).map((line) =>
+        withoutNextSteps(line, status),
+      ),
+      ...stalledLines(status),
     ],
   };
+}
+
+function stalledLines(status: NetworkStatus): string[] {
+  const stalled = conditionIn(status, "Stalled");
+  if (stalled?.status !== "True") return [];
+  return ["", `Stalled: ${withoutNextSteps(stalled.message, status)}`, ...nextStepLines(status)];
 }
 
 function marginText(status: NetworkStatus, isParty: boolean): string | undefined {

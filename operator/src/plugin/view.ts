@@ -56,6 +56,16 @@ export async function listBy(kubectl: Kubectl, args: readonly string[]): Promise
   return (JSON.parse(list) as { items: KubeObject[] }).items;
 }
 
+/** Undefined if the object does not exist. */
+export async function findBy(
+  kubectl: Kubectl,
+  plural: string,
+  name: string,
+): Promise<KubeObject | undefined> {
+  const text = await kubectl.run(["get", plural, name, "--ignore-not-found", "--output=json"]);
+  return text.trim() === "" ? undefined : (JSON.parse(text) as KubeObject);
+}
+
 export function childrenBy(
   { kubectl, network }: Omit<View, "members">,
   kinds: readonly Exclude<keyof typeof KINDS, "Secret">[],

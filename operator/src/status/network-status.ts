@@ -28,9 +28,10 @@ import type { Assessment } from "./conditions.ts";
 import { consortiumStatus } from "./consortium-status.ts";
 import { networkKstatus } from "./network-kstatus.ts";
 import { nextStepsStatus } from "./next-steps-status.ts";
+import { keysSaved } from "./saved-keys-status.ts";
 import { summaryOf } from "./summary.ts";
 
-const CONDITION_ORDER: readonly (ConditionType | "BackedUp")[] = [
+const CONDITION_ORDER: readonly (ConditionType | "BackedUp" | "KeysSaved")[] = [
   "Ready",
   "Accepted",
   "Quorate",
@@ -41,6 +42,7 @@ const CONDITION_ORDER: readonly (ConditionType | "BackedUp")[] = [
   "DiskFull",
   "StorageAtRisk",
   "BackedUp",
+  "KeysSaved",
 ];
 
 export function networkStatus(facts: Facts, assessment: Assessment): NetworkStatus {
@@ -55,7 +57,13 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
   const bucket = bucketReport(assessment.bucket, { kstatus, summary });
   const { doing, detail } = bucket.summary ?? summary;
   const Progressing = { ...assessment.conditions.Progressing, message: detail };
-  const states = { ...assessment.conditions, Progressing, ...kstatus, ...bucket.states };
+  const states = {
+    ...assessment.conditions,
+    Progressing,
+    KeysSaved: keysSaved(facts),
+    ...kstatus,
+    ...bucket.states,
+  };
   const ready = validators.filter(isReady).length;
   return {
     observedGeneration: network.generation,

@@ -124,7 +124,7 @@ export function backupPod(context: BuildContext, upload: Upload): Manifest {
 /** A step of spec.restore that runs one short command. */
 export interface RestoreCommand {
   readonly name: string;
-  readonly command: "genesis" | "mark";
+  readonly command: "genesis" | "list" | "mark";
   readonly flags: readonly string[];
 }
 

@@ -24,7 +24,7 @@ import {
   VALIDATOR_KEY_FILE,
   VAULT_KEY_FILE,
 } from "../../desired/keys/keys-secret.ts";
-import { SIGNS_FOR_ANNOTATION } from "../../desired/labels.ts";
+import { MANAGED_BY, SAVED_ANNOTATION, SIGNS_FOR_ANNOTATION } from "../../desired/labels.ts";
 import { keysName, type Member } from "../../desired/names.ts";
 import { parseVaultKey, type VaultKey } from "../../desired/signers/vault-key.ts";
 import type { Clock } from "../../kube/clock.ts";
@@ -34,7 +34,7 @@ import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { IdentityFacts } from "../../plan/facts.ts";
 import { lruCache } from "../lru.ts";
-import { isLeftover } from "../object-facts.ts";
+import { isLeftover, listIn, objectIn } from "../object-facts.ts";
 import { YOUNG_KEY_MS } from "./key-age.ts";
 
 export interface KeyCustodyOptions {
@@ -115,6 +115,8 @@ export class KeyCustody {
       identity,
       createdAt,
       ...(signsFor === undefined ? {} : { signsFor }),
+      ...(SAVED_ANNOTATION in (secret.metadata.annotations ?? {}) ? { isSaved: true } : {}),
+      ...(isWrittenByOperator(secret) ? { isGenerated: true } : {}),
       ...(deleting ? { deleting } : {}),
     } as const;
     this.#remembered.set(key, { facts, readMs: nowMs, version });
@@ -135,6 +137,11 @@ export class KeyCustody {
   }
 }
 
+const isWrittenByOperator = ({ metadata }: KubeObject): boolean =>
+  listIn(metadata, "managedFields").some(
+    (entry) => entry["manager"] === MANAGED_BY && "f:data" in objectIn(entry, "fieldsV1"),
+  );
+
 export function filesOf({ validatorSeed, nodeSeed }: MemberSeeds): KeyFiles {
   return {
     ...(validatorSeed === undefined ? {} : { validator: formatSeed(validatorSeed) }),
@@ -154,7 +161,7 @@ export const identityOfKeys = (nodeKey: Uint8Array, validatorKey?: Uint8Array): 
   nodeID: nodeIdOf(nodeKey),
 });
 
-function loadedFrom(
+export function loadedFrom(
   secret: KubeObject,
   { network, member }: { readonly network: NetworkRef; readonly member: Member },
 ): Loaded {

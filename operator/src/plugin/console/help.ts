@@ -3,6 +3,7 @@ import type { OperatorWork } from "@timecoin/console/api";
 import { NETWORK_CONDITIONS } from "../../api/conditions.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { Target } from "../kubectl.ts";
+import { clusterFlags } from "../suggestions.ts";
 import { conditionIn, type MemberView, warningsOf } from "../view.ts";
 
 type Row = readonly [reasons: readonly string[], purpose: string, command: string | undefined];
@@ -49,7 +50,7 @@ function rowsOf(
     [
       ["TaskRunning", "RunningTask"],
       "See the task's progress",
-      task && `describe timecointask ${task}`,
+      task && `timecoin task ${task} --follow`,
     ],
     [["EvictionRefused"], "See which budget blocks the eviction", "get pdb"],
     [
@@ -73,18 +74,12 @@ function rowsOf(
   ];
 }
 
-/** For a POSIX shell. */
-const quoted = (text: string): string =>
-  /^[\w@:./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
-
 export function helpFor(
   network: TimeCoinNetwork,
   members: readonly MemberView[],
-  { kubeconfig, context }: Target,
+  target: Target,
 ): OperatorWork["help"] {
-  const cluster = Object.entries({ kubeconfig, context })
-    .map(([flag, value]) => (value === undefined ? "" : ` --${flag}=${quoted(value)}`))
-    .join("");
+  const cluster = clusterFlags(target);
   const { name, namespace, status } = network;
   if (warningsOf(network).some((warning) => warning.includes("no operator")))
     return {
@@ -93,6 +88,8 @@ export function helpFor(
     };
   const conditions = Object.entries(NETWORK_CONDITIONS).flatMap(([type, { good }]) => {
     const condition = conditionIn(status, type);
+    // Its message has the command.
+    if (type === "KeysSaved") return [];
     if (type === "BackedUp" && condition?.status === "Unknown") return [];
     return condition === undefined ? [] : [{ ...condition, isGood: condition.status === good }];
   });

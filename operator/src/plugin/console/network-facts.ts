@@ -17,6 +17,7 @@ import { textIn } from "../../observe/object-facts.ts";
 import type { Target } from "../kubectl.ts";
 import { partiesOf, turnText } from "../parties.ts";
 import { planOf, verbOf } from "../preview.ts";
+import { forCluster, nextStepLines, withoutNextSteps } from "../suggestions.ts";
 import { conditionIn, type MemberView, warningsOf } from "../view.ts";
 import { helpFor } from "./help.ts";
 
@@ -27,6 +28,7 @@ const NOT_FAILURES: ReadonlySet<string> = new Set([
   "FaultTolerant",
   "StorageAtRisk",
   "BackedUp",
+  "KeysSaved",
 ]);
 const WANTED: ReadonlySet<string> = new Set([
   "AwaitingGenesis",
@@ -161,7 +163,7 @@ export function operatorWorkOf(
     }));
   const progressing = conditionIn(status, "Progressing");
   const obstacles = conditionsOf(network).filter(
-    ({ type, tone }) => tone !== "good" && type !== "Progressing",
+    ({ type, tone }) => tone !== "good" && type !== "Progressing" && type !== "KeysSaved",
   );
   const doing = progressing?.message ?? "";
   const reasons = obstacles.map(({ message }) => message).filter(Boolean);
@@ -172,16 +174,20 @@ export function operatorWorkOf(
   const experiment = status.experiment && [
     `Experiment ${status.experiment.name} is running, so members may fail on purpose.`,
   ];
+  const shown = (message: string): string => forCluster(withoutNextSteps(message, status), target);
+  const keys = conditionIn(status, "KeysSaved");
+  const unsaved = keys?.status === "False" ? [keys.message] : [];
+  const remarks = experiment ?? (stopped.length > 0 ? [] : notes.filter((note) => !isSaid(note)));
   return {
     doing: doingOf(network, stopped.length === 0 && notes.some((note) => WAITS.test(note))),
-    message: doing.slice(0, doing.length - repeated.length).replace(/[:;] $/, ""),
-    obstacles,
+    message: shown(doing.slice(0, doing.length - repeated.length).replace(/[:;] $/, "")),
+    obstacles: obstacles.map((each) => ({ ...each, message: shown(each.message) })),
     steps: [...returning, ...steps].map((step) => ({
       ...step,
       action: verbOf(step),
       isCurrent: stopped.includes(step.subject),
     })),
-    notes: experiment ?? (stopped.length > 0 ? [] : notes.filter((note) => !isSaid(note))),
+    notes: [...remarks, ...nextStepLines(status), ...unsaved].map(shown),
     help: helpFor(network, members, target),
   };
 }

@@ -4,12 +4,11 @@ import { join } from "node:path";
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
-import { stringify } from "yaml";
-import { API_VERSION, NETWORK_KIND } from "../../api/network.ts";
 import { genesisName } from "../../desired/names.ts";
 import { patchArgs } from "../changes.ts";
 import { PluginError } from "../errors.ts";
 import type { Kubectl } from "../kubectl.ts";
+import { networkPatch, yamlOf } from "../output.ts";
 
 /** The genesis of a network cannot change, and neither can the blocks on its claims. */
 export const howToBeginAgain = (name: string): string =>
@@ -41,7 +40,7 @@ export function writeManifests(
   name: string,
   { configMap, spec }: SpecChange,
 ): readonly string[] {
-  const patch = { apiVersion: API_VERSION, kind: NETWORK_KIND, metadata: { name }, spec };
+  const patch = networkPatch(name, spec);
   const manifests = new Map<string, object>();
   if (configMap) manifests.set(join(directory, `${configMap.metadata.name}.yaml`), configMap);
   manifests.set(join(directory, `${name}-patch.yaml`), patch);
@@ -52,9 +51,7 @@ export function writeManifests(
   } catch (error) {
     throw new PluginError("PLUGIN_FILE", reasonOf(error));
   }
-  // Kubernetes reads YAML 1.1, in which a party named "no" would be a boolean.
-  for (const [path, manifest] of manifests)
-    writeNewFile(path, stringify(manifest, { version: "1.1", lineWidth: 0 }), PUBLIC_FILE_MODE);
+  for (const [path, manifest] of manifests) writeNewFile(path, yamlOf(manifest), PUBLIC_FILE_MODE);
   return [...manifests.keys()];
 }
 

@@ -25,7 +25,7 @@ import { NETWORK_LABEL, REFERENCE_ANNOTATION } from "../../../desired/labels.ts"
 import { KINDS } from "../../../kube/kinds.ts";
 import { listIn, objectIn, podFactsOf, textIn } from "../../../observe/object-facts.ts";
 import { SIGNER_KINDS } from "../../../observe/stores.ts";
-import { showKeys } from "../../../plugin/keys.ts";
+import { showKeys } from "../../../plugin/keys/keys.ts";
 import { planOf } from "../../../plugin/preview.ts";
 import { FACT_KINDS } from "../../../plugin/reported-facts.ts";
 import { membersIn, type View } from "../../../plugin/view.ts";

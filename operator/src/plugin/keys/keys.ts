@@ -3,12 +3,12 @@
  */
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
-import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys/keys-secret.ts";
-import { keysName } from "../desired/names.ts";
-import type { KubeObject } from "../kube/types.ts";
-import { PluginError } from "./errors.ts";
-import { columns, type Output, writePrivate } from "./output.ts";
-import { memberNamed, type View } from "./view.ts";
+import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../../desired/keys/keys-secret.ts";
+import { keysName } from "../../desired/names.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { PluginError } from "../errors.ts";
+import { columns, type Output, writePrivate } from "../output.ts";
+import { memberNamed, type View } from "../view.ts";
 
 /** A key's number is its version in Vault. */
 const keyNumberIn = (secret = ""): number => Number(/-keys-(\d+)$/.exec(secret)?.[1] ?? 1);
@@ -20,20 +20,22 @@ export function showKeys(view: View, member: string | undefined): Output {
     fingerprint: publicKey && toHex(keyHashOf(fromHex(publicKey))),
     publicKey,
     nodeID,
+    secret: keySecret,
     signer,
     vaultKey,
     vaultKeyVersion: vaultKey === undefined ? undefined : keyNumberIn(keySecret),
   }));
-  const hasSigners = value.some(({ signer, vaultKey }) => (signer ?? vaultKey) !== undefined);
-  const rows = value.map(({ name, fingerprint, nodeID, vaultKey, vaultKeyVersion }) => [
+  const rows = value.map(({ name, fingerprint, nodeID, secret, vaultKey, vaultKeyVersion }) => [
     name,
     fingerprint,
     nodeID,
     fingerprint &&
-      (vaultKey === undefined ? "Secret" : `Vault: ${vaultKey}, version ${vaultKeyVersion}`),
+      (vaultKey === undefined
+        ? `Secret ${secret ?? keysName(view.network.name, { name })}`
+        : `Vault: ${vaultKey}, version ${vaultKeyVersion}`),
   ]);
   const table = [["MEMBER", "VALIDATOR KEY", "NODE ID", "KEPT IN"], ...rows];
-  const lines = columns(hasSigners ? table : table.map((row) => row.slice(0, -1)));
+  const lines = columns(table);
   if (members.some(({ conditions }) => conditions === undefined))
     lines.push("A starting member has no status yet. Its keys are shown once it has one.");
   return { value, lines };

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { BackupBench, BUCKET } from "../../test/backup-bench.ts";
-import { KINDS } from "../kube/kinds.ts";
-import type { KubeObject } from "../kube/types.ts";
-import { runPlugin } from "./program.ts";
+import { BackupBench, BUCKET } from "../../../test/backup-bench.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { runPlugin } from "../program.ts";
 
 let world: BackupBench;
 

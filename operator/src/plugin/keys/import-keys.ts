@@ -2,13 +2,14 @@
 import { readFileSync } from "node:fs";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { decodeText } from "@timecoin/protocol/types/user-text";
-import { VALIDATOR_GROUP } from "../api/network-spec.ts";
-import { keysSecret } from "../desired/keys/keys-secret.ts";
-import { validatorNamed } from "../desired/names.ts";
-import { filesOf, identityOfSeeds } from "../observe/keys/key-custody.ts";
-import { PluginError } from "./errors.ts";
-import type { Output } from "./output.ts";
-import type { View } from "./view.ts";
+import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
+import { keysSecret } from "../../desired/keys/keys-secret.ts";
+import { SAVED_ANNOTATION } from "../../desired/labels.ts";
+import { validatorNamed } from "../../desired/names.ts";
+import { filesOf, identityOfSeeds } from "../../observe/keys/key-custody.ts";
+import { PluginError } from "../errors.ts";
+import type { Output } from "../output.ts";
+import type { View } from "../view.ts";
 
 export async function importKeys(
   { kubectl, network }: View,
@@ -27,7 +28,9 @@ export async function importKeys(
   const identity = identityOfSeeds(seeds);
   const context = { network, operator: { namespace: undefined, clusterDomain: "" } };
   const secret = keysSecret(context, validatorNamed(name), { files: filesOf(seeds), identity });
-  await kubectl.run(["create", "--filename=-"], { input: JSON.stringify(secret) });
+  const annotations = { ...secret.metadata.annotations, [SAVED_ANNOTATION]: network.name };
+  const metadata = { ...secret.metadata, annotations };
+  await kubectl.run(["create", "--filename=-"], { input: JSON.stringify({ ...secret, metadata }) });
   const { keyHash: fingerprint, nodeID } = identity;
   return {
     value: { secret: secret.metadata.name, fingerprint, nodeID },

@@ -1,14 +1,14 @@
 /** `backup`: creates a Backup task and waits for its end. Also the lines of `status` about backups. */
 import { setTimeout as pause } from "node:timers/promises";
-import type { TimeCoinNetwork } from "../api/network.ts";
-import { rfc3339 } from "../api/rfc3339.ts";
-import { TASK_KIND, TaskStatusSchema } from "../api/task.ts";
-import { ownTask } from "../desired/task/own-task.ts";
-import { KINDS } from "../kube/kinds.ts";
-import type { KubeObject } from "../kube/types.ts";
-import { PluginError } from "./errors.ts";
-import type { Output } from "./output.ts";
-import { conditionIn, type View, warningsOf } from "./view.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { TASK_KIND, TaskStatusSchema } from "../../api/task.ts";
+import { ownTask } from "../../desired/task/own-task.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { PluginError } from "../errors.ts";
+import type { Output } from "../output.ts";
+import { conditionIn, type View, warningsOf } from "../view.ts";
 
 const POLL_MS = 2_000;
 

@@ -1,0 +1,152 @@
+/** Runs a reading command of `timed backup` in a temporary pod, so that the user needs no access to the bucket. */
+import { randomBytes } from "node:crypto";
+import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
+import { parseJson } from "@timecoin/sdk/http";
+import { BackupList } from "@timecoin/sdk/node/backup";
+import type { z } from "zod";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { bucketUrlOf, CA_KEY, restoreBucketOf } from "../../desired/backup/bucket.ts";
+import { BUCKET_CONTAINER, restoreCommandPod } from "../../desired/backup/bucket-pods.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { bucketPodFactsOf } from "../../observe/backup/bucket-pods.ts";
+import { objectIn } from "../../observe/object-facts.ts";
+import { type Dialog, poll } from "../dialog.ts";
+import { PluginError } from "../errors.ts";
+import { type KeysFile, refuseOtherChain } from "../keys/keys-file.ts";
+import type { Kubectl } from "../kubectl.ts";
+import type { NetworkSource } from "../manifest-file.ts";
+import { columns, type Output } from "../output.ts";
+import { childrenBy, findBy } from "../view.ts";
+
+const TIMEOUT_SECONDS = 300;
+
+interface BucketRead {
+  readonly command: "list" | "genesis";
+  readonly flags: readonly string[];
+  /** The genesis hash, which names the chain's folder in the bucket. */
+  readonly hash: string;
+}
+
+export function bucketChainOf({ name, spec, status }: TimeCoinNetwork, file?: KeysFile): string {
+  const hash = spec.expectedGenesisHash ?? status.chain?.genesisHash ?? file?.genesisHash;
+  if (hash === undefined)
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `the genesis hash of ${name} is not known. Set spec.expectedGenesisHash, or pass the saved keys with --file`,
+    );
+  if (file !== undefined) refuseOtherChain(file, hash);
+  return hash;
+}
+
+async function podFor(
+  { kubectl, network }: NetworkSource,
+  { hash, command, flags }: BucketRead,
+): Promise<KubeObject> {
+  const isRestoring = network.status.backup?.last === undefined;
+  const bucket = isRestoring ? restoreBucketOf(network) : network.spec.backup?.bucket;
+  if (bucket === undefined)
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `${network.name} has no spec.backup, which names the bucket`,
+    );
+  const secret = await findBy(kubectl, "secrets", bucket.secretRef.name);
+  if (secret === undefined)
+    throw new PluginError(
+      "PLUGIN_BUCKET",
+      `Secret ${bucket.secretRef.name} with the credentials for ${bucketUrlOf(bucket)} does not exist. Create it, or run restore-keys`,
+    );
+  const hasCa = atob(secret.data?.[CA_KEY] ?? "").trim() !== "";
+  const pinned = { ...network, spec: { ...network.spec, expectedGenesisHash: hash } };
+  const context = { network: pinned, operator: { namespace: undefined, clusterDomain: "" } };
+  const name = `${network.name}-read-bucket-${randomBytes(3).toString("hex")}`;
+  const pod = restoreCommandPod(
+    context,
+    { bucket, hasCa },
+    { name, command, flags: ["--json", ...flags] },
+  );
+  // The operator removes every bucket pod that the network owns and that no restore needs.
+  const { ownerReferences: _owners, namespace: _namespace, ...metadata } = pod.metadata;
+  // A member shows which user the platform allows. Without members, the network's ServiceAccount may not exist.
+  const [member] = await childrenBy({ kubectl, network }, ["StatefulSet"]);
+  const { serviceAccountName, securityContext = pod.spec?.["securityContext"] } = objectIn(
+    objectIn(member?.spec, "template"),
+    "spec",
+  );
+  const spec = {
+    ...pod.spec,
+    serviceAccountName,
+    securityContext,
+    activeDeadlineSeconds: TIMEOUT_SECONDS,
+  };
+  return { ...pod, metadata, spec };
+}
+
+async function logOf(
+  kubectl: Kubectl,
+  name: string,
+  dialog: Dialog,
+  stop: AbortSignal,
+): Promise<string> {
+  const unfinished = `pod ${name} has not read the bucket within ${TIMEOUT_SECONDS} s`;
+  const { failure } = await poll({ timeout: TIMEOUT_SECONDS }, unfinished, async () => {
+    const pod = stop.aborted ? undefined : await findBy(kubectl, "pods", name);
+    if (pod === undefined) throw new PluginError("PLUGIN_BUCKET", `pod ${name} was stopped`);
+    const { waiting, end } = bucketPodFactsOf(pod);
+    dialog.progress(`pod ${name} ${waiting ? `waits: ${waiting}` : "reads the bucket"}`);
+    return end;
+  });
+  if (failure !== undefined) throw new PluginError("PLUGIN_BUCKET", failure.message);
+  return await kubectl.run(["logs", name, `--container=${BUCKET_CONTAINER}`]);
+}
+
+export async function readBucket<T>(
+  source: NetworkSource,
+  read: BucketRead,
+  schema: z.ZodType<T>,
+  dialog: Dialog,
+): Promise<T> {
+  const { kubectl } = source;
+  const pod = await podFor(source, read);
+  const { name = "" } = pod.metadata;
+  await kubectl.run(["create", "--filename=-"], { input: JSON.stringify(pod) });
+  const signals = stopOnSignals();
+  try {
+    const lines = (await logOf(kubectl, name, dialog, signals.stop)).split("\n");
+    const result = lines.map((line) => schema.safeParse(parseJson(line)).data).findLast(Boolean);
+    if (result !== undefined) return result;
+    throw new PluginError("PLUGIN_BUCKET", `pod ${name} has printed no result`);
+  } finally {
+    signals.release();
+    await kubectl
+      .run(["delete", "pods", name, "--ignore-not-found", "--wait=false"])
+      .catch(() => dialog.progress(`pod ${name} could not be deleted. Delete it yourself`));
+  }
+}
+
+/** `backups`. */
+export async function listBackups(
+  source: NetworkSource,
+  file: KeysFile | undefined,
+  dialog: Dialog,
+): Promise<Output> {
+  const hash = bucketChainOf(source.network, file);
+  const value = await readBucket(source, { command: "list", flags: [], hash }, BackupList, dialog);
+  if (value.backups.length === 0)
+    return { value, lines: [`the bucket has no backup of chain ${hash}`] };
+  const rows = value.backups.map(
+    ({ id, state, firstHeight = "?", height, blockTime, sizeBytes }) => [
+      id,
+      state,
+      `${firstHeight} to ${height}`,
+      blockTime,
+      `${(sizeBytes / 2 ** 20).toFixed(1)} MiB`,
+    ],
+  );
+  const problems = value.backups.flatMap(({ id, problem }) =>
+    problem ? [`${id}: ${problem.message}`] : [],
+  );
+  return {
+    value,
+    lines: [...columns([["ID", "STATE", "BLOCKS", "LAST BLOCK AT", "SIZE"], ...rows]), ...problems],
+  };
+}

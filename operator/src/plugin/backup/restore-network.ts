@@ -1,0 +1,176 @@
+/**
+ * `restore` of a lost network: creates its keys, sets spec.restore, and follows the operator. The statement comes only
+ * from --statement or from the user's answer, never from a manifest or an earlier request.
+ */
+import { isRestoreOpen, type RestoreSpec, STATEMENT } from "../../api/backup-spec.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { bucketUrlOf, restoreBucketOf } from "../../desired/backup/bucket.ts";
+import { patchArgs } from "../changes.ts";
+import { type Dialog, poll, type Waiting } from "../dialog.ts";
+import { PluginError } from "../errors.ts";
+import { genesisIdOf, idOf, readKeysFile } from "../keys/keys-file.ts";
+import { restoreKeys } from "../keys/restore-keys.ts";
+import type { NetworkSource } from "../manifest-file.ts";
+import { networkPatch, type Output, printed } from "../output.ts";
+import { nextStepLines, withoutNextSteps } from "../suggestions.ts";
+import { conditionIn, NETWORKS, networkBy } from "../view.ts";
+import { bucketChainOf } from "./read-bucket.ts";
+
+const CHOICES = ["backupId", "lastHash", "giveUpBlocksUntil"] as const;
+
+export interface RestoreFlags extends Waiting, Pick<RestoreSpec, (typeof CHOICES)[number]> {
+  readonly file?: string;
+  readonly statement?: typeof STATEMENT | false;
+  readonly print?: true;
+}
+
+/** A failure stays in the status while the operator tries again, which it does after 30 s. */
+const STALLED_MS = 45_000;
+
+/** Returns the URL of the bucket. */
+function checkRestorable(network: TimeCoinNetwork): string {
+  const { name, spec, status } = network;
+  const bucket = restoreBucketOf(network);
+  if (status.chain !== undefined && !isRestoreOpen(status.restore))
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `network ${name} already has a chain in this cluster. To restore one member, pass --member and --source. To restore all members, pass --source Bucket (docs/incidents/README.md)`,
+    );
+  if (bucket === undefined)
+    throw new PluginError("PLUGIN_USAGE", `${name} has no spec.backup, which names the bucket`);
+  if (spec.paused || spec.suspend)
+    throw new PluginError("PLUGIN_USAGE", `${name} is ${spec.paused ? "paused" : "suspended"}`);
+  return bucketUrlOf(bucket);
+}
+
+async function askForStatement(dialog: Dialog, backup: string): Promise<typeof STATEMENT> {
+  dialog.show([
+    `The validators will sign again, after the last block of ${backup}.`,
+    "The operator cannot check these two facts:",
+    "  1. No other node runs with these validator keys, and none ever will.",
+    "  2. You give up all blocks after the backup, although their payments were final.",
+  ]);
+  if (await dialog.confirm("Are both true?")) return STATEMENT;
+  throw new PluginError(
+    "PLUGIN_NOT_CONFIRMED",
+    `nothing was changed. Pass --statement ${STATEMENT}, or --no-statement to restore the data without letting a validator sign`,
+  );
+}
+
+function requestOf(
+  { spec }: TimeCoinNetwork,
+  flags: RestoreFlags,
+  statement: RestoreFlags["statement"],
+): RestoreSpec {
+  const { statement: _, ...earlier } = spec.restore ?? {};
+  const chosen = Object.fromEntries(
+    CHOICES.filter((key) => flags[key] !== undefined).map((key) => [key, flags[key]]),
+  );
+  return {
+    ...earlier,
+    ...chosen,
+    requestedAt: rfc3339(Date.now()),
+    ...(statement && { statement }),
+  };
+}
+
+/** A new requestedAt would make the operator choose the backup again, so a repeated command only follows. */
+function isUnderWay({ spec: { restore }, status }: TimeCoinNetwork, flags: RestoreFlags): boolean {
+  if (restore === undefined || status.restore?.state !== "Restoring") return false;
+  return [...CHOICES, "statement" as const].every(
+    (key) => flags[key] === undefined || flags[key] === (restore[key] ?? false),
+  );
+}
+
+interface RestoreFields {
+  readonly expectedGenesisHash: string;
+  readonly restore: RestoreSpec;
+}
+
+const manifestOf = ({ network, unapplied }: NetworkSource, fields: RestoreFields): object =>
+  unapplied
+    ? { ...unapplied, spec: { ...unapplied.spec, ...fields } }
+    : networkPatch(network.name, fields);
+
+function submit(
+  source: NetworkSource,
+  fields: RestoreFields,
+  ...flags: readonly string[]
+): Promise<string> {
+  const { kubectl, network, unapplied } = source;
+  if (unapplied !== undefined)
+    return kubectl.run(["apply", "--filename=-", ...flags], {
+      input: JSON.stringify(manifestOf(source, fields)),
+    });
+  // In a merge patch, null removes the statement of an earlier request.
+  const restore = { ...fields.restore, statement: fields.restore.statement ?? null };
+  return kubectl.run([
+    ...patchArgs(network.name, JSON.stringify({ spec: { ...fields, restore } })),
+    ...flags,
+  ]);
+}
+
+function follow(
+  { kubectl, network: { name } }: NetworkSource,
+  waiting: Waiting,
+  dialog: Dialog,
+): Promise<Output> {
+  let activeAtMs = performance.now();
+  return poll(waiting, `the restore of ${name} has not finished`, async () => {
+    const { status, generation } = await networkBy(kubectl, ["get", NETWORKS, name]);
+    const isCurrent = status.observedGeneration === generation;
+    const restore = isCurrent ? status.restore : undefined;
+    const stalled = isCurrent ? conditionIn(status, "Stalled") : undefined;
+    const fault = stalled?.status === "True" ? stalled.message : undefined;
+    const state = restore?.state ?? "Waiting";
+    const message = withoutNextSteps(
+      restore?.message ?? fault ?? "no operator has read the request",
+      status,
+    );
+    const value = { network: name, restore, nextSteps: status.nextSteps };
+    const steps = nextStepLines(status);
+    if (state === "Restored" || state === "AwaitingStatement")
+      return { value, lines: [`${name}: ${message}`, ...steps] };
+    dialog.progress(`${state}: ${message}`);
+    if (restore !== undefined && fault === undefined) activeAtMs = performance.now();
+    if (state !== "NotNeeded" && performance.now() - activeAtMs < STALLED_MS) return undefined;
+    const failure = new PluginError(
+      "PLUGIN_RESTORE_STALLED",
+      withoutNextSteps(fault ?? message, status),
+    );
+    return { value, lines: steps, failure };
+  });
+}
+
+export async function restoreNetwork(
+  source: NetworkSource,
+  flags: RestoreFlags,
+  dialog: Dialog,
+): Promise<Output> {
+  const { kubectl, network } = source;
+  const { name } = network;
+  const bucket = checkRestorable(network);
+  const file = flags.file === undefined ? undefined : readKeysFile(flags.file, name);
+  const expectedGenesisHash = bucketChainOf(network, file);
+  const fieldsWith = (statement: RestoreFlags["statement"]): RestoreFields => ({
+    expectedGenesisHash,
+    restore: requestOf(network, flags, statement),
+  });
+  const draft = fieldsWith(flags.statement);
+  if (flags.print) return printed(manifestOf(source, draft));
+  const isNew = !isUnderWay(network, flags);
+  if (isNew) await submit(source, draft, "--dry-run=server");
+  const backup = `${draft.restore.backupId ?? "the newest verified backup"} in ${bucket}`;
+  const statement = isNew && (flags.statement ?? (await askForStatement(dialog, backup)));
+  if (file !== undefined) {
+    // The operator takes the genesis from the backup, with the validators of the backup's time.
+    const items = file.items.filter((item) => idOf(item) !== genesisIdOf(name));
+    const { lines, failure } = await restoreKeys(kubectl, name, { ...file, items });
+    for (const line of lines) dialog.progress(line);
+    if (failure !== undefined) throw failure;
+  }
+  if (isNew) await submit(source, fieldsWith(statement));
+  if (flags.wait !== false) return await follow(source, flags, dialog);
+  return { value: { network: name }, lines: [`${name}: the restore is requested`] };
+}

@@ -1,0 +1,40 @@
+/** `declare-lost`: sets `keyLost` for a validator, so that the operator removes and replaces it. */
+import { setMembers, storedMembers } from "../changes.ts";
+import type { Dialog } from "../dialog.ts";
+import { PluginError } from "../errors.ts";
+import { networkPatch, type Output, printed } from "../output.ts";
+import { memberNamed, type View } from "../view.ts";
+import { checkValidator, clusterItems, validatorsOf } from "./cluster-keys.ts";
+
+export async function declareLost(
+  view: View,
+  name: string,
+  { print, yes }: { readonly print?: true; readonly yes?: true },
+  dialog: Dialog,
+): Promise<Output> {
+  const { kubectl, network } = view;
+  const items = await clusterItems(kubectl, network);
+  // After a restore, a validator without a key may have no TimeCoinNode.
+  const validator = validatorsOf(network, items)?.find((each) => each.name === name);
+  if (validator === undefined && memberNamed(view, name).role !== "Validator")
+    throw new PluginError("PLUGIN_USAGE", `${name} is a full node, which gets a new key by itself`);
+  const key = validator && checkValidator(network, validator, items);
+  if (key?.state === "Saved")
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `the key of ${name} is not lost: Secret ${key.secret} has it. If the key may be stolen, use rotate-key`,
+    );
+  const listed = await storedMembers(view);
+  const entry = { ...listed.find((each) => each.name === name), name, keyLost: true };
+  const members = [...listed.filter((each) => each.name !== name), entry];
+  if (print) return printed(networkPatch(network.name, { validators: { members } }));
+  dialog.show([
+    `The operator will remove ${name} from the chain permanently, and add a new validator.`,
+    "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/recovery.md#a-key).",
+  ]);
+  if (!(yes ?? (await dialog.confirm(`Declare the key of ${name} lost?`))))
+    throw new PluginError("PLUGIN_NOT_CONFIRMED", `the key of ${name} is not declared lost`);
+  await setMembers(view, listed, members);
+  const message = `the key of ${name} is declared lost. To follow its replacement, run kubectl timecoin status ${network.name} -n ${network.namespace}`;
+  return { value: { network: network.name, message }, lines: [`${network.name}: ${message}`] };
+}

@@ -1,0 +1,146 @@
+/**
+ * The file of saved keys: a Kubernetes List of Secrets and ConfigMaps without a namespace or an owner, so that
+ * `kubectl create -f` accepts it in any cluster. Secrets that were exported with kubectl can be read too.
+ */
+import { randomUUID } from "node:crypto";
+import { existsSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { dirname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
+import { reasonOf } from "@timecoin/protocol/types/errors";
+import { z } from "zod";
+import { GENESIS_KEY } from "../../desired/keys/genesis-config-map.ts";
+import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
+import {
+  CONFIRMED_ANNOTATION,
+  GENESIS_HASH_ANNOTATION,
+  SAVED_ANNOTATION,
+  SIGNS_FOR_ANNOTATION,
+} from "../../desired/labels.ts";
+import { chaosSecretName, faucetKeyName, genesisName } from "../../desired/names.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { PluginError } from "../errors.ts";
+import { objectsIn } from "../manifest-file.ts";
+
+const ItemSchema = z.union([
+  z.object({
+    kind: z.literal("Secret"),
+    data: z.record(z.string(), z.base64()).optional(),
+    stringData: z.never().optional(),
+  }),
+  z.object({ kind: z.literal("ConfigMap"), data: z.record(z.string(), z.string()).optional() }),
+]);
+
+/** Such as "Secret demo-treasury". */
+export const idOf = ({ kind, metadata }: KubeObject): string => `${kind} ${metadata.name}`;
+
+export const findItem = (items: readonly KubeObject[], id: string): KubeObject | undefined =>
+  items.find((item) => idOf(item) === id);
+
+export const genesisIdOf = (network: string): string => `ConfigMap ${genesisName(network)}`;
+
+export const hasSameData = (a: KubeObject, b: KubeObject): boolean =>
+  isDeepStrictEqual(a.data, b.data);
+
+/** The member whose current, former or next key is in this Secret. */
+export function memberOfKey(network: string, item: KubeObject): string | undefined {
+  const [, owner, member] = /^Secret (.+)-([a-z0-9]+-\d+)-keys(-\d+)?$/.exec(idOf(item)) ?? [];
+  return owner === network ? member : undefined;
+}
+
+export const isTreasury = ({ data }: KubeObject): boolean => TREASURY_KEY_FILE in (data ?? {});
+
+/** Unlike a token or a bucket's credentials, a key cannot be issued again. */
+export const isKey = (network: string, item: KubeObject): boolean =>
+  memberOfKey(network, item) !== undefined ||
+  isTreasury(item) ||
+  [faucetKeyName(network), chaosSecretName(network)].includes(item.metadata.name ?? "");
+
+/** A restored object must be guarded against deletion again, and counts as saved. */
+export function portable(network: string, item: KubeObject): KubeObject {
+  const { name = "", labels = {} } = item.metadata;
+  const {
+    [CONFIRMED_ANNOTATION]: _confirmed,
+    "kubectl.kubernetes.io/last-applied-configuration": _applied,
+    ...kept
+  } = item.metadata.annotations ?? {};
+  const annotations = { ...kept, [SAVED_ANNOTATION]: network };
+  return { ...item, metadata: { name, labels, annotations } };
+}
+
+/** The genesis hash of the chain that these objects belong to; undefined if they do not show it. */
+export function chainOf(network: string, items: readonly KubeObject[]): string | undefined {
+  const genesis = findItem(items, genesisIdOf(network));
+  if (genesis === undefined) {
+    const keys = items.filter((item) => memberOfKey(network, item) !== undefined);
+    const chains = new Set(
+      keys.flatMap(({ metadata }) => metadata.annotations?.[SIGNS_FOR_ANNOTATION] ?? []),
+    );
+    return chains.size === 1 ? [...chains][0] : undefined;
+  }
+  const recorded = genesis.metadata.annotations?.[GENESIS_HASH_ANNOTATION];
+  // The operator verifies the validators' proofs, which takes seconds for a large genesis.
+  const parsed = parseGenesisFor(recorded, genesis.data?.[GENESIS_KEY] ?? "", () => true);
+  const hash = parsed.ok ? toHex(genesisHashOf(parsed.value)) : undefined;
+  if (hash !== undefined && hash === (recorded ?? hash)) return hash;
+  throw new PluginError("PLUGIN_INPUT", `the genesis in ${idOf(genesis)} is damaged`);
+}
+
+export interface KeysFile {
+  readonly path: string;
+  readonly genesisHash: string | undefined;
+  readonly items: readonly KubeObject[];
+  /** An export of a whole namespace also has other networks' keys, and Secrets that the operator recreates. */
+  readonly others: readonly KubeObject[];
+}
+
+export function readKeysFile(path: string, network: string): KeysFile {
+  const all = objectsIn(path);
+  const invalid = all.find((item) => !ItemSchema.safeParse(item).success);
+  if (invalid !== undefined)
+    throw new PluginError(
+      "PLUGIN_INPUT",
+      `${path}: ${idOf(invalid)} is neither a Secret with base64 data nor a ConfigMap`,
+    );
+  const repeated = all.find((item) => findItem(all, idOf(item)) !== item);
+  if (repeated !== undefined)
+    throw new PluginError("PLUGIN_INPUT", `${path} has ${idOf(repeated)} twice`);
+  const isGenesis = (item: KubeObject): boolean => idOf(item) === genesisIdOf(network);
+  if (!all.some((item) => isGenesis(item) || memberOfKey(network, item) !== undefined))
+    throw new PluginError("PLUGIN_INPUT", `${path} has no key of a network named ${network}`);
+  const isOwn = (item: KubeObject): boolean =>
+    item.metadata.annotations?.[SAVED_ANNOTATION] === network ||
+    isGenesis(item) ||
+    isKey(network, item);
+  const items = all.filter(isOwn).map((item) => portable(network, item));
+  const others = all.filter((item) => !isOwn(item));
+  return { path, genesisHash: chainOf(network, items), items, others };
+}
+
+export function refuseOtherChain({ path, genesisHash }: KeysFile, chain: string | undefined): void {
+  if (chain === undefined || genesisHash === undefined || chain === genesisHash) return;
+  throw new PluginError(
+    "PLUGIN_OTHER_CHAIN",
+    `${path} is for chain ${genesisHash}, and the network has chain ${chain}`,
+  );
+}
+
+export const listText = (items: readonly KubeObject[]): string =>
+  `${JSON.stringify({ apiVersion: "v1", kind: "List", items }, undefined, 2)}\n`;
+
+/** A crash leaves the old file or the new one. A symbolic link keeps pointing to the file. */
+export async function writeKeysFile(path: string, items: readonly KubeObject[]): Promise<void> {
+  const target = existsSync(path) ? realpathSync(path) : path;
+  const temporary = `${target}.${randomUUID()}.tmp`;
+  try {
+    writeFileSync(temporary, listText(items), { flag: "wx", mode: 0o600, flush: true });
+    renameSync(temporary, target);
+    const folder = await open(dirname(target));
+    await folder.sync().finally(() => folder.close());
+  } catch (error) {
+    if (existsSync(temporary)) rmSync(temporary);
+    throw new PluginError("PLUGIN_FILE", `${path} cannot be written: ${reasonOf(error)}`);
+  }
+}

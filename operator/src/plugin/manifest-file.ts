@@ -1,0 +1,101 @@
+/** Reads Kubernetes objects from a user's file. The file may hold keys, so no error quotes its text. */
+import { readText } from "@timecoin/runtime/local-files";
+import { parseJson } from "@timecoin/sdk/http";
+import { parseAllDocuments } from "yaml";
+import { z } from "zod";
+import { NETWORK_KIND, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
+import type { KubeObject } from "../kube/types.ts";
+import { PluginError } from "./errors.ts";
+import type { Kubectl, Target } from "./kubectl.ts";
+import { findBy, NETWORKS } from "./view.ts";
+
+const ListSchema = z.object({ items: z.array(z.unknown()) });
+const ObjectsSchema = z.array(
+  z.looseObject({
+    apiVersion: z.string(),
+    kind: z.string(),
+    metadata: z.looseObject({ name: z.string() }),
+  }),
+);
+
+function documentsIn(file: string): readonly unknown[] {
+  const text = readText(file);
+  const json = parseJson(text);
+  if (json !== undefined) return [json];
+  // kubectl prints several JSON objects without a separator.
+  const separated = text.replaceAll(/^\}\s*^\uFEFF?\{/gm, "}\n--- {");
+  return parseAllDocuments(separated, { merge: true, logLevel: "silent" }).map((document) => {
+    const line = document.errors[0]?.linePos?.[0].line;
+    const place = line === undefined ? "" : ` at line ${line}`;
+    const damaged = new PluginError("PLUGIN_INPUT", `${file} is not valid JSON or YAML${place}`);
+    if (document.errors.length > 0) throw damaged;
+    try {
+      return document.toJS() as unknown;
+    } catch {
+      throw damaged;
+    }
+  });
+}
+
+/** Accepts JSON or YAML, with several documents and with lists. */
+export function objectsIn(file: string): readonly KubeObject[] {
+  const items = documentsIn(file).flatMap(
+    (document) => ListSchema.safeParse(document).data?.items ?? document ?? [],
+  );
+  const { data } = ObjectsSchema.safeParse(items);
+  if (data !== undefined) return data;
+  throw new PluginError("PLUGIN_INPUT", `${file} is not a file of Kubernetes objects`);
+}
+
+function networkIn(file: string, name: string): KubeObject {
+  const found = objectsIn(file).find(
+    ({ kind, metadata }) => kind === NETWORK_KIND && metadata.name === name,
+  );
+  if (found === undefined)
+    throw new PluginError("PLUGIN_INPUT", `${file} has no ${NETWORK_KIND} named ${name}`);
+  // An export from a cluster also has a status, and metadata that the API server has set.
+  const { namespace, labels, annotations } = found.metadata;
+  const metadata = {
+    name,
+    ...(namespace && { namespace }),
+    ...(labels && { labels }),
+    ...(annotations && { annotations }),
+  };
+  return { apiVersion: found.apiVersion, kind: found.kind, metadata, spec: found.spec ?? {} };
+}
+
+export interface NetworkSource {
+  readonly kubectl: Kubectl;
+  readonly network: TimeCoinNetwork;
+  /** Set if the cluster does not have the network, which is then read from this manifest. */
+  readonly unapplied: KubeObject | undefined;
+}
+
+const NOT_STORED = { namespace: "", uid: "", resourceVersion: "", creationTimestamp: "" };
+
+/** The network in the cluster, or else the one in the file of --manifest. */
+export async function networkOrManifest(
+  connect: (target: Target) => Kubectl,
+  name: string,
+  given: Target & { readonly manifest?: string },
+): Promise<NetworkSource> {
+  const manifest = given.manifest === undefined ? undefined : networkIn(given.manifest, name);
+  const namespace = manifest?.metadata.namespace ?? given.namespace;
+  if (given.namespace !== undefined && namespace !== given.namespace)
+    throw new PluginError(
+      "PLUGIN_INPUT",
+      `${given.manifest} is for namespace ${namespace}, and -n names ${given.namespace}`,
+    );
+  const kubectl = connect({ ...given, ...(namespace && { namespace }) });
+  const stored = await findBy(kubectl, NETWORKS, name);
+  const object = stored ?? manifest;
+  if (object === undefined)
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `the namespace has no network ${name}. If the network is lost, pass its manifest with --manifest`,
+    );
+  const metadata = { ...NOT_STORED, generation: 0, ...object.metadata };
+  const parsed = parseNetwork({ ...object, metadata });
+  if (!parsed.ok) throw new PluginError("PLUGIN_UNREADABLE", `network ${name}: ${parsed.reason}`);
+  return { kubectl, network: parsed.network, unapplied: stored ? undefined : manifest };
+}

@@ -1,0 +1,85 @@
+/** Runs the plugin against the fake API server. The operator continues whenever the plugin waits for it. */
+import { KINDS } from "../src/kube/kinds.ts";
+import type { JsonObject, KubeObject } from "../src/kube/types.ts";
+import { runPlugin } from "../src/plugin/program.ts";
+import type { BackupBench, Spec } from "./backup-bench.ts";
+import { NAMESPACE } from "./kube-harness.ts";
+
+type Kind = keyof typeof KINDS;
+
+const kindsOf = (plurals: string): Kind[] =>
+  (Object.keys(KINDS) as Kind[]).filter((kind) => plurals.split(",").includes(KINDS[kind].plural));
+
+export class BenchKubectl {
+  /** All arguments of kubectl, and all output of the plugin. */
+  transcript = "";
+  readonly #world: BackupBench;
+
+  constructor(world: BackupBench) {
+    this.#world = world;
+  }
+
+  /** Returns the exit code, followed by the output. */
+  async plugin(line: string, answer = ""): Promise<string> {
+    let text = "";
+    const out = (more: string): void => void (text += more);
+    const refuse = () => Promise.reject(new Error("no pod responds"));
+    const show = (args: readonly string[]) => Promise.resolve(out(args.join(" ")));
+    const connect = () => ({ run: this.#run.bind(this), show, forward: refuse, proxy: refuse });
+    const readLine = () => Promise.resolve(answer);
+    const code = await runPlugin({ connect, out, err: out, readLine }, line.split(" "));
+    this.transcript += text;
+    return `${code} ${text}`;
+  }
+
+  async #run(args: readonly string[], { input = "{}" } = {}): Promise<string> {
+    const { bench } = this.#world;
+    this.transcript += `${args.join(" ")}\n`;
+    const [verb, plurals = "", ...names] = args.filter((arg) => !arg.startsWith("-"));
+    const [[kind = "Pod"], [name = ""]] = [kindsOf(plurals), names];
+    const sent = JSON.parse(input) as KubeObject & { items?: KubeObject[] };
+    if (args.includes("--dry-run=server")) return "";
+    if (verb === "get" && name !== "") return await this.#get(kind, name);
+    if (verb === "get")
+      return JSON.stringify({
+        items: kindsOf(plurals).flatMap((each) => bench.fake.table.all(KINDS[each])),
+      });
+    if (verb === "logs") return JSON.stringify(bench.fake.logs.get(plurals) ?? {});
+    if (verb === "delete") bench.remove(kind, name);
+    if (verb === "apply") bench.applyNetwork({ spec: sent.spec as Spec });
+    if (verb === "patch") await this.#patch(kind, name, args.at(-1) ?? "");
+    if (verb === "annotate") {
+      const annotations = Object.fromEntries([names.pop()?.split("=") ?? []]) as JsonObject;
+      for (const each of names) await bench.patchForeign(kind, each, { metadata: { annotations } });
+    }
+    for (const item of verb === "create" ? (sent.items ?? [sent]) : [])
+      await bench.createForeign(item.kind as Kind, {
+        ...item,
+        metadata: { ...item.metadata, namespace: NAMESPACE },
+      });
+    return "";
+  }
+
+  async #patch(kind: Kind, name: string, flag: string): Promise<void> {
+    const patch = JSON.parse(flag.replace("--patch=", "")) as JsonObject | JsonObject[];
+    // The plugin's only JSON patch sets the list of members in its last step.
+    const merge = Array.isArray(patch)
+      ? { spec: { validators: { members: patch.at(-1)?.["value"] } } }
+      : patch;
+    await this.#world.bench.patchForeign(kind, name, merge);
+  }
+
+  async #get(kind: Kind, name: string): Promise<string> {
+    const world = this.#world;
+    const object = world.bench.object(kind, name);
+    if (object === undefined) return "";
+    if (kind === "Pod") world.bucket.turn();
+    if (kind === "TimeCoinTask" || object.spec?.["restore"] !== undefined) {
+      const state = () =>
+        kind === "TimeCoinTask" ? world.tasks.state(name) : `${world.status().restore?.state}`;
+      await world.turns(1);
+      await world.until(() => /^(Done|Failed|Refused|Awaiting|Restored)/.test(state()));
+    }
+    return JSON.stringify(world.bench.object(kind, name));
+  }
+}
