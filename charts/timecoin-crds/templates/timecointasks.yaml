@@ -331,6 +331,13 @@ spec:
                       description: The members sign again above this height
                       type: integer
                       minimum: 0
+                    reads:
+                      maxItems: 2000
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 32
+                      description: The validators without a key whose claims must have no block above signedUpTo
                     successor:
                       description: Set if the task ends the chain
                       type: object
@@ -377,6 +384,12 @@ spec:
                     - Working
                     - Starting
                   description: The current step. A restarted operator resumes from here
+                waitingSince:
+                  type: string
+                  maxLength: 40
+                  format: date-time
+                  description: Since when the task waits for its next change. After 10 minutes it reports Failed.
+                    Absent while a pod copies data or a member catches up
                 result:
                   type: string
                   maxLength: 2048

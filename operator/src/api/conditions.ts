@@ -475,7 +475,8 @@ export const TASK_CONDITIONS = {
       Unsafe: "The task makes no plan, because the plan could lose a block. It keeps checking.",
       AwaitingApproval: "Read status.plan. Then set spec.approvedPlan to status.planHash.",
       Running: "The task is running. The message says what it is doing or waiting for.",
-      Failed: "A step failed. The member is left as it is, and the message says how to recover.",
+      Failed:
+        "A step failed, or has made no progress for 10 minutes. The member is left as it is, and the message says how to recover.",
       Refused: "The task cannot be done, and is not retried. The message says why.",
       Done: "The task succeeded.",
     },

@@ -179,6 +179,9 @@ const PlanSchema = z.object({
     .optional()
     .describe("A Restore sets the member's chain aside, because the others may lack its blocks"),
   signedUpTo: z.int().min(0).optional().describe("The members sign again above this height"),
+  reads: memberNames(
+    "The validators without a key whose claims must have no block above signedUpTo",
+  ).optional(),
   successor: z
     .object({
       reads: memberNames("The members whose claims are read"),
@@ -204,6 +207,9 @@ export const TaskStatusSchema = z
     step: z
       .enum(["Rotating", "Preparing", "Stopping", "Working", "Starting"])
       .describe("The current step. A restarted operator resumes from here"),
+    waitingSince: dateTime.describe(
+      "Since when the task waits for its next change. After 10 minutes it reports Failed. Absent while a pod copies data or a member catches up",
+    ),
     result: z.string().max(2048).describe("The result of the task"),
     backup: StoredBackupSchema.describe("The backup in the bucket that was written or is restored"),
     bucket: bucketUrl,

@@ -319,6 +319,7 @@ export function workloadFactsOf(statefulSet: KubeObject): WorkloadFacts {
   return {
     ...initIn(objectIn(objectIn(statefulSet.spec, "template"), "spec")),
     ...(SIGNER_ANNOTATION in podAnnotationsOf(statefulSet) && { usesSigner: true }),
+    ...(statefulSet.spec?.["replicas"] === 0 && { isScaledDown: true }),
     intent: intentOf(statefulSet) ?? "",
     observed: typeof observed === "number" && observed >= (statefulSet.metadata.generation ?? 0),
   };

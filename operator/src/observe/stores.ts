@@ -26,6 +26,7 @@ import { Reflector } from "../kube/controller/reflector.ts";
 import { ObjectStore } from "../kube/controller/store.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
+import type { KubeObject } from "../kube/types.ts";
 import { objectIn, textIn } from "./object-facts.ts";
 import { isRestored } from "./task/run-record.ts";
 

@@ -88,6 +88,8 @@ export interface WorkloadFacts {
   readonly observed: boolean;
   /** What others have added to its pod template, e.g. "kubectl-patch has written nodeSelector". The operator leaves it. */
   readonly additions?: string;
+  /** It asks for no pod. */
+  readonly isScaledDown?: true;
   /** Its template names a signer. */
   readonly usesSigner?: true;
   /** Its template has `--init`, from an operator before 0.2.0. */
@@ -455,6 +457,10 @@ export function runsRetiredKey({ member, pod, isKeyCurrent }: MemberFacts): bool
   // A roster with an earlier key may be an old copy. Then the pod has the key that votes.
   return own < wanted || isKeyCurrent === true;
 }
+
+/** No peer keeps the next block that its node needs. */
+export const cannotSync = ({ response }: MemberFacts): boolean =>
+  response?.lowestPeerBlock !== undefined;
 
 /** Whether the current pod has signed. A node also reports the signatures of its previous pod. */
 export const hasSignedSinceRestart = ({ response }: MemberFacts) =>

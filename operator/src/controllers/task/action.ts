@@ -51,6 +51,8 @@ export type Act = { readonly kind: string } & (
 
 export interface Step extends TaskState {
   readonly act?: Act;
+  /** The wait grows with the size of the chain, so it has no deadline. */
+  readonly isLong?: boolean;
 }
 
 /** The step that applies `change` to `target`. */
@@ -70,7 +72,7 @@ export interface ActionModule<Findings = object> {
   /** Pure. The steps and risks are part of the plan's hash, so rewording them invalidates users' approvals. */
   plan(input: PlanInput<Findings>): Proposal;
   /** Whether the task has the step Preparing, in which its members still run. */
-  prepares?(spec: TaskSpec): boolean;
+  prepares?(spec: TaskSpec, plan: TaskPlan): boolean;
   /** Pure. The step follows from the saved plan and the observed state, so a reconcile may be interrupted anywhere. */
   next(input: TaskInput<Findings>): Step;
   /** Builds the pod of a job that `next` has returned. */

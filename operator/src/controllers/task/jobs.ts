@@ -7,7 +7,7 @@ import { traitsOf } from "../../api/task-traits.ts";
 import { isConflict, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { refuseUnowned } from "../../observe/by-name.ts";
-import type { Facts, MemberFacts, WorkerFacts } from "../../plan/facts.ts";
+import type { Facts, MemberFacts, PodFacts, WorkerFacts } from "../../plan/facts.ts";
 import { releasePod } from "../shared/release-pod.ts";
 import {
   type ActionModule,
@@ -78,13 +78,15 @@ export function runJobs(
     const cause = failureOf(facts, worker);
     if (cause !== undefined) return onFailure(cause, job);
   }
+  const leaving = open.find(({ worker }) => worker.deleting);
+  if (leaving !== undefined) return running(stoppingPod(leaving.worker));
   const shown = open.find(({ worker }) => worker.message !== "") ?? open[0];
   if (shown === undefined) return undefined;
   const { name, message } = shown.worker;
   const state = message === "" ? "works" : `waits: ${message}`;
   // Deleting a Move does not bring its member back.
   const giveUp = traitsOf(task.spec).movesData ? "" : `. To give up, delete task ${task.name}`;
-  return running(`pod ${name} ${state}${giveUp}`);
+  return { ...running(`pod ${name} ${state}${giveUp}`), isLong: true };
 }
 
 function failureOf({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
@@ -94,12 +96,15 @@ function failureOf({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
   return isStuck ? `pod ${name} did not start: ${message || "it is pending"}` : undefined;
 }
 
+export const stoppingPod = ({ name }: Pick<PodFacts, "name">): string =>
+  `pod ${name} stops. If its worker is gone, make sure that the machine is off, and delete the pod with --force`;
+
 /** Undefined once these pods are gone. Even a finished pod keeps its claims from being deleted. */
 export function removing(workers: readonly WorkerFacts[]): Step | undefined {
   const worker = workers.find(({ deleting }) => !deleting) ?? workers[0];
   if (worker === undefined) return undefined;
-  const message = `removing pod ${worker.name}`;
-  return worker.deleting ? running(message) : acting(message, "RemoveWorker", remove, worker);
+  if (worker.deleting) return running(stoppingPod(worker));
+  return acting(`removing pod ${worker.name}`, "RemoveWorker", remove, worker);
 }
 
 /** Returns `last` once the task's pods are gone. */

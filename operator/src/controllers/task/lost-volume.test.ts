@@ -79,6 +79,6 @@ it("leads from the loss of all volumes to the restore of a backup", async () => 
   await tasks.turns(2);
   expect(bench.condition("Accepted")).toMatchObject({
     reason: "StateLost",
-    message: expect.stringContaining("restore a backup as docs/incidents/restore.md says"),
+    message: expect.stringContaining("restore all members from a backup"),
   });
 });

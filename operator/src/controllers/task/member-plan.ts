@@ -3,7 +3,7 @@
 import type { TaskSpec } from "../../api/task.ts";
 import { traitsOf } from "../../api/task-traits.ts";
 import { counted, noSuchMember } from "../../api/wording.ts";
-import { type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
+import { cannotSync, type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
 import { hasFullDisk } from "../../plan/health/failing.ts";
 import { healthOf } from "../../plan/health/health.ts";
 import { hasLostVolume, lostVolumeAdvice } from "../../plan/health/lost-volume.ts";
@@ -47,6 +47,7 @@ export function takesVote(facts: Facts, spec: TaskSpec, subject: MemberFacts): b
     return false;
   const { onlyReads, movesData, replacesChain } = traitsOf(spec);
   if (onlyReads) return true;
+  if (cannotSync(subject)) return false;
   if (movesData && (hasFullDisk(facts, subject) || isReportedHalted(facts))) return false;
   return subject.pod?.running === true && !(replacesChain && isReportedHalted(facts));
 }

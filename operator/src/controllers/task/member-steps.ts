@@ -1,27 +1,33 @@
-/** The steps that most actions share: stop the members of the plan, work on their claims, and start them. Pure. */
+/** The steps that most actions share: stop the members of the plan, work on their claims, and start them. */
 
 import type { TaskStatus, TimeCoinTask } from "../../api/task.ts";
+import { isHeldByTask } from "../../api/task-permit.ts";
 import { traitsOf } from "../../api/task-traits.ts";
+import { workloadName } from "../../desired/names.ts";
+import { KINDS } from "../../kube/kinds.ts";
 import {
+  cannotSync,
   type Facts,
   FRESH_MS,
   hasSignedSinceRestart,
   isStopped,
   isVoter,
   type MemberFacts,
-  type PodFacts,
+  STALE_MS,
 } from "../../plan/facts.ts";
 import { healthOf, quorateState, signingMembers, validResponse } from "../../plan/health/health.ts";
-import { isGoingDown, subjectsOf, whyNotStop } from "../../plan/permits/tasks.ts";
+import { lacksKey } from "../../plan/keys/lost-keys.ts";
+import { isGoingDown, isReportedHalted, subjectsOf, whyNotStop } from "../../plan/permits/tasks.ts";
 import { signerTrouble } from "../../plan/signers/signer-state.ts";
-import type { Step, TaskInput } from "./action.ts";
-import { claimJob, ended, runJobs } from "./jobs.ts";
+import { wouldLoseClaim } from "../shared/guards.ts";
+import { acting, type Step, type TaskContext, type TaskInput } from "./action.ts";
+import { claimJob, ended, runJobs, stoppingPod } from "./jobs.ts";
 import { failed, refused, running } from "./states.ts";
 
 export type Subjects = readonly [MemberFacts, ...MemberFacts[]];
 
 /** Calls `next` with the members of the plan, unless the task has aborted or one of them was removed. */
-export function withSubjects<Findings>(
+export function withSubjects<Findings extends object>(
   input: TaskInput<Findings>,
   next: (input: TaskInput<Findings>, subjects: Subjects) => Step,
 ): Step {
@@ -38,8 +44,38 @@ export const prepared = ({ member }: MemberFacts): Step =>
 
 /** Undefined once the members are down. */
 export function stopping(input: TaskInput, subjects: Subjects): Step | undefined {
-  const up = subjects.find((each) => !isDown(input.facts, each));
-  return up && running(whyUp(input, up));
+  const up = subjects.filter((each) => !isDown(input.facts, each));
+  const keyless = up.filter((each) => lacksKey(input.facts, each));
+  return up[0] && (scalingDown(input, keyless) ?? running(whyUp(input, up[0])));
+}
+
+export const isScaledUp = ({ workload }: MemberFacts): boolean =>
+  workload !== undefined && workload.isScaledDown !== true;
+
+/** The network cannot build the StatefulSet of a member without a key, so it cannot scale that member down either. */
+export function scalingDown(
+  { facts, task }: TaskInput,
+  subjects: readonly MemberFacts[],
+): Step | undefined {
+  const member = subjects.find(
+    (each) =>
+      each.wanted === undefined &&
+      isScaledUp(each) &&
+      isHeldByTask(facts.network, each.member.name) &&
+      whyNotStop(facts, task, each) === undefined,
+  )?.member;
+  return member && acting(`${member.name} stops`, "ScaleDown", scaleDown, member.name);
+}
+
+async function scaleDown(
+  { options, view }: TaskContext,
+  member: string,
+): Promise<string | undefined> {
+  if (await wouldLoseClaim(options, view, member)) return undefined;
+  const { name: network, namespace } = view.facts.network;
+  const ref = { kind: KINDS.StatefulSet, namespace, name: workloadName(network, member) };
+  await options.http.mergePatch(ref, { spec: { replicas: 0 } });
+  return `stopped ${member}, whose key is lost`;
 }
 
 /** Undefined once the members are down, and the status has the step Working. */
@@ -54,15 +90,18 @@ export const worked = (result: string, fields: TaskStatus = {}): Step =>
 
 /** The member has no pod, and the StatefulSet controller has seen that it must not create one. */
 const isDown = (facts: Facts, subject: MemberFacts): boolean =>
-  isGoingDown(facts, subject) && subject.workload?.observed !== false && subject.pod === undefined;
+  isGoingDown(facts, subject) &&
+  !isScaledUp(subject) &&
+  subject.workload?.observed !== false &&
+  subject.pod === undefined;
 
-export const stoppingPod = ({ name }: PodFacts): string =>
-  `pod ${name} stops. If its worker is gone, make sure that the machine is off, and delete the pod with --force`;
-
-function whyUp({ facts, task }: TaskInput, subject: MemberFacts): string {
+export function whyUp({ facts, task }: TaskInput, subject: MemberFacts): string {
   const { member, pod } = subject;
   if (pod?.deleting === true) return stoppingPod(pod);
-  const why = isGoingDown(facts, subject) ? undefined : whyNotStop(facts, task, subject);
+  const why =
+    isGoingDown(facts, subject) && !isScaledUp(subject)
+      ? undefined
+      : whyNotStop(facts, task, subject);
   if (why === undefined) return `${member.name} stops`;
   return why.startsWith(`${member.name} `) ? why : `${member.name} may not stop yet: ${why}`;
 }
@@ -82,16 +121,43 @@ export function working(input: TaskInput, subjects: Subjects): Step | undefined 
 
 /** Removes the task's pods, and waits for the members. Then it returns `last`, or ends the task. */
 export function starting(input: TaskInput, subjects: Subjects, last?: Step): Step {
-  const away = subjects.find((each) => !isBack(input, each));
-  if (away === undefined)
-    return ended(input, last ?? { reason: "Done", message: input.task.status.result ?? "" });
-  const why =
-    away.pod?.noNode ||
-    away.pod?.waiting ||
-    signerTrouble(input.facts, away.member.name, away) ||
-    "it starts or catches up";
-  const message = `${away.member.name} does not take part yet (${why}). If it never does, read its log; deleting the task lets other changes continue`;
-  return ended(input, running(message));
+  const { facts, task } = input;
+  const obstacles = subjects.map((each) =>
+    last === undefined ? whyNotAwaited(input, each) : undefined,
+  );
+  const away = subjects.find((each, i) => obstacles[i] === undefined && !isBack(input, each));
+  if (away !== undefined) return ended(input, awaiting(facts, away));
+  const message = [task.status.result ?? "", obstacles.find(Boolean) ?? []].flat().join(". But ");
+  return ended(input, last ?? { reason: "Done", message });
+}
+
+/** Such a member needs another repair, which the network's status names. A task that waited would block that repair. */
+function whyNotAwaited({ facts, plan }: TaskInput, subject: MemberFacts): string | undefined {
+  const { member, pod } = subject;
+  if (lacksKey(facts, subject)) return `${member.name} lacks its key`;
+  if (cannotSync(subject)) return `no peer keeps the next block that ${member.name} needs`;
+  if (pod?.awaitsTrust === true) return `${member.name} waits for a trusted block`;
+  const isFailing = pod?.running === false && (pod.noNode !== "" || pod.crash !== undefined);
+  // The chain needs no full node to continue.
+  return isFailing && plan.members.length > 1 && !isVoter(subject)
+    ? `${member.name} does not start`
+    : undefined;
+}
+
+function awaiting(facts: Facts, subject: MemberFacts): Step {
+  const { member, pod } = subject;
+  const response = validResponse(facts, subject, STALE_MS);
+  const cause =
+    pod?.noNode ||
+    pod?.waiting ||
+    signerTrouble(facts, member.name, subject) ||
+    (response?.aloneMs === undefined ? undefined : "it has no peers");
+  const message = `${member.name} does not take part yet (${cause ?? "it starts or catches up"}). If it never does, read its log; deleting the task lets other changes continue`;
+  const awaitsBlocks = response !== undefined && (pod?.ready === false || response.isStateLost);
+  return {
+    ...running(message),
+    isLong: awaitsBlocks && cause === undefined && !isReportedHalted(facts),
+  };
 }
 
 function isBack({ facts, task }: TaskInput, subject: MemberFacts): boolean {

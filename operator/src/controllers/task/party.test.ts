@@ -18,6 +18,19 @@ it("restores it from the partners, and sets its chain aside", () => {
   expect(proposalOf(FACTS, RESTORE)).toMatchObject({ keepsOldChain: true });
 });
 
+it("restores it by snapshot once the spec has a trusted block, although it has the oldest blocks", () => {
+  const task: TaskSpec = { ...RESTORE, source: "PeerSnapshot" };
+  expect(JSON.stringify(proposalOf(FACTS, task))).toContain("set spec.consortium.trustedBlock");
+  const consortium = { ...spec.consortium, trustedBlock: `5000:${"a".repeat(64)}` };
+  const template = { storage: { retainBlocks: 100_000 } };
+  const { network } = healthyFacts({ spec: { ...spec, consortium, template } });
+  const behind = withMembers({ ...FACTS, network }, ({ response, ...member }) => ({
+    ...member,
+    response: response && { ...response, lowestBlock: 1, lowestPeerBlock: 4000 },
+  }));
+  expect(proposalOf(behind, task)).toMatchObject({ keepsOldChain: true });
+});
+
 it("deletes its claim only if the volume is gone", () => {
   const task = { ...RESTORE, newClaim: true };
   expect(JSON.stringify(proposalOf(FACTS, task))).toContain("may hold the only copy");

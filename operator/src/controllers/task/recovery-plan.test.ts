@@ -4,10 +4,11 @@ import {
   GENESIS_HASH,
   HEIGHT,
   healthyFacts,
+  podOf,
   withMembers,
   withStatus,
 } from "../../../test/facts-fixture.ts";
-import type { Facts, ResponseFacts } from "../../plan/facts.ts";
+import type { Facts, MemberFacts, ResponseFacts } from "../../plan/facts.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import { recoveryOf } from "./recover-quorum/plan.ts";
 
@@ -54,6 +55,44 @@ it.each([
   ["the others are a quorum", chainState(4, 1), "Refused"],
 ])("makes no plan if %s", (_, facts, reason) => {
   expect(recoveryOf(facts)).toMatchObject({ reason });
+});
+
+const changed = (facts: Facts, name: string, change: Partial<MemberFacts>): Facts =>
+  withMembers(facts, (each) => (each.member.name === name ? { ...each, ...change } : each));
+
+const DOWN = { pod: undefined, response: undefined };
+const NO_SECRET = { identity: { state: "Missing" } } as const;
+const KEYLESS = { ...DOWN, ...NO_SECRET };
+const PRUNED = { height: 5, lowestPeerBlock: 900 };
+
+it.each([
+  ["a validator lacks its key", changed(chainState(4, 1), "val-3", KEYLESS), ["val-0"]],
+  ["a running pod still has a lost key", changed(HALTED, "val-3", NO_SECRET), ["val-0"]],
+  ["that pod has no sign state", changed(HALTED, "val-0", NO_SECRET), ["val-1"]],
+  [
+    "a key and its claim are lost",
+    changed(HALTED, "val-3", { ...KEYLESS, claim: undefined }),
+    ["val-0", "val-1"],
+  ],
+  ["a full node has no data", changed(HALTED, "rpc-0", { ...DOWN, claim: undefined }), ["val-0"]],
+  ["a full node cannot sync", withResponse(HALTED, "rpc-0", PRUNED), ["val-0"]],
+  ["a validator cannot sync", withResponse(HALTED, "val-0", PRUNED), ["val-1"]],
+  ["a key is retired", changed(HALTED, "val-0", { isKeyCurrent: false }), ["val-1"]],
+  [
+    "a signer is down",
+    changed(HALTED, "val-0", { pod: podOf("demo", "val-0", { signer: "signer:1" }) }),
+    ["val-1"],
+  ],
+])("frees validators that can sign, and reads no claim, if %s", (_, facts, members) => {
+  expect(recoveryOf(facts)).toMatchObject({ members });
+  expect(recoveryOf(facts)).not.toHaveProperty("reads");
+});
+
+it.each([
+  ["a task with a successor", changed(changed(HALTED, "val-2", KEYLESS), "val-3", KEYLESS)],
+  ["a Restore task for val-3", withResponse(HALTED, "val-3", PRUNED)],
+])("advises %s if no quorum could sign", (text, facts) => {
+  expect(recoveryOf(facts)).toMatchObject({ message: expect.stringContaining(text) });
 });
 
 it("one validator that lies moves neither the decided height nor the trusted block", () => {

@@ -48,8 +48,9 @@ export function statusOf(
     ? { status: reason === "Done" ? "True" : "False", reason, message }
     : { status: "Unknown", reason: "NotOver", message: "the task has not finished" };
   const kstatus = taskKstatus(state);
+  const { waitingSince: _, ...lasting } = status;
   return {
-    ...(status.startTime === undefined ? {} : status),
+    ...(status.startTime === undefined ? {} : lasting),
     ...fields,
     ...(isOver(state) ? { completionTime: now } : {}),
     observedGeneration: generation,

@@ -44,6 +44,7 @@ import {
 } from "../shared/run-record.ts";
 import type { ActionModule, TaskContext, TaskInput } from "./action.ts";
 import { BACKUP_FOLLOW_MS, backupState } from "./backup.ts";
+import { withDeadline } from "./deadline.ts";
 import { moduleOf } from "./dispatch.ts";
 import { startJob } from "./jobs.ts";
 import {
@@ -207,7 +208,7 @@ function stateBeforeStart(
   return running(plan.steps.join(" "), {
     ...fields,
     startTime: rfc3339(facts.nowMs),
-    step: module.prepares?.(task.spec) === true ? "Preparing" : "Stopping",
+    step: module.prepares?.(task.spec, plan) === true ? "Preparing" : "Stopping",
   });
 }
 
@@ -218,7 +219,7 @@ async function takeStep(
   regarding: KubeObject,
 ): Promise<TaskState> {
   const { options, task } = context;
-  const { act, ...state } = module.next(input);
+  const { act, ...state } = withDeadline(input, module.next(input));
   if (act === undefined) return state;
   const { kind: reason } = act;
   const what = `${reason} of task ${task.namespace}/${task.name}`;

@@ -13,11 +13,11 @@ import { traitsOf } from "../../api/task-traits.ts";
 import { servesRpc } from "../../desired/access/rpc-servers.ts";
 import { isTurnNext, takesTurns } from "../consortium/turns.ts";
 import { type Decision, pendingChange } from "../decision.ts";
-import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
+import { cannotSync, type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
 import { hasFullDisk } from "../health/failing.ts";
 import { healthOf, quorateState, reportedQuorate, validResponse } from "../health/health.ts";
 import { podsAtRisk, risksOf, signerRisks } from "../keys/at-risk.ts";
-import { allowsRepairs, hasLostKey } from "../keys/lost-keys.ts";
+import { allowsRepairs, hasLostKey, lacksKey } from "../keys/lost-keys.ts";
 import { nextKeyFault } from "../keys/next-key.ts";
 import { frozenUpgrade } from "../lifecycle/lifecycle.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
@@ -181,12 +181,14 @@ export function whyNotAdopted(
     return `network ${network.name} is not accepted: ${Accepted.message}`;
   if (hasStarted(task)) return undefined;
   const subjects = subjectsOf(facts, task);
-  const { changesKey, repairs } = traitsOf(task.spec);
+  const { changesKey, repairs, onlyReads } = traitsOf(task.spec);
   const isDown = subjects.every(({ pod }) => pod?.ready !== true);
   if (changesKey && isDown) return `${task.spec.member} must be ready first`;
   // A rollout or a join may be waiting for the very member that the task repairs.
-  const isBroken = isDown || isReportedHalted(facts);
-  const isRepair = repairs === "Chain" || (isBroken && repairs === "Member");
+  const isBroken = isDown || isReportedHalted(facts) || subjects.some(cannotSync);
+  // A Snapshot is the only way to get blocks from the claim of a validator without a key.
+  const rescues = onlyReads && isDown && subjects.every((each) => lacksKey(facts, each));
+  const isRepair = repairs === "Chain" || rescues || (isBroken && repairs === "Member");
   // The chain may take a day to remove a validator whose key is lost.
   const awaitsRemoval = Progressing.reason === "Scaling" && hasLostKey(facts);
   if (Progressing.status === "True" && !isRepair && !awaitsRemoval)
@@ -225,6 +227,7 @@ export function whyNotStop(
   if (!isRunning && (!onlyReads || isMeantDown(facts, subject))) return undefined;
   if (network.spec.suspend) return `${member.name} is being suspended`;
   if ((keepsOldChain || movesData) && isReportedHalted(facts)) return undefined;
+  if (replacesChain && pod?.ready === false && cannotSync(subject)) return undefined;
   // Its container runs for a moment between two crashes.
   if (!onlyReads && pod?.ready === false && hasFullDisk(facts, subject)) return undefined;
   // On a halted chain, a validator without its sign state cannot sign. So stopping it loses no vote.
@@ -254,9 +257,12 @@ export function whyNotEnd(facts: Facts, subject: MemberFacts): string | undefine
   );
 }
 
-/** The spec keeps it down, with or without a task. */
-export const isMeantDown = ({ network: { spec } }: Facts, { member }: MemberFacts): boolean =>
-  spec.suspend || isFenced(spec, member);
+/** The member stays down with or without a task: the spec says so, or the member has no key to start with. */
+export function isMeantDown(facts: Facts, subject: MemberFacts): boolean {
+  const { spec } = facts.network;
+  if (spec.suspend || isFenced(spec, subject.member)) return true;
+  return subject.pod?.running !== true && lacksKey(facts, subject);
+}
 
 /** The members respond, and report that no block is decided. A short pause does not count. */
 export const isReportedHalted = (facts: Facts): boolean =>

@@ -1,49 +1,93 @@
 /**
  * The plan for a chain that is halted because too many validators have lost their sign states
- * (docs/design/backups.md#lost-quorum). It lets as few of them sign again as a quorum needs. There is no plan while any
- * node may have a block that the others lack. Pure.
+ * (docs/design/backups.md#lost-quorum). It lets as few of them sign again as a quorum needs. There is no plan while a
+ * node that could start may have a block that the others lack. A validator without its key cannot start, so the plan
+ * does without that validator's vote. Pure.
  */
 
 import type { TaskPlan } from "../../../api/task.ts";
-import { counted, shareOf } from "../../../api/wording.ts";
-import { type Facts, isVoter, type MemberFacts } from "../../../plan/facts.ts";
+import { counted, named, shareOf } from "../../../api/wording.ts";
+import {
+  cannotSync,
+  type Facts,
+  isVoter,
+  type MemberFacts,
+  type ResponseFacts,
+} from "../../../plan/facts.ts";
 import { healthOf, quorateState, validResponse } from "../../../plan/health/health.ts";
 import { toleratedFaults } from "../../../plan/health/quorum.ts";
 import { provenOf } from "../../../plan/health/trusted-block.ts";
 import { hasAcceptedGenesis } from "../../../plan/keys/founding.ts";
-import { usesSigner } from "../../../plan/signers/signer-state.ts";
+import { lacksKey, podWithLastCopy } from "../../../plan/keys/lost-keys.ts";
+import { lacksSigner, signerTrouble, usesSigner } from "../../../plan/signers/signer-state.ts";
 import type { Proposal } from "../action.ts";
-import { refused, unsafe, waiting } from "../states.ts";
+import { refused, type TaskState, unsafe, waiting } from "../states.ts";
 
 /** Three probe rounds of a large network. */
 const MAX_RESPONSE_AGE_MS = 15_000;
 
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
+const responseOf = (facts: Facts, each: MemberFacts): ResponseFacts | undefined =>
+  each.pod?.running === true ? validResponse(facts, each, MAX_RESPONSE_AGE_MS) : undefined;
+
+/** A node has run on its claim, which may therefore have blocks that no other claim has. */
+const hasData = ({ claim, transfer }: MemberFacts): boolean =>
+  transfer !== undefined || (claim !== undefined && claim.signsFor !== "" && claim.isLost !== true);
+
+/** A validator without its Secret still votes while its pod has both the key and the sign state. */
+const isKeyless = (facts: Facts, each: MemberFacts): boolean =>
+  lacksKey(facts, each) &&
+  (responseOf(facts, each)?.isStateLost !== false || podWithLastCopy(facts, each) === undefined);
+
+interface Census {
+  /** The newest block of the members that respond. */
+  readonly top: number;
+  /** The members that do not respond, and that the plan does without. */
+  readonly absent: readonly MemberFacts[];
+  /** The validators that vote and have their keys. */
+  readonly voters: readonly MemberFacts[];
+  /** Of these, the ones without a sign state. */
+  readonly lost: readonly MemberFacts[];
+}
+
 export function recoveryOf(facts: Facts): Proposal {
-  const { members, chain } = facts;
-  const health = healthOf(facts);
-  const responseOf = (each: MemberFacts) =>
-    each.pod?.running === true ? validResponse(facts, each, MAX_RESPONSE_AGE_MS) : undefined;
-  const silent = members.filter((each) => responseOf(each) === undefined);
+  const { members } = facts;
+  const { total, needed } = healthOf(facts);
+  const keyless = members.filter((each) => isVoter(each) && isKeyless(facts, each));
+  if (total - keyless.length < needed)
+    return unsafe(
+      `${named(namesOf(keyless), "lacks its key", "lack their keys")}, and the other validators are no quorum. Restore the keys, or create a task with a successor`,
+    );
+  const absent = members.filter((each) => responseOf(facts, each) === undefined);
+  const silent = absent.filter(
+    (each) => !lacksKey(facts, each) && (isVoter(each) || hasData(each)),
+  );
   if (silent.length > 0) {
     return unsafe(
       `no response from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. If a claim is permanently lost, run a Restore task for it first`,
     );
   }
-  const voters = members.filter(isVoter);
-  const lost = voters.filter((each) => responseOf(each)?.isStateLost === true);
-  const lacking = health.needed - (health.total - lost.length);
+  const voters = members.filter((each) => isVoter(each) && !keyless.includes(each));
+  const lost = voters.filter((each) => responseOf(facts, each)?.isStateLost === true);
+  const lacking = needed - (total - keyless.length - lost.length);
   if (lacking <= 0)
     return refused("enough validators have their sign states, so there is nothing to recover");
+  const top = Math.max(...members.map((each) => responseOf(facts, each)?.height ?? 0));
+  const census = { top, absent, voters, lost };
+  return obstacleOf(facts, census) ?? releasing(facts, census, lacking);
+}
+
+function obstacleOf(facts: Facts, { top, lost }: Census): TaskState | undefined {
+  const { chain } = facts;
   // The last block counts as fresh for some seconds after the loss.
-  if (quorateState(facts, health).status === "True") return waiting("blocks are still decided");
+  if (quorateState(facts, healthOf(facts)).status === "True")
+    return waiting("blocks are still decided");
   if (chain === undefined) return waiting("too few members report the validator set");
   if (chain.others > 0)
     return unsafe(
       `the chain has ${counted(chain.others, "external validator")}, whose votes the operator cannot read`,
     );
-  const top = Math.max(...members.map((each) => responseOf(each)?.height ?? 0));
   const { decidedHeight: decided = 0 } = provenOf(facts);
   if (decided > top) {
     return unsafe(
@@ -55,16 +99,35 @@ export function recoveryOf(facts: Facts): Proposal {
       "no member has a block, and the validators are not on their first claims. Continuing would begin a second history with the same genesis. Restore a backup first (docs/incidents/restore.md), or begin a new chain by deleting the network and its claims",
     );
   }
-  const behind = voters.filter((each) => responseOf(each)?.height !== top);
-  if (behind.length > 0) return waiting(`${namesOf(behind).join(", ")} must catch up first`);
-  const plan = planFor(namesOf(lost.slice(0, lacking)), {
-    top,
-    total: health.total,
-    lost: lost.length,
-  });
-  const rewound = namesOf(lost.filter(usesSigner)).join(", ");
-  const risk = `The signers of ${rewound} are rewound, so they no longer refuse heights that they have signed before.`;
-  return rewound === "" ? plan : { ...plan, risks: [...plan.risks, risk] };
+  return undefined;
+}
+
+/** Why the validator could not sign the next block, even with a sign state. */
+function whyUnfit(facts: Facts, subject: MemberFacts, top: number): string | undefined {
+  const { name } = subject.member;
+  if (responseOf(facts, subject)?.height !== top)
+    return `no peer keeps the next block that ${name} needs. Run a Restore task for ${name} first`;
+  if (subject.isKeyCurrent === false) return `the chain expects another key for ${name}`;
+  if (!lacksSigner(subject)) return undefined;
+  return signerTrouble(facts, name, subject) ?? `the signer of ${name} is not ready`;
+}
+
+/** Chooses `count` validators that can sign once they are released. */
+function releasing(facts: Facts, census: Census, count: number): Proposal {
+  const { top, voters, lost } = census;
+  const behind = voters.filter((each) => responseOf(facts, each)?.height !== top);
+  const syncing = behind.filter((each) => !cannotSync(each));
+  if (syncing.length > 0) return waiting(`${namesOf(syncing).join(", ")} must catch up first`);
+  const fit = lost.filter((each) => whyUnfit(facts, each, top) === undefined);
+  // The count relies on every validator that has kept its sign state.
+  const required = [
+    ...behind.filter((each) => !lost.includes(each)),
+    ...(fit.length < count ? lost : []),
+  ];
+  const [why] = required.flatMap((each) => whyUnfit(facts, each, top) ?? []);
+  return why === undefined
+    ? planFor(namesOf(fit.slice(0, count)), census, healthOf(facts).total)
+    : waiting(why);
 }
 
 /** A copied genesis that was not awaited names no first claims, so this task is the only way to start its chain. */
@@ -75,19 +138,31 @@ const hasNeverRun = ({ genesis, network }: Facts, lost: readonly MemberFacts[]):
 
 function planFor(
   members: string[],
-  { top, total, lost }: Readonly<Record<"top" | "total" | "lost", number>>,
+  { top, absent, voters, lost }: Census,
+  total: number,
 ): Omit<TaskPlan, "genesisHash"> {
   const names = members.join(", ");
   const next = top + 1;
-  const fork =
-    members.length <= toleratedFaults(total)
-      ? `If all validators are honest, no other block ${next} can be decided than one that was: every quorum needs a validator that has kept its votes.`
-      : `Blocks from ${next} on may have been decided and lost. They would be decided anew, with other payments, and a node outside that has the old ones would halt. Ask such nodes for their height first.`;
+  const rewound = namesOf(lost.filter(usesSigner)).join(", ");
+  const isTolerated = members.length <= toleratedFaults(total);
+  // Otherwise a block that only an absent member has could be replaced.
+  const reads = isTolerated ? [] : namesOf(absent.filter(hasData));
+  const who =
+    absent.length === 0
+      ? "All members answer"
+      : `${named(namesOf(absent), "has", "have")} no key or no data. All other members answer`;
+  const fork = isTolerated
+    ? `If all validators are honest, no other block ${next} can be decided than one that was: every quorum needs a validator that has kept its votes.`
+    : `Blocks from ${next} on may have been decided and lost. They would be decided anew, with other payments, and a node outside that has the old ones would halt. Ask such nodes for their height first.`;
   return {
     members,
     signedUpTo: top,
+    ...(reads.length > 0 && { reads }),
     steps: [
-      `${shareOf(lost, total, "validator", ["has lost its sign state", "have lost their sign states"])}. All members answer, and the newest block is ${top}.`,
+      `${shareOf(lost.length, total, "validator", ["has lost its sign state", "have lost their sign states"])}. ${who}, and the newest block is ${top}.`,
+      ...(reads.length === 0
+        ? []
+        : [`Read the claims of ${reads.join(", ")}, and refuse if one has a later block.`]),
       `Stop ${names}.`,
       `Give each your word that its key has signed nothing that counts above height ${top}.`,
       `Start ${names}. Any other validator without its sign state waits ten blocks, as usual.`,
@@ -95,12 +170,17 @@ function planFor(
     risks: [
       `The keys of ${names} may have voted at height ${next} before the loss. One that votes otherwise now is ejected for good, and loses a part of its bond.`,
       fork,
-      ...(lost === total
+      ...(lost.length === voters.length
         ? [
             `If block ${top} is from a backup and the chain went on, do not approve this plan: use a task with a successor (docs/incidents/restore.md).`,
           ]
         : []),
       "If an old pod of these validators still runs on a worker that is cut off, its key signs twice. Make sure that the machine is off.",
+      ...(rewound === ""
+        ? []
+        : [
+            `The signers of ${rewound} are rewound, so they no longer refuse heights that they have signed before.`,
+          ]),
     ],
   };
 }

@@ -13,24 +13,27 @@ import { FRESH_MS } from "../../../plan/facts.ts";
 import { healthOf, validResponse } from "../../../plan/health/health.ts";
 import { lacksSigner, usesSigner } from "../../../plan/signers/signer-state.ts";
 import type { ActionModule, Job, Step, TaskContext, TaskInput } from "../action.ts";
-import { ended } from "../jobs.ts";
+import { claimJob, ended, runJobs } from "../jobs.ts";
 import {
   beforeWork,
+  prepared,
   type Subjects,
   starting,
   withSubjects,
   worked,
   working,
 } from "../member-steps.ts";
-import { refused } from "../states.ts";
+import { readerPod, reportOf } from "../reader-pod.ts";
+import { aborted, refused } from "../states.ts";
 import { dataMount, genesisSource, taskPod } from "../task-pod.ts";
 import { recoveryOf } from "./plan.ts";
 
 export const RECOVER_QUORUM: ActionModule = {
   read: () => Promise.resolve({}),
   plan: ({ facts }) => recoveryOf(facts),
+  prepares: (_, { reads }) => reads !== undefined,
   next: (input) => withSubjects(input, next),
-  pod,
+  pod: (context, job) => (job.isCheck ? readerPod : initPod)(context, job),
   beforePod: rewindSigners,
 };
 
@@ -40,12 +43,37 @@ function next(input: TaskInput, subjects: Subjects): Step {
   const { height = 0 } = healthOf(input.facts);
   if (height > signedUpTo)
     return ended(input, refused(`a member has block ${height} now, so the plan is outdated`));
+  if (input.task.status.step === "Preparing") return readingAbsent(input) ?? prepared(subjects[0]);
   const result = `${members.join(", ")} may sign above height ${signedUpTo}`;
   return beforeWork(input, subjects) ?? working(input, subjects) ?? worked(result);
 }
 
+/** Undefined once the claims of the validators that cannot start have shown no later block. */
+function readingAbsent(input: TaskInput): Step | undefined {
+  const { facts, task, plan } = input;
+  const jobs = facts.members
+    .filter(({ member }) => plan.reads?.includes(member.name))
+    .map((subject) => ({ ...claimJob(task, subject), isCheck: true }));
+  const unreadable = (cause: string, { subject: { member } }: Job): Step =>
+    aborted(
+      `${cause}. The claim of ${member.name} may have later blocks. To give them up, delete that claim and the pod of ${member.name}, and create this task again`,
+    );
+  const step = runJobs(input, "ReadClaim", jobs, unreadable);
+  if (step !== undefined) return step;
+  for (const job of jobs) {
+    const height = reportOf(facts, job.name)?.height;
+    const { name } = job.subject.member;
+    if (height === undefined) return unreadable(`pod ${job.name} has reported no block`, job);
+    if (height > (plan.signedUpTo ?? 0))
+      return aborted(
+        `only the claim of ${name} has block ${height}. Run a Snapshot task for ${name}, restore another member from that backup, and create this task again`,
+      );
+  }
+  return undefined;
+}
+
 /** No other pod of a task mounts a key. For a validator with a signer, a reference stands in for the key. */
-function pod(context: TaskContext, job: Job): Manifest {
+function initPod(context: TaskContext, job: Job): Manifest {
   const { network, view, task } = context;
   const { member } = job.subject;
   const { config, keyReference } = view.workloads.get(member.name) ?? {};
@@ -69,12 +97,17 @@ function pod(context: TaskContext, job: Job): Manifest {
  */
 async function rewindSigners(
   { options, view, task }: TaskContext,
-  { subject }: Job,
+  { subject, isCheck }: Job,
 ): Promise<void> {
   const { key, facts, workloads } = view;
   const { plan } = task.status;
   const stopped = subject.member.name;
-  if (plan?.signedUpTo === undefined || workloads.get(stopped)?.keyReference === undefined) return;
+  if (
+    isCheck ||
+    plan?.signedUpTo === undefined ||
+    workloads.get(stopped)?.keyReference === undefined
+  )
+    return;
   const { genesisHash, signedUpTo, members } = plan;
   const others = facts.members
     .filter(

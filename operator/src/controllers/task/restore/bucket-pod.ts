@@ -1,7 +1,9 @@
 /** The pod that checks a backup in the bucket, or copies it to a member's claim. It mounts no key. */
 
+import type { StoredBackup } from "../../../api/backup-spec.ts";
 import type { Manifest } from "../../../api/manifest.ts";
-import type { TimeCoinTask } from "../../../api/task.ts";
+import type { TimeCoinNetwork } from "../../../api/network.ts";
+import type { TaskSpec, TimeCoinTask } from "../../../api/task.ts";
 import { type BucketAccess, bucketArgs, credentialsMount } from "../../../desired/backup/bucket.ts";
 import { BUCKET_LABEL } from "../../../desired/labels.ts";
 import { templateOf } from "../../../desired/member/member-template.ts";
@@ -15,14 +17,25 @@ import { copyPlacement } from "./copy-placement.ts";
 import { publicKeyOf } from "./restore.ts";
 
 /**
- * The copy must end with the block that was checked. The check of one member's backup takes the hash from the network's
+ * The copy must end with the block that was checked. The check of a known backup takes the hash from the network's
  * status, which whoever can write to the bucket cannot change.
  */
 function choiceOf({ network }: Facts, { spec, status }: TimeCoinTask) {
   if (status.backup !== undefined) return status.backup;
-  const last = spec.member === undefined ? undefined : network.status.backup?.last;
+  const last = ownBackupOf(network, spec);
   const id = spec.backupId ?? last?.id;
   return { id, hash: spec.lastHash ?? (id === last?.id ? last?.hash : undefined) };
+}
+
+/** The newest backup in the task's bucket that the status knows. The bucket's own newest may be a partner's. */
+function ownBackupOf(
+  { spec, status }: TimeCoinNetwork,
+  { member }: TaskSpec,
+): StoredBackup | undefined {
+  if (spec.restore?.bucket !== undefined)
+    return member === undefined ? undefined : status.backup?.last;
+  const isRestored = spec.restore !== undefined && status.restore?.hasData === true;
+  return status.backup?.last ?? (isRestored ? status.restore?.backup : undefined);
 }
 
 /** The claim of a member that prunes may be too small for all blocks. But some member must keep them. */

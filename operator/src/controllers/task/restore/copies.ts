@@ -5,10 +5,11 @@ import { z } from "zod";
 import type { TaskSpec } from "../../../api/task.ts";
 import { discardAdvice, discardsOldBlocks } from "../../../desired/storage/retention.ts";
 import { resultOrNothing } from "../../../observe/membership/validator-list.ts";
-import { type Facts, type MemberFacts, STALE_MS } from "../../../plan/facts.ts";
+import { cannotSync, type Facts, type MemberFacts, STALE_MS } from "../../../plan/facts.ts";
 import { healthOf, validResponse } from "../../../plan/health/health.ts";
 import { provenOf } from "../../../plan/health/trusted-block.ts";
 import { othersOf } from "../../../plan/keys/external-validators.ts";
+import { isReportedHalted } from "../../../plan/permits/tasks.ts";
 import { guardsOldBlocks, lacksOldBlocks, mayBeLastCopy } from "../../../plan/storage/copies.ts";
 import type { TaskContext } from "../action.ts";
 
@@ -40,12 +41,19 @@ export function copiesBeside(
   const isLast = mayBeLastCopy(facts, subject);
   const copies = isLast ? 0 : isPruned ? current : whole;
   if (source === "Backup" || source === "Bucket") return { copies, fault: undefined };
-  if (isLast) {
+  // No other source may be left for a member that cannot sync. Its old blocks are set aside, and not deleted.
+  if (isLast && !cannotSync(subject)) {
     const fault = `${name} may have the last copy of the old blocks. Let another archive sync, or restore ${name} from a backup. ${discardAdvice(spec)}`;
     return { copies, fault };
   }
-  // The partners have the chain. Too few copies are known, so the member's own is set aside and not deleted.
-  if (spec.consortium !== undefined && othersOf(facts) > 0) return { copies, fault: undefined };
+  // The external validators have the chain. Too few copies are known, so the member's own is set aside and not deleted.
+  if (othersOf(facts) > 0) return { copies, fault: undefined };
+  // The last member of a halted chain may have no peer, and a node without peers may not be ready.
+  const serves = (each: MemberFacts): boolean =>
+    each !== subject &&
+    (validResponse(facts, each, STALE_MS)?.height ?? 0) > 0 &&
+    (source === "PeerSnapshot" || !lacksOldBlocks(facts, each));
+  if (isReportedHalted(facts) && facts.members.some(serves)) return { copies, fault: undefined };
   if (isPruned && source === "PeerSnapshot") {
     const fault = `no other member is ready and has the newest blocks. Start one, or restore ${name} from a backup`;
     return { copies, fault: current === 0 ? fault : undefined };

@@ -15,6 +15,7 @@ import {
 import { DISK_GUIDE, hasFullDisk } from "../../../plan/health/failing.ts";
 import { healthOf, quorateState, validResponse } from "../../../plan/health/health.ts";
 import { toleratedFaults } from "../../../plan/health/quorum.ts";
+import { trustedBlocksOf } from "../../../plan/health/trusted-block.ts";
 import { mayHaveBlocks } from "../../../plan/permits/tasks.ts";
 import type { Proposal } from "../action.ts";
 import { backupFault, type ClaimFindings } from "../backup-claim.ts";
@@ -40,8 +41,10 @@ export function restoreOf(input: MemberInput<RestoreFindings>): Proposal {
   const { copies, fault } = copiesBeside(facts, spec, findings, subject);
   if (findings.backup === "Missing") return waiting(`claim ${backup?.claimName} does not exist`);
   if (fault !== undefined) return unsafe(fault);
-  if (source === "PeerSnapshot" && facts.network.status.chain?.trustedBlock === undefined)
-    return waiting("too few validators agree on a recent block");
+  if (source === "PeerSnapshot" && !hasTrustedBlock(facts))
+    return waiting(
+      `too few validators agree on a recent block. If that lasts, ${facts.network.spec.consortium === undefined ? "restore from another source" : "set spec.consortium.trustedBlock"}`,
+    );
   const health = healthOf(facts);
   // Enough that at least one of them is honest.
   const needed = toleratedFaults(health.total) + 1;
@@ -66,6 +69,9 @@ export function restoreOf(input: MemberInput<RestoreFindings>): Proposal {
   };
   return { members: [name], ...fields, ...restoreText(input, fields) };
 }
+
+const hasTrustedBlock = ({ network, genesis }: Facts): boolean =>
+  genesis.state === "Present" && trustedBlocksOf(network, genesis.genesis.hash).length > 0;
 
 /** If no other validator has data, those without a claim get an empty one, so that one task restores them all. */
 function claimsToCreate({ members }: Facts, subject: MemberFacts): string[] {

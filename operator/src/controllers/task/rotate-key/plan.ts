@@ -12,6 +12,7 @@ import {
   isValidator,
   type MemberFacts,
 } from "../../../plan/facts.ts";
+import { isKeyLost } from "../../../plan/keys/lost-keys.ts";
 import type { ListedValidator } from "../../../plan/membership/members.ts";
 import type { Proposal } from "../action.ts";
 import type { MemberInput } from "../member-plan.ts";
@@ -35,6 +36,8 @@ export function rotationOf({ facts, findings, subject }: MemberInput<RotationFin
   const { member, chainState, identity } = subject;
   const { name } = member;
   if (!isValidator(subject)) return refused(`${name} is a full node, and has no validator key`);
+  if (isKeyLost(facts, subject))
+    return refused(`the key of ${name} is lost, and only that key can sign its change`);
   if (chainState === "Unknown") return waiting("too few members report the validator set");
   if (chainState !== "Voting") return refused(`${name} does not vote, or is leaving`);
   if (listed === undefined || identity.state !== "Present")

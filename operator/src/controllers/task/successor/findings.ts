@@ -1,7 +1,7 @@
 /** Reads what a task that ends a chain needs: the names that it will use, and the output of its pods. */
 
 import { LastStateOutputSchema } from "@timecoin/protocol/genesis/last-state";
-import { genesisName, lastStateName, workloadName } from "../../../desired/names.ts";
+import { genesisName, lastStateName } from "../../../desired/names.ts";
 import { CONTAINER_NAME } from "../../../desired/task/one-shot-pod.ts";
 import { KubeError } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
@@ -32,21 +32,15 @@ export async function beforeEnd(
 }
 
 export async function duringEnd({ options, view, task }: TaskContext): Promise<SuccessorFindings> {
-  const { facts, live } = view;
-  const { name: network, namespace, lastBlock } = facts.network;
-  const scaledUp = facts.members
-    .map(({ member }) => member.name)
-    .filter((name) => {
-      const statefulSet = live.statefulSets.get(workloadName(network, name));
-      return statefulSet !== undefined && statefulSet.spec?.["replicas"] !== 0;
-    });
+  const { facts } = view;
+  const { namespace, lastBlock } = facts.network;
   const newest = newestOf(facts, reportsOf(facts, task) ?? []);
-  if (newest === undefined || lastBlock !== undefined) return { scaledUp };
+  if (newest === undefined || lastBlock !== undefined) return {};
   try {
     const log = await options.http.jsonLog({ namespace, name: newest.pod }, CONTAINER_NAME);
-    return { scaledUp, output: LastStateOutputSchema.safeParse(log).data };
+    return { output: LastStateOutputSchema.safeParse(log).data };
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
-    return { scaledUp, outputFault: error.message };
+    return { outputFault: error.message };
   }
 }

@@ -1,22 +1,16 @@
 /** Chooses the claim whose last state a successor starts from, by the reports of a task's pods. Pure. */
 
-import {
-  type LastBlockReport,
-  LastBlockReportSchema,
-  type LastStateOutput,
-} from "@timecoin/protocol/genesis/last-state";
+import type { LastBlockReport, LastStateOutput } from "@timecoin/protocol/genesis/last-state";
 import type { TimeCoinTask } from "../../../api/task.ts";
 import { type Facts, isValidator } from "../../../plan/facts.ts";
 import { toleratedFaults } from "../../../plan/health/quorum.ts";
-import { jobName, resultOf } from "../jobs.ts";
+import { jobName } from "../jobs.ts";
+import { reportOf } from "../reader-pod.ts";
 
 export interface ClaimReport extends LastBlockReport {
   readonly member: string;
   readonly pod: string;
 }
-
-export const reportOf = (facts: Facts, pod: string): LastBlockReport | undefined =>
-  resultOf(facts, pod, LastBlockReportSchema);
 
 /** The highest first. Undefined until every claim of the plan has been read. */
 export function reportsOf(facts: Facts, task: TimeCoinTask): ClaimReport[] | undefined {

@@ -23,8 +23,6 @@ export interface SuccessorFindings {
   readonly taken?: string | undefined;
   /** The treasury's Secret, if it holds a key. */
   readonly treasury?: string | undefined;
-  /** The members whose StatefulSets ask for a pod. */
-  readonly scaledUp?: readonly string[];
   /** What the pod on the newest claim has printed, or why that cannot be read. */
   readonly output?: LastStateOutput | undefined;
   readonly outputFault?: string;

@@ -13,16 +13,13 @@ import {
   successorSpec,
 } from "../../../desired/backup/last-state.ts";
 import { genesisPlanOf } from "../../../desired/keys/genesis-config-map.ts";
-import { DATA_FOLDER, GENESIS_FILE } from "../../../desired/member/paths.ts";
-import { lastStateName, workloadName } from "../../../desired/names.ts";
-import { configMount, REPORT_FILE } from "../../../desired/task/one-shot-pod.ts";
+import { lastStateName } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { whyNoGenesis } from "../../../observe/backup/last-state.ts";
 import type { MemberFacts } from "../../../plan/facts.ts";
 import { provenOf } from "../../../plan/health/trusted-block.ts";
-import { subjectsOf, whyNotEnd } from "../../../plan/permits/tasks.ts";
+import { subjectsOf } from "../../../plan/permits/tasks.ts";
 import { createOnce } from "../../shared/bucket-objects.ts";
-import { wouldLoseClaim } from "../../shared/guards.ts";
 import {
   type ActionModule,
   acting,
@@ -32,20 +29,12 @@ import {
   type TaskInput,
 } from "../action.ts";
 import { checkJob, claimJob, ended, runJobs } from "../jobs.ts";
-import { stoppingPod } from "../member-steps.ts";
+import { isScaledUp, scalingDown, whyUp } from "../member-steps.ts";
+import { readerPod, reportOf } from "../reader-pod.ts";
 import { aborted, failed, refused, running } from "../states.ts";
-import { dataMount, genesisSource, specImage, taskPod } from "../task-pod.ts";
 import { beforeEnd, duringEnd } from "./findings.ts";
-import {
-  type ClaimReport,
-  contradictionOf,
-  newestOf,
-  reportOf,
-  reportsOf,
-} from "./newest-claim.ts";
+import { type ClaimReport, contradictionOf, newestOf, reportsOf } from "./newest-claim.ts";
 import { lostBlocks, NO_BLOCKS, type SuccessorFindings, successorOf } from "./plan.ts";
-
-const WORK_FOLDER = "/work";
 
 export const successorModule = (asked: SuccessorSpec): ActionModule<SuccessorFindings> => ({
   read: (context) =>
@@ -58,7 +47,7 @@ export const successorModule = (asked: SuccessorSpec): ActionModule<SuccessorFin
     const planned = input.plan.successor;
     return planned ? next({ ...input, asked, planned }) : refused("status.plan has no successor");
   },
-  pod,
+  pod: readerPod,
 });
 
 interface Input extends TaskInput<SuccessorFindings> {
@@ -83,7 +72,7 @@ function next(input: Input): Step {
     return aborted("a member was added or removed, so the plan is outdated");
   const read = subjects.filter(({ member }) => planned.reads.includes(member.name));
   if (task.status.step === "Preparing") return counting(input, read);
-  const stop = stopping(input, subjects);
+  const stop = stoppingAll(input, subjects);
   if (stop !== undefined) return stop;
   if (task.status.step === "Stopping") return running("the claims are read", { step: "Working" });
   const reports = reportsOf(facts, task);
@@ -114,29 +103,16 @@ function whyTooMany({ facts, asked, planned }: Input, owners: number): string | 
 }
 
 /** Undefined once no member has a pod or can get one. */
-function stopping({ facts, findings }: Input, subjects: readonly MemberFacts[]): Step | undefined {
-  const isHeld = ({ member }: MemberFacts) => isHeldByTask(facts.network, member.name);
-  const isScaledUp = ({ member }: MemberFacts) => findings.scaledUp?.includes(member.name) === true;
-  // The network cannot build the StatefulSet of a member whose key is lost, so it cannot scale it down either.
-  const subject = subjects.find(
+function stoppingAll(input: Input, subjects: readonly MemberFacts[]): Step | undefined {
+  const { facts } = input;
+  const up = subjects.filter(
     (each) =>
-      each.wanted === undefined &&
-      isHeld(each) &&
-      isScaledUp(each) &&
-      whyNotEnd(facts, each) === undefined,
-  );
-  if (subject !== undefined)
-    return acting(`${subject.member.name} stops`, "ScaleDown", scaleDown, subject.member.name);
-  const up = subjects.find(
-    (each) =>
-      !isHeld(each) ||
+      !isHeldByTask(facts.network, each.member.name) ||
       isScaledUp(each) ||
       each.workload?.observed === false ||
       each.pod !== undefined,
   );
-  if (up === undefined) return undefined;
-  if (up.pod?.deleting === true) return running(stoppingPod(up.pod));
-  return running(whyNotEnd(facts, up) ?? `${up.member.name} stops`);
+  return up[0] && (scalingDown(input, up) ?? running(whyUp(input, up[0])));
 }
 
 function reading(input: Input, read: readonly MemberFacts[]): Step {
@@ -187,33 +163,4 @@ function recording(input: Input, reports: readonly ClaimReport[]): Step {
 async function endChain({ options }: TaskContext, record: Manifest): Promise<string | undefined> {
   const isCreated = await createOnce(options, KINDS.ConfigMap, record);
   return isCreated ? `ended the chain: created ConfigMap ${record.metadata.name}` : undefined;
-}
-
-async function scaleDown(
-  { options, view }: TaskContext,
-  member: string,
-): Promise<string | undefined> {
-  if (await wouldLoseClaim(options, view, member)) return undefined;
-  const { name: network, namespace } = view.facts.network;
-  const ref = { kind: KINDS.StatefulSet, namespace, name: workloadName(network, member) };
-  await options.http.mergePatch(ref, { spec: { replicas: 0 } });
-  return `stopped ${member}, whose key is lost`;
-}
-
-/** Reads the last state from a claim that it mounts read-only, and needs no key. */
-function pod(context: TaskContext, job: Job): Manifest {
-  // A volume is attached to one worker at a time.
-  const nodeName = job.isCheck ? (job.subject.pod?.nodeName ?? "") : "";
-  const files = ["--genesis-file", GENESIS_FILE, "--report-file", REPORT_FILE];
-  return taskPod(context, job, {
-    isBound: false,
-    image: specImage(context),
-    args: ["chain", "last-state", "--data-dir", DATA_FOLDER, "--work-dir", WORK_FOLDER, ...files],
-    mounts: [
-      configMount(genesisSource(context)),
-      { ...dataMount(context, job), ...(job.isCheck && { name: "running-data" }), readOnly: true },
-      { name: "work", mountPath: WORK_FOLDER, source: { emptyDir: {} } },
-    ],
-    spec: nodeName === "" ? {} : { nodeName },
-  });
 }
