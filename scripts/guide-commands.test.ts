@@ -26,6 +26,8 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "guides/kubernetes/drain.md: Signers":
     "it needs several workers; operator/src/controllers/network/signers/signers.test.ts evicts a signer on the fake API server",
   "start/install.md: Install": SETS_VARIABLES,
+  "incidents/lost-key.md: Steps":
+    "operator/src/controllers/network/keys/lost-keys.test.ts makes these changes on the fake API server",
   "incidents/recovery.md: Recovery": SETS_VARIABLES,
   "incidents/restore.md: Restore into a new cluster": SETS_VARIABLES,
   "guides/production/vault.md: Log in with service accounts":

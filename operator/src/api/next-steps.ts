@@ -120,6 +120,19 @@ export const NEXT_STEPS = {
     guide: "incidents/recovery.md#the-genesis",
     text: (_, { member }) => `copy the genesis from the pod of ${member}`,
   },
+  DeleteGenesis: {
+    meaning:
+      "Keep a copy of the ConfigMap `object`, and delete it. The status then names the next step.",
+    guide: "incidents/recovery.md#the-genesis",
+    text: (_, { object }) =>
+      `keep a copy of ConfigMap ${object}, and delete it, so that the right genesis can be restored`,
+  },
+  RequestRestore: {
+    meaning: "Set `spec.restore`, which takes the genesis and the blocks from the bucket.",
+    guide: "incidents/restore.md#restore-from-a-bucket",
+    text: (network) =>
+      `restore the chain from its bucket with ${plugin(network, `restore ${network.name}`)}`,
+  },
   BeginAgain: {
     meaning:
       "Give up all balances. Remove `spec.expectedGenesisHash`, and annotate the network with `timecoin.dev/begin-again` set to `value`.",

@@ -14,6 +14,7 @@ import { hasFullDisk, repairOf, takesPart, whatFails } from "../plan/health/fail
 import { hasNoPeers } from "../plan/health/no-peers.ts";
 import { lostQuorumAdvice } from "../plan/health/repairs.ts";
 import { othersOf } from "../plan/keys/external-validators.ts";
+import { isKeyLost, stepsIfKeyIsLost } from "../plan/keys/lost-keys.ts";
 import { lacksSigner, signerTrouble } from "../plan/signers/signer-state.ts";
 import type { Assessment } from "./conditions.ts";
 import type { ProgressClock } from "./progress-clock.ts";
@@ -106,6 +107,7 @@ const failingOf = (facts: Facts, { health }: Assessment): readonly MemberFacts[]
     (each) =>
       each.workload !== undefined &&
       !isStopped(facts, each) &&
+      !isKeyLost(facts, each) &&
       (!takesPart(health, each) || each.response?.lowestPeerBlock !== undefined),
   );
 
@@ -141,6 +143,7 @@ function otherCause(facts: Facts, assessment: Assessment): Advice {
     return advice(
       [whatFails(facts, suspect), suspect.response?.joining ?? []].flat().join(": "),
       nextStep(network, "Investigate", { member: suspect.member.name }),
+      ...stepsIfKeyIsLost(facts, suspect),
     );
   const needsPartners = othersOf(facts) > 0 && Quorate.status !== "True";
   return advice(state, nextStep(network, needsPartners ? "AskPartners" : "Investigate"));
@@ -154,5 +157,9 @@ function diskOrSigner(facts: Facts, subject: MemberFacts): Advice | undefined {
   const trouble = lacksSigner(subject) ? signerTrouble(facts, member, subject) : undefined;
   return trouble === undefined
     ? undefined
-    : advice(trouble, nextStep(facts.network, "RepairSigner", { member }));
+    : advice(
+        trouble,
+        nextStep(facts.network, "RepairSigner", { member }),
+        ...stepsIfKeyIsLost(facts, subject),
+      );
 }

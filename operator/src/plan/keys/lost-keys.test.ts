@@ -51,7 +51,7 @@ it("the advised rules keep what spec.rules has, except a height", () => {
   expect(step?.value).toBe('{"version":2,"parameters":{"dust":"0.1","maxSilentBlocks":100}}');
 });
 
-it("a user who restores is not told to begin again", () => {
+it("a user who restores is not advised to begin again", () => {
   const facts = withMembers(healthyFacts(), (each) => ({ ...each, claim: undefined }));
   const spec = { ...facts.network.spec, restore: { requestedAt: "2026-11-22T09:00:00Z" } };
   const lastStep = (each: Facts) => assessed(each).conditions.Accepted.nextSteps?.at(-1)?.action;

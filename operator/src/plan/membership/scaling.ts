@@ -103,7 +103,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     refused = NOT_REFUSED,
     needsFreshResponses = false,
   } = unlessManual(facts, unlessAtRisk(facts, keepingOne(validators, gap, next)));
-  const voting = validators.filter(isVoter).length;
+  const voting = validators.filter((each) => isVoter(each) && !isKeyLost(facts, each)).length;
   const isLeaving = validators.some(({ chainState }) => chainState === "Leaving");
   return {
     step,

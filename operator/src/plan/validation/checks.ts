@@ -11,6 +11,7 @@ import { claimName, genesisName, keysName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
 import { stepsForLostClaims } from "../health/repairs.ts";
 import {
+  awaitsRestoredGenesis,
   claimsWithoutGenesis,
   isGenesisRestorable,
   lostMembers,
@@ -62,6 +63,7 @@ function genesisReadable({ genesis, network }: Facts): ConditionState | undefine
     "GenesisMismatch",
     `ConfigMap ${name} cannot serve as the genesis of this chain: ${genesis.reason}`,
     nextStep(network, "CorrectSpec"),
+    nextStep(network, "DeleteGenesis", { object: name }),
   );
 }
 
@@ -70,11 +72,14 @@ function genesisPresent(facts: Facts): ConditionState | undefined {
   const trace = whyGenesisIsNeeded(facts);
   if (trace === undefined) return undefined;
   const member = members.find(({ pod }) => pod?.running === true)?.member.name;
+  const { backup, restore } = network.spec;
+  const canRestore = backup !== undefined && restore === undefined && awaitsRestoredGenesis(facts);
   return refused(
     "GenesisMismatch",
     `${trace}, and ConfigMap ${genesisName(network.name)} with its genesis is missing`,
     nextStep(network, "RestoreKeys"),
     ...(member === undefined ? [] : [nextStep(network, "CopyGenesis", { member })]),
+    ...(canRestore ? [nextStep(network, "RequestRestore")] : []),
     ...stepsToBeginAgain(facts),
   );
 }
