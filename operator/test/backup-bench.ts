@@ -115,6 +115,12 @@ export class BackupBench {
       .filter(({ metadata }) => !metadata.ownerReferences);
   }
 
+  restoreKey({ metadata: saved, ...secret }: KubeObject): Promise<void> {
+    const { name = "", namespace = "", labels = {}, annotations = {} } = saved;
+    const metadata = { name, namespace, labels, annotations };
+    return this.bench.createForeign("Secret", { ...secret, metadata });
+  }
+
   /** A new cluster has only the keys and this manifest. Its members will have the backup's blocks, and no sign states. */
   async applyInNewCluster(keys: readonly KubeObject[], spec: Spec): Promise<void> {
     const { bench, bucket } = this;
@@ -123,12 +129,9 @@ export class BackupBench {
         const row = bench.fake.table.row(KINDS[kind], metadata.namespace, metadata.name ?? "");
         if (row !== undefined) bench.fake.table.remove(row);
       }
-    for (const { metadata, ...secret } of keys) {
-      const { name = "", namespace = "", labels = {}, annotations = {} } = metadata;
-      await bench.createForeign("Secret", {
-        ...secret,
-        metadata: { name, namespace, labels, annotations },
-      });
+    for (const secret of keys) {
+      await this.restoreKey(secret);
+      const { name = "" } = secret.metadata;
       if (!name.endsWith("-keys")) continue;
       const pod = name.replace(/-keys$/, "-0");
       if (name.includes("-val-")) bench.cluster.lostStates.add(pod);

@@ -21,6 +21,7 @@ export const GENESIS_HASH = "9f".repeat(32);
 
 export interface NetworkFields {
   readonly name?: string;
+  readonly uid?: string;
   readonly spec?: Partial<NetworkSpecInput>;
   readonly status?: NetworkStatus;
 }
@@ -39,7 +40,7 @@ export function networkObject(fields: NetworkFields = {}) {
     metadata: {
       name: fields.name ?? "demo",
       namespace: "chain",
-      uid: "00000000-0000-4000-8000-000000000001",
+      uid: fields.uid ?? "00000000-0000-4000-8000-000000000001",
       resourceVersion: "1",
       generation: 1,
       creationTimestamp: "2026-11-22T09:00:00Z",

@@ -1,4 +1,5 @@
 /** A party with its own API server and operator, whose network `demo` founds a chain through the plugin. */
+import { randomUUID } from "node:crypto";
 import { type PartyEntry, parsePartyEntry } from "@timecoin/protocol/consortium/party-entry";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import type { NetworkSpecInput } from "../src/api/network-spec.ts";
@@ -37,7 +38,7 @@ export class Founder {
   }
 
   async apply(awaited: object = {}, more: Partial<NetworkSpecInput> = {}): Promise<void> {
-    this.bench.applyNetwork({ spec: this.spec(awaited, more) });
+    this.bench.applyNetwork({ uid: randomUUID(), spec: this.spec(awaited, more) });
     await this.bench.converge();
   }
 

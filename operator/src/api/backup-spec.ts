@@ -198,7 +198,7 @@ export const RestoreStatusSchema = z
 export type RestoreStatus = NonNullable<z.output<typeof RestoreStatusSchema>>;
 
 /** Whether the network waits for a restore from its bucket, or is in the middle of one. */
-export const isRestoreOpen = (
-  status: RestoreStatus | undefined,
-): status is RestoreStatus & { state: "Restoring" | "AwaitingStatement" | "RestoreFailed" } =>
+export const isRestoreOpen = <Status extends RestoreStatus>(
+  status: Status | undefined,
+): status is Status & { state: "Restoring" | "AwaitingStatement" | "RestoreFailed" } =>
   status !== undefined && status.state !== "Restored" && status.state !== "NotNeeded";

@@ -30,7 +30,7 @@ import { credibleHeight, healthOf, validResponse } from "../health/health.ts";
 import { needsLightClient, provenOf } from "../health/trusted-block.ts";
 import { findsNoData } from "../keys/custody.ts";
 import { isShared, othersOf } from "../keys/external-validators.ts";
-import { allowsRepairs, lacksKey } from "../keys/lost-keys.ts";
+import { allowsRepairs, hasQuorumOfKeys } from "../keys/lost-keys.ts";
 import { originOf } from "./choice.ts";
 import {
   type BucketPodFacts,
@@ -337,13 +337,8 @@ function continuing(input: RestoreInput, backup: StoredBackup): RestoreStep {
       facts,
       `${filled}, and need the later blocks from the external validators`,
     );
-  const keys = facts.members.filter((each) => isVoter(each) && !lacksKey(facts, each)).length;
-  const { needed } = healthOf(facts);
-  if (keys < needed)
-    return awaitingNetwork(
-      facts,
-      `${filled}, but only ${keys} of the ${needed} keys that a quorum needs`,
-    );
+  if (!hasQuorumOfKeys(facts))
+    return awaitingNetwork(facts, `${filled}, but too few validators have their keys for a quorum`);
   if (request.statement === STATEMENT) return recovering(input, backup);
   const fault = adviceOf(
     facts,

@@ -91,6 +91,23 @@ it("brings back a network that has grown, and never deletes the backups that it 
   expect([bucket.stored.length, bucket.stored[0]]).toEqual([3, origin]);
 });
 
+it("fills the claims without any key, and continues the chain and its backups once a quorum of keys is back", async () => {
+  const { bench, bucket } = world;
+  await backUp();
+  await applyInNewCluster(request());
+  const lost = keys.filter(({ metadata }) => metadata.name?.startsWith("demo-val-"));
+  for (const { metadata } of lost) bench.remove("Secret", metadata.name ?? "");
+  await world.until(() => world.state("Ready").includes("too few validators have their keys"));
+  await world.until(() => world.status().task === undefined);
+  expect(world.nextActions()).toEqual(["RestoreKeys", "StartSuccessor"]);
+  expect(bucket.runs.filter(([, command]) => command === "restore")).toHaveLength(4);
+
+  for (const secret of lost.slice(1)) await world.restoreKey(secret);
+  await world.reach("Verified");
+  await world.until(() => world.status().task === undefined);
+  expect([isRestored(), world.nextActions()]).toEqual([true, ["RestoreKeys", "DeclareKeyLost"]]);
+});
+
 it("counts a statement once: wherever the operator dies, if it is applied again, and in a second cluster", async () => {
   const { bench, bucket } = world;
   await backUp();
