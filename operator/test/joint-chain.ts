@@ -47,12 +47,18 @@ export function signWith(bench: OperatorBench, numbers: readonly number[]): void
 
 /** Pays from the allocation of the genesis. */
 export const payTo = (bench: OperatorBench, to: string, time: bigint): Promise<void> =>
-  send(bench, { to, amount: time * 100_000_000n });
+  send(chainOf(bench), { to, amount: time * 100_000_000n });
 
 /** A founder approves a change of the rules. */
-export function approveAs(bench: OperatorBench, number: number, change: RuleChange): Promise<void> {
+export const approveAs = (
+  bench: OperatorBench,
+  number: number,
+  change: RuleChange,
+): Promise<void> => approveOn(chainOf(bench), number, change);
+
+export function approveOn(chain: FakeChain, number: number, change: RuleChange): Promise<void> {
   const validatorRequest = askToApprove(openSigningKey(seedsOf(number).validatorSeed), change);
-  return send(bench, { to: BANK_ADDRESS, amount: 100_000_000n, validatorRequest });
+  return send(chain, { to: BANK_ADDRESS, amount: 100_000_000n, validatorRequest });
 }
 
 interface Payment {
@@ -61,8 +67,8 @@ interface Payment {
   readonly validatorRequest?: ValidatorRequest;
 }
 
-async function send(bench: OperatorBench, payment: Payment): Promise<void> {
-  const client = chainOf(bench).client();
+async function send(chain: FakeChain, payment: Payment): Promise<void> {
+  const client = chain.client();
   const { hex } = await prepareTransfer({
     client,
     key: BANK,

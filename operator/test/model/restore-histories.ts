@@ -3,9 +3,9 @@
 import * as fc from "fast-check";
 import { TASK_LABEL } from "../../src/desired/labels.ts";
 import { sha256Of } from "../../src/observe/keys/genesis-reader.ts";
-import { QUORUM } from "./restore-nodes.ts";
 import { RestoreWorld, type Subset } from "./restore-world.ts";
 
+const QUORUM = 3;
 const ALL: Subset = () => true;
 const ofKinds =
   (...kinds: readonly string[]): Subset =>
@@ -99,8 +99,9 @@ const history = fc.record({
 export async function checkRestores(
   parameters: Pick<fc.Parameters, "numRuns" | "seed" | "endOnFailure">,
 ): Promise<void> {
-  const property = fc.asyncProperty(history, async ({ firstSteps, events, ...setup }) => {
-    const world = await RestoreWorld.start(setup);
+  const property = fc.asyncProperty(history, async ({ firstSteps, events, profile, isOld }) => {
+    const spec = { chain: { id: "demo-1", profile }, rules: { version: 1 } };
+    const world = await RestoreWorld.start(spec, { isOld, waitBlocks: 3 });
     try {
       await run(world, firstSteps);
       for (const [name, a, b] of events) await EVENTS[name](world, a, b);
@@ -109,10 +110,11 @@ export async function checkRestores(
       await run(world, isUnharmed ? 16 : 8);
       const { status, message } = world.bench.condition("Ready");
       if (isUnharmed && status !== "True") throw new Error(`it does not start: ${message}`);
-      if (status === "True" && world.nodes.signers.length < QUORUM)
+      const signers = world.nodes.running.filter(({ state }) => !state.isLost);
+      if (status === "True" && signers.length < QUORUM)
         throw new Error("it is Ready although no quorum can sign");
     } finally {
-      await world.bench.close();
+      await world.close();
     }
   });
   await fc.assert(property, parameters);

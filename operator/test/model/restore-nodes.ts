@@ -1,72 +1,70 @@
 /**
- * The restore model's kubelet, volumes and nodes. A pod does what its spec says, whoever created it. Each signature is
- * recorded with its volume, and a second one of a key at one height throws. These nodes lack the real ones' checks of
- * heights and certificates, so that those cannot mask a mistake of the operator.
+ * The restore model's running nodes: their votes, and their responses to the operator. Each signature is recorded with
+ * its sign state, and a second one of a key at one height throws. These nodes do not search certificates for their own
+ * signatures as the real ones do, so that this check cannot mask a mistake of the operator.
  */
 
-import { randomUUID } from "node:crypto";
-import { runInNewContext } from "node:vm";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { firstStartToken } from "@timecoin/sdk/node/first-start";
-import { CHECK_LABEL, GENESIS_HASH_ANNOTATION } from "../../src/desired/labels.ts";
-import { KINDS } from "../../src/kube/kinds.ts";
-import type { JsonObject, KubeObject } from "../../src/kube/types.ts";
+import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import type { NodeProbe } from "../../src/observe/health/collector.ts";
 import type { NodeResponse, ProbeTarget } from "../../src/observe/health/node-probe.ts";
-import { fileIn } from "../../src/observe/keys/key-custody.ts";
-import { listIn, nodeContainerIn, objectIn, textIn } from "../../src/observe/object-facts.ts";
-import type { ObjectTable } from "../fake-apiserver/object-table.ts";
-import { FakeChain } from "../fake-chain.ts";
-import { claimNameOf, keysNameOf } from "../fake-first-starts.ts";
-import { NAMESPACE } from "../kube-harness.ts";
+import { type Block, quorumAfter, RestoreChain } from "./restore-chain.ts";
+import type { RestoreNode, SignState, Volume } from "./restore-node.ts";
 
-export const QUORUM = 3;
-/** The blocks that a validator with a lost sign state waits for. */
-const WAIT_BLOCKS = 3;
-
-export interface Volume {
-  /** By genesis hash. */
-  readonly heights: Map<string, number>;
-  /** By signer. */
-  readonly states: Map<string, "known" | "lost">;
+export interface NodesOptions {
+  /** The node image is one before 0.2.0. */
+  readonly isOld: boolean;
+  /** The blocks that a validator with a lost sign state waits for. */
+  readonly waitBlocks: number;
 }
-
-interface Process {
-  readonly pod: string;
-  readonly genesisHash: string;
-  readonly seed: Uint8Array;
-  /** A key on a chain. */
-  readonly signer: string;
-  readonly volume: Volume;
-  readonly nonce: string;
-  waited: number;
-}
-
-const ended = (exitCode: number, message = ""): JsonObject => ({
-  containerStatuses: [{ name: "timed", state: { terminated: { exitCode, message } } }],
-});
 
 export class RestoreNodes implements NodeProbe {
-  table: ObjectTable | undefined;
-  /** The image is one before 0.2.0. */
-  isOld = false;
-  /** By the UID of a claim. A claim without an entry is empty. */
-  readonly volumes = new Map<string, Volume>();
-  /** By signer: the volume that last had its sign state. */
-  readonly #latest = new Map<string, Volume>();
-  /** By signer and height: the volume that it was signed from. */
-  readonly #signed = new Map<string, Map<number, Volume>>();
-  /** By the pod's UID, which is also its address. */
-  readonly #processes = new Map<string, Process>();
-  /** By genesis hash. They only serve the list of validators. */
-  readonly #chains = new Map<string, FakeChain>();
+  /** The nodes in pods, by address. */
+  readonly own = new Map<string, RestoreNode>();
+  /** The validators that others run. */
+  readonly external: RestoreNode[] = [];
+  /** Called before a block is decided on another parent than the newest block. */
+  beforeFork: (parent: Block) => void = () => undefined;
+  readonly #options: NodesOptions;
+  /** By the text of the genesis. */
+  readonly #chains = new Map<string, RestoreChain>();
+  /** By its name, the sign state that was begun last. */
+  readonly #latest = new Map<string, SignState>();
+  /** By genesis hash and key, and then by height: the sign state that it was signed from. */
+  readonly #signed = new Map<string, Map<number, SignState>>();
+  readonly #signingKeys = new Map<string, SigningKey>();
 
-  get signers(): readonly Process[] {
-    return [...this.#processes.values()].filter((each) => !isLost(each));
+  constructor(options: NodesOptions) {
+    this.#options = options;
+  }
+
+  get running(): readonly RestoreNode[] {
+    return [...this.own.values(), ...this.external].filter((each) => each.exitCode === undefined);
+  }
+
+  chainOf(genesisText: string): RestoreChain {
+    const chain = this.#chains.get(genesisText) ?? new RestoreChain(genesisText);
+    this.#chains.set(genesisText, chain);
+    return chain;
+  }
+
+  chainWith(genesisHash: string | undefined): RestoreChain | undefined {
+    return [...this.#chains.values()].find((each) => each.genesisHash === genesisHash);
+  }
+
+  /** Lets this key sign certificates. Only the light client checks them, and it runs only beside external validators. */
+  addKey({ publicKey, seed }: Readonly<Record<"publicKey" | "seed", Uint8Array>>): string {
+    const key = toHex(publicKey);
+    if (!this.#signingKeys.has(key)) this.#signingKeys.set(key, openSigningKey(seed.slice()));
+    return key;
   }
 
   /** False for an old copy, which must never be restored (docs/reference/signing.md#limits). */
-  isCurrent(volume: Volume): boolean {
-    return [...volume.states.keys()].every((key) => (this.#latest.get(key) ?? volume) === volume);
+  isCurrent({ states }: Volume): boolean {
+    return [...states].every(([name, state]) => (this.#latest.get(name) ?? state) === state);
   }
 
   /** The owner accepts that the heights above this one are signed again. */
@@ -75,103 +73,71 @@ export class RestoreNodes implements NodeProbe {
       for (const height of heights.keys()) if (height > aboveHeight) heights.delete(height);
   }
 
-  /** Starts the pods that have all that they mount, and lets the nodes vote. */
+  /** The node's key may sign from now on. */
+  begin({ state, stateName }: RestoreNode): void {
+    state.isLost = false;
+    this.#latest.set(stateName, state);
+  }
+
+  /** The nodes sync and vote, which decides one block if they are a quorum. */
   tick(): void {
-    const pods = this.table?.all(KINDS.Pod) ?? [];
-    for (const uid of this.#processes.keys())
-      if (pods.every(({ metadata }) => metadata.uid !== uid)) this.#processes.delete(uid);
-    for (const pod of pods) {
-      const isDue = pod.status === undefined && pod.spec?.["schedulingGates"] === undefined;
-      const status = isDue ? this.#start(pod) : undefined;
-      const row = status && this.table?.row(KINDS.Pod, NAMESPACE, pod.metadata.name ?? "");
-      if (row && status) this.table?.put({ ...row, object: { ...pod, status } });
+    for (const [chain, nodes] of Map.groupBy(this.running, ({ options }) => options.chain)) {
+      for (const node of nodes) node.sync(nodes.filter((each) => each !== node));
+      const top = Math.max(...nodes.map(({ head }) => head.height));
+      for (const [head, level] of Map.groupBy(nodes, (each) => each.head))
+        if (head.height === top) this.#decide(chain, head, level);
     }
-    const byChain = Map.groupBy(this.#processes.values(), (each) => each.genesisHash);
-    for (const [genesisHash, processes] of byChain) this.#vote(genesisHash, processes);
   }
 
-  #start(pod: KubeObject): JsonObject | undefined {
-    if (pod.metadata.labels?.[CHECK_LABEL] !== undefined) return ended(0, "rules 1");
-    const process = this.#mounted(pod);
-    if (process === undefined) return undefined;
-    if (!passesInitContainers(pod)) return { phase: "Failed" };
-    const { volume, signer } = process;
-    const args = nodeContainerIn(pod.spec)?.["args"] as readonly string[];
-    if (args[0] === "init") {
-      this.#begin(process);
-      return ended(0);
+  #decide(chain: RestoreChain, parent: Block, nodes: readonly RestoreNode[]): void {
+    const signers = nodes.flatMap((node) => this.#vote(node) ?? []);
+    if (signers.length < quorumAfter(parent)) return;
+    if (parent !== chain.newest) this.beforeFork(parent);
+    const proven = this.external.length > 0 ? signers : [];
+    const keys = proven.flatMap((key) => this.#signingKeys.get(key) ?? []);
+    const block = chain.decide(parent, signers, keys);
+    for (const node of nodes) {
+      node.commit(block);
+      const isJoining = node.options.keys.every((key) => !chain.everVoted.has(key));
+      const hasWaited = ++node.followedBlocks >= this.#options.waitBlocks;
+      if (node.state.isLost && (hasWaited || isJoining)) this.begin(node);
     }
-    if (!volume.states.has(signer) && args.includes("--init")) this.#begin(process);
-    if (!volume.states.has(signer)) volume.states.set(signer, "lost");
-    const podIP = pod.metadata.uid ?? "";
-    this.#processes.set(podIP, process);
-    const containerStatuses = [{ name: "timed", state: { running: {} } }];
-    return { podIP, conditions: [{ type: "Ready", status: "True" }], containerStatuses };
   }
 
-  #mounted(pod: KubeObject): Process | undefined {
-    const find = (kind: keyof typeof KINDS, name: string) =>
-      this.table?.row(KINDS[kind], NAMESPACE, name)?.object;
-    const genesis = find("ConfigMap", "demo-genesis");
-    const secret = find("Secret", keysNameOf(pod));
-    const uid = find("PersistentVolumeClaim", claimNameOf(pod))?.metadata.uid;
-    const file = secret && fileIn(secret, "validator.json");
-    if (genesis === undefined || uid === undefined || file?.ok !== true) return undefined;
-    const genesisHash = genesis.metadata.annotations?.[GENESIS_HASH_ANNOTATION] ?? "";
-    if (!this.#chains.has(genesisHash))
-      this.#chains.set(genesisHash, new FakeChain(genesis.data?.["genesis.json"] ?? ""));
-    const volume = this.volumes.get(uid) ?? { heights: new Map(), states: new Map() };
-    this.volumes.set(uid, volume);
-    const signer = `${genesisHash} ${file.publicKey.join()}`;
-    const nonce = randomUUID().replaceAll("-", "");
-    const name = pod.metadata.name ?? "";
-    return { pod: name, genesisHash, seed: file.seed, signer, volume, nonce, waited: 0 };
+  /** The key with which the node signs the next height, if it does. */
+  #vote(node: RestoreNode): string | undefined {
+    const { state, votingKey: key, head, options } = node;
+    const height = head.height + 1;
+    if (key === undefined || state.isLost || state.lastHeight > height) return undefined;
+    if (node.signerProblem !== undefined || !isAllowedBySigner(node, height)) return undefined;
+    const name = `${options.chain.genesisHash} ${key}`;
+    const heights = this.#signed.get(name) ?? new Map<number, SignState>();
+    if ((heights.get(height) ?? state) !== state)
+      throw new Error(`the key of ${options.name} signs height ${height} twice`);
+    this.#signed.set(name, heights.set(height, state));
+    state.lastHeight = height;
+    return key;
   }
 
-  #begin({ volume, signer }: Process): void {
-    volume.states.set(signer, "known");
-    this.#latest.set(signer, volume);
-  }
-
-  #vote(genesisHash: string, processes: readonly Process[]): void {
-    const top = Math.max(...processes.map(heightOf));
-    const voters = processes.filter((each) => !isLost(each));
-    for (const { signer, volume, pod } of voters) {
-      const heights = this.#signed.get(signer) ?? new Map<number, Volume>();
-      if ((heights.get(top + 1) ?? volume) !== volume)
-        throw new Error(`the key of ${pod} signs height ${top + 1} twice`);
-      this.#signed.set(signer, heights.set(top + 1, volume));
-    }
-    const isDecided = voters.length >= QUORUM;
-    for (const process of processes) {
-      process.volume.heights.set(genesisHash, top + Number(isDecided));
-      if (isDecided && isLost(process) && ++process.waited === WAIT_BLOCKS) this.#begin(process);
-    }
+  #at(address: string): RestoreNode | undefined {
+    const node = this.own.get(address);
+    return node?.exitCode === undefined ? node : undefined;
   }
 
   async status({ address }: ProbeTarget): Promise<NodeResponse | undefined> {
-    const process = this.#processes.get(address);
-    if (process === undefined) return undefined;
-    const { genesisHash, nonce } = process;
-    const height = heightOf(process);
-    const isStateLost = isLost(process);
-    const isRunning = height > 0 && this.signers.length >= QUORUM;
-    return {
-      genesisHash,
-      height,
-      lastCommitAtMs: isRunning ? Date.now() : undefined,
-      lastSignedHeight: isStateLost || height === 0 ? undefined : height,
-      isStateLost,
-      ...(this.isOld ? {} : { firstStartNonce: isStateLost ? nonce : null }),
-      isCaughtUp: true,
-      membersHash: await this.#chains.get(genesisHash)?.membersHash(),
-    };
+    const response = await this.#at(address)?.status();
+    if (response === undefined || !this.#options.isOld) return response;
+    const { firstStartNonce: _, rules: __, storage: ___, ...old } = response;
+    return old;
   }
 
   async firstStart({ address }: ProbeTarget, token: string): Promise<boolean> {
-    const process = this.#processes.get(address);
-    if (process === undefined || token !== firstStartToken(process.seed, process)) return false;
-    this.#begin(process);
+    const node = this.#at(address);
+    if (node === undefined) return false;
+    const { seed, chain } = node.options;
+    const grant = { genesisHash: chain.genesisHash, nonce: node.nonce };
+    if (token !== firstStartToken(seed, grant)) return false;
+    this.begin(node);
     return true;
   }
 
@@ -183,33 +149,23 @@ export class RestoreNodes implements NodeProbe {
     return { transactions: 0, waitedMs: 0 };
   }
 
-  rpc({ address }: ProbeTarget) {
-    const chain = this.#chains.get(this.#processes.get(address)?.genesisHash ?? "");
-    return chain?.client() ?? { url: address, call: () => Promise.reject(new Error("no node")) };
+  rpc({ address }: ProbeTarget): RpcClient {
+    const call: RpcClient["call"] = async (method, params) => {
+      const node = this.#at(address);
+      if (node === undefined) throw new CodedError("RPC_UNREACHABLE", `no node at ${address}`);
+      return await node.options.chain.ledgerAt(node.head).client().call(method, params);
+    };
+    return { url: address, call };
   }
 }
 
-const isLost = ({ volume, signer }: Process): boolean => volume.states.get(signer) === "lost";
-const heightOf = ({ volume, genesisHash }: Process): number => volume.heights.get(genesisHash) ?? 0;
-
-/** Runs each init container's script with the variables that the kubelet would set. */
-function passesInitContainers({ metadata, spec }: KubeObject): boolean {
-  const valueOf = (path: string) =>
-    path === "metadata.uid"
-      ? metadata.uid
-      : (metadata.annotations?.[path.split("'")[1] ?? ""] ?? "");
-  return listIn(spec, "initContainers").every((container) => {
-    const variables = listIn(container, "env").map((each) => [
-      textIn(each, "name"),
-      valueOf(textIn(objectIn(objectIn(each, "valueFrom"), "fieldRef"), "fieldPath")),
-    ]);
-    let exitCode = 0;
-    const process = {
-      env: Object.fromEntries(variables),
-      exit: (code: number) => (exitCode = code),
-    };
-    const [, , script = ""] = container["command"] as readonly string[];
-    runInNewContext(script, { process, console: { error: () => undefined } });
-    return exitCode === 0;
-  });
+/** Asks the real guard of the node's signer, if it has one. Each process votes for other bytes. */
+function isAllowedBySigner(node: RestoreNode, height: number): boolean {
+  const { guard, state, nonce, options } = node;
+  if (guard === undefined || state.lastHeight === height) return true;
+  const { genesisHash } = options.chain;
+  const vote = { kind: "consensus", genesisHash, height, round: 0, step: 3 } as const;
+  const result = guard.allow({ ...vote, signBytes: Buffer.from(nonce) }, undefined);
+  if (!result.ok) node.signerProblem = { code: result.code, reason: result.reason };
+  return result.ok;
 }

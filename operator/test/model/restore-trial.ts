@@ -2,13 +2,10 @@
  * `node restore-trial.ts HISTORIES [FILE TEXT REPLACEMENT]...`: random histories of restores, with these replacements
  * in files of src. It ends at the first failure, and prints a line of JSON. Run by the benchmark operator.restores.
  */
-import { plantFault } from "./plant-fault.ts";
+import { plantFaults } from "./plant-fault.ts";
 
 const [wanted, ...changes] = process.argv.slice(2);
-for (let i = 0; i < changes.length; i += 3) {
-  const [file = "", text = "", replacement = ""] = changes.slice(i);
-  plantFault(file, text, replacement);
-}
+plantFaults(changes);
 const { checkRestores } = await import("./restore-histories.ts");
 let histories = 0;
 let failure = "";

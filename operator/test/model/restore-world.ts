@@ -1,10 +1,11 @@
 /**
  * The model of restores. The real controllers run on the fake API server, because a restore brings back objects, which
  * the model of the plan (world.ts) lacks. Every write is a moment at which a backup may have been taken. A method throws
- * if a key signs twice (restore-nodes.ts), or if a chain begins again unasked.
+ * if a key signs twice (restore-nodes.ts), or if a chain begins again unasked. The world replaces `Date` until it is closed.
  */
 
 import { randomUUID } from "node:crypto";
+import { mock } from "node:test";
 import { taskReconcile } from "../../src/controllers/task/task.ts";
 import {
   BACKUP_LABEL,
@@ -20,49 +21,63 @@ import { claimNameOf } from "../fake-first-starts.ts";
 import { NAMESPACE } from "../kube-harness.ts";
 import { Crash, OperatorBench, OWNED } from "../operator-bench.ts";
 import { TaskBench } from "../task-bench.ts";
-import { RestoreNodes } from "./restore-nodes.ts";
+import { RestoreKubelet } from "./restore-kubelet.ts";
+import { type NodesOptions, RestoreNodes } from "./restore-nodes.ts";
 
 export const RESTORED_KINDS = [...OWNED, "Pod", "TimeCoinNetwork", "TimeCoinTask"] as const;
 type Kind = (typeof RESTORED_KINDS)[number];
 export type Subset = (object: KubeObject) => boolean;
 
-export interface RestoreSetup {
-  readonly profile: "Devnet" | "Testnet";
-  /** The node image is one before 0.2.0. */
-  readonly isOld: boolean;
-}
+export type Spec = NonNullable<NetworkFields["spec"]>;
+
+const START_MS = Date.parse("2027-03-01T10:05:00Z");
 
 export class RestoreWorld {
   readonly bench: OperatorBench;
   readonly nodes: RestoreNodes;
-  readonly #tasks: TaskBench;
-  readonly #profile: RestoreSetup["profile"];
+  readonly kubelet: RestoreKubelet;
+  readonly tasks: TaskBench;
+  /** The UIDs of deleted objects, for the garbage collector. */
+  readonly #deleted = new Set<string | undefined>();
+  readonly #finishedTasks = new WeakSet<KubeObject>();
   /** Every change so far. */
   readonly #moments: Mutation[] = [];
   readonly #knownChains = new Set<string | undefined>();
-  #spec: NetworkFields["spec"];
+  /** The spec in Git. */
+  #spec: Spec;
   /** The UID of the network on which the owner has asked for a new chain, until that network has a chain. */
   #askedOn: string | undefined;
   #isOperatorWriting = false;
   #violation: string | undefined;
 
-  private constructor(bench: OperatorBench, nodes: RestoreNodes, { profile, isOld }: RestoreSetup) {
+  private constructor(bench: OperatorBench, nodes: RestoreNodes, spec: Spec) {
     this.bench = bench;
-    this.nodes = Object.assign(nodes, { table: bench.fake.table, isOld });
-    this.#tasks = new TaskBench(bench);
-    this.#profile = profile;
-    this.#spec = { chain: { id: "demo-1", profile }, rules: { version: 1 } };
+    this.nodes = nodes;
+    this.kubelet = new RestoreKubelet(bench, nodes);
+    this.tasks = new TaskBench(bench);
+    this.#spec = spec;
     bench.fake.table.subscribe((mutation) => {
       if (RESTORED_KINDS.includes(mutation.kind.kind as Kind)) this.#moments.push(mutation);
+      if (mutation.deleted) this.#deleted.add(mutation.after.metadata.uid);
       if (this.#isOperatorWriting && mutation.after.metadata.name === "demo-genesis")
         this.#judgeGenesis(mutation);
     });
     this.applyFromGit();
   }
 
-  static async start(setup: RestoreSetup): Promise<RestoreWorld> {
-    const nodes = new RestoreNodes();
-    return new RestoreWorld(await OperatorBench.start({ probe: nodes }), nodes, setup);
+  static async start(spec: Spec, options: NodesOptions): Promise<RestoreWorld> {
+    mock.timers.enable({ apis: ["Date"], now: START_MS });
+    const nodes = new RestoreNodes(options);
+    return new RestoreWorld(await OperatorBench.start({ probe: nodes }), nodes, spec);
+  }
+
+  async close(): Promise<void> {
+    mock.timers.reset();
+    await this.bench.close();
+  }
+
+  get spec(): Spec {
+    return this.#spec;
   }
 
   get network(): KubeObject | undefined {
@@ -79,19 +94,44 @@ export class RestoreWorld {
     return this.#moments.findLastIndex(({ after, deleted }) => !deleted && matches(after)) + 1;
   }
 
+  /** Time passes without a block or a reconcile. */
+  async skip(ms: number): Promise<void> {
+    mock.timers.tick(ms);
+    this.bench.elapse(ms);
+    await this.bench.pauses.advance(ms);
+  }
+
+  /** Only the nodes run, for this many seconds or until `isOver`. The operator then probes them. */
+  async runNodes(seconds: number, isOver: () => boolean): Promise<void> {
+    let passed = 0;
+    for (; passed < seconds && !isOver(); passed++) {
+      mock.timers.tick(1_000);
+      this.nodes.tick();
+    }
+    if (passed === 0) return;
+    this.bench.elapse(1_000 * passed);
+    await this.bench.pauses.advance(1_000 * passed);
+    await this.bench.probe();
+  }
+
   /** A second passes. The operator crashes after `writes` writes, if it makes that many. */
   async step(writes = Number.POSITIVE_INFINITY): Promise<void> {
     const { bench } = this;
+    await this.skip(1_000);
+    this.#collectGarbage();
     this.#runStatefulSets();
+    this.kubelet.startPods();
     this.nodes.tick();
-    bench.elapse(1_000);
-    await bench.pauses.advance(1_000);
+    this.kubelet.report();
     bench.writesLeft = writes;
     this.#isOperatorWriting = true;
     try {
       await bench.reconcile();
-      for (const name of bench.names("TimeCoinTask"))
-        await bench.reconcileWith(taskReconcile, name);
+      for (const task of bench.fake.table.all(KINDS.TimeCoinTask)) {
+        if (this.#finishedTasks.has(task)) continue;
+        await bench.reconcileWith(taskReconcile, task.metadata.name ?? "");
+        if (task.status?.["completionTime"] !== undefined) this.#finishedTasks.add(task);
+      }
     } catch (error) {
       if (!(error instanceof Crash)) throw error;
     }
@@ -103,15 +143,20 @@ export class RestoreWorld {
 
   /** GitOps creates the network if it is missing. */
   applyFromGit(): void {
-    if (this.network === undefined) this.#create(networkObject({ spec: { ...this.#spec } }));
+    if (this.network === undefined) this.create(networkObject({ spec: { ...this.#spec } }));
   }
 
   /** The owner commits the hash of the current chain to Git. */
   pin(): void {
     const expectedGenesisHash = hashOf(this.bench.object("ConfigMap", "demo-genesis"));
     if (expectedGenesisHash === undefined || this.network === undefined) return;
-    this.#spec = { ...this.#spec, expectedGenesisHash };
-    this.bench.applyNetwork({ spec: this.#spec });
+    this.commit({ expectedGenesisHash });
+  }
+
+  /** The owner changes these fields in Git. An undefined field is removed. */
+  commit(fields: Spec): void {
+    this.#spec = JSON.parse(JSON.stringify({ ...this.#spec, ...fields })) as Spec;
+    if (this.network !== undefined) this.bench.applyNetwork({ spec: this.#spec });
   }
 
   askToBeginAgain(): void {
@@ -123,18 +168,18 @@ export class RestoreWorld {
 
   makeBackupClaim(): void {
     const metadata = { name: "backup", labels: { [BACKUP_LABEL]: "demo" } };
-    this.#create({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: {} });
+    this.create({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: {} });
   }
 
   /** The owner runs RecoverQuorum, and accepts its risk if there is a plan. */
   async recoverQuorum(): Promise<void> {
     this.lose(({ kind }) => kind === "TimeCoinTask");
-    this.#tasks.apply({ action: "RecoverQuorum" });
+    this.tasks.apply({ action: "RecoverQuorum" });
     for (let i = 0; i < 3; i++) await this.step();
-    const signedUpTo = this.#tasks.status().plan?.signedUpTo;
+    const signedUpTo = this.tasks.status().plan?.signedUpTo;
     if (signedUpTo === undefined) return;
     this.nodes.forgive(signedUpTo);
-    this.#tasks.approve();
+    this.tasks.approve();
     for (let i = 0; i < 14; i++) await this.step();
   }
 
@@ -159,10 +204,10 @@ export class RestoreWorld {
     for (const each of this.#moments.slice(0, moment))
       backup.set(`${each.kind.kind} ${each.after.metadata.name}`, each);
     for (const { after, deleted } of backup.values()) {
-      const uid = !deleted && subset(after) ? this.#create(after) : undefined;
-      const volume = withVolumes ? this.nodes.volumes.get(after.metadata.uid ?? "") : undefined;
+      const uid = !deleted && subset(after) ? this.create(after) : undefined;
+      const volume = withVolumes ? this.kubelet.volumes.get(after.metadata.uid ?? "") : undefined;
       if (uid !== undefined && volume !== undefined && this.nodes.isCurrent(volume))
-        this.nodes.volumes.set(uid, volume);
+        this.kubelet.volumes.set(uid, volume);
     }
   }
 
@@ -171,7 +216,7 @@ export class RestoreWorld {
   }
 
   /** As a client creates it: with a new UID, and without status or owners. Undefined if it exists. */
-  #create(source: KubeObject, owner?: KubeObject): string | undefined {
+  create(source: KubeObject, owner?: KubeObject): string | undefined {
     const { status: _, metadata, ...rest } = source;
     const { name = "", labels = {}, annotations = {} } = metadata;
     if (this.bench.object(rest.kind as Kind, name) !== undefined) return undefined;
@@ -189,6 +234,15 @@ export class RestoreWorld {
     return uid;
   }
 
+  #collectGarbage(): void {
+    if (this.#deleted.size === 0) return;
+    const orphans = this.#objects().filter(({ metadata }) =>
+      metadata.ownerReferences?.some(({ uid }) => this.#deleted.has(uid)),
+    );
+    this.#deleted.clear();
+    for (const { kind, metadata } of orphans) this.bench.remove(kind as Kind, metadata.name ?? "");
+  }
+
   #runStatefulSets(): void {
     for (const set of this.bench.fake.table.all(KINDS.StatefulSet)) {
       const { name = "", generation: observedGeneration } = set.metadata;
@@ -197,7 +251,7 @@ export class RestoreWorld {
       const template = objectIn(set.spec, "template");
       const metadata = { ...objectIn(template, "metadata"), name: `${name}-0` };
       if (set.spec?.["replicas"] !== 0)
-        this.#create({ ...template, apiVersion: "v1", kind: "Pod", metadata }, set);
+        this.create({ ...template, apiVersion: "v1", kind: "Pod", metadata }, set);
       else if (this.bench.object("Pod", metadata.name)) this.bench.remove("Pod", metadata.name);
     }
   }
@@ -211,7 +265,8 @@ export class RestoreWorld {
     const hasMark = objects.some(({ metadata }) => metadata.annotations?.[SIGNS_FOR_ANNOTATION]);
     const isPinned = this.network?.spec?.["expectedGenesisHash"] !== undefined;
     const isAsked = this.#askedOn === this.network?.metadata.uid;
-    const isWorthKeeping = hasBackup || (this.#profile !== "Devnet" && (deleted || hasMark));
+    const isWorthKeeping =
+      hasBackup || (this.#spec.chain?.profile !== "Devnet" && (deleted || hasMark));
     if (isPinned || (isWorthKeeping && !isAsked))
       this.#violation = `a genesis is ${deleted ? "deleted" : "created beside an earlier chain"} unasked`;
   }

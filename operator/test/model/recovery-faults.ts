@@ -1,0 +1,92 @@
+/** The faults of operator.recovery. An outage ends by itself, and a loss is permanent. */
+
+import { STATEMENT } from "../../src/api/backup-spec.ts";
+import { rfc3339 } from "../../src/api/rfc3339.ts";
+import { pick } from "./recovery-features.ts";
+import { MINUTE_MS, type RecoveryRun } from "./recovery-run.ts";
+import { restoreKeys } from "./recovery-steps.ts";
+
+/** `member` is drawn at random, and not every fault uses it. */
+type Fault = (run: RecoveryRun, member: string) => Promise<unknown> | void;
+
+function lose({ world, judge }: RecoveryRun, names: string): void {
+  const pattern = new RegExp(`^${names}$`);
+  world.lose(({ metadata }) => pattern.test(metadata.name ?? ""));
+  judge.acceptLosses();
+}
+
+/** Seconds, or longer than the peers' retention, or longer than the operator's bound. */
+const outage = (run: RecoveryRun): Promise<boolean> =>
+  run.runFor(pick(run.random, [0.2, 0.2, 4, 4, 11]) * MINUTE_MS);
+
+export const FAULTS = {
+  crashOperator: (run) => run.world.bench.restart(),
+  deletePod: (run, member) => lose(run, `demo-${member}-0`),
+  loseClaim: (run, member) => lose(run, `demo-${member}-data`),
+  loseTwoClaims: (run) => lose(run, "demo-val-[01]-data"),
+  loseValidatorClaims: (run) => lose(run, "demo-val-\\d+-data"),
+  loseSignerClaim: (run, member) => lose(run, `demo-${member}-signer(-0)?`),
+  deleteKeySecret: (run, member) => lose(run, `demo-${member}-keys(-\\d+)?`),
+  loseVolume(run, member) {
+    const { bench } = run.world;
+    const name = `demo-${member}-data`;
+    if (bench.object("PersistentVolumeClaim", name) === undefined) return;
+    bench.change("PersistentVolumeClaim", name, (pvc) => ({ ...pvc, status: { phase: "Lost" } }));
+    lose(run, `demo-${member}-0`);
+  },
+  corruptStore(run, member) {
+    const volume = run.world.kubelet.volumeOf(`demo-${member}-data`);
+    if (volume === undefined || volume.copies.size === 0) return;
+    volume.isCorrupt = true;
+    volume.copies.clear();
+    lose(run, `demo-${member}-0`);
+  },
+  async workerOutage(run, member) {
+    run.world.kubelet.unschedulable.add(`demo-${member}-0`);
+    lose(run, `demo-${member}-0`);
+    await outage(run);
+    run.world.kubelet.unschedulable.clear();
+  },
+  async sealVault(run) {
+    if (run.features.signers !== "vault") return;
+    run.world.bench.cluster.signers.isSealed = true;
+    await outage(run);
+    run.world.bench.cluster.signers.isSealed = false;
+  },
+  async bucketOutage(run) {
+    const { failing } = run.world.kubelet.commands.bucket;
+    for (const command of ["create", "genesis", "check", "restore", "mark"])
+      failing.set(command, "BUCKET_UNREACHABLE");
+    await run.runFor(15_000);
+    failing.clear();
+  },
+} satisfies Record<string, Fault>;
+
+/** The faults and tasks that a feature asks for. */
+export const FEATURE_EVENTS = {
+  move: (run, member) => void run.createTask({ action: "Move", member, move: { size: "20Gi" } }),
+  loseKey(run, member) {
+    const validator = member.startsWith("val-") ? member : "val-0";
+    run.saved.delete(`demo-${validator}-keys`);
+    lose(run, `demo-${validator}-(keys|0|signer-0)`);
+  },
+  /** The user then follows docs/incidents/restore.md, and may leave out the keys or the statement. */
+  async loseNamespace(run) {
+    const { world, random, judge } = run;
+    lose(run, ".*");
+    if (random.chance(500)) world.bench.restart();
+    await world.runNodes(pick(random, [10, 240]), () => false);
+    run.backUpPartner();
+    judge.acceptLosses();
+    await world.runNodes(2, () => false);
+    const hasStatement = random.chance(800);
+    if (hasStatement) world.nodes.forgive(judge.top.height);
+    const requestedAt = rfc3339(Date.now());
+    world.commit({ restore: { requestedAt, ...(hasStatement && { statement: STATEMENT }) } });
+    run.createBucketSecret();
+    if (random.chance(800)) restoreKeys(run);
+    world.applyFromGit();
+    await world.runNodes(2, () => false);
+    if (random.chance(500)) run.backUpPartner();
+  },
+} satisfies Record<string, Fault>;

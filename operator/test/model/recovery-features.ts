@@ -1,0 +1,99 @@
+/** The features that a history of operator.recovery draws, and the spec that has them. */
+
+import type { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
+import { nodeIdOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { NetworkSpecInput } from "../../src/api/network-spec.ts";
+import { VAULT } from "../fake-signers.ts";
+import { BANK_ADDRESS } from "../joint-chain.ts";
+import { entryOf, seedsOf } from "../key-holder.ts";
+
+const FEATURES = {
+  signers: ["none", "files", "vault"],
+  retention: [false, true],
+  archive: [false, true],
+  /** Another network of the chain writes to a shared bucket, too. */
+  bucket: ["none", "own", "shared"],
+  /** The namespace is lost, and the user sets spec.restore. */
+  restore: [false, true],
+  move: [false, true],
+  /** One external validator beside four members, or four other parties beside one member. */
+  others: ["none", "external", "parties"],
+  /** An old chain is older than the trust period. */
+  age: ["young", "old"],
+  /** A key is created after the keys were saved, or is lost together with its saved copy. */
+  keys: ["saved", "unsaved", "lost"],
+} as const;
+
+export type Features = {
+  readonly [Name in keyof typeof FEATURES]: (typeof FEATURES)[Name][number];
+};
+
+const isValid = ({ bucket, restore, others }: Features): boolean =>
+  !(restore && bucket === "none") && !(bucket === "shared" && others === "none");
+
+function validCombinations(): readonly Features[] {
+  let all: readonly object[] = [{}];
+  for (const [name, values] of Object.entries(FEATURES))
+    all = all.flatMap((rest) => values.map((value) => ({ ...rest, [name]: value })));
+  return (all as readonly Features[]).filter(isValid);
+}
+
+const COMBINATIONS = validCombinations();
+
+export function pick<T>(random: SeededRandom, items: readonly T[]): T {
+  const item = items[random.below(items.length)];
+  if (item === undefined) throw new Error("there is nothing to pick from");
+  return item;
+}
+
+export const drawFeatures = (random: SeededRandom): Features => pick(random, COMBINATIONS);
+
+/** Each pair of its values, such as "signers=vault age=old". */
+export function pairsOf(features: Features): readonly string[] {
+  const values = Object.entries(features).map(([name, value]) => `${name}=${value}`);
+  return values.flatMap((first, i) => values.slice(i + 1).map((second) => `${first} ${second}`));
+}
+
+export const validPairs = (): ReadonlySet<string> => new Set(COMBINATIONS.flatMap(pairsOf));
+
+export const RETAIN_BLOCKS = 150;
+export const BUCKET_SECRET = "s3";
+
+/** The numbers of the external validators' keys (key-holder.ts). */
+export const externalsOf = ({ others }: Features): readonly number[] =>
+  ({ none: [], external: [0], parties: [0, 1, 2, 3] })[others];
+
+export const externalIdOf = (number: number): string =>
+  nodeIdOf(publicKeyOf(seedsOf(number).nodeSeed));
+
+export function specOf(features: Features): Partial<NetworkSpecInput> {
+  const { signers, retention, archive, bucket, others } = features;
+  const externals = externalsOf(features);
+  const partners = externals.map((number) => ({
+    name: `party${number}`,
+    nodes: [`${externalIdOf(number)}@party${number}.example:24100`],
+  }));
+  const create = {
+    allocations: [{ address: BANK_ADDRESS, amount: "100" }],
+    ...(others !== "none" && { externalValidators: externals.map(entryOf) }),
+  };
+  const place = {
+    endpoint: "https://s3.example",
+    name: "chains",
+    secretRef: { name: BUCKET_SECRET },
+  };
+  const settings = { store: { snapshotEveryBlocks: RETAIN_BLOCKS / 3 } };
+  return {
+    chain: { id: "demo-1", profile: "Testnet", genesis: { create } },
+    validators: {
+      replicas: others === "parties" ? 1 : 4,
+      ...(signers !== "none" && { signer: signers === "vault" ? { vault: VAULT } : {} }),
+    },
+    ...(retention && { template: { storage: { retainBlocks: RETAIN_BLOCKS }, settings } }),
+    ...(retention && !archive && { discardOldBlocksOf: "demo-1" }),
+    ...(archive && { fullNodes: [{ name: "archive", replicas: 1, archive }] }),
+    ...(bucket !== "none" && { backup: { schedule: "0 2 * * *", keep: 2, bucket: place } }),
+    ...(others === "external" && { externalPeers: partners.flatMap(({ nodes }) => nodes) }),
+    ...(others === "parties" && { consortium: { party: "north", partners } }),
+  };
+}

@@ -1,0 +1,117 @@
+/** The histories of operator.recovery. A seed gives the features, the network's life so far, and its faults. */
+
+import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
+import { reasonOf } from "@timecoin/protocol/types/errors";
+import { FAULTS, FEATURE_EVENTS } from "./recovery-faults.ts";
+import { drawFeatures, type Features, pick, RETAIN_BLOCKS, specOf } from "./recovery-features.ts";
+import { MINUTE_MS, RecoveryRun, type RunOptions } from "./recovery-run.ts";
+import { type Outcome, RecoveryUser } from "./recovery-user.ts";
+import { RestoreWorld } from "./restore-world.ts";
+
+export interface Recovery {
+  readonly features: Features;
+  /** The steps that the user has performed. */
+  readonly steps: readonly string[];
+  readonly outcome?: Outcome;
+  /** It begins with "wait" or "advice", unless safety is violated or the operator has thrown. */
+  readonly failure?: string;
+}
+
+const EVENTS = { ...FAULTS, ...FEATURE_EVENTS };
+type EventName = keyof typeof EVENTS;
+
+async function settle(run: RecoveryRun, holds = () => true): Promise<void> {
+  const isDone = () => run.isSettled && run.judge.defect === undefined && holds();
+  if (!(await run.runFor(20 * MINUTE_MS, isDone)))
+    throw new Error("wait: the network does not settle without a fault");
+}
+
+/** A rotation or a new validator, after which the user forgets to save the keys. */
+async function createUnsavedKey(run: RecoveryRun): Promise<void> {
+  const { world, random } = run;
+  const { validators = { replicas: 0 } } = world.spec;
+  if (random.chance(500)) {
+    world.commit({ validators: { ...validators, replicas: validators.replicas + 1 } });
+    return await settle(run);
+  }
+  const name = run.createTask({ action: "RotateKey", member: "val-0" });
+  await settle(run, () => world.tasks.state(name).startsWith("Done"));
+}
+
+async function liveWithoutFaults(run: RecoveryRun): Promise<void> {
+  const { world, features, random } = run;
+  run.createBucketSecret();
+  world.pin();
+  await settle(run);
+  run.saveKeys();
+  if (features.retention) await run.runFor(1_300 * RETAIN_BLOCKS);
+  // Each step is shorter than the trust period, so that a party's light client keeps up.
+  for (const days of features.age === "old" ? [3, 3] : [1]) await run.passDays(days);
+  if (features.keys !== "unsaved") return;
+  await createUnsavedKey(run);
+  if (random.chance(700)) await run.passDays(1);
+}
+
+function drawEvents({ features, random }: RecoveryRun): readonly EventName[] {
+  const names = Object.keys(FAULTS) as EventName[];
+  const asked: EventName[] = [];
+  if (features.move) asked.push("move");
+  if (features.keys === "lost") asked.push("loseKey");
+  if (features.restore) asked.push("loseNamespace");
+  const length = random.below(3) + Number(asked.length === 0);
+  const events = Array.from({ length }, () => pick(random, names));
+  for (const name of asked) events.splice(random.below(events.length + 1), 0, name);
+  return events;
+}
+
+/** A few reconciles follow each fault, so that the next one hits work in progress. The operator may crash in each. */
+async function sufferFaults(run: RecoveryRun): Promise<void> {
+  const { world, random } = run;
+  const members = world.bench.names("TimeCoinNode").map((name) => name.replace("demo-", ""));
+  for (const name of drawEvents(run)) {
+    const member = pick(random, members);
+    run.note(`fault ${name} (${member})`);
+    await EVENTS[name](run, member);
+    for (let left = 1 + random.below(14); left > 0; left--)
+      await run.step(random.chance(50) ? random.below(4) : undefined);
+  }
+  run.note("the faults have ended");
+}
+
+async function start(seed: number, trace: RunOptions["trace"]): Promise<RecoveryRun> {
+  const random = new SeededRandom(seed);
+  const features = drawFeatures(random);
+  trace?.(JSON.stringify(features));
+  const world = await RestoreWorld.start(specOf(features), { isOld: false, waitBlocks: 10 });
+  const { bench } = world;
+  // The keys have their own generator, so that a change of the operator does not change the faults of a seed.
+  const keys = new SeededRandom(random.uint32());
+  bench.randomBytes = (sizeBytes) => keys.bytes(sizeBytes);
+  bench.cluster.signers.randomBytes = bench.randomBytes;
+  for (let i = 0; bench.object("ConfigMap", "demo-genesis") === undefined; i++) {
+    if (i === 30) throw new Error(`no genesis: ${bench.condition("Ready").message}`);
+    await world.step();
+  }
+  return new RecoveryRun(world, { features, random, trace });
+}
+
+export async function runRecovery(seed: number, trace?: RunOptions["trace"]): Promise<Recovery> {
+  const run = await start(seed, trace);
+  const user = new RecoveryUser(run);
+  const history = { features: run.features, steps: user.performed };
+  try {
+    await liveWithoutFaults(run);
+    await sufferFaults(run);
+    let outcome = await user.recover();
+    if (outcome !== "Ready") return { ...history, outcome };
+    await run.passDays(1);
+    // The operator may notice a deleted Secret only now.
+    outcome = await user.recover();
+    return { ...history, outcome };
+  } catch (error) {
+    trace?.(String((error as Error).stack));
+    return { ...history, failure: `${reasonOf(error)}. ${run.summary}` };
+  } finally {
+    await run.world.close();
+  }
+}

@@ -1,0 +1,222 @@
+/** One history of operator.recovery: a restore world with its features, its partners and the user's saved keys. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
+import { generateKeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import type { Condition } from "../../src/api/condition.ts";
+import type { NetworkStatus } from "../../src/api/network-status.ts";
+import { NETWORK_LABEL } from "../../src/desired/labels.ts";
+import { KINDS } from "../../src/kube/kinds.ts";
+import type { KubeObject } from "../../src/kube/types.ts";
+import type { Mutation } from "../fake-apiserver/object-table.ts";
+import { seedsOf } from "../key-holder.ts";
+import type { TaskFields } from "../task-bench.ts";
+import {
+  BUCKET_SECRET,
+  externalIdOf,
+  externalsOf,
+  type Features,
+  RETAIN_BLOCKS,
+} from "./recovery-features.ts";
+import { RecoveryJudge } from "./recovery-judge.ts";
+import { sourceOf } from "./restore-commands.ts";
+import { RestoreNode, Volume } from "./restore-node.ts";
+import type { RestoreWorld } from "./restore-world.ts";
+
+export const MINUTE_MS = 60_000;
+export const DAY_MS = 86_400_000;
+/** The seconds without a reconcile after 0, 1, 2 and more steps in which nothing has happened. */
+const IDLE_SECONDS = [0, 0, 4, 12, 25, 50];
+
+export interface RunOptions {
+  readonly features: Features;
+  readonly random: SeededRandom;
+  /** Gets a line for each fault, step of the user and change of the status. */
+  readonly trace?: ((line: string) => void) | undefined;
+}
+
+export class RecoveryRun {
+  readonly world: RestoreWorld;
+  readonly features: Features;
+  readonly random: SeededRandom;
+  readonly judge: RecoveryJudge;
+  /** The user's file of keys, by the objects' names. */
+  readonly saved = new Map<string, KubeObject>();
+  readonly #genesis: string;
+  readonly #trace: RunOptions["trace"];
+  readonly #traced = new Map<string, string>();
+  #idleSteps = 0;
+  #taskCount = 0;
+
+  /** The world must have its genesis. */
+  constructor(world: RestoreWorld, { features, random, trace }: RunOptions) {
+    this.world = world;
+    this.features = features;
+    this.random = random;
+    this.#trace = trace;
+    this.#genesis = world.bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"] ?? "";
+    this.judge = new RecoveryJudge(world, world.nodes.chainOf(this.#genesis), this.saved);
+    world.nodes.external.push(...externalsOf(features).map((each) => this.#startExternal(each)));
+    world.bench.fake.table.subscribe((mutation) => {
+      if (isActivity(mutation)) this.#idleSteps = 0;
+    });
+  }
+
+  #startExternal(number: number): RestoreNode {
+    const { validatorSeed: seed } = seedsOf(number);
+    return new RestoreNode({
+      name: `external validator ${number}`,
+      chain: this.judge.chain,
+      volume: new Volume(),
+      nodeId: externalIdOf(number),
+      keys: [this.world.nodes.addKey(generateKeyPair(seed))],
+      seed,
+      args: ["--init"],
+      retainBlocks: this.features.retention ? RETAIN_BLOCKS : 0,
+    });
+  }
+
+  get status(): NetworkStatus {
+    return this.world.network?.status ?? {};
+  }
+
+  condition(type: string): Condition | undefined {
+    return this.status.conditions?.find((each) => each.type === type);
+  }
+
+  /** The operator reports that it has applied the spec, and that the network is Ready. */
+  get isSettled(): boolean {
+    const holds = (type: string) => this.condition(type)?.status === "True";
+    const isCurrent = this.status.observedGeneration === this.world.network?.metadata.generation;
+    const isBusy = holds("Reconciling") || holds("Stalled") || this.status.task !== undefined;
+    return isCurrent && holds("Ready") && !isBusy;
+  }
+
+  /** The conditions that explain a failure. */
+  get summary(): string {
+    const type = ["Stalled", "Reconciling"].find((each) => this.condition(each)?.status === "True");
+    const found = this.condition(type ?? "Ready");
+    return `${found?.type}=${found?.status} ${found?.reason}: ${found?.message}`;
+  }
+
+  note(line: string): void {
+    const time = new Date().toISOString().slice(8, 19);
+    this.#trace?.(`${time} block ${this.judge.chain.newest.height}: ${line}`);
+  }
+
+  /** One reconcile. The longer nothing has happened, the more time passes before it. */
+  async step(writes?: number): Promise<void> {
+    const seconds = IDLE_SECONDS[Math.min(this.#idleSteps++, IDLE_SECONDS.length - 1)] ?? 0;
+    const awaitsTurn = seconds > 0 && this.#awaitsTurn();
+    await this.world.runNodes(seconds, () => awaitsTurn && this.#isOwnTurnBeginning());
+    await this.world.step(writes);
+    if (this.#trace !== undefined) this.#traceChanges();
+    this.judge.checkNothingLost();
+  }
+
+  #awaitsTurn(): boolean {
+    if (this.features.others !== "parties") return false;
+    const { bench, tasks } = this.world;
+    const awaitsTurn = (text = "") => text.includes("turn");
+    const messages = this.status.conditions?.map(({ message }) => message) ?? [];
+    const ofTasks = bench.names("TimeCoinTask").map((name) => tasks.state(name));
+    return [...messages, ...ofTasks].some(awaitsTurn);
+  }
+
+  #isOwnTurnBeginning(): boolean {
+    return [...this.world.nodes.own.values()].some(
+      ({ turn, options }) => turn?.holder === options.nodeId && turn.elapsedMs < 3_000,
+    );
+  }
+
+  /** Steps until `holds`, for at most this long. Returns whether it holds. */
+  async runFor(ms: number, holds = () => false): Promise<boolean> {
+    for (const endMs = Date.now() + ms; !holds() && Date.now() < endMs; ) await this.step();
+    return holds();
+  }
+
+  /** Lets days pass between two blocks, and waits for the backup that is then due. */
+  async passDays(days: number): Promise<void> {
+    const { world, features } = this;
+    await world.skip(days * DAY_MS);
+    await world.runNodes(1, () => false);
+    const { height } = this.judge.chain.newest;
+    await this.step();
+    if (features.bucket === "none") return;
+    const isBackedUp = () =>
+      this.condition("BackedUp")?.status === "True" &&
+      world.kubelet.commands.bucket.stored.some(
+        ({ backup }) => backup.id === this.status.backup?.last?.id && backup.height >= height,
+      );
+    if (!(await this.runFor(10 * MINUTE_MS, isBackedUp)))
+      throw new Error(`wait: no backup is taken: ${this.condition("BackedUp")?.message}`);
+  }
+
+  /** Another network of the chain writes a backup, with its own list of validators. */
+  backUpPartner(): void {
+    const [partner] = this.world.nodes.external;
+    if (partner === undefined || this.features.bucket !== "shared") return;
+    const { keys, nodeId: nodeID } = partner.options;
+    const roster = { nextNumber: 1, validators: [{ name: "val-0", publicKey: keys[0], nodeID }] };
+    const note = JSON.stringify({ type: "timecoin/members/1", roster, firstMembers: roster });
+    const { bucket } = this.world.kubelet.commands;
+    bucket.add(sourceOf(partner), "partner", { genesis: this.#genesis, note });
+  }
+
+  createBucketSecret(): void {
+    const data = { AWS_ACCESS_KEY_ID: btoa("id"), AWS_SECRET_ACCESS_KEY: btoa("secret") };
+    this.world.create({
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: BUCKET_SECRET },
+      data,
+    });
+  }
+
+  saveKeys(): void {
+    const { table } = this.world.bench.fake;
+    for (const object of [...table.all(KINDS.Secret), ...table.all(KINDS.ConfigMap)]) {
+      const { name = "", labels = {} } = object.metadata;
+      if (NETWORK_LABEL in labels && /-(keys(-\d+)?|treasury|genesis)$/.test(name))
+        this.saved.set(name, object);
+    }
+  }
+
+  /** Returns the task's name. */
+  createTask(fields: TaskFields): string {
+    const name = `task-${++this.#taskCount}`;
+    this.world.tasks.apply(fields, name);
+    return name;
+  }
+
+  #traceChanges(): void {
+    const { bench, tasks } = this.world;
+    const lines = [
+      ["network", this.summary],
+      ["truth", this.judge.defect ?? "healthy"],
+      ...bench
+        .names("TimeCoinTask")
+        .filter((name) => !name.startsWith("demo-backup-"))
+        .map((name) => [name, tasks.state(name)]),
+    ];
+    for (const [name = "", text = ""] of lines) {
+      if (this.#traced.get(name) !== text) this.note(`  ${name}: ${text}`);
+      this.#traced.set(name, text);
+    }
+  }
+}
+
+/** False for the writes that continue at rest: heights in a status, limits of pruning, and budgets. */
+function isActivity({ kind: { kind }, before, after, deleted }: Mutation): boolean {
+  if (before === undefined || deleted) return true;
+  if (kind === "Pod")
+    return !isDeepStrictEqual([before.spec, before.status], [after.spec, after.status]);
+  if (kind === "TimeCoinNetwork") return stageOf(before) !== stageOf(after);
+  return !["TimeCoinNode", "TimeCoinGroup", "PodDisruptionBudget"].includes(kind);
+}
+
+function stageOf({ metadata, status }: KubeObject): string {
+  const { conditions, task, disruptions, restore }: NetworkStatus = status ?? {};
+  const reasons = conditions?.map(({ reason }) => reason);
+  return JSON.stringify([metadata.generation, reasons, task, disruptions, restore?.hasData]);
+}

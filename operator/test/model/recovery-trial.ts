@@ -1,0 +1,44 @@
+/**
+ * `node recovery-trial.ts SEEDS [FILE TEXT REPLACEMENT]...` runs the histories of operator.recovery, and prints a line
+ * of JSON. SEEDS is a list such as 1-200,317. A single seed prints its whole history. With replacements in files of
+ * src, the trial ends at its first failure. If RECOVERY_TRACES names a folder, each history is written there.
+ */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { plantFaults, verifyNatively } from "./plant-fault.ts";
+
+const [list = "", ...changes] = process.argv.slice(2);
+if (!/^\d+(-\d+)?(,\d+(-\d+)?)*$/.test(list)) throw new Error("name seeds, such as 1-200,317");
+plantFaults(changes);
+verifyNatively();
+const { runRecovery } = await import("./recovery-histories.ts");
+const { pairsOf, validPairs } = await import("./recovery-features.ts");
+
+const seeds = list.split(",").flatMap((range) => {
+  const [first = 0, last = first] = range.split("-").map(Number);
+  return Array.from({ length: last - first + 1 }, (_, i) => first + i);
+});
+const folder = process.env["RECOVERY_TRACES"];
+const uncovered = new Set(validPairs());
+const failures: { seed: number; failure: string }[] = [];
+const outcomes: Record<string, number> = {};
+const actions: Record<string, number> = {};
+let histories = 0;
+for (const seed of seeds) {
+  const lines: string[] = [];
+  const trace = (line: string) => void lines.push(line);
+  const { features, steps, outcome = "Failed", failure } = await runRecovery(seed, trace);
+  histories += 1;
+  if (seeds.length === 1) console.error(lines.join("\n"));
+  if (folder !== undefined) writeFileSync(join(folder, `${seed}.log`), `${lines.join("\n")}\n`);
+  outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
+  for (const [action = ""] of steps.map((step) => step.split(" ")))
+    actions[action] = (actions[action] ?? 0) + 1;
+  for (const pair of pairsOf(features)) uncovered.delete(pair);
+  if (failure === undefined) continue;
+  failures.push({ seed, failure });
+  if (changes.length > 0) break;
+  console.error(`node operator/test/model/recovery-trial.ts ${seed} # ${failure}`);
+}
+const pairs = { valid: validPairs().size, covered: validPairs().size - uncovered.size };
+console.log(JSON.stringify({ histories, pairs, outcomes, actions, failures }));
