@@ -13,7 +13,6 @@ const PATCHES_PARTY =
   "operator/src/controllers/network/membership/party.test.ts makes this change on the fake API server";
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
-  "guides/kubernetes/backup.md: Backup and restore": SETS_VARIABLES,
   "guides/standalone/bucket.md: Prerequisites": SETS_VARIABLES,
   "guides/consortium/consortium-founding.md: Accept the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Assemble the genesis": FOUNDS,
@@ -28,8 +27,6 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "start/install.md: Install": SETS_VARIABLES,
   "incidents/lost-key.md: Steps":
     "operator/src/controllers/network/keys/lost-keys.test.ts makes these changes on the fake API server",
-  "incidents/recovery.md: Recovery": SETS_VARIABLES,
-  "incidents/restore.md: Restore into a new cluster": SETS_VARIABLES,
   "guides/production/vault.md: Log in with service accounts":
     "e2e/bench/signer/cluster-vault.ts sets up the same login and policy through Vault's API",
   "examples/README.md: Start the service": "it needs a machine that systemd has booted",

@@ -68,7 +68,7 @@ spec:
       retainBlocks: 2592000
       deletionPolicy: Retain
   # A backup has no key, so also save the keys, and set expectedGenesisHash once the chain exists:
-  # docs/incidents/restore.md.
+  # docs/guides/kubernetes/save-keys.md.
   backup:
     # Each is a full copy of an archive. Once one takes longer than a day, BackedUp reports Late: lengthen the schedule.
     schedule: "0 2 * * *"

@@ -78,7 +78,7 @@ describe("deleting a network", () => {
     await expect
       .poll(async () => (await kube.run(["get", "tcn", "kept", "-o", reason])).stdout)
       .toBe("StateLost");
-    const [request] = blocksOf("recovery", "Begin again");
+    const [request] = blocksOf("begin-again", "Steps");
     await runCommands(kube, `NETWORK=kept\n${request}`, { member: "val-0", timeoutMs: WAIT_MS });
     await network().waitForCondition("Quorate", "True", WAIT_MS);
     await network().waitForHeight(1, WAIT_MS);
@@ -133,7 +133,7 @@ describe("deleting a network", () => {
     expect(await refusalOf("bank")).toContain("bank is in use by TimeCoinNetwork demo");
     expect(await refusalOf("demo-val-0-keys")).toContain("is in use");
     expect(await refusalOf("unrelated")).toBe("");
-    await follow("backup", "Genesis and treasury");
+    expect(await follow("save-keys", "Steps")).toContain("added Secret bank");
     const keyOf = (byte: number) => toHex(publicKeyOf(new Uint8Array(32).fill(byte)));
     const keys = { VALIDATOR_KEY: keyOf(1), NODE_KEY: keyOf(2) };
     expect(await follow("admit-validator", "Admit an external validator", keys)).toMatch(

@@ -90,7 +90,7 @@ describe("the network of a pipeline", () => {
       "deployment.apps/timecoin-operator",
     ])
       expect(output).toContain(text);
-    const task = (await follow("runbooks/member-halted.md", "Mitigation")).trim();
+    const task = `tct/${(await follow("runbooks/member-halted.md", "Mitigation")).trim()}`;
     const planned = ["wait", task, "--for=jsonpath={.status.planHash}", "--timeout=120s"];
     await fixture().kube.run(planned, { timeoutMs: WAIT_MS });
     await fixture().kube.run(["delete", task]);

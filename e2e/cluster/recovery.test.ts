@@ -1,7 +1,10 @@
-// The commands of docs/incidents/recovery.md, each run as printed on a network that has lost
+// The procedures that docs/incidents/recovery.md lists, each run as printed on a network that has lost
 // just that. And what an edit or a deletion of a child comes to on a real API server.
 
 import { randomUUID } from "node:crypto";
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { holdsKeys } from "../tools/cluster/kind/kind-cluster.ts";
 import { followGuide } from "../tools/network/guides.ts";
@@ -26,8 +29,13 @@ describe("a network that loses parts of itself", () => {
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
-  const follow = async (heading: string, member: string): Promise<string> =>
-    await followGuide(fixture().kube, heading, { member, timeoutMs: WAIT_MS });
+  const follow = async (
+    page: string,
+    heading: string,
+    member: string,
+    variables = {},
+  ): Promise<string> =>
+    await followGuide(fixture().kube, heading, { page, member, variables, timeoutMs: WAIT_MS });
 
   const signsAgain = (pod: string) => network().waitForSigning(pod, WAIT_MS);
 
@@ -62,9 +70,17 @@ describe("a network that loses parts of itself", () => {
     await patch({ ownerReferences: null });
   });
 
-  it("gives a backup of genesis and treasury", async () => {
-    const run = { page: "backup", member: "val-0", timeoutMs: WAIT_MS };
-    await expect(followGuide(fixture().kube, "Genesis and treasury", run)).resolves.toBe("");
+  it("gets back a treasury from the saved keys, and guards it again", async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-keys-"));
+    const variables = { KEYS: join(folder.path, "keys.json") };
+    await kubectl("annotate", "secret/demo-treasury", CONFIRMED);
+    expect(await follow("save-keys", "Steps", "", variables)).toContain("4 of 4 validator keys");
+    await kubectl("delete", "secret/demo-treasury");
+    expect(await follow("restore-key", "From your saved keys", "", variables)).toContain(
+      "created Secret demo-treasury",
+    );
+    const { stderr } = await kubectl("delete", "secret/demo-treasury", "--dry-run=server");
+    expect(stderr).toContain("is in use");
   });
 
   it("restarts all members, but none whose claim is being deleted until its volume is saved", async () => {
@@ -85,7 +101,7 @@ describe("a network that loses parts of itself", () => {
       for (const pod of await restarted()) await signsAgain(pod);
       expect(await restarted()).toEqual(["demo-val-0-0", "demo-val-1-0", "demo-val-3-0"]);
       const { height } = await network().nodeStatus("demo-val-2-0");
-      await follow("A claim that is being deleted", "val-2");
+      await follow("pvc-terminating", "Steps", "val-2");
       return height;
     };
     const restart = { page: "configure", member: "", timeoutMs: WAIT_MS };
@@ -105,14 +121,12 @@ describe("a network that loses parts of itself", () => {
     await kubectl("delete", "secret/demo-val-1-keys");
     const refused = await network().waitForCondition("Accepted", "False", WAIT_MS);
     expect(refused.reason).toBe("KeyMissing");
-    await follow("A key", "val-1");
+    await follow("restore-key", "From a running pod", "val-1");
     const secret = await kubectl("get", "secret/demo-val-1-keys", "-o=jsonpath={.immutable}");
     expect(secret.stdout).toBe("true");
     const { stderr } = await kubectl("delete", "secret/demo-val-1-keys", "--dry-run=server");
     expect(stderr).toContain("timecoin.dev/confirm-deletion");
     await network().waitForCondition("Accepted", "True", WAIT_MS);
-    await kubectl("delete", "pod/demo-val-1-0");
-    await signsAgain("demo-val-1-0");
   });
 
   it("gets back a genesis that only its pods have", async () => {
@@ -131,11 +145,12 @@ describe("a network that loses parts of itself", () => {
     // An operator that is at work puts the genesis back by itself.
     await pause(true);
     await kubectl("delete", "configmap/demo-genesis");
-    await follow("The genesis", "val-0");
+    await follow("restore-genesis", "Steps", "val-0");
     await pause(false);
     expect(await genesisOf()).toEqual(before);
-    await kubectl("delete", "pod/demo-val-0-0");
-    await signsAgain("demo-val-0-0");
+    // The new pod also mounts the key that the previous test has restored.
+    await kubectl("delete", "pod/demo-val-1-0");
+    await signsAgain("demo-val-1-0");
   });
 
   it("continues after a validator has lost its claim permanently", async () => {
@@ -144,23 +159,23 @@ describe("a network that loses parts of itself", () => {
     await kubectl("delete", "pod/demo-val-3-0");
     const refused = await network().waitForCondition("Accepted", "False", WAIT_MS);
     expect(refused.reason).toBe("StateLost");
-    await follow("A claim that is gone", "val-3");
+    await follow("pvc-gone", "Steps", "val-3");
     await signsAgain("demo-val-3-0");
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
   // operator.drain runs both on several workers, the second with one that is switched off.
-  it.each(["A drain that does not end", "A worker that is gone"])(
-    "gives a validator an empty claim: %s",
-    async (heading) => {
-      const claimUid = async () =>
-        (await fixture().kube.find("pvc", "demo-val-2-data"))?.metadata.uid;
-      const before = await claimUid();
-      await follow(heading, "val-2");
-      await signsAgain("demo-val-2-0");
-      expect(await claimUid()).not.toBe(before);
-    },
-  );
+  it.each([
+    ["drain-stuck", "Steps"],
+    ["worker-gone", "With local disks"],
+  ])("gives a validator an empty claim: %s", async (page, heading) => {
+    const claimUid = async () =>
+      (await fixture().kube.find("pvc", "demo-val-2-data"))?.metadata.uid;
+    const before = await claimUid();
+    await follow(page, heading, "val-2");
+    await signsAgain("demo-val-2-0");
+    expect(await claimUid()).not.toBe(before);
+  });
 
   it("keeps its cluster from being recreated, although no Secret has a label", async () => {
     const { kube } = fixture();

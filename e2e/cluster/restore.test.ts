@@ -1,4 +1,4 @@
-// docs/incidents/restore.md without Velero, whose sections the benchmark cluster.restore runs.
+// The commands of docs/incidents/restore-from-files.md, and of the guides that prepare for it.
 
 import { expect, it } from "vitest";
 import { Faucet } from "../tools/network/faucet.ts";

@@ -1,7 +1,7 @@
 // Each action of a TimeCoinTask on a real cluster, as the pages for operators describe it.
 
 import { beforeAll, describe, expect, it } from "vitest";
-import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
+import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
@@ -26,7 +26,7 @@ describe("tasks on a network of four", () => {
     }
   }
 
-  const approve = (task: string) => follow("tasks", "Approve a plan", { task: task.trim() });
+  const approve = (task: string) => follow("tasks", "Approve a plan", { task });
 
   /** Returns what the API server has against the task. */
   async function create(name: string, fields: object): Promise<string> {
@@ -52,9 +52,9 @@ describe("tasks on a network of four", () => {
 
   it("rotates a key, and guards both Secrets", async () => {
     const [before, lives] = [await self("val-2"), await network().lives()];
-    await follow("keys", "Rotate a key", { member: "val-2" });
+    await follow("rotate-key", "Steps", { member: "val-2" });
     // A second run must not report the success of the first.
-    await expect(follow("keys", "Rotate a key", { member: "val-2" })).rejects.toThrow(
+    await expect(follow("rotate-key", "Steps", { member: "val-2" })).rejects.toThrow(
       "has changed its key before",
     );
     await fixture().kube.waitFor("val-2 drops its old key", WAIT_MS, async () => {
@@ -117,9 +117,12 @@ describe("tasks on a network of four", () => {
 
   it("backs up one member and restores another, which keeps its sign state", async () => {
     const saved = /saved (blocks 1 to \d+)/.exec(
-      await follow("backup", "Back up the chain", { member: "val-0" }),
+      await follow("backup-to-files", "Back up the chain", { member: "val-0" }),
     );
-    const output = await approve(await follow("backup", "Restore a member", { member: "val-2" }));
+    const output = await follow("restore-member", "Steps", {
+      member: "val-2",
+      variables: { SOURCE: "Backup" },
+    });
     expect(output).toContain("a sign state too");
     const claim = await kubectl("get", "pvc/demo-backup-1", "-o=jsonpath={.metadata.annotations}");
     expect(claim.stdout).toContain(`last-hash":"${/has the hash (\w+)/.exec(output)?.[1]}"`);
@@ -148,14 +151,17 @@ describe("tasks on a network of four", () => {
     await kubectl("delete", ...claims, "--wait=false");
     await kubectl("delete", "pod/demo-val-1-0", "pod/demo-val-3-0");
     await kubectl("wait", "--for=delete", ...claims, "--timeout=60s");
-    const recover = (await follow("recovery", "The quorum is lost", {})).trim();
-    await follow("recovery", "A claim that is gone", { member: "val-1" });
+    await create("recover", { action: "RecoverQuorum" });
+    await follow("pvc-gone", "Create an empty PVC by hand", { member: "val-1" });
     await create("refill", { action: "Restore", member: "val-3", source: "PeerSnapshot" });
     const state = "jsonpath={.status.conditions[0].reason}=Unsafe";
-    expect((await kubectl("wait", recover, `--for=${state}`, "--timeout=60s")).exitCode).toBe(0);
+    expect((await kubectl("wait", "tct/recover", `--for=${state}`, "--timeout=60s")).exitCode).toBe(
+      0,
+    );
     await approve("tct/refill");
     const { height } = await network().nodeStatus("demo-val-0-0");
-    expect(await approve(recover)).toContain(`above height ${height}`);
+    // The command continues the task that is waiting.
+    expect(await follow("recover-quorum", "Steps", {})).toContain(`above height ${height}`);
     await network().waitForHeight(height + 3, WAIT_MS);
   });
 
@@ -165,13 +171,11 @@ describe("tasks on a network of four", () => {
     await kubectl("delete", ...keys);
     await kubectl("delete", "pod/demo-val-0-0", "pod/demo-val-1-0");
     const { height } = await network().nodeStatus("demo-val-2-0");
-    const [ask = "", apply = ""] = blocksOf("recovery", "A new chain from the last state", 2);
-    const run = { member: "", timeoutMs: WAIT_MS };
-    const task = (await runCommands(fixture().kube, ask, run)).trim();
-    expect(await approve(task)).toContain("uses the treasury in Secret demo-treasury");
+    const output = await follow("successor", "Steps", {});
+    expect(output).toContain("uses the treasury in Secret demo-treasury");
+    const task = `tct/${/^task (\S+): Done/m.exec(output)?.[1]}`;
     const last = await kubectl("get", task, "-o=jsonpath={.status.lastBlock.height}");
     expect(Number(last.stdout)).toBeGreaterThanOrEqual(height);
-    await runCommands(fixture().kube, apply, run);
     await new NetworkHandle(fixture().kube, "demo-next").waitForCondition(
       "Quorate",
       "True",

@@ -50,7 +50,7 @@ describe("a network of four validators", () => {
     const same = await follow("plugin", "Before a change", fixture().product.tag);
     expect(same.output).toContain("no member is started or stopped");
     expect((await follow("plugin", "For a bug report")).output).toContain("wrote diagnosis.json");
-    expect((await follow("keys", "Save a key")).output).toContain("wrote node.json");
+    expect((await follow("keys", "Export a key")).output).toContain("wrote node.json");
   });
 
   it("changes log levels without a restart, and the members return by themselves", async () => {

@@ -1,5 +1,5 @@
 // ops.backup: a network on kind writes a backup each minute to a real SeaweedFS while it receives payments. It then
-// loses its namespace, and comes back by docs/incidents/restore.md. backup-growth.ts measures ten times the data.
+// loses its namespace, and comes back by docs/incidents/restore-from-bucket.md. backup-growth.ts measures ten times the data.
 
 import { NetworkStatusSchema } from "@timecoin/operator/internal/api/network-status";
 import { bridgeAddress } from "../../tools/cluster/kind/bridge-address.ts";
@@ -116,15 +116,15 @@ async function loseAndRestore(trial: Trial, manifest: object): Promise<SmallRun>
   };
   await waitFor("no backup runs", WAIT_MS, idle);
   const [inBackup, origins] = [await balanceOf(trial), await idsIn(store)];
-  await pay(trial);
+  const checkKeys = () => guide.saveKeys().then(() => guide.checkKeysAgainstBackup());
+  const [listed] = await Promise.all([guide.listBackups(), checkKeys(), pay(trial)]);
+  if (!listed.includes("Verified")) throw new Error(`no verified backup is listed: ${listed}`);
   const atLoss = await balanceOf(trial);
   const pinned = await guide.pinGenesis(manifest);
-  await guide.saveKeys();
   await network.kube.run(["delete", "namespace", network.kube.namespace], { timeoutMs: WAIT_MS });
   await network.kube.ensureNamespace();
 
   const startedMs = performance.now();
-  await guide.createBucketSecret(store.credentials);
   await guide.restoreFromBucket(pinned);
   const restored = await balanceOf(trial);
   await faucet.send(network, receiver, "1");

@@ -211,7 +211,7 @@ async function upgradeAndUninstall(check: Check, reader: PageReader, way: "Helm"
   check(`${way}: the operator runs from the mirror, by digest`, isMirrored);
   check(`${way}: it replaced no member`, members !== "" && (await reader.shell(MEMBERS)), members);
   await reader.follow("Uninstall");
-  const count = "cat keys-*.yaml | grep -c -E '^ +(validator|treasury|genesis).json:'";
+  const count = `grep -c -E '^ +"(validator|treasury|genesis).json":' demo-keys.json`;
   check(`${way}: four keys, treasury and genesis are saved`, Number(await reader.shell(count)), 6);
   await reader.follow("Uninstall", block + 1);
   const left = (await reader.shell(CRDS)) + (await reader.shell(OPERATOR_IMAGE));

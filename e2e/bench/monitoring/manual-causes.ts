@@ -18,7 +18,7 @@ export function deletedKey(network: WatchedNetwork): Promise<void> {
       await network.kube.run(["annotate", secret, "timecoin.dev/confirm-deletion=true"]);
       await network.kube.run(["delete", secret]);
     },
-    fix: () => network.follow("recovery", "A key", { member: "val-2" }),
+    fix: () => network.follow("restore-key", "From a running pod", { member: "val-2" }),
   });
 }
 

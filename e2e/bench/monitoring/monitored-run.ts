@@ -71,8 +71,7 @@ async function accidents(stage: Stage): Promise<void> {
       network.prove({
         alerts: ["KeysNotSaved"],
         cause: () => network.start(spec),
-        fix: () =>
-          network.follow("save-keys", "Save the keys", { variables: { KEYS: "keys.json" } }),
+        fix: () => network.follow("save-keys", "Steps"),
       }),
     fix: async () => {
       const { deletedKey, missingImage, restoredVolume, divergedState, lostBlock } = manual;

@@ -84,7 +84,7 @@ async function drainPair(network: SpreadNetwork, refusedMs: number): Promise<boo
   const [, member = ""] = await network.waitForReport("Ready", /(val-\d) finds no node/);
   const [isDrained] = await Promise.all([
     network.drain(worker, SETTLED_MS),
-    followGuide(network.kube, "A drain that does not end", { member, timeoutMs: SETTLED_MS }),
+    followGuide(network.kube, "Steps", { page: "drain-stuck", member, timeoutMs: SETTLED_MS }),
   ]);
   await network.uncordon(worker);
   await network.waitUntilHealthy();
@@ -97,7 +97,7 @@ async function loseWorker(network: SpreadNetwork): Promise<void> {
   try {
     await network.waitForCondition("Ready", "False", SETTLED_MS);
     const guide = { member: memberIn(pod), timeoutMs: SETTLED_MS };
-    await followGuide(network.kube, "A worker that is gone", guide);
+    await followGuide(network.kube, "With local disks", { ...guide, page: "worker-gone" });
     await network.waitUntilHealthy();
   } finally {
     await docker(["start", worker], { timeoutMs: DRAINED_MS });

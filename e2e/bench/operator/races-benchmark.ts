@@ -33,12 +33,16 @@ function lossesOf(network: SpreadNetwork): readonly ((member: string) => Promise
   return [
     async (member) => {
       const took = await remove(`secret/demo-${member}-keys`, "Accepted", /^KeyMissing/);
-      await followGuide(kube, "A key", { member, timeoutMs: SETTLED_MS });
+      await followGuide(kube, "From a running pod", {
+        page: "restore-key",
+        member,
+        timeoutMs: SETTLED_MS,
+      });
       return took;
     },
     async (member) => {
       const took = await remove(`pvc/demo-${member}-data`, "DisruptionBlocked", /^DataAtRisk/);
-      await followGuide(kube, "A claim that is being deleted", { member, timeoutMs: SETTLED_MS });
+      await followGuide(kube, "Steps", { page: "pvc-terminating", member, timeoutMs: SETTLED_MS });
       return took;
     },
     async (member) => {

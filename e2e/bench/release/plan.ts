@@ -15,8 +15,6 @@ export interface ReleaseCheck {
   readonly knownMisses?: readonly string[];
 }
 
-const RECOVERY = "incidents/recovery.md";
-
 const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "net.versions", minutes: 15 },
   { name: "chain.migration", minutes: 15 },
@@ -36,14 +34,23 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "chaos.mutation", minutes: 15 },
   { name: "net.fuzz", minutes: 20 },
   { name: "net.strangers", minutes: 20, knownMisses: ["p99 block interval, against no attack"] },
-  { name: "operator.drain", minutes: 20, guides: [RECOVERY, "guides/kubernetes/drain.md"] },
-  { name: "operator.races", minutes: 25, guides: [RECOVERY] },
+  {
+    name: "operator.drain",
+    minutes: 20,
+    guides: ["incidents/drain-stuck.md", "incidents/worker-gone.md", "guides/kubernetes/drain.md"],
+  },
+  {
+    name: "operator.races",
+    minutes: 25,
+    guides: ["incidents/restore-key.md", "incidents/pvc-terminating.md"],
+  },
   { name: "operator.control-plane", minutes: 30 },
   {
     name: "ops.alerts",
     minutes: 25,
     guides: [
-      RECOVERY,
+      "incidents/restore-key.md",
+      "guides/kubernetes/save-keys.md",
       "guides/kubernetes/lifecycle.md",
       "guides/kubernetes/tasks.md",
       "runbooks/member-halted.md",

@@ -50,11 +50,9 @@ export function installPrograms(folder: string): void {
 }
 
 export interface GuideRun {
-  /** "recovery" if absent. */
-  readonly page?: string;
   readonly member: string;
   readonly tag?: string;
-  /** A TimeCoinTask, as `kubectl create -o name` prints it. */
+  /** The name of a TimeCoinTask. */
   readonly task?: string;
   readonly height?: number;
   /** A folder with the files that the reader has at hand. */
@@ -73,13 +71,9 @@ interface GuideTarget {
 export async function followGuide(
   kube: GuideTarget,
   heading: string,
-  options: GuideRun,
+  options: GuideRun & { readonly page: string },
 ): Promise<string> {
-  return await runCommands(
-    kube,
-    blocksBelow(options.page ?? "recovery", heading).join(""),
-    options,
-  );
+  return await runCommands(kube, blocksBelow(options.page, heading).join(""), options);
 }
 
 /** Runs commands as `followGuide` does, and returns their output. */
@@ -102,13 +96,22 @@ export async function runCommands(
   const lines = [
     "#!/bin/sh",
     `export PATH='${path}' KUBECTL='${kubectlPath}'`,
+    // The reader agrees to each plan and statement.
+    'case "$1 $2" in "timecoin approve" | "timecoin restore" | "timecoin recover-quorum" | "timecoin declare-lost")',
+    `  yes yes 2> /dev/null | "$KUBECTL" "$@" ${flags}; exit ;;`,
+    "esac",
     // kubectl takes no option before the name of a plugin.
     `[ "$1" = timecoin ] && exec "$KUBECTL" "$@" ${flags}`,
     `exec "$KUBECTL" ${flags} "$@"`,
   ];
   writeFileSync(script, `${lines.join("\n")}\n`, { mode: 0o755 });
   const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${block}`;
-  const env = { BACKUP: "demo-backup-1", ...variables, PATH: `${folder}:${path}` };
+  const env = {
+    BACKUP: "demo-backup-1",
+    KEYS: "demo-keys.json",
+    ...variables,
+    PATH: `${folder}:${path}`,
+  };
   const stages = clusterStages(cluster, namespace);
   return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs, stages })).stdout;
 }

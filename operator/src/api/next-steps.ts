@@ -60,7 +60,7 @@ export const NEXT_STEPS = {
   // Keys and the genesis.
   RestoreKeys: {
     meaning: "Create the missing Secrets and the genesis from your saved keys.",
-    guide: "incidents/recovery.md#a-key",
+    guide: "incidents/restore-key.md",
     text: (network) =>
       `restore your saved keys with ${plugin(network, `restore-keys ${network.name} --file FILE`)}`,
   },
@@ -96,7 +96,7 @@ export const NEXT_STEPS = {
   },
   CopyKey: {
     meaning: "Copy the key of `member` from the pod `object` into a new Secret.",
-    guide: "incidents/recovery.md#a-key",
+    guide: "incidents/restore-key.md",
     text: (_, { object }) => `copy the key from pod ${object} before that pod stops`,
   },
   DiscardKey: {
@@ -117,33 +117,33 @@ export const NEXT_STEPS = {
   },
   CopyGenesis: {
     meaning: "Copy the genesis from the pod of `member` into a new ConfigMap.",
-    guide: "incidents/recovery.md#the-genesis",
+    guide: "incidents/restore-genesis.md",
     text: (_, { member }) => `copy the genesis from the pod of ${member}`,
   },
   DeleteGenesis: {
     meaning:
       "Keep a copy of the ConfigMap `object`, and delete it. The status then names the next step.",
-    guide: "incidents/recovery.md#the-genesis",
+    guide: "incidents/restore-genesis.md",
     text: (_, { object }) =>
       `keep a copy of ConfigMap ${object}, and delete it, so that the right genesis can be restored`,
   },
   RequestRestore: {
     meaning: "Set `spec.restore`, which takes the genesis and the blocks from the bucket.",
-    guide: "incidents/restore.md#restore-from-a-bucket",
+    guide: "incidents/restore-from-bucket.md",
     text: (network) =>
       `restore the chain from its bucket with ${plugin(network, `restore ${network.name}`)}`,
   },
   BeginAgain: {
     meaning:
       "Give up all balances. Remove `spec.expectedGenesisHash`, and annotate the network with `timecoin.dev/begin-again` set to `value`.",
-    guide: "incidents/recovery.md#begin-again",
+    guide: "incidents/begin-again.md",
     text: ({ name, namespace }, { value }) =>
       `begin a new chain, which has none of the old balances: remove any spec.expectedGenesisHash, and run kubectl annotate --overwrite -n ${namespace} tcn ${name} timecoin.dev/begin-again=${value}`,
   },
   DeleteChain: {
     meaning:
       "Give up all balances. Delete the network and all its PVCs, and apply the network again.",
-    guide: "incidents/recovery.md#begin-again",
+    guide: "incidents/begin-again.md",
     text: () =>
       "begin a new chain, which has none of the old balances: remove any spec.expectedGenesisHash, delete the network and all its PVCs, those of full nodes and former validators too, and apply the network again",
   },
@@ -156,24 +156,24 @@ export const NEXT_STEPS = {
   // One member.
   RestoreMember: {
     meaning: "Run a Restore task for `member`, with the source in `value`.",
-    guide: "guides/kubernetes/backup.md#restore-a-member",
+    guide: "incidents/restore-member.md",
     text: (network, { member, value }) =>
       `run ${plugin(network, `restore ${network.name} --member ${member} --source ${value}`)}`,
   },
   ReplaceClaim: {
     meaning: "Run a Restore task for `member`, with the source in `value` and `newClaim`.",
-    guide: "incidents/recovery.md#a-claim-that-has-lost-its-volume",
+    guide: "incidents/pvc-lost.md",
     text: (network, { member, value }) =>
       `replace the PVC with ${plugin(network, `restore ${network.name} --member ${member} --source ${value} --new-claim`)}`,
   },
   RestoreVolumes: {
     meaning: "Bind the original volumes again. Never use a copy of a validator's volume.",
-    guide: "incidents/recovery.md#a-claim-that-has-lost-its-volume",
+    guide: "incidents/pvc-lost.md",
     text: () => "bring back the original PersistentVolumes, but never a copy",
   },
   DeleteClaim: {
     meaning: "Delete the PVC `object` and the pod of `member`.",
-    guide: "incidents/recovery.md#a-claim-that-has-lost-its-volume",
+    guide: "incidents/pvc-lost.md",
     text: (_, { member, object }) =>
       `annotate PVC ${object} with timecoin.dev/confirm-deletion=true, and delete that PVC and the pod of ${member}`,
   },
@@ -202,19 +202,19 @@ export const NEXT_STEPS = {
   // The whole chain.
   RestoreBackup: {
     meaning: "Restore all members from a backup. The payments after that backup are undone.",
-    guide: "incidents/restore.md",
+    guide: "incidents/restore-all-members.md",
     text: () => "restore all members from a backup, which undoes the later payments",
   },
   RecoverQuorum: {
     meaning: "Run a RecoverQuorum task. Its plan lists the risks.",
-    guide: "incidents/recovery.md#the-quorum-is-lost",
+    guide: "incidents/recover-quorum.md",
     text: (network) =>
       `run ${plugin(network, `recover-quorum ${network.name}`)}, and read the risks in its plan`,
   },
   StartSuccessor: {
     meaning:
       "End the chain, and start a new chain with its last balances. If `value` is `acceptLostBlocks`, final payments are undone.",
-    guide: "incidents/recovery.md#a-new-chain-from-the-last-state",
+    guide: "incidents/successor.md",
     text: (network, { value }) =>
       `start a new chain from the last balances with ${plugin(network, `recover-quorum ${network.name} --successor NAME${value === undefined ? "" : " --accept-lost-blocks"}`)}`,
   },
@@ -247,38 +247,38 @@ export const NEXT_STEPS = {
   RenewRestore: {
     meaning:
       "Make sure that the old validators are off, and set `spec.restore.requestedAt` to the current time.",
-    guide: "incidents/restore.md#restore-from-a-bucket",
+    guide: "incidents/restore-from-bucket.md",
     text: () =>
       "make sure that the old validators are off, and set spec.restore.requestedAt to the current time",
   },
   AddStatement: {
     meaning: "Add `spec.restore.statement`, if no other node runs with the validators' keys.",
-    guide: "incidents/restore.md#restore-from-a-bucket",
+    guide: "incidents/restore-from-bucket.md",
     text: () => "add spec.restore.statement, if no other node runs with the validators' keys",
   },
   ChooseBackup: {
     meaning: "Name another backup of this network in `spec.restore.backupId`.",
-    guide: "incidents/restore.md#restore-from-a-bucket",
+    guide: "incidents/restore-from-bucket.md",
     text: (network) =>
       `set spec.restore.backupId to another backup of this network, from ${plugin(network, `backups ${network.name}`)}`,
   },
   UseNewestBackup: {
     meaning:
       "Remove `backupId` and `lastHash` from `spec.restore`, unless the newest backup is damaged.",
-    guide: "incidents/restore.md#restore-from-a-bucket",
+    guide: "incidents/restore-from-bucket.md",
     text: () => "remove backupId and lastHash from spec.restore, to use the newest verified backup",
   },
   GiveUpBlocks: {
     meaning:
       "Set `spec.restore.giveUpBlocksUntil` to `value`. The payments in those blocks are undone.",
-    guide: "incidents/restore.md#restore-from-a-bucket",
+    guide: "incidents/restore-from-bucket.md",
     text: (_, { value }) =>
       `set spec.restore.giveUpBlocksUntil to "${value}", which undoes the payments in those blocks`,
   },
   SetLastHash: {
     meaning:
       "Set `spec.restore.lastHash` to the hash of the backup's last block, from a source that you trust.",
-    guide: "incidents/restore.md#restore-from-a-bucket",
+    guide: "incidents/restore-from-bucket.md",
     text: () =>
       "set spec.restore.lastHash to the hash of the backup's last block, from a source that you trust, such as the old operator's log",
   },

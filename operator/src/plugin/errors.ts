@@ -24,15 +24,15 @@ export const PLUGIN_ERRORS = {
   ),
   PLUGIN_INPUT: entry(
     "A file of saved keys or a manifest is damaged, or is not for this network. Nothing was changed.",
-    "--file takes the file of `save-keys`, or Secrets that kubectl has exported. --manifest takes the TimeCoinNetwork. For a single key file, see docs/incidents/recovery.md#a-key.",
+    "--file takes the file of `save-keys`, or Secrets that kubectl has exported. --manifest takes the TimeCoinNetwork. For a single key file, see docs/incidents/restore-key.md.",
   ),
   PLUGIN_OTHER_CHAIN: entry(
     "The saved keys belong to another chain than the network. Nothing was changed.",
-    "Check --context and --namespace, and use one file for each chain. If a new chain has begun by mistake, see docs/incidents/restore.md#remove-a-new-chain.",
+    "Check --context and --namespace, and use one file for each chain. If a new chain has begun by mistake, see docs/incidents/remove-new-chain.md.",
   ),
   PLUGIN_KEYS_MISSING: entry(
     "The file lacks a key, or has a damaged or different key in its place.",
-    "If the cluster has the key, run `save-keys`. Otherwise see docs/incidents/recovery.md#a-key.",
+    "If the cluster has the key, run `save-keys`. Otherwise see docs/incidents/restore-key.md.",
   ),
   PLUGIN_KEY_CONFLICT: entry(
     "A key was not restored, because it is damaged or a Secret with its name exists. The other keys were restored.",

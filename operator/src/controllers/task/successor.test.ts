@@ -23,7 +23,7 @@ interface Claim {
 }
 
 const MEMBERS = ["val-0", "val-1", "val-2", "val-3"];
-const NO_BLOCK = /hold no block.*restore\.md#restore-the-chain.*recovery\.md#begin-again/;
+const NO_BLOCK = /hold no block.*restore-all-members\.md.*begin-again\.md/;
 const PARAMETERS = {
   minFee: "2500",
   dust: "546",

@@ -30,7 +30,7 @@ export async function declareLost(
   if (print) return printed(networkPatch(network.name, { validators: { members } }));
   dialog.show([
     `The operator will remove ${name} from the chain permanently, and add a new validator.`,
-    "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/recovery.md#a-key).",
+    "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/restore-key.md).",
   ]);
   if (!(yes ?? (await dialog.confirm(`Declare the key of ${name} lost?`))))
     throw new PluginError("PLUGIN_NOT_CONFIRMED", `the key of ${name} is not declared lost`);

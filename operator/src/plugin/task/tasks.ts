@@ -22,6 +22,8 @@ import { type Output, printed } from "../output.ts";
 import { conditionIn, findBy, listBy, type View, warningsOf } from "../view.ts";
 
 export const TASKS = KINDS[TASK_KIND].plural;
+/** The operator repeats a refused request within 20 s, so a failure that lasts longer needs the user. */
+const RETRIED_MS = 30_000;
 
 export interface TaskFlags extends Waiting {
   readonly print?: true;
@@ -78,7 +80,8 @@ const stateLine = ({ task, state, message }: TaskView): string =>
 function resultOf(view: TaskView, dialog: Dialog): Output | undefined {
   const { state, message } = view;
   if (state === "Done") return { value: view, lines: [stateLine(view)] };
-  if (state === "Refused" || state === "Failed")
+  const stalledMs = Date.now() - Date.parse(conditionIn(view, "Stalled")?.lastTransitionTime ?? "");
+  if (state === "Refused" || (state === "Failed" && stalledMs >= RETRIED_MS))
     throw new PluginError("PLUGIN_TASK_FAILED", stateLine(view));
   dialog.progress(`${state}: ${message}`);
   return undefined;

@@ -459,10 +459,10 @@ describe("a lost keys Secret", () => {
 
   function followGuide(cwd: string) {
     const guide = readFileSync(
-      new URL("../../../../../docs/incidents/recovery.md", import.meta.url),
+      new URL("../../../../../docs/incidents/restore-key.md", import.meta.url),
       "utf8",
     );
-    const [, block] = /^## A key$.*?^```sh$(.*?)^```$/ms.exec(guide) ?? [];
+    const [, block] = /^## From a running pod$.*?^```sh$(.*?)^```$/ms.exec(guide) ?? [];
     const created = join(cwd, "created");
     mkdirSync(created);
     const script = `set -eu; export TMPDIR=.; NETWORK=demo MEMBER=val-0; ${KUBECTL}${block}`;
