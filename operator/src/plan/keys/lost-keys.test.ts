@@ -1,5 +1,11 @@
 import { expect, it } from "vitest";
-import { assessed, healthyFacts, outdated, withMembers } from "../../../test/facts-fixture.ts";
+import {
+  assessed,
+  CHAIN,
+  healthyFacts,
+  outdated,
+  withMembers,
+} from "../../../test/facts-fixture.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 
@@ -57,4 +63,26 @@ it("a user who restores is not advised to begin again", () => {
   const lastStep = (each: Facts) => assessed(each).conditions.Accepted.nextSteps?.at(-1)?.action;
   expect(lastStep(facts)).toBe("BeginAgain");
   expect(lastStep({ ...facts, network: { ...facts.network, spec } })).toBe("RestoreBackup");
+});
+
+it("no vote is advised while another validator needs a repair", () => {
+  const facts = withMembers(declared([GONE], 7), (each, i) =>
+    i === 1 ? { ...each, response: undefined } : each,
+  );
+  expect(assessed(facts).conditions.ScaleRefused.nextSteps).toBeUndefined();
+});
+
+it.each([
+  ["our treasury", "RemovalNeedsVote"],
+  ["a partner", "QuorumReserve"],
+])("a join that waits for a silent external validator of %s reports %s", (owner, reason) => {
+  const facts = withMembers(declared([], 5), (each, i) =>
+    i === 4 ? { ...each, chainState: "Registered" } : each,
+  );
+  const validators = [
+    { publicKey: "aa", nodeId: "a", owner: "our treasury", member: "val-0", isSigning: true },
+    { publicKey: "bb", nodeId: "b", owner, member: undefined, isSigning: false },
+  ];
+  const chain = { ...CHAIN, others: 1, validators };
+  expect(assessed({ ...facts, chain }).conditions.ScaleRefused.reason).toBe(reason);
 });

@@ -7,9 +7,10 @@
 import { MIN_SILENT_BLOCKS } from "@timecoin/protocol/types/limits";
 import type { ConditionState } from "../../api/condition.ts";
 import { advice, nextStep } from "../../api/next-steps.ts";
-import type { Facts, MemberFacts } from "../facts.ts";
-import type { Health } from "../health/health.ts";
-import { isKeyLost } from "../keys/lost-keys.ts";
+import { partiesOf } from "../consortium/parties.ts";
+import { type ChainValidator, type Facts, isStopped, isVoter, type MemberFacts } from "../facts.ts";
+import { type Health, quorateState } from "../health/health.ts";
+import { hasLostKey, isKeyLost } from "../keys/lost-keys.ts";
 import { stepToSetRules } from "../rules/parameters.ts";
 
 /** The chain's `maxSilentBlocks`. */
@@ -22,16 +23,43 @@ function silenceLimitOf({ chain, network }: Facts): number {
 export const keylessVoter = (facts: Facts): MemberFacts | undefined =>
   facts.members.find((each) => each.chainState === "Voting" && isKeyLost(facts, each));
 
+/**
+ * A silent validator that has the owner of a member, and is neither a member, a founder nor a partner's. A restore on a
+ * shared chain leaves one behind if it joined after the backup.
+ */
+export function orphanedVoter(facts: Facts): ChainValidator | undefined {
+  const { chain, genesis } = facts;
+  if (chain === undefined || chain.othersSigning === chain.others) return undefined;
+  const { validators = [] } = chain;
+  const owners = validators.filter(({ member }) => member !== undefined).map(({ owner }) => owner);
+  const known = [
+    ...(genesis.state === "Present" ? genesis.genesis.validators : []),
+    ...partiesOf(facts).flatMap((party) => (party.kind === "Partner" ? party.validators : [])),
+  ].map(({ publicKey }) => publicKey);
+  return validators
+    .filter(({ member, isSigning }) => member === undefined && !isSigning)
+    .find(
+      ({ owner, publicKey }) =>
+        owner !== "" && owners.includes(owner) && !known.includes(publicKey),
+    );
+}
+
+/** Whether this network has a validator that will never sign again. */
+export const awaitsRemoval = (facts: Facts): boolean =>
+  hasLostKey(facts) || orphanedVoter(facts) !== undefined;
+
 /** Whether only the size of the set keeps the chain from removing a validator without a key. */
 export const removalAwaitsJoin = (facts: Facts, { total }: Health): boolean =>
   silenceLimitOf(facts) > 0 && total <= (facts.chain?.minValidators ?? 0);
 
-/** What the removal of this validator waits for. With the reason RemovalNeedsVote, the user must act. */
-export function removalWait(facts: Facts, { member }: MemberFacts): ConditionState {
+/** What the removal of the validator with this name waits for. With the reason RemovalNeedsVote, the user must act. */
+export function removalWait(facts: Facts, health: Health, name: string): ConditionState {
   const { network, chain } = facts;
-  const lost = `the key of ${member.name} is lost`;
+  const lost = `the key of ${name} is lost`;
   const limit = silenceLimitOf(facts);
   if (limit > 0) return waits(`${lost}. The chain removes it after ${limit} blocks of silence`);
+  if (!areOthersSigning(facts, health))
+    return waits(`${lost}. Its removal waits until the other validators sign`);
   if ((network.spec.rules?.parameters?.maxSilentBlocks ?? 0) === 0)
     return needsVote(
       `${lost}, and the chain removes no silent validator. A vote for maxSilentBlocks changes that for all validators, so first start any other validator that is down or fenced`,
@@ -44,6 +72,13 @@ export function removalWait(facts: Facts, { member }: MemberFacts): ConditionSta
     );
   return waits(`${lost}. Its removal waits for the vote on spec.rules`);
 }
+
+/** A vote needs blocks, and its result would also remove a validator that waits for a repair. */
+const areOthersSigning = (facts: Facts, health: Health): boolean =>
+  quorateState(facts, health).status === "True" &&
+  facts.members
+    .filter((each) => isVoter(each) && !isKeyLost(facts, each) && !isStopped(facts, each))
+    .every(({ member }) => health.signing.has(member.name));
 
 const waits = (message: string): ConditionState => ({
   status: "True",

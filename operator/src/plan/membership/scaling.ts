@@ -23,7 +23,13 @@ import { permitHolder } from "../permits/holder.ts";
 import { lacksSigner } from "../signers/signer-state.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
 import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
-import { keylessVoter, removalAwaitsJoin, removalWait } from "./keyless-removal.ts";
+import {
+  awaitsRemoval,
+  keylessVoter,
+  orphanedVoter,
+  removalAwaitsJoin,
+  removalWait,
+} from "./keyless-removal.ts";
 import { isToLeave } from "./shares.ts";
 
 export interface ScalingDecision {
@@ -117,12 +123,16 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
 /** Other steps continue while the chain has yet to remove a validator whose key is lost. */
 function withKeylessVoter(facts: Facts, health: Health, next: Plan | undefined): Plan | undefined {
   const keyless = keylessVoter(facts);
-  if (keyless === undefined) return next;
-  const wait = removalWait(facts, keyless);
+  // Nobody has declared an orphan's key lost, so it is reported only if it blocks a step.
+  const orphan = next?.refused?.reason === "QuorumReserve" ? orphanedVoter(facts) : undefined;
+  const name = keyless?.member.name ?? (orphan && `former member ${orphan.publicKey}`);
+  if (name === undefined) return next;
+  const wait = removalWait(facts, health, name);
   if (wait.reason === "RemovalNeedsVote")
     return { step: undefined, ...next, text: wait.message, refused: wait };
   if (next !== undefined) return { ...next, text: `${next.text}; ${wait.message}` };
-  const stays = removalAwaitsJoin(facts, health) ? whyItStays(facts, keyless, health) : undefined;
+  const stays =
+    keyless && removalAwaitsJoin(facts, health) ? whyItStays(facts, keyless, health) : undefined;
   const { message, reason } = stays ?? wait;
   return waits(message, reason);
 }
@@ -271,7 +281,7 @@ interface SetChange {
  * newcomer's own vote counts. Example: with 3 of 4 keys, the fifth validator makes the quorum of 4.
  */
 function othersNeeded(facts: Facts, health: Health, total: number): number {
-  if (total > health.total && keylessVoter(facts) !== undefined)
+  if (total > health.total && awaitsRemoval(facts))
     return quorumOf(total) - Number(removalAwaitsJoin(facts, health));
   // A set below four has no spare validator, so all others must sign.
   const staying = Math.min(total, health.total);
@@ -304,7 +314,7 @@ function changeOfSet(
   const isManual = facts.network.spec.validators.membership.mode === "Manual";
   const turn =
     !isManual && total < health.total ? turnWait(facts, subject, fresh - needed) : undefined;
-  if (needed < quorumOf(total) && keylessVoter(facts) && !isAboutToSign(facts, subject)) {
+  if (needed < quorumOf(total) && awaitsRemoval(facts) && !isAboutToSign(facts, subject)) {
     const silent = `${subject.member.name} is needed for the quorum, and has not responded just now`;
     return { ...waits(silent, "ProbeUnanswered"), needsFreshResponses: true };
   }

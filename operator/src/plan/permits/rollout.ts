@@ -31,7 +31,8 @@ import {
 } from "../health/health.ts";
 import { canEverStopOne, neededBeside } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
-import { hasLostKey, isKeyLost } from "../keys/lost-keys.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
+import { awaitsRemoval } from "../membership/keyless-removal.ts";
 import {
   dependsOnSigner,
   isSignerOutdated,
@@ -220,7 +221,7 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
   const stop = mayStop(facts, subject, quorate);
   if (stop.allowed) return { ...base, evict: evictionOf(subject), needsFreshResponses: true };
   // An open permit would block the replacement that brings the missing vote.
-  const isReturned = stop.state.reason === "QuorumReserve" && hasLostKey(facts);
+  const isReturned = stop.state.reason === "QuorumReserve" && awaitsRemoval(facts);
   const disruptions = isReturned ? [] : base.disruptions;
   return { ...base, disruptions, blocked: stop.state, needsFreshResponses: true };
 }

@@ -6,7 +6,7 @@ import type { GenesisFacts } from "../../desired/context.ts";
 import { imageOf } from "../../desired/upgrade/member-image.ts";
 import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
-import { hasLostKey } from "../keys/lost-keys.ts";
+import { awaitsRemoval } from "../membership/keyless-removal.ts";
 import { outdatedMembers } from "../permits/rollout.ts";
 import { outdatedText } from "../progress.ts";
 import { hasNeverStarted } from "../validation/spec-checks.ts";
@@ -32,7 +32,7 @@ function withVote(facts: Facts, genesis: GenesisFacts, decision: Decision): Deci
   const { progress = rules && lagOf(facts, observed), approver, ...status } = vote;
   // Progressing reports the replacement of a lost key, which may wait for this vote.
   const { change: own } = decision.findings;
-  const isAwaited = progress !== undefined && own.reason === "Scaling" && hasLostKey(facts);
+  const isAwaited = progress !== undefined && own.reason === "Scaling" && awaitsRemoval(facts);
   const change = isAwaited ? { ...own, message: `${own.message}; ${progress.message}` } : own;
   return {
     ...decision,
@@ -80,7 +80,7 @@ function obstacleIn(facts: Facts, { findings, experiment }: Decision): string | 
   if (obstacle !== undefined) return obstacle.message;
   if (experiment !== undefined) return `experiment ${experiment.name} is running`;
   // A rollout may be waiting for the replacement of a lost key, which waits for this vote.
-  if (hasLostKey(facts)) return undefined;
+  if (awaitsRemoval(facts)) return undefined;
   const update = change.reason === "Complete" || change.reason === "Scaling" ? upgrade : change;
   if (update !== undefined) return update.message;
   return outdatedMembers(facts).length > 0 ? outdatedText(facts) : undefined;
