@@ -123,8 +123,10 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
 /** Other steps continue while the chain has yet to remove a validator whose key is lost. */
 function withKeylessVoter(facts: Facts, health: Health, next: Plan | undefined): Plan | undefined {
   const keyless = keylessVoter(facts);
-  // Nobody has declared an orphan's key lost, so it is reported only if it blocks a step.
-  const orphan = next?.refused?.reason === "QuorumReserve" ? orphanedVoter(facts) : undefined;
+  // Nobody has declared an orphan's key lost, so it is reported only after a restore, or if it blocks a step.
+  const isRestored = facts.network.status.restore?.state === "Restored";
+  const orphan =
+    isRestored || next?.refused?.reason === "QuorumReserve" ? orphanedVoter(facts) : undefined;
   const name = keyless?.member.name ?? (orphan && `former member ${orphan.publicKey}`);
   if (name === undefined) return next;
   const wait = removalWait(facts, health, name);
