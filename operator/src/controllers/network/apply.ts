@@ -36,6 +36,7 @@ import {
 import { type ChildKind, childOf } from "../../observe/stores.ts";
 import { restoreSpecFault } from "../../plan/backup/restore.ts";
 import type { Decision } from "../../plan/decision.ts";
+import { hasRun } from "../../plan/keys/lost-keys.ts";
 import { newClaimSize } from "../../plan/storage/growth.ts";
 import { membersToWrite } from "../../plan/validation/spec-checks.ts";
 import type { NetworkView } from "../shared/build.ts";
@@ -110,9 +111,11 @@ export async function applyMembers(
   const due = decision.applyWorkloads.filter((name) => !unwritten.has(name));
   const workloads = eachLimited(due, PARALLEL_WRITES, async (name) => {
     unwritten.add(name);
-    const pod = facts.members.find(({ member }) => member.name === name)?.pod;
+    const { pod, claim } = facts.members.find(({ member }) => member.name === name) ?? {};
     const isForTask = isHeldByTask(facts.network, name) && pod?.running === true;
-    const stopsPod = isForTask || (facts.network.spec.suspend && pod !== undefined);
+    // A pod that has only waited for a lost claim holds no copy of anything.
+    const mayHaveData = claim === undefined ? hasRun(pod) : pod !== undefined;
+    const stopsPod = isForTask || (facts.network.spec.suspend && mayHaveData);
     if (stopsPod && !(await wouldComeBack(options, view, name))) return;
     if (isForTask) refuseStaleDecision(options, view, name);
     const workload = view.workloads.get(name);

@@ -122,6 +122,9 @@ export function working(input: TaskInput, subjects: Subjects): Step | undefined 
 /** Removes the task's pods, and waits for the members. Then it returns `last`, or ends the task. */
 export function starting(input: TaskInput, subjects: Subjects, last?: Step): Step {
   const { facts, task } = input;
+  const gone = subjects.find(({ claim }) => claim === undefined || claim.deleting || claim.isLost);
+  if (gone !== undefined)
+    return ended(input, refused(`${gone.member.name} has lost its claim while the task ran`));
   const obstacles = subjects.map((each) =>
     last === undefined ? whyNotAwaited(input, each) : undefined,
   );
@@ -135,6 +138,8 @@ export function starting(input: TaskInput, subjects: Subjects, last?: Step): Ste
 function whyNotAwaited({ facts, plan }: TaskInput, subject: MemberFacts): string | undefined {
   const { member, pod } = subject;
   if (lacksKey(facts, subject)) return `${member.name} lacks its key`;
+  if (isVoter(subject) && subject.isKeyCurrent === false)
+    return `the chain expects another key for ${member.name}`;
   if (cannotSync(subject)) return `no peer keeps the next block that ${member.name} needs`;
   if (pod?.awaitsTrust === true) return `${member.name} waits for a trusted block`;
   const isFailing = pod?.running === false && (pod.noNode !== "" || pod.crash !== undefined);

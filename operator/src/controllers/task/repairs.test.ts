@@ -108,6 +108,29 @@ it("fills every claim from the bucket without any key, so that a successor can r
   expect(tasks.status().plan?.successor?.reads).toEqual(MEMBERS);
 });
 
+it("fills a claim again that is deleted during the work, and is refused if that happens afterwards", async () => {
+  const { bench, tasks } = world;
+  await approve(RESTORE);
+  await tasks.stopWorker({ terminated: { exitCode: 0 } });
+  bench.remove("PersistentVolumeClaim", "demo-val-2-data");
+  await tasks.until(() => tasks.status().step === "Starting");
+  expect(tasks.commands()).toHaveLength(2);
+  bench.remove("PersistentVolumeClaim", "demo-val-2-data");
+  await tasks.reach("Refused");
+  expect(tasks.state()).toContain("val-2 has lost its claim");
+});
+
+it("copies the chain of a remaining member while the network is suspended", async () => {
+  await lose({ keys: [], claims: ["val-0", "val-1"] });
+  world.bench.applyNetwork({ spec: { suspend: true } });
+  const backup = { claimName: "saved" };
+  replaceTask({ action: "Snapshot", member: "val-2", backup });
+  await world.tasks.finish();
+  await approve({ ...RESTORE, member: "val-0", source: "Backup", backup });
+  await world.tasks.finish();
+  expect(world.tasks.commands().at(-1)).toMatch(/^chain restore /);
+});
+
 it("fails while its pod or its member does not start, and then continues", async () => {
   const { bench, tasks } = world;
   const stateAfter = async (minutes: number): Promise<string> => {

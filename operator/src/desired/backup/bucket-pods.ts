@@ -10,13 +10,19 @@ import { ATTEMPT_ANNOTATION, MEMBERS_ANNOTATION, NOT_BACKED_UP } from "../labels
 import { CONFIG_FOLDER } from "../member/paths.ts";
 import { portsOf } from "../ports.ts";
 import { resourcesBeside } from "../resources-beside.ts";
-import { configMount, oneShotPod, type PodParts, taskOwner } from "../task/one-shot-pod.ts";
+import {
+  CONTAINER_NAME,
+  configMount,
+  oneShotPod,
+  type PodParts,
+  taskOwner,
+} from "../task/one-shot-pod.ts";
 import { imageOf, pinned, pinnedImageOf } from "../upgrade/member-image.ts";
 import { withoutEmpty } from "../without-empty.ts";
 import { type BucketAccess, bucketArgs, bucketPodMetadata, credentialsMount } from "./bucket.ts";
 import { formatSavedMembers } from "./saved-members.ts";
 
-export const BUCKET_CONTAINER = "timed";
+export const BUCKET_CONTAINER = CONTAINER_NAME;
 const TOKEN_KEY = "token";
 const MEMBERS_FILE = "members.json";
 /** The commands stream, so their memory does not depend on the size of the chain. */

@@ -15,7 +15,7 @@ import {
 } from "../action.ts";
 import { BACKUP_ARGS, backupMounts, readBackupClaim, whyNoClaim } from "../backup-claim.ts";
 import { deletePlannedClaim, makeClaim } from "../claims.ts";
-import { checkJob, claimJob, ended, outputOf, runJobs } from "../jobs.ts";
+import { checkJob, claimJob, ended, outputOf, removing, runJobs } from "../jobs.ts";
 import { planForMember } from "../member-plan.ts";
 import {
   beforeWork,
@@ -70,6 +70,9 @@ export function claimStep(
 ): Step | undefined {
   const { claim, member } = subject;
   const name = claimName(facts.network.name, member.name);
+  // If someone deletes the claim, the result of its pod no longer counts, and that pod would hold up the deletion.
+  const own = facts.workers.filter((each) => each.name === claimJob(task, subject).name);
+  if (claim?.deleting !== false && own.length > 0) return removing(own);
   if (claim === undefined) return acting(`creating claim ${name}`, "MakeClaim", makeClaim, subject);
   if (claim.deleting)
     return running(`claim ${name} is being deleted. If it stays, look at its finalizers`);
