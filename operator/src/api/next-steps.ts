@@ -294,7 +294,8 @@ export const NEXT_STEPS = {
     text: () => "remove spec.restore, and fetch the chain from your partners",
   },
   SetTrustedBlock: {
-    meaning: "Set `spec.consortium.trustedBlock` to a recent block that two partners confirm.",
+    meaning:
+      "Set `spec.consortium.trustedBlock` to a recent block that two partners confirm. A network without `spec.consortium` also needs a name in `spec.consortium.party`.",
     guide: "guides/consortium/consortium-restore.md",
     text: () => "set spec.consortium.trustedBlock to a recent block that two partners confirm",
   },

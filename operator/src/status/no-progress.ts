@@ -9,12 +9,12 @@ import { type Advice, advice, nextStep } from "../api/next-steps.ts";
 import type { TimeCoinTask } from "../api/task.ts";
 import { stateOfRun } from "../plan/backup/facts.ts";
 import { hasLeft } from "../plan/consortium/membership.ts";
-import { type Facts, isStopped, type MemberFacts } from "../plan/facts.ts";
+import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { hasFullDisk, repairOf, takesPart, whatFails } from "../plan/health/failing.ts";
 import { hasNoPeers } from "../plan/health/no-peers.ts";
 import { lostQuorumAdvice } from "../plan/health/repairs.ts";
 import { othersOf } from "../plan/keys/external-validators.ts";
-import { isKeyLost, stepsIfKeyIsLost } from "../plan/keys/lost-keys.ts";
+import { isKeyLost, lacksKey, stepsIfKeyIsLost } from "../plan/keys/lost-keys.ts";
 import { lacksSigner, signerTrouble } from "../plan/signers/signer-state.ts";
 import type { Assessment } from "./conditions.ts";
 import type { ProgressClock } from "./progress-clock.ts";
@@ -118,6 +118,12 @@ function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
   const failing = failingOf(facts, assessment);
   const [ofMember] = failing.flatMap((each) => repairOf(facts, each) ?? []);
   if (ofMember !== undefined) return ofMember;
+  const retired = failing.find((each) => isVoter(each) && each.isKeyCurrent === false);
+  if (retired !== undefined)
+    return advice(
+      `the chain expects a newer key for ${retired.member.name}, and no Secret has that key`,
+      ...stepsIfKeyIsLost(facts, retired),
+    );
   // spec.restore recovers the quorum by itself, and a member that is down may still have the missing blocks.
   const restore = assessment.bucket?.restore;
   const recoversItself = isRestoreOpen(restore) && !restore.awaitsNetwork;
@@ -154,6 +160,7 @@ function diskOrSigner(facts: Facts, subject: MemberFacts): Advice | undefined {
   const member = subject.member.name;
   if (hasFullDisk(facts, subject))
     return advice(`${member} has a full disk`, nextStep(facts.network, "FreeDisk", { member }));
+  if (lacksKey(facts, subject)) return undefined;
   const trouble = lacksSigner(subject) ? signerTrouble(facts, member, subject) : undefined;
   return trouble === undefined
     ? undefined

@@ -2,15 +2,16 @@
 
 import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { retainBlocksOf, startFromOf } from "../../desired/storage/retention.ts";
-import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
+import { type Facts, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { othersOf } from "../keys/external-validators.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
 import { healthOf, lostStates, reportedQuorate, validResponse } from "./health.ts";
 import { lacksTrustedBlock, provenOf } from "./trusted-block.ts";
 
 /** The lowest block that the member can get from a peer; undefined if no peer's blocks are known. */
 function lowestPeerBlock(facts: Facts, subject: MemberFacts): number | undefined {
   const lowest = facts.members
-    .filter(({ member, pod }) => member.name !== subject.member.name && pod?.ready === true)
+    .filter(({ member, pod }) => member.name !== subject.member.name && pod?.running === true)
     .flatMap((each) => validResponse(facts, each, STALE_MS) ?? [])
     .filter((response) => response.height > 0 && response.lowestPeerBlock === undefined)
     .map(({ lowestBlock = 1 }) => lowestBlock);
@@ -69,8 +70,12 @@ export function stepsForLostClaims(
 export function lostQuorumAdvice(facts: Facts, cause: string): Advice | undefined {
   const { network } = facts;
   const { total, needed, height = 0 } = healthOf(facts);
-  const lost = lostStates(facts).length;
-  if (lost === 0 || total - lost >= needed) return undefined;
+  const waiting = lostStates(facts);
+  const lost = waiting.length;
+  const keyless = facts.members.filter(
+    (each) => isVoter(each) && isKeyLost(facts, each) && !waiting.includes(each),
+  ).length;
+  if (lost === 0 || total - keyless - lost >= needed) return undefined;
   const orElse = (text: string, ...steps: NextStep[]): Advice =>
     advice(text, nextStep(network, "RestoreVolumes"), ...steps);
   if (othersOf(facts) > 0) return orElse(cause, nextStep(network, "AskPartners"));
@@ -83,7 +88,7 @@ export function lostQuorumAdvice(facts: Facts, cause: string): Advice | undefine
       nextStep(network, "StartSuccessor", { value: "acceptLostBlocks" }),
     );
   const recover = nextStep(network, "RecoverQuorum");
-  if (lost < total) return orElse(cause, recover);
+  if (lost + keyless < total) return orElse(cause, recover);
   // No validator has kept its PVC, so the blocks may be a backup's, and the keys may have signed later blocks.
   return orElse(
     `${cause}. Continue this chain only if block ${height} was its last block`,

@@ -12,6 +12,7 @@ import type { Trust } from "../../desired/member/pod-template.ts";
 import type { Member } from "../../desired/names.ts";
 import { discardsOldBlocks, startFromOf } from "../../desired/storage/retention.ts";
 import { type ClaimFacts, type Facts, isVoter, STALE_MS } from "../facts.ts";
+import { isShared } from "../keys/external-validators.ts";
 import { healthOf, validResponse } from "./health.ts";
 import { toleratedFaults } from "./quorum.ts";
 
@@ -62,11 +63,11 @@ export function trustedBlocksOf(
   return [proven, spec.consortium?.trustedBlock].filter((block) => block !== undefined);
 }
 
-/** Whether a party has no trusted block at or above this height. Peers cannot serve a snapshot for a pruned block. */
+/** Whether a shared chain has no trusted block at or above this height. Peers cannot serve a snapshot for a pruned block. */
 export function lacksTrustedBlock(facts: Facts, lowest: number): boolean {
   const { consortium } = facts.network.spec;
-  if (consortium === undefined) return false;
-  return heightOf(newestOf([provenOf(facts).trustedBlock, consortium.trustedBlock])) < lowest;
+  if (!isShared(facts.network)) return false;
+  return heightOf(newestOf([provenOf(facts).trustedBlock, consortium?.trustedBlock])) < lowest;
 }
 
 interface TrustFacts {
