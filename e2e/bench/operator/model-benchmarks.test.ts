@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import { GUARDS, PARTY_GUARDS, RESTORE_FAULTS } from "./model-benchmarks.ts";
+import { GUARDS, PARTY_GUARDS, RECOVERY_FAULTS, RESTORE_FAULTS } from "./model-benchmarks.ts";
 
 it("removes only guards that are in the operator's source", () => {
   const stale = Object.values({ ...GUARDS, ...PARTY_GUARDS }).filter(
@@ -11,7 +11,7 @@ it("removes only guards that are in the operator's source", () => {
 });
 
 it("plants only faults of restores that fit the operator's source", () => {
-  const stale = Object.values(RESTORE_FAULTS)
+  const stale = Object.values({ ...RESTORE_FAULTS, ...RECOVERY_FAULTS })
     .flat()
     .filter(([file, text]) => !readFileSync(fromRoot("operator/src", file), "utf8").includes(text));
   expect(stale).toEqual([]);

@@ -1,6 +1,7 @@
 // The operator against two models (operator/test/model). operator.planner: its pure plan against StatefulSets, budget,
-// evictions and chain. operator.restores: its controllers against losses and restores. Then each fault below is
-// planted, and the model must notice it.
+// evictions and chain. operator.restores: its controllers against losses and restores. operator.recovery: that same
+// model with all features, and a user who follows the status. Then each fault below is planted,
+// and the model must notice it.
 
 import { resultOf } from "../../tools/run-command.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
@@ -22,7 +23,7 @@ export const GUARDS = {
   "a stop waits for a task": ["permits/holder.ts", '["Experiment", "Task"]', '["Experiment"]'],
   "a stop waits for an experiment": ["permits/holder.ts", '["Experiment", "Task"]', '["Task"]'],
   "responses are fresh": ["health/health.ts", "response.ageMs > maxAgeMs", "false"],
-  "a second ruling before the eviction": ["permits/rollout.ts", "if (!stop.allowed)", "if (false)"],
+  "a second ruling before the eviction": ["permits/rollout.ts", "if (stop.allowed)", "if (true)"],
   "the controller has seen the template": [
     "permits/rollout.ts",
     "subject.workload?.observed !== true",
@@ -135,6 +136,28 @@ export const RESTORE_FAULTS: Faults = {
   "a restored request counts": [["api/network.ts", "=== identity.uid", "!== undefined"]],
 };
 
+/** Like RESTORE_FAULTS. With each of them, some recovery never ends. */
+export const RECOVERY_FAULTS: Faults = {
+  "a lost key blocks the other validators": [
+    ["plan/keys/lost-keys.ts", "isGivenUp(facts, subject) &&", "false &&"],
+  ],
+  "a restore needs every key": [
+    ["plan/keys/lost-keys.ts", '["StateLost", "KeyMissing"]', '["StateLost"]'],
+    ["controllers/task/recover-quorum/plan.ts", "!lacksKey(facts, each) &&", ""],
+  ],
+  "a party's restore needs its light client": [
+    ["plan/backup/restore.ts", "credibleHeight(facts)", "provenOf(facts).decidedHeight"],
+  ],
+  "a party cannot restore behind pruned partners": [
+    [
+      "controllers/task/restore/plan.ts",
+      "!hasTrustedBlock(facts)",
+      "!facts.network.status.chain?.trustedBlock",
+    ],
+  ],
+  "a restore takes a partner's backup": [["plan/backup/choice.ts", "seriesOfOthers(input)", "[]"]],
+};
+
 interface Model {
   /** With its first arguments. */
   readonly program: readonly string[];
@@ -212,6 +235,56 @@ async function explorePlanner(say: Say, scale: number): Promise<SmallRun> {
   };
 }
 
+interface RecoveryTrial {
+  readonly histories: number;
+  readonly pairs: Readonly<Record<"valid" | "covered", number>>;
+  readonly outcomes: Readonly<Record<string, number>>;
+  readonly failures: readonly { readonly seed: number; readonly failure: string }[];
+}
+
+const RECOVERIES = 2_000;
+/** Fewer histories may miss a pair of features. */
+const COVERING_RECOVERIES = 100;
+
+async function exploreRecoveries(
+  say: Say,
+  count: number,
+  names = Object.keys(RECOVERY_FAULTS),
+): Promise<SmallRun> {
+  const trial = (...args: readonly string[]) =>
+    resultOf<RecoveryTrial>(["operator/test/model/recovery-trial.ts", ...args], say);
+  const result = await trial(`1-${count}`);
+  const { histories, pairs, outcomes, failures } = result;
+  // A planted fault counts only in a history that passes without it.
+  const passing = Array.from({ length: count }, (_, i) => i + 1).filter((seed) =>
+    failures.every((each) => each.seed !== seed),
+  );
+  const planted: (string | undefined)[] = [];
+  for (const name of passing.length > 0 ? names : []) {
+    const [found] = (await trial(passing.join(), ...(RECOVERY_FAULTS[name]?.flat() ?? [])))
+      .failures;
+    say(`"${name}": ${found ? `seed ${found.seed}: ${found.failure}` : "not noticed"}`);
+    planted.push(found?.failure);
+  }
+  const failed = (kind: RegExp) => failures.filter(({ failure }) => kind.test(failure)).length;
+  const noticed = planted.filter((text = "") => /^(wait|advice):/.test(text));
+  const allPairs = count < COVERING_RECOVERIES ? undefined : exactly(pairs.valid);
+  return {
+    figures: [
+      figure("histories", histories, atLeast(count)),
+      figure("valid pairs of features covered", pairs.covered, allPairs),
+      figure("histories that end Ready", outcomes["Ready"] ?? 0, atLeast(1)),
+      figure("violations", failures.length, exactly(0)),
+      figure("violations of safety, or errors", failed(/^(?!wait:|advice:)/), exactly(0)),
+      figure("endless waits", failed(/^wait:/), exactly(0)),
+      figure("advice that fails", failed(/^advice:/), exactly(0)),
+      figure("planted faults noticed", noticed.length, exactly(names.length)),
+    ],
+    detail: JSON.stringify({ ...result, failures: failures.map(({ seed }) => seed) }),
+    control: { fault: `the planted fault of "${names[0]}"`, figure: violations(planted[0]) },
+  };
+}
+
 export const MODEL_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.planner",
@@ -228,5 +301,13 @@ export const MODEL_BENCHMARKS: readonly Benchmark[] = [
     what: "the controllers against a model in which any earlier objects come back, with or without their volumes",
     measure: (say, scale) => explore(RESTORES, RESTORES.count * scale, say),
     small: (say) => explore(RESTORES, 3, say, ["pods have --init"]),
+  },
+  {
+    name: "operator.recovery",
+    target:
+      "2,000 histories that cover every valid pair of features: no violation of safety, no endless wait, no advice that fails, and each planted fault is noticed",
+    what: "the controllers against a model with signers, pruning, buckets, parties and lost keys, whose user follows status.nextSteps",
+    measure: (say, scale) => exploreRecoveries(say, Math.ceil(RECOVERIES * scale)),
+    small: (say) => exploreRecoveries(say, 3, ["a lost key blocks the other validators"]),
   },
 ];

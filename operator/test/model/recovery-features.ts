@@ -85,6 +85,7 @@ export function specOf(features: Features): Partial<NetworkSpecInput> {
   const settings = { store: { snapshotEveryBlocks: RETAIN_BLOCKS / 3 } };
   return {
     chain: { id: "demo-1", profile: "Testnet", genesis: { create } },
+    rules: { version: 2 },
     validators: {
       replicas: others === "parties" ? 1 : 4,
       ...(signers !== "none" && { signer: signers === "vault" ? { vault: VAULT } : {} }),

@@ -115,7 +115,7 @@ export class RecoveryRun {
   }
 
   #awaitsTurn(): boolean {
-    if (this.features.others !== "parties") return false;
+    if (this.world.spec.consortium === undefined) return false;
     const { bench, tasks } = this.world;
     const awaitsTurn = (text = "") => text.includes("turn");
     const messages = this.status.conditions?.map(({ message }) => message) ?? [];

@@ -164,9 +164,9 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   RestoreFromPartners: (run) =>
     run.features.others !== "none" && commit(run, { restore: undefined }),
   SetTrustedBlock(run) {
-    const { consortium } = run.world.spec;
+    const { consortium = { party: "north" } } = run.world.spec;
     const head = run.world.nodes.external[0]?.head;
-    if (consortium === undefined || head === undefined) return false;
+    if (head === undefined) return false;
     const trustedBlock = `${head.height}:${head.hash}`;
     return commit(run, { consortium: { ...consortium, trustedBlock } });
   },

@@ -1,0 +1,15 @@
+// Fixed histories of the model in test/model. The benchmark operator.recovery runs 2,000, and plants faults.
+
+import { expect, it } from "vitest";
+import { runRecovery } from "../../../../test/model/recovery-histories.ts";
+
+it.each([
+  ["a party restores behind its pruned partners, from a shared bucket", 44, "SetTrustedBlock"],
+  ["a lost key and a lost PVC halt the chain", 55, "RecoverQuorum"],
+  ["the namespace is lost, and so is a key in Vault", 63, "DeclareKeyLost"],
+])("the next steps lead to Ready if %s", async (_, seed, action) => {
+  const { failure, outcome, steps } = await runRecovery(seed);
+  expect(failure).toBeUndefined();
+  expect(outcome).toBe("Ready");
+  expect(steps.join()).toContain(action);
+});
