@@ -117,6 +117,7 @@ function follow(
   dialog: Dialog,
 ): Promise<Output> {
   let activeAtMs = performance.now();
+  let lastMessage = "";
   return poll(waiting, `the restore of ${name} has not finished`, async () => {
     const { status, generation } = await networkBy(kubectl, ["get", NETWORKS, name]);
     const isCurrent = status.observedGeneration === generation;
@@ -133,7 +134,9 @@ function follow(
     if (state === "Restored" || state === "AwaitingStatement")
       return { value, lines: [`${name}: ${message}`, ...steps] };
     dialog.progress(`${state}: ${message}`);
-    if (restore !== undefined && fault === undefined) activeAtMs = performance.now();
+    if (state === "Restoring" && (fault === undefined || message !== lastMessage))
+      activeAtMs = performance.now();
+    lastMessage = message;
     if (state !== "NotNeeded" && performance.now() - activeAtMs < STALLED_MS) return undefined;
     const failure = new PluginError(
       "PLUGIN_RESTORE_STALLED",

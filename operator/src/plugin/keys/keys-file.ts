@@ -137,8 +137,8 @@ export async function writeKeysFile(path: string, items: readonly KubeObject[]):
   try {
     writeFileSync(temporary, listText(items), { flag: "wx", mode: 0o600, flush: true });
     renameSync(temporary, target);
-    const folder = await open(dirname(target));
-    await folder.sync().finally(() => folder.close());
+    await using folder = await open(dirname(target));
+    await folder.sync();
   } catch (error) {
     if (existsSync(temporary)) rmSync(temporary);
     throw new PluginError("PLUGIN_FILE", `${path} cannot be written: ${reasonOf(error)}`);
