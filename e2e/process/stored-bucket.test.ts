@@ -49,7 +49,7 @@ describe.each(withBucket)("the backup that the operator of %s made", (release) =
   const roster =
     parseRoster(genesis.metadata.annotations?.[ROSTER_ANNOTATION]) ?? expect.unreachable();
   const nowMs = Date.parse(verifiedAt) + YEAR_MS;
-  // All nodes share one clock: a validator stops signing if its clock is 500 ms off.
+  // All nodes share one clock, because a validator rejects a proposal whose time is 500 ms ahead.
   const clock = clockAt(nowMs);
   let folder = "";
 
