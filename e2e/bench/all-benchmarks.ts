@@ -42,6 +42,7 @@ import { RACES_BENCHMARK } from "./operator/races-benchmark.ts";
 import { UPGRADE_BENCHMARK } from "./operator/upgrade-benchmarks.ts";
 import { PATHS_BENCHMARK } from "./paths-benchmarks.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
+import { PRODUCTION_BENCHMARK } from "./production/production-benchmark.ts";
 import { HISTORY_BENCHMARK } from "./rpc/history-benchmark.ts";
 import { MANY_ADDRESSES_BENCHMARK } from "./rpc/many-addresses-benchmark.ts";
 import { PROXIED_BENCHMARK } from "./rpc/proxied-benchmark.ts";
@@ -59,6 +60,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CLUSTER_GITOPS,
   CLUSTER_RESTORE,
   BACKUP_BENCHMARK,
+  PRODUCTION_BENCHMARK,
   CLUSTER_UPGRADE,
   CLUSTER_CONSORTIUM,
   SIGNER_CLUSTER_BENCHMARK,

@@ -12,6 +12,7 @@ export const BENCHMARK_CLUSTERS = {
   alerts: "timecoin-alerts",
   mesh: "mesh",
   platform: "timecoin-platform",
+  production: "timecoin-production",
   rehearsal: "rehearsal",
   releaseChecks: "timecoin-checks",
   starved: "timecoin-starved",

@@ -44,6 +44,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
     minutes: 25,
     guides: ["incidents/restore-key.md", "incidents/pvc-terminating.md"],
   },
+  { name: "cluster.production", minutes: 35, guides: ["examples/production.yaml"] },
   { name: "operator.control-plane", minutes: 30 },
   {
     name: "ops.alerts",

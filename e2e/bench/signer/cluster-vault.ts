@@ -1,11 +1,10 @@
 // A Vault in a pod, as the guide prepares it: TLS, a Kubernetes login, and one policy that confines each signer to its
 // own key. Its administrator comes through a port-forward.
 
-import { linkSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { disposableFolder } from "../../tools/cluster/cache.ts";
 import type { Cluster } from "../../tools/cluster/cluster.ts";
-import { baseImageNames, versions } from "../../tools/cluster/versions.ts";
+import { versions } from "../../tools/cluster/versions.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { freePort } from "../../tools/processes/free-port.ts";
 import { LoggedProgram } from "../../tools/processes/logged-program.ts";
@@ -13,10 +12,16 @@ import { ensureVault, vaultConfig, writeCertificate } from "../../tools/processe
 import { signerPolicy, VaultAdmin } from "../../tools/processes/vault-admin.ts";
 import { Progress } from "../../tools/progress.ts";
 import { until } from "../chaos/networks.ts";
+import {
+  loadProgramImage,
+  type ProgramPodOptions,
+  programPod,
+  programService,
+} from "../clusters/program-pod.ts";
 import { WAIT_MS } from "../clusters/steps.ts";
 
 const PORT = 8200;
-const ADMIN_PORT = 8100;
+export const ADMIN_PORT = 8100;
 const ROLE = "timecoin";
 const metadata = { name: "vault", labels: { app: "vault" } };
 
@@ -31,7 +36,7 @@ export const VAULT_SPEC = {
 export class ClusterVault extends VaultAdmin implements AsyncDisposable {
   readonly #forward: LoggedProgram;
 
-  private constructor({ cluster, namespace }: KubeAccess, port: number) {
+  private constructor({ cluster, namespace }: KubeAccess, pod: string, port: number) {
     super(`http://127.0.0.1:${port}`);
     const target = [
       "--kubeconfig",
@@ -41,27 +46,33 @@ export class ClusterVault extends VaultAdmin implements AsyncDisposable {
       "--namespace",
       namespace,
     ];
-    this.#forward = new LoggedProgram("vault-forward", cluster.kubectlPath, [
+    this.#forward = new LoggedProgram(`${pod}-forward`, cluster.kubectlPath, [
       ...target,
       "port-forward",
-      "pod/vault",
+      `pod/${pod}`,
       `${port}:${ADMIN_PORT}`,
     ]);
   }
 
-  /** Its objects are deleted with the namespace. */
+  static async connect(kube: KubeAccess, pod: string): Promise<ClusterVault> {
+    return new ClusterVault(kube, pod, await freePort());
+  }
+
+  /** Starts a single server. Its objects are deleted with the namespace. */
   static async start(kube: KubeAccess): Promise<ClusterVault> {
     const items = [
-      ...(await account(kube)),
-      ...(await files()),
-      ...server(await loadImage(kube.cluster)),
+      ...(await vaultAccount(kube)),
+      ...(await vaultFiles("vault", vaultConfig("/data/vault", vaultListeners("127.0.0.1")))),
+      programPod(await vaultPodOptions(kube.cluster)),
+      programService("vault", PORT, metadata.labels),
     ];
     await kube.apply({ apiVersion: "v1", kind: "List", items });
     await until(kube, "pod/vault", "Ready", WAIT_MS);
     await using starting = new AsyncDisposableStack();
-    const vault = starting.use(new ClusterVault(kube, await freePort()));
+    const vault = starting.use(await ClusterVault.connect(kube, "vault"));
     await vault.initialize();
-    await vault.#admitSigners(kube.namespace);
+    // So short that every signer renews its token and logs in again during a run.
+    await vault.admitSigners(kube.namespace, { token_ttl: "30s", token_max_ttl: "60s" });
     starting.move();
     return vault;
   }
@@ -93,7 +104,7 @@ export class ClusterVault extends VaultAdmin implements AsyncDisposable {
     await this.#forward.end("SIGKILL");
   }
 
-  async #admitSigners(namespace: string): Promise<void> {
+  async admitSigners(namespace: string, lifetime: object): Promise<void> {
     await this.request("sys/auth/kubernetes", { type: "kubernetes" });
     await this.request("auth/kubernetes/config", {
       kubernetes_host: "https://kubernetes.default.svc",
@@ -105,25 +116,28 @@ export class ClusterVault extends VaultAdmin implements AsyncDisposable {
       audience: VAULT_SPEC.audience,
       token_policies: ROLE,
       token_no_default_policy: true,
-      // So short that every signer renews its token and logs in again during a run.
-      token_ttl: "30s",
-      token_max_ttl: "60s",
+      ...lifetime,
     });
   }
 }
 
-/** The program needs no library, but the dynamic loader. The cluster already has the layers of this base. */
-async function loadImage(cluster: Cluster): Promise<string> {
-  using root = disposableFolder("vault-image");
-  linkSync(await ensureVault(new Progress()), join(root.path, "vault"));
-  writeFileSync(join(root.path, "Dockerfile"), `FROM ${baseImageNames.node}\nCOPY vault /vault\n`);
-  const image = `timecoin/test-vault:${versions.condaVault}`;
-  await cluster.buildImage({ image, root: root.path, dockerfile: "Dockerfile", inputs: ["vault"] });
-  return await cluster.loadImage(image);
+export async function vaultPodOptions(cluster: Cluster): Promise<ProgramPodOptions> {
+  const image = await loadProgramImage(
+    cluster,
+    await ensureVault(new Progress()),
+    versions.condaVault,
+  );
+  const command = ["/vault", "server", "-config=/config/config.json"];
+  return { ...image, app: "vault", name: "vault", command, port: PORT };
 }
 
+export const vaultListeners = (adminHost: string): readonly object[] => [
+  { address: `${adminHost}:${ADMIN_PORT}`, tls_disable: true },
+  { address: `0.0.0.0:${PORT}`, tls_cert_file: "/config/cert", tls_key_file: "/config/key" },
+];
+
 /** It may review the signers' tokens. */
-async function account(kube: KubeAccess): Promise<readonly object[]> {
+export async function vaultAccount(kube: KubeAccess): Promise<readonly object[]> {
   const { namespace } = kube;
   const uid = (await kube.find("namespace", namespace))?.metadata.uid;
   const ownerReferences = [{ apiVersion: "v1", kind: "Namespace", name: namespace, uid }];
@@ -140,16 +154,12 @@ async function account(kube: KubeAccess): Promise<readonly object[]> {
   ];
 }
 
-async function files(): Promise<readonly object[]> {
+export async function vaultFiles(host: string, config: string): Promise<readonly object[]> {
   using folder = disposableFolder("vault-tls");
-  const made = await writeCertificate(folder.path, "DNS:vault");
+  const made = await writeCertificate(folder.path, `DNS:${host}`);
   const [cert, key] = [made.tls_cert_file, made.tls_key_file].map((path) =>
     readFileSync(path, "utf8"),
   );
-  const config = vaultConfig("/data/vault", [
-    { address: `127.0.0.1:${ADMIN_PORT}`, tls_disable: true },
-    { address: `0.0.0.0:${PORT}`, tls_cert_file: "/config/cert", tls_key_file: "/config/key" },
-  ]);
   return [
     {
       apiVersion: "v1",
@@ -158,39 +168,5 @@ async function files(): Promise<readonly object[]> {
       stringData: { cert, key, "config.json": config },
     },
     { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": cert } },
-  ];
-}
-
-function server(image: string): readonly object[] {
-  const container = {
-    name: "vault",
-    image,
-    command: ["/vault", "server", "-config=/config/config.json"],
-    env: [
-      { name: "HOME", value: "/data" },
-      { name: "AWS_EC2_METADATA_DISABLED", value: "true" },
-    ],
-    resources: { requests: { cpu: "100m" } },
-    startupProbe: { tcpSocket: { port: PORT }, periodSeconds: 1, failureThreshold: 300 },
-    volumeMounts: ["config", "data"].map((name) => ({ name, mountPath: `/${name}` })),
-  };
-  const volumes = [
-    { name: "config", secret: { secretName: "vault" } },
-    { name: "data", emptyDir: {} },
-  ];
-  const spec = {
-    serviceAccountName: "vault",
-    enableServiceLinks: false,
-    containers: [container],
-    volumes,
-  };
-  return [
-    { apiVersion: "v1", kind: "Pod", metadata, spec },
-    {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata,
-      spec: { selector: metadata.labels, ports: [{ port: PORT }] },
-    },
   ];
 }

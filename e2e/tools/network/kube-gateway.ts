@@ -8,7 +8,7 @@ import { callBatch, MAX_BATCH, rpcCall } from "@timecoin/sdk/rpc-client";
 import { endWithThisProcess } from "../child-processes.ts";
 import { ToolingError } from "../coded-error.ts";
 import { waitFor } from "../wait-for.ts";
-import { type NetworkHandle, OPS_PORT, RPC_PORT } from "./network-handle.ts";
+import type { NetworkHandle } from "./network-handle.ts";
 
 const CALL_MS = 30_000;
 const RETRY_FOR_MS = 180_000;
@@ -17,12 +17,14 @@ export class KubeGateway {
   /** JSON-RPC, balanced over the network's ready members. */
   readonly rpcUrl: string;
   readonly #pods: string;
+  readonly #opsPort: number;
   readonly #child: ChildProcess;
 
-  private constructor(child: ChildProcess, address: string, { kube, name }: NetworkHandle) {
+  private constructor(child: ChildProcess, address: string, { kube, name, ports }: NetworkHandle) {
     const namespace = `http://${address}/api/v1/namespaces/${kube.namespace}`;
     this.#child = child;
-    this.rpcUrl = `${namespace}/services/${name}-rpc:${RPC_PORT}/proxy/`;
+    this.#opsPort = ports.ops;
+    this.rpcUrl = `${namespace}/services/${name}-rpc:${ports.rpc}/proxy/`;
     this.#pods = `${namespace}/pods`;
   }
 
@@ -30,8 +32,8 @@ export class KubeGateway {
     const { cluster, namespace } = network.kube;
     const prefix = `^/api/v1/namespaces/${namespace}`;
     const paths = [
-      `${prefix}/services/${network.name}-rpc:${RPC_PORT}/proxy/$`,
-      `${prefix}/pods/${network.name}-[a-z0-9-]+:${OPS_PORT}/proxy/status$`,
+      `${prefix}/services/${network.name}-rpc:${network.ports.rpc}/proxy/$`,
+      `${prefix}/pods/${network.name}-[a-z0-9-]+:${network.ports.ops}/proxy/status$`,
     ];
     const target = ["--kubeconfig", cluster.kubeconfigPath, "--context", cluster.context];
     const proxy = ["proxy", "--port=0", `--accept-paths=${paths.join(",")}`];
@@ -87,7 +89,7 @@ export class KubeGateway {
   /** The /status of the node in a pod, or undefined if it does not respond. */
   async status(pod: string): Promise<NodeStatus | undefined> {
     try {
-      const url = `${this.#pods}/${pod}:${OPS_PORT}/proxy/status`;
+      const url = `${this.#pods}/${pod}:${this.#opsPort}/proxy/status`;
       const response = await fetch(url, { signal: AbortSignal.timeout(CALL_MS) });
       return NodeStatusSchema.parse(await response.json());
     } catch {

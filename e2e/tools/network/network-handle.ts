@@ -25,8 +25,10 @@ function conditionIn(object: KubeJson | undefined, type: string): Condition | un
 export class NetworkHandle {
   readonly kube: KubeAccess;
   readonly name: string;
+  readonly ports: { readonly rpc: number; readonly ops: number };
 
-  constructor(kube: KubeAccess, name: string) {
+  constructor(kube: KubeAccess, name: string, ports = { rpc: RPC_PORT, ops: OPS_PORT }) {
+    this.ports = ports;
     this.kube = kube;
     this.name = name;
   }
@@ -92,7 +94,7 @@ export class NetworkHandle {
   /** The /status of the node in a pod. */
   async nodeStatus(pod: string): Promise<NodeStatus> {
     return NodeStatusSchema.parse(
-      JSON.parse(await this.kube.proxyGet(`pods/${pod}:${OPS_PORT}`, "/status")),
+      JSON.parse(await this.kube.proxyGet(`pods/${pod}:${this.ports.ops}`, "/status")),
     );
   }
 
@@ -157,7 +159,7 @@ export class NetworkHandle {
   }
 
   async rpc<T>(method: string, params: readonly unknown[] = []): Promise<T> {
-    return await this.kube.rpc<T>(this.name, RPC_PORT, method, params);
+    return await this.kube.rpc<T>(this.name, this.ports.rpc, method, params);
   }
 
   async delete(): Promise<void> {

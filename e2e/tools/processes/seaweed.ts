@@ -30,6 +30,14 @@ export async function ensureSeaweed(progress: Progress): Promise<string> {
   return join(folder, "weed");
 }
 
+/** Only the S3 gateway listens on `host`. */
+export function seaweedArgs(folder: string, host: string): string[] {
+  const args = ["server", `-dir=${folder}`, `-ip=${LOOPBACK}`, "-master.telemetry=false"];
+  args.push("-master.volumeSizeLimitMB=256", "-volume.max=128", "-volume.minFreeSpace=0");
+  args.push("-s3", `-s3.ip.bind=${host}`, "-s3.port.iceberg=0", "-s3.domainName=localhost");
+  return args;
+}
+
 export interface SeaweedOptions {
   readonly weed: string;
   /** An address of this machine for the S3 gateway, such as that of kind's bridge. The other parts stay on loopback. */
@@ -61,9 +69,7 @@ export class Seaweed implements AsyncDisposable {
       (flag, index) =>
         `/tmp/seaweedfs-${flag.replace(".port", "").replace(".", "-")}-${ports[index]}.sock`,
     );
-    const args = ["server", `-dir=${this.#folder}`, `-ip=${LOOPBACK}`, "-master.telemetry=false"];
-    args.push("-master.volumeSizeLimitMB=256", "-volume.max=128", "-volume.minFreeSpace=0");
-    args.push("-s3", `-s3.ip.bind=${host}`, "-s3.port.iceberg=0", "-s3.domainName=localhost");
+    const args = seaweedArgs(this.#folder, host);
     args.push(...PORT_FLAGS.map((flag, index) => `-${flag}=${ports[index]}`));
     // None of this machine's AWS settings, and no metadata service is asked.
     const env = { HOME: this.#folder, TMPDIR: this.#folder, AWS_EC2_METADATA_DISABLED: "true" };

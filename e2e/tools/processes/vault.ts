@@ -13,6 +13,9 @@ import { freePort } from "./free-port.ts";
 import { LoggedProgram } from "./logged-program.ts";
 import { VaultAdmin } from "./vault-admin.ts";
 
+/** A failed server is noticed after 2 s, instead of 5 s. */
+const FAST_ELECTIONS = { performance_multiplier: "2" };
+
 /** The path of the program. Errors: RUN_NOT_FOUND without micromamba. */
 export async function ensureVault(progress: Progress): Promise<string> {
   const request = { packages: { vault: versions.condaVault }, programs: ["vault"], what: "Vault" };
@@ -28,24 +31,25 @@ export const vaultConfig = (dataPath: string, listeners: readonly object[]): str
     disable_clustering: true,
   });
 
-/** As `vaultConfig`, for a server of a Raft cluster. It elects and promotes servers sooner than by default. */
+/** As `vaultConfig`, for a server of a Raft cluster. It promotes new servers to voters sooner than by default. */
 export const raftConfig = (
   dataPath: string,
   listeners: readonly object[],
-  addresses: object = {},
+  settings: object,
+  raft: object = {},
 ): string =>
   JSON.stringify({
     storage: {
       raft: {
         path: dataPath,
-        performance_multiplier: "2",
+        ...raft,
         autopilot_reconcile_interval: "1s",
         autopilot_update_interval: "1s",
       },
     },
     listener: listeners.map((tcp) => ({ tcp })),
     disable_mlock: true,
-    ...addresses,
+    ...settings,
   });
 
 /**
@@ -95,7 +99,7 @@ export class LocalVault extends VaultAdmin implements AsyncDisposable {
     const listener = { address, cluster_address: clusterAddress, tls_disable: true };
     const addresses = { api_addr: `http://${address}`, cluster_addr: `https://${clusterAddress}` };
     return new LocalVault(program, address, (dataPath) =>
-      raftConfig(dataPath, [listener], addresses),
+      raftConfig(dataPath, [listener], addresses, FAST_ELECTIONS),
     );
   }
 

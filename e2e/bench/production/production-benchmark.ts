@@ -1,0 +1,159 @@
+// cluster.production: the production example on kind, with signers, Vault, pruning and backups together. With
+// BENCHMARK_KEEP_CLUSTER=1, a run that fails keeps its cluster, and the next run continues with the stage that failed.
+
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { cachePath } from "../../tools/cluster/cache.ts";
+import { deleteCluster, ensureCluster } from "../../tools/cluster/cluster.ts";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import { KubeGateway } from "../../tools/network/kube-gateway.ts";
+import { ensureOperator } from "../../tools/network/operator-release.ts";
+import { nodeImage, operatorImage } from "../../tools/network/product-images.ts";
+import { Progress } from "../../tools/progress.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { demandKind } from "../clusters/steps.ts";
+import { atLeast, check, exactly, type Figure, figure } from "../figure.ts";
+import { BENCHMARK_CLUSTERS } from "../on-cluster.ts";
+import { startBucket } from "./bucket-pod.ts";
+import { Journal } from "./journal.ts";
+import { productionManifest, VALIDATORS } from "./manifest.ts";
+import { isTrue, ProductionNetwork } from "./production-network.ts";
+import {
+  addAuthority,
+  backUpAndCheckKeys,
+  createNetwork,
+  drainWorker,
+  failOver,
+  loseKey,
+  loseNamespace,
+  replaceValidator,
+  restore,
+  rotateKey,
+  type Scene,
+  saveAndBackUp,
+  untilPruned,
+} from "./stages.ts";
+import { startVaultCluster } from "./vault-cluster.ts";
+import { Wallet } from "./wallet.ts";
+
+const CLUSTER = BENCHMARK_CLUSTERS.production;
+
+interface Size {
+  readonly workers: number;
+  /** The number of RPC nodes, and also of archives. */
+  readonly groupSize: number;
+}
+
+const underPayments = <T>(
+  scene: Scene,
+  name: string,
+  work: (scene: Scene) => Promise<T>,
+): Promise<T> => scene.journal.stage(name, () => scene.wallet.payDuring(() => work(scene)));
+
+async function operate(scene: Scene): Promise<readonly Figure[]> {
+  await underPayments(scene, "add a certificate authority", addAuthority);
+  const pruned = await underPayments(scene, "wait for pruning", untilPruned);
+  const evicted = await underPayments(scene, "drain a worker", drainWorker);
+  await underPayments(scene, "seal the active Vault server", failOver);
+  const isRotated = await underPayments(scene, "rotate a key", () => rotateKey(scene, "val-1"));
+  await underPayments(scene, "delete a key in Vault", () => loseKey(scene, "val-3"));
+  await underPayments(scene, "replace the validator of that key", () =>
+    replaceValidator(scene, "val-3"),
+  );
+  return [
+    figure("members that had pruned before the first fault", pruned, atLeast(VALIDATORS + 1)),
+    figure("pods that the drain evicted", evicted, atLeast(1)),
+    check("the rotated validator signs with a new key", isRotated),
+  ];
+}
+
+const restoredBalances = (areRight: boolean): Figure =>
+  check("the restored balances are those of the backup", areRight);
+
+async function recover(scene: Scene): Promise<SmallRun> {
+  const { journal, wallet } = scene;
+  const unsaved = await underPayments(scene, "back up with one key unsaved", backUpAndCheckKeys);
+  await journal.stage("delete the namespace", () => loseNamespace(scene));
+  const height = await journal.stage("restore from the bucket", () => restore(scene));
+  const balances = await journal.stage("compare the balances", async () => {
+    const atLoss = await wallet.hasRightBalances();
+    wallet.forgetAbove(height);
+    return { atLoss, atBackup: await wallet.hasRightBalances() };
+  });
+  for (const member of unsaved)
+    await underPayments(scene, `replace ${member}`, () => replaceValidator(scene, member));
+  const status = await underPayments(scene, "save the keys and back up", saveAndBackUp);
+  const backup = status.backup?.last;
+  await scene.network.untilSigning(VALIDATORS);
+  return {
+    figures: [
+      figure("unsaved keys when the namespace was lost", unsaved.length, exactly(1)),
+      restoredBalances(balances.atBackup),
+      figure("final payments", wallet.paid.length, atLeast(20)),
+      check("the final balances match these payments", await wallet.hasRightBalances()),
+      check("the network ends Ready", isTrue(status, "Ready")),
+      check("a new backup has every block", backup?.firstHeight === 1 && backup.height > height),
+    ],
+    control: {
+      fault: "the payments after the backup are counted",
+      figure: restoredBalances(balances.atLoss),
+    },
+  };
+}
+
+async function runStages(say: Say, { workers, groupSize }: Size): Promise<SmallRun> {
+  const progress = new Progress();
+  const images = [nodeImage().spec, operatorImage().spec];
+  const cluster = await ensureCluster({ name: CLUSTER, workers, yes: true, progress, images });
+  const product = await ensureOperator(cluster, progress);
+  const kube = new KubeAccess(cluster, "production");
+  // A journal is valid only for the cluster on which it was written.
+  const clusterId = (await kube.find("namespace", "kube-system"))?.metadata.uid ?? "";
+  const journal = new Journal(cachePath(CLUSTER, clusterId), say);
+  const [vault, bucketSecret] = await Promise.all([
+    journal.stage("start Vault", () => startVaultCluster(kube)),
+    journal.stage("start the bucket", () => startBucket(cluster)),
+  ]);
+  const network = new ProductionNetwork(kube, journal.folder, say);
+  const gateway = await KubeGateway.open(network);
+  try {
+    const scene = { network, journal, vault, wallet: new Wallet(journal, gateway.rpcUrl) };
+    writeFileSync(
+      join(journal.folder, "network.yaml"),
+      productionManifest(product, scene.wallet.address, groupSize),
+    );
+    await journal.stage("create the network", () => createNetwork(scene, bucketSecret));
+    const operated = await operate(scene);
+    const recovered = await recover(scene);
+    return { ...recovered, figures: [...operated, ...recovered.figures] };
+  } finally {
+    gateway.close();
+  }
+}
+
+async function cleanUp(): Promise<void> {
+  await deleteCluster(CLUSTER);
+  rmSync(cachePath(CLUSTER), { recursive: true, force: true });
+}
+
+async function measure(say: Say, size: Size): Promise<SmallRun> {
+  demandKind("cluster.production drains a worker, and needs a kind cluster of its own");
+  const keepsCluster = process.env["BENCHMARK_KEEP_CLUSTER"] === "1";
+  await using atEnd = new AsyncDisposableStack();
+  if (!keepsCluster) {
+    await cleanUp();
+    atEnd.defer(cleanUp);
+  }
+  const run = await runStages(say, size);
+  if (keepsCluster) await cleanUp();
+  return run;
+}
+
+export const PRODUCTION_BENCHMARK: Benchmark = {
+  name: "cluster.production",
+  target:
+    "with documented commands alone, the network ends Ready, with the right balances and a new backup",
+  what: "the production example with four validators, three Vault servers, a bucket and pruning, under payments: a drain, a Vault failover, a rotation, a lost key, and a lost namespace with one key unsaved",
+  measure: (say) => measure(say, { workers: 4, groupSize: 2 }),
+  small: (say) => measure(say, { workers: 3, groupSize: 1 }),
+};
