@@ -60,6 +60,10 @@ describe("reloadingEndpoint", () => {
       ["config", withToken('""'), "Bearer old, second"],
       ["config", withToken("new").replace("a.test", "c.test"), "Bearer old, second"],
       ["config", withToken("new").replace("context: one", "context: two"), "Bearer new, second"],
+      ["config", withToken('"", tokenFile: token'), "Bearer new, second"],
+      ["token", "one\n", "Bearer one, second"],
+      ["token", "", "Bearer one, second"],
+      ["token", "two", "Bearer two, second"],
     ] as const) {
       await writeFile(join(folder, file), text);
       const { headers, ca } = await endpoint.requestOptions();

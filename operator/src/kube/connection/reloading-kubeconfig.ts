@@ -2,13 +2,17 @@
  * An endpoint that follows changes of a kubeconfig's credentials and authorities, and of the files that it names.
  * The context and the server stay those of the start, so `kubectl config use-context` never moves a running operator.
  */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { delimiter, dirname, join, resolve } from "node:path";
 import type { Cluster, KubeConfig, User } from "@kubernetes/client-node";
 import {
   Reloading,
   type ReloadingOptions,
   readCompleteText,
 } from "@timecoin/runtime/internal/reloading";
+import { parse } from "yaml";
+import * as z from "zod";
 import { type Endpoint, kubeEndpoint } from "./endpoint.ts";
 import { type KubeConfigSource, loadKubeConfig } from "./kubeconfig.ts";
 
@@ -30,7 +34,7 @@ export function reloadingEndpoint(options: Options): Endpoint {
   // A pipe can be read only once.
   if (path !== undefined && !statSync(path).isFile()) return endpoint;
   const context = config.getCurrentContext();
-  const read = (): Entries => entriesOf(loadKubeConfig({ path, context }), config);
+  const read = (): Entries => entriesOf(loadKubeConfig({ path, context }), config, path);
   const initial = structuredClone({ clusters: config.clusters, users: config.users });
   const entries = new Reloading({ read, initial, intervalMs, log });
   let applied = "";
@@ -46,8 +50,11 @@ export function reloadingEndpoint(options: Options): Endpoint {
   };
 }
 
-function entriesOf(latest: KubeConfig, running: KubeConfig): Entries {
-  const [cluster, user] = [latest.getCurrentCluster(), latest.getCurrentUser()];
+function entriesOf(latest: KubeConfig, running: KubeConfig, path: string | undefined): Entries {
+  const [cluster, user] = [
+    latest.getCurrentCluster(),
+    withTokenFile(latest.getCurrentUser(), path),
+  ];
   const [oldCluster, oldUser] = [running.getCurrentCluster(), running.getCurrentUser()];
   if (!cluster || cluster.name !== oldCluster?.name || cluster.server !== oldCluster.server)
     throw new Error(
@@ -60,6 +67,24 @@ function entriesOf(latest: KubeConfig, running: KubeConfig): Entries {
     clusters: [{ ...rest, ...(caFile && { caData: base64Of(caFile) }) }],
     users: user ? [withFileContents(user)] : [],
   };
+}
+
+const TokenFiles = z.object({
+  users: z.array(
+    z.object({ name: z.string(), user: z.object({ tokenFile: z.string().optional() }).nullish() }),
+  ),
+});
+
+/** client-node ignores the field `tokenFile`. As for kubectl, its path is relative to the kubeconfig. */
+function withTokenFile(user: User | null, path: string | undefined): User | null {
+  if (user === null) return null;
+  const defaults = process.env["KUBECONFIG"] || join(homedir(), ".kube", "config");
+  for (const file of path === undefined ? defaults.split(delimiter).filter(existsSync) : [path]) {
+    const users = TokenFiles.safeParse(parse(readCompleteText(file))).data?.users;
+    const tokenFile = users?.find(({ name }) => name === user.name)?.user?.tokenFile;
+    if (tokenFile) return { ...user, token: readCompleteText(resolve(dirname(file), tokenFile)) };
+  }
+  return user;
 }
 
 const hasCredentials = (user: User | null): boolean =>
