@@ -1,5 +1,6 @@
 /** Adds what concerns the disks to a decision: the claims to expand, the full nodes to keep, and two conditions. */
 
+import { isRestoreOpen } from "../../api/backup-spec.ts";
 import type { ConditionState } from "../../api/condition.ts";
 import { advice, nextStep } from "../../api/next-steps.ts";
 import { named } from "../../api/wording.ts";
@@ -87,7 +88,10 @@ function holdText(facts: Facts): string {
 }
 
 function copyRisk(facts: Facts, keepsRemoved: boolean): ConditionState | undefined {
-  const { spec, holdsPruning = false } = facts.network;
+  const { spec, status, holdsPruning = false } = facts.network;
+  // The bucket has the old blocks, so nobody must be advised to give them up.
+  if (spec.restore !== undefined && (status.restore === undefined || isRestoreOpen(status.restore)))
+    return undefined;
   const { removedFullNodes = [] } = facts;
   const kept = keepsRemoved ? removedFullNodes : [];
   if (!holdsPruning && kept.length === 0) return undefined;
