@@ -1,7 +1,13 @@
 // cluster.gitops: one network is changed by Helm 4, pruned, and restored by Velero. Whether a change has ended is
-// judged by the pods and the chain, never by the conditions that kstatus reads.
+// judged by the pods and the chain, never by the conditions that kstatus reads. Then Prometheus scrapes that network with
+// the configuration of the Prometheus Operator, and Flux manages a second network.
 
+import { givenCluster } from "../../tools/cluster/cluster.ts";
 import { helm } from "../../tools/cluster/helm.ts";
+import {
+  type ControllerPrograms,
+  ensureControllers,
+} from "../../tools/cluster/packages/controller-programs.ts";
 import { ensureKstatus } from "../../tools/cluster/packages/kstatus-program.ts";
 import { versions } from "../../tools/cluster/versions.ts";
 import { ToolingError } from "../../tools/coded-error.ts";
@@ -18,7 +24,10 @@ import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { runExperiment, until } from "../chaos/networks.ts";
 import { type Check, Checklist } from "../checklist.ts";
 import { exactly, figure } from "../figure.ts";
+import { startClusterPrometheus } from "../monitoring/cluster-prometheus.ts";
+import { checkScrapes, generatePrometheusFiles } from "../monitoring/prometheus-operator.ts";
 import { onCluster } from "../on-cluster.ts";
+import { checkFlux } from "./flux-checks.ts";
 import { KstatusWatch, kstatusOf } from "./kstatus-watch.ts";
 import { backUpMember, untilEqual, WAIT_MS } from "./steps.ts";
 import { ensureVeleroPrograms, Velero } from "./velero.ts";
@@ -214,9 +223,27 @@ async function demandHelm4(kube: KubeAccess): Promise<string> {
   });
 }
 
+/** Returns a note on what has run. */
+async function checkControllers(
+  trial: Trial,
+  product: InstalledProduct,
+  programs: ControllerPrograms,
+): Promise<string> {
+  const { kube, list, validators } = trial;
+  const files = await generatePrometheusFiles(kube, programs.prometheusOperator);
+  const { url } = await startClusterPrometheus(kube, product, files);
+  await checkScrapes(url, { namespace: kube.namespace, name: NAME, validators }, list.check);
+  await kube.run(["delete", "pod,clusterrolebinding", "prometheus"]);
+  await checkFlux(kube, product, programs.helmController, list.check);
+  return `helm-controller ${versions.flux.helmController}, Prometheus Operator ${versions.prometheusOperator}`;
+}
+
 async function measure(say: Say, validators: number): Promise<SmallRun> {
   const progress = new Progress();
   const [kstatus, programs] = [await ensureKstatus(progress), await ensureVeleroPrograms(progress)];
+  // A user's own cluster may already run both controllers, and Prometheus cannot be copied to its workers.
+  const controllers =
+    givenCluster(process.env) === undefined ? await ensureControllers(progress) : undefined;
   return await onCluster("gitops", async (kube, product) => {
     const version = await demandHelm4(kube);
     const list = new Checklist(say);
@@ -232,7 +259,11 @@ async function measure(say: Say, validators: number): Promise<SmallRun> {
       await pruneAndRestore(trial, guide),
       target,
     );
-    return list.result([kept], [`Helm ${version}, Velero ${versions.velero.server}`]);
+    const note =
+      controllers === undefined
+        ? "Flux and the Prometheus Operator run only on kind"
+        : await checkControllers(trial, product, controllers);
+    return list.result([kept], [`Helm ${version}, Velero ${versions.velero.server}`, note]);
   });
 }
 

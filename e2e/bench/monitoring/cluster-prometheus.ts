@@ -1,5 +1,5 @@
-// Runs a real Prometheus as a pod of a one-node kind cluster, with the shipped scrape jobs. It evaluates the chart's
-// alerts twice: as shipped, and with short times. The label `times` names which.
+// Runs a real Prometheus as a pod of a kind cluster. By default it has the shipped scrape jobs, and evaluates
+// the chart's alerts twice: as shipped, and with short times. The label `times` names which.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -121,20 +121,24 @@ export interface ClusterPrometheus {
   readonly node: string;
 }
 
+/** `files` replace the default configuration: prometheus.yaml, and the files that it names. */
 export async function startClusterPrometheus(
   kube: KubeAccess,
   { repository, tag }: InstalledProduct,
+  files?: Record<string, string>,
 ): Promise<ClusterPrometheus> {
   const folder = await ensureCondaPrograms(new Progress(), {
     packages: { prometheus: versions.condaPrometheus },
     programs: ["prometheus"],
     what: "Prometheus",
   });
-  const [node] = parseNodes((await kube.run(["get", "nodes", "-o", "json"])).stdout) as [NodeFacts];
-  await docker(["cp", join(folder, "prometheus"), `${node.name}:${PROGRAM}`], {
-    timeoutMs: 60_000,
-  });
-  const items = objectsOf(kube.namespace, `${repository}:${tag}`, await filesOf(kube));
+  const nodes = parseNodes((await kube.run(["get", "nodes", "-o", "json"])).stdout);
+  const [node] = nodes as [NodeFacts];
+  for (const { name } of nodes)
+    await docker(["cp", join(folder, "prometheus"), `${name}:${PROGRAM}`], {
+      timeoutMs: 60_000,
+    });
+  const items = objectsOf(kube.namespace, `${repository}:${tag}`, files ?? (await filesOf(kube)));
   await kube.apply({ apiVersion: "v1", kind: "List", items });
   const url = `http://${node.address}:${NODE_PORT}`;
   await waitFor("Prometheus scrapes the operator", 180_000, async () => {

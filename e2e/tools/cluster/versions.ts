@@ -46,6 +46,15 @@ export const versions = {
   condaCompose: "5.5.1",
   /** `kopia` is the fork that Velero's own go.mod names. */
   velero: { server: "1.18.3", awsPlugin: "1.14.3", kopia: "0.0.0-20251230033609-d946b1e75197" },
+  /** Of Flux's source-controller, only the CRDs are used. `goDigest` is the commit that helm-controller's go.mod names. */
+  flux: {
+    helmController: "1.7.3",
+    sourceController: "1.10.3",
+    goDigest: "1.0.1-0.20231025023718-d50d2fec9c98",
+  },
+  prometheusOperator: "0.95.2",
+  /** The Go toolchain that builds helm-controller and the Prometheus Operator. */
+  goForControllers: "1.27.3",
   /** The SeaweedFS of conda-forge, which is Velero's object store. */
   condaSeaweed: "4.18",
   /** The Vault of conda-forge, which holds the keys of signers. */

@@ -1,0 +1,122 @@
+// The part of cluster.gitops in which Flux owns a network. A change of the HelmRelease takes the place of a commit.
+
+import { logPath } from "../../tools/cluster/cache.ts";
+import type { ControllerProgram } from "../../tools/cluster/packages/controller-programs.ts";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import type { InstalledProduct } from "../../tools/network/operator-release.ts";
+import { SMALL_TEMPLATE } from "../../tools/network/small-network.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import type { Check } from "../checklist.ts";
+import { CHART_REF, startFlux } from "./flux.ts";
+import { untilEqual, WAIT_MS } from "./steps.ts";
+
+const NAME = "synced";
+/** Two values of `spec.upgrade.observe`, a field whose change restarts no member. */
+const IN_GIT = "60s";
+const BY_HAND = "5s";
+
+interface ReadyCondition {
+  readonly type: string;
+  readonly reason: string;
+  readonly message: string;
+}
+
+function releaseOf(namespace: string, image: InstalledProduct): object {
+  const spec = {
+    image,
+    chain: { id: NAME, profile: "Devnet" },
+    validators: { replicas: 1, allowNoFaultTolerance: true },
+    upgrade: { observe: IN_GIT },
+    template: SMALL_TEMPLATE,
+  };
+  return {
+    apiVersion: "helm.toolkit.fluxcd.io/v2",
+    kind: "HelmRelease",
+    metadata: { name: NAME },
+    spec: {
+      chartRef: CHART_REF,
+      releaseName: NAME,
+      targetNamespace: namespace,
+      storageNamespace: namespace,
+      interval: "10s",
+      driftDetection: { mode: "enabled" },
+      values: { spec },
+    },
+  };
+}
+
+const patchSpec = (kube: KubeAccess, kind: string, spec: object) =>
+  kube.run(["patch", kind, NAME, "--type=merge", "-p", JSON.stringify({ spec })]);
+
+/** The release's condition Ready, once Flux has finished the current generation. */
+function outcome(flux: KubeAccess): Promise<ReadyCondition> {
+  const probe = async () => {
+    const { metadata, status = {} } = (await flux.find("helmrelease", NAME)) ?? {};
+    const conditions = (status["conditions"] ?? []) as readonly ReadyCondition[];
+    const ready = conditions.find(({ type }) => type === "Ready");
+    const isCurrent = status["observedGeneration"] === metadata?.generation;
+    return isCurrent && ready !== undefined && ready.reason !== "Progressing"
+      ? { done: ready }
+      : { waiting: JSON.stringify(conditions) };
+  };
+  return waitFor(`Flux's release (log: ${logPath("helm-controller")})`, WAIT_MS, probe, 2_000);
+}
+
+async function commit(flux: KubeAccess, values: object): Promise<ReadyCondition> {
+  await patchSpec(flux, "helmrelease", { suspend: false, values });
+  return await outcome(flux);
+}
+
+async function checkManualChanges(kube: KubeAccess, flux: KubeAccess, check: Check): Promise<void> {
+  const changeByHand = () => patchSpec(kube, "tcn", { upgrade: { observe: BY_HAND } });
+  const live = async () =>
+    (await kube.run(["get", "tcn", NAME, "-o=jsonpath={.spec.upgrade.observe}"])).stdout;
+  const upgradeAfterManualChange = async (values: object) => {
+    await patchSpec(flux, "helmrelease", { suspend: true });
+    await outcome(flux);
+    await changeByHand();
+    return [(await commit(flux, values)).reason, await live()];
+  };
+  const unrelated = { spec: { expose: { rpc: { annotations: { team: "a" } } } } };
+  check("Flux: an upgrade reverts a manual change", await upgradeAfterManualChange(unrelated), [
+    "UpgradeSucceeded",
+    IN_GIT,
+  ]);
+  await changeByHand();
+  await untilEqual("Flux corrects drift", live, IN_GIT);
+  check(
+    "Flux: with keepManualChanges, an upgrade keeps the change",
+    await upgradeAfterManualChange({ keepManualChanges: true }),
+    ["UpgradeSucceeded", BY_HAND],
+  );
+  await commit(flux, { keepManualChanges: null });
+  check("Flux: the next upgrade drops a change that was merged", await live(), IN_GIT);
+}
+
+/** Leaves the network running in the namespace of `kube`. */
+export async function checkFlux(
+  kube: KubeAccess,
+  product: InstalledProduct,
+  program: ControllerProgram,
+  check: Check,
+): Promise<void> {
+  // In the network's namespace, the finalizer of an interrupted run's release would block the next run's cleanup.
+  const flux = new KubeAccess(kube.cluster, `${kube.namespace}-flux`);
+  await using _controller = await startFlux(flux, program);
+  await flux.apply(releaseOf(kube.namespace, product));
+  const installed = await outcome(flux);
+  const readiness = '-o=jsonpath={.status.conditions[?(@.type=="Ready")].status}';
+  const pod = await kube.run(["get", `pod/${NAME}-val-0-0`, "--ignore-not-found", readiness]);
+  check(
+    "Flux: the installation waits for the validator",
+    [installed.reason, pod.stdout],
+    ["InstallSucceeded", "True"],
+  );
+  await checkManualChanges(kube, flux, check);
+  // Only the operator refuses this setting, which belongs in spec.logLevel.
+  const settings = { log: { level: "debug" } };
+  const { message } = await commit(flux, { spec: { template: { settings } } });
+  check("Flux: a refused spec fails the release", message.includes("status: 'Failed'") || message);
+  const corrected = await commit(flux, { spec: { template: { settings: null } } });
+  check("Flux: the corrected spec ends the failure", corrected.reason, "UpgradeSucceeded");
+}
