@@ -27,10 +27,11 @@ function subsetOf(dice: number): Subset {
   return subsets[dice % subsets.length] ?? ALL;
 }
 
-/** Now, any write, or the last write of a pod that works on a claim. */
+/** Now, any write, or the last write of a pod that works on a claim, or else of the genesis. */
 function momentOf(world: RestoreWorld, dice: number): number {
   const ofWorker = world.lastWriteOf(({ metadata }) => TASK_LABEL in (metadata.labels ?? {}));
-  return [world.now, dice % (world.now + 1), ofWorker || world.now][dice % 3] ?? 0;
+  const ofGenesis = world.lastWriteOf(({ metadata }) => metadata.name === "demo-genesis");
+  return [world.now, dice % (world.now + 1), ofWorker || ofGenesis][dice % 3] ?? 0;
 }
 
 async function run(world: RestoreWorld, steps: number): Promise<void> {
