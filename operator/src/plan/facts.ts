@@ -462,6 +462,10 @@ export function runsRetiredKey({ member, pod, isKeyCurrent }: MemberFacts): bool
 export const cannotSync = ({ response }: MemberFacts): boolean =>
   response?.lowestPeerBlock !== undefined;
 
+/** Its node has exited, because its blocks are damaged. */
+export const hasCorruptStore = ({ pod }: MemberFacts): boolean =>
+  pod?.crash?.cause === "STORE_CORRUPT" && !pod.ready;
+
 /** Whether the current pod has signed. A node also reports the signatures of its previous pod. */
 export const hasSignedSinceRestart = ({ response }: MemberFacts) =>
   response !== undefined && (response.lastSignedHeight ?? 0) > response.firstHeight;

@@ -183,7 +183,7 @@ export function repairOf(facts: Facts, subject: MemberFacts): Advice | undefined
     return { message: move, nextSteps: [nextStep(network, "MoveMember", { member: member.name })] };
   if (crashes(facts, subject))
     return pod?.crash?.cause === "STORE_CORRUPT" && !pod.halted
-      ? advice(`${member.name} has crashed with STORE_CORRUPT`, restoreStep(facts, subject))
+      ? restoreAdvice(facts, subject, "has crashed with STORE_CORRUPT")
       : undefined;
   if (pod?.awaitsTrust === true)
     return advice(
@@ -191,13 +191,17 @@ export function repairOf(facts: Facts, subject: MemberFacts): Advice | undefined
       nextStep(network, "SetTrustedBlock"),
     );
   if (pod === undefined || response?.lowestPeerBlock === undefined) return undefined;
+  const symptom = "needs blocks that its peers have pruned, and is connected to no archive";
+  return restoreAdvice(facts, subject, symptom);
+}
+
+function restoreAdvice(facts: Facts, subject: MemberFacts, symptom: string): Advice {
+  const { member } = subject;
   const step = restoreStep(facts, subject);
-  const losesBlocks = step.value === "PeerSnapshot" && retainBlocksOf(network.spec, member) === 0;
+  const losesBlocks =
+    step.value === "PeerSnapshot" && retainBlocksOf(facts.network.spec, member) === 0;
   const caution = losesBlocks ? ". After a restore from a snapshot it lacks the old blocks" : "";
-  return advice(
-    `${member.name} needs blocks that its peers have pruned, and is connected to no archive${caution}`,
-    step,
-  );
+  return advice(`${member.name} ${symptom}${caution}`, step);
 }
 
 function symptomOf(facts: Facts, subject: MemberFacts): string {

@@ -2,7 +2,7 @@
 
 import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { retainBlocksOf, startFromOf } from "../../desired/storage/retention.ts";
-import { type Facts, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
+import { type Facts, hasCorruptStore, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { othersOf } from "../keys/external-validators.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
 import { healthOf, lostStates, reportedQuorate, validResponse } from "./health.ts";
@@ -22,6 +22,12 @@ function lowestPeerBlock(facts: Facts, subject: MemberFacts): number | undefined
 export function sourceFor(facts: Facts, subject: MemberFacts): "Peers" | "PeerSnapshot" | "Bucket" {
   const { spec, status } = facts.network;
   const lowest = lowestPeerBlock(facts, subject);
+  const mayServe = (each: MemberFacts) =>
+    each.member.name !== subject.member.name &&
+    mayHaveBlocks(facts, each) &&
+    !hasCorruptStore(each);
+  const hasPeer = lowest !== undefined || othersOf(facts) > 0 || facts.members.some(mayServe);
+  if (!hasPeer && status.backup?.last !== undefined) return "Bucket";
   if (lowest === undefined)
     return othersOf(facts) > 0 && startFromOf(spec, subject.member) === "Snapshot"
       ? "PeerSnapshot"

@@ -7,6 +7,7 @@ it.each([
   ["a party restores behind its pruned partners, from a shared bucket", 44, "SetTrustedBlock"],
   ["a lost key and a lost PVC halt the chain", 55, "RecoverQuorum"],
   ["the namespace is lost, and so is a key in Vault", 63, "DeclareKeyLost"],
+  ["the only archive is damaged, and has no backup", 806, "PeerSnapshot"],
 ])("the next steps lead to Ready if %s", async (_, seed, action) => {
   const { failure, outcome, steps } = await runRecovery(seed);
   expect(failure).toBeUndefined();

@@ -5,7 +5,13 @@ import { z } from "zod";
 import type { TaskSpec } from "../../../api/task.ts";
 import { discardAdvice, discardsOldBlocks } from "../../../desired/storage/retention.ts";
 import { resultOrNothing } from "../../../observe/membership/validator-list.ts";
-import { cannotSync, type Facts, type MemberFacts, STALE_MS } from "../../../plan/facts.ts";
+import {
+  cannotSync,
+  type Facts,
+  hasCorruptStore,
+  type MemberFacts,
+  STALE_MS,
+} from "../../../plan/facts.ts";
 import { healthOf, validResponse } from "../../../plan/health/health.ts";
 import { provenOf } from "../../../plan/health/trusted-block.ts";
 import { othersOf } from "../../../plan/keys/external-validators.ts";
@@ -41,8 +47,8 @@ export function copiesBeside(
   const isLast = mayBeLastCopy(facts, subject);
   const copies = isLast ? 0 : isPruned ? current : whole;
   if (source === "Backup" || source === "Bucket") return { copies, fault: undefined };
-  // No other source may be left for a member that cannot sync. Its old blocks are set aside, and not deleted.
-  if (isLast && !cannotSync(subject)) {
+  // No other source may be left for a member that cannot sync or start. Its old blocks are set aside, not deleted.
+  if (isLast && !cannotSync(subject) && !hasCorruptStore(subject)) {
     const fault = `${name} may have the last copy of the old blocks. Let another archive sync, or restore ${name} from a backup. ${discardAdvice(spec)}`;
     return { copies, fault };
   }
