@@ -138,15 +138,25 @@ export async function rotateKey(
 
 export async function loseKey({ network, vault }: Scene, member: string): Promise<void> {
   await withVaultServers(network.kube.cluster, vault, (servers) => deleteKeyOf(member, servers));
-  await network.untilStatus(`the network reports ${member}`, (status) => !isTrue(status, "Ready"));
+  await network.untilStatus(`the network reports ${member}`, ({ conditions }) =>
+    JSON.stringify(conditions).includes(`the signer of ${member} `),
+  );
 }
 
 /** Follows docs/incidents/lost-key.md, but does not save the new validator's key. */
-export async function replaceValidator({ network }: Scene, member: string): Promise<void> {
-  await network.shell(`kubectl timecoin declare-lost demo ${member} --yes`);
-  await network.shell(
-    `kubectl patch tcn demo --type=merge -p '{"spec":{"rules":{"version":2,"parameters":{"maxSilentBlocks":100}}}}'`,
-  );
+export async function replaceValidator({ network, journal }: Scene, member: string): Promise<void> {
+  const patch = (spec: object): Promise<string> =>
+    network.shell(`kubectl patch tcn demo --type=merge -p '${JSON.stringify({ spec })}'`);
+  await journal.stage(`declare the key of ${member} lost`, async () => {
+    await network.shell(`kubectl timecoin declare-lost demo ${member} --yes`);
+    await patch({ rules: { version: 2, parameters: { maxSilentBlocks: 100 } } });
+  });
+  await journal.stage(`wait for the removal of ${member}`, async () => {
+    await network.untilStatus(`${member} is removed`, ({ conditions }) =>
+      JSON.stringify(conditions).includes(`${member} is not a member`),
+    );
+  });
+  await patch({ validators: { members: [] }, rules: { parameters: { maxSilentBlocks: 0 } } });
   await network.untilHealthy();
 }
 
@@ -164,12 +174,13 @@ export async function loseNamespace({ network: { kube } }: Scene): Promise<void>
 }
 
 /** Returns the height of the restored backup. */
-export async function restore({ network, vault }: Scene): Promise<number> {
+export async function restore({ network }: Scene): Promise<number> {
   await network.kube.ensureNamespace();
-  await network.kube.apply(caConfigMap(vault.authority));
-  await network.shell(
-    `kubectl timecoin restore demo --manifest network.yaml --file keys.json --statement ${STATEMENT}`,
-  );
+  // After an interrupted run, the operator has continued the restore.
+  if ((await network.object()) === undefined)
+    await network.shell(
+      `kubectl timecoin restore demo --manifest network.yaml --file keys.json --statement ${STATEMENT}`,
+    );
   const status = await network.untilStatus(
     "the chain continues",
     (now) => now.restore?.state === "Restored",
