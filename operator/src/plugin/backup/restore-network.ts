@@ -134,7 +134,9 @@ function follow(
     if (state === "Restored" || state === "AwaitingStatement")
       return { value, lines: [`${name}: ${message}`, ...steps] };
     dialog.progress(`${state}: ${message}`);
-    if (state === "Restoring" && (fault === undefined || message !== lastMessage))
+    // With a missing key, the network is Stalled even while the restore's own task runs.
+    const needsUser = fault !== undefined && status.nextSteps?.[0]?.action !== "AwaitTask";
+    if (state === "Restoring" && (!needsUser || message !== lastMessage))
       activeAtMs = performance.now();
     lastMessage = message;
     if (state !== "NotNeeded" && performance.now() - activeAtMs < STALLED_MS) return undefined;
