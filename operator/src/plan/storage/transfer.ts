@@ -19,6 +19,9 @@ export function unfinishedMove({ network, tasks }: Facts, subject: MemberFacts) 
       traitsOf(spec).movesData && spec.member === member.name && status.startTime !== undefined,
   );
   if (transfer === undefined || transfer.deleting || isMoving) return undefined;
+  // No Move can continue without its source, so the member needs a Restore. That task leaves the transfer claim alone.
+  const hasSource = subject.claim !== undefined && subject.claim.isLost !== true;
+  if (!hasSource && !isInTransfer(subject)) return undefined;
   const claim = `claim ${transferName(network.name, member.name)}`;
   return pod?.ready === true && !isInTransfer(subject)
     ? `a move of ${member.name} was given up, and has left ${claim}: delete that claim, or create a Move task again`

@@ -5,7 +5,7 @@ import { runRecovery } from "../../../../test/model/recovery-histories.ts";
 
 it.each([
   ["a party restores behind its pruned partners, from a shared bucket", 44, "SetTrustedBlock"],
-  ["a lost key and a lost PVC halt the chain", 55, "RecoverQuorum"],
+  ["a key is lost, and so is a PVC during its move", 1354, "RecoverQuorum"],
   ["the namespace is lost, and so is a key in Vault", 63, "DeclareKeyLost"],
   ["the only archive is damaged, and has no backup", 806, "PeerSnapshot"],
 ])("the next steps lead to Ready if %s", async (_, seed, action) => {
