@@ -95,7 +95,7 @@ async function recover(scene: Scene): Promise<SmallRun> {
       check("a new backup has every block", backup?.firstHeight === 1 && backup.height > height),
     ],
     control: {
-      fault: "the payments after the backup are counted",
+      fault: "the payments after the backup included",
       figure: restoredBalances(balances.atLoss),
     },
   };
