@@ -6,6 +6,7 @@
  * 3. A signer is removed only once nothing of its node names it, and never while its key is only in Vault.
  */
 
+import { isRestoreOpen } from "../../api/backup-spec.ts";
 import { VALIDATOR_GROUP } from "../../api/group-spec.ts";
 import { createsKeysInVault } from "../../desired/signers/vault-key.ts";
 import type { Decision, Findings, SignersDecision } from "../decision.ts";
@@ -48,7 +49,9 @@ export function withSigners(facts: Facts, decision: Decision): Decision {
     each.signer?.pod?.templateHash !== "";
   const signers: SignersDecision = {
     keep: namesOf((each) => isAsked && (!isRefused || each.signer?.workload !== undefined)),
-    applyWorkloads: namesOf((each) => isUnwritten(each) && mayWrite(each)),
+    applyWorkloads: namesOf(
+      (each) => isUnwritten(each) && mayWrite(each) && !awaitsNode(facts, each),
+    ),
     evict: namesOf(
       (each) =>
         isSignerOutdated(each.signer) &&
@@ -89,6 +92,13 @@ export function withSigners(facts: Facts, decision: Decision): Decision {
 
 const isUnwritten = ({ signer }: MemberFacts): boolean =>
   signer?.wanted !== undefined && signer.workload?.intent !== signer.wanted.intent;
+
+/**
+ * A signer prefers the worker of its node's pod, and then stays there with its volume. In a restore, the node's volume
+ * gets its worker long before the node has a pod.
+ */
+const awaitsNode = ({ network }: Facts, { signer, pod }: MemberFacts): boolean =>
+  isRestoreOpen(network.status.restore) && signer?.workload === undefined && pod === undefined;
 
 const followsNode = ({ workload, wanted }: MemberFacts): boolean =>
   wanted !== undefined && workload?.intent === wanted.intent;

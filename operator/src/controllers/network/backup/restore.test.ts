@@ -108,6 +108,15 @@ it("fills the claims without any key, and continues the chain and its backups on
   expect([isRestored(), world.nextActions()]).toEqual([true, ["RestoreKeys", "DeclareKeyLost"]]);
 });
 
+it("starts each signer after its node, so that the signer can follow the restored volume", async () => {
+  const { bench } = world;
+  await backUp({ validators: { replicas: 4, signer: {} } });
+  await applyInNewCluster(request());
+  await world.until(() => bench.names("StatefulSet").includes("demo-val-0-signer"));
+  expect(bench.names("Pod")).toContain("demo-val-0-0");
+  await world.until(isRestored);
+});
+
 it("counts a statement once: wherever the operator dies, if it is applied again, and in a second cluster", async () => {
   const { bench, bucket } = world;
   await backUp();
