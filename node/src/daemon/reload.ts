@@ -36,7 +36,6 @@ export interface ReloadOptions {
 
 export class ConfigReload {
   readonly #options: ReloadOptions;
-  /** The token at the start or at the latest reload. */
   #token: BearerToken | undefined;
   #tokenFile: Reloading<BearerToken> | undefined;
 
@@ -51,6 +50,11 @@ export class ConfigReload {
   /** Undefined if the admin API is disabled. */
   get token(): BearerToken | undefined {
     return this.#tokenFile?.current();
+  }
+
+  /** The token at the start or at the latest reload, which its file may no longer have. */
+  get loadedToken(): BearerToken | undefined {
+    return this.#token;
   }
 
   reload(): Result<Reloaded> {

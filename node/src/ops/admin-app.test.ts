@@ -10,6 +10,7 @@ import type { AdminControls } from "./admin-controls.ts";
 import { BearerToken } from "./bearer-token.ts";
 
 const TOKEN = "a".repeat(31) + "Z";
+const OLD_TOKEN = "o".repeat(32);
 const PEER = `${"ab".repeat(20)}@127.0.0.2:24100`;
 
 let listener: HttpListener;
@@ -57,6 +58,7 @@ beforeEach(async () => {
   const app = createAdminApp({
     controls: { ...controls, levels },
     token: () => tokenOf(TOKEN),
+    loadedToken: () => tokenOf(OLD_TOKEN),
     log,
   });
   listener = await listenHttp(app, { what: "admin", host: "127.0.0.1", port: 0 });
@@ -76,6 +78,12 @@ async function ask(
 }
 
 describe("the token", () => {
+  it("can only reload once its file has another token", async () => {
+    const post = (path: string) => ask("POST", path, undefined, `Bearer ${OLD_TOKEN}`);
+    expect(await post("/drain")).toMatchObject({ status: 401 });
+    expect(await post("/reload")).toMatchObject({ status: 200 });
+  });
+
   it("is required on every path, and nothing is revealed without it", async () => {
     for (const shown of [
       "",
