@@ -17,8 +17,8 @@ import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-ident
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Faults } from "../faults/open-faults.ts";
+import type { AdminAppOptions } from "../ops/admin-app.ts";
 import type { AdminControls, Reloaded } from "../ops/admin-controls.ts";
-import type { BearerToken } from "../ops/bearer-token.ts";
 import { createOpsApp, type OpsAppOptions } from "../ops/ops-app.ts";
 import type { NodeApi } from "../rpc/node-api.ts";
 import type { Refusals } from "../rpc/refusals.ts";
@@ -130,12 +130,12 @@ export async function openRpc(options: RpcOptions): Promise<HttpListener> {
 async function openAdmin(
   options: ControlOptions,
   controls: AdminControls,
-  token: () => BearerToken,
+  tokens: Pick<AdminAppOptions, "token" | "loadedToken">,
 ): Promise<HttpListener> {
   const { config, log, identity } = options;
   let loading: Promise<RequestListener> | undefined;
   const app: RequestListener = (request, response) => {
-    loading ??= loadAdminApp(options, controls, token);
+    loading ??= loadAdminApp(options, controls, tokens);
     loading
       .then((loaded) => loaded(request, response))
       .catch((cause: unknown) => {
@@ -151,14 +151,14 @@ async function openAdmin(
 async function loadAdminApp(
   { log, faults, rpc, requestStop }: ControlOptions,
   controls: AdminControls,
-  token: () => BearerToken,
+  tokens: Pick<AdminAppOptions, "token" | "loadedToken">,
 ): Promise<RequestListener> {
   const { createAdminApp } = await import("../ops/admin-app.ts");
   const { nodeWallet } = await import("./node-wallet.ts");
   return createAdminApp({
     rpc: rpcAppOf({ ...rpc, api: { ...rpc.api, wallet: nodeWallet(rpc), requestStop } }),
     controls,
-    token,
+    ...tokens,
     log: log.child({ part: "admin" }),
     addMore: faults && ((routes) => faults.addRoutes(routes)),
   });
@@ -198,7 +198,10 @@ export async function openControl(options: ControlOptions): Promise<Control> {
   const controls = adminControls(options, reload);
   // A reload can change the token, but never remove it.
   const current = () => configuration.token ?? token;
-  const admin = await openAdmin(options, controls, current);
+  const admin = await openAdmin(options, controls, {
+    token: current,
+    loadedToken: () => configuration.loadedToken,
+  });
   return { admin, reload };
 }
 
