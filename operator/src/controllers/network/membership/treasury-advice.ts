@@ -15,6 +15,8 @@ export function withTreasuryAdvice(facts: Facts, treasury: Treasury, error: unkn
     return new ScaleRefusal(error.reason, error.message, [step]);
   }
   if (error.reason !== "AwaitingAdmission" || !isAdmittedByTreasury(facts)) return error;
+  // A user who names another treasury may keep the first key outside the cluster, and admit validators by hand.
+  if (facts.network.spec.validators.membership.treasurySecretRef !== undefined) return error;
   const { message, nextSteps } = advice(
     "only the key of an earlier treasury admits new validators, and its Secret is gone. A vote can give that right to the present treasury",
     stepToSetRules(facts, { admissionKey: toHex(treasury.key.publicKey) }),
