@@ -97,7 +97,7 @@ describe("a node and its administrator", () => {
     writeFileSync(oldFile, "t".repeat(40));
     writeFileSync(join(network.directory, "admin-token"), "u".repeat(40));
     expect(await adminCommand("clear-bans")).toEqual({ ended: 0 });
-    const reload = () => cli("reload", ...admin.with(-1, oldFile));
+    const reload = () => cli("reload", ...admin.slice(0, -1), oldFile);
     expect((await reload()).stdout).toContain("admin.tokenFile");
     expect((await reload()).stderr).toContain("ADMIN_UNAUTHORIZED");
   });

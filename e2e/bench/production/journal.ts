@@ -18,8 +18,8 @@ export class Journal {
     this.#entries = existsSync(this.#path) ? JSON.parse(readFileSync(this.#path, "utf8")) : {};
   }
 
-  get<T>(name: string): T | undefined {
-    return this.#entries[name] as T | undefined;
+  get(name: string): unknown {
+    return this.#entries[name];
   }
 
   set(name: string, value: unknown): void {
@@ -30,7 +30,7 @@ export class Journal {
 
   /** Runs a stage, unless an earlier run has finished it. Its result must be JSON. */
   async stage<T>(name: string, work: () => Promise<T>): Promise<T> {
-    const earlier = this.get<{ readonly result: T }>(name);
+    const earlier = this.get(name) as { readonly result: T } | undefined;
     if (earlier !== undefined) return earlier.result;
     this.#say(`stage: ${name}`);
     const result = await work();

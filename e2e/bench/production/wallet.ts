@@ -41,7 +41,7 @@ export class Wallet {
 
   constructor(journal: Journal, rpcUrl: string) {
     const keyOf = (name: string): KeyPair => {
-      const text = journal.get<string>(name) ?? formatKey(generateKey());
+      const text = (journal.get(name) as string | undefined) ?? formatKey(generateKey());
       journal.set(name, text);
       return parseKey(text);
     };
@@ -53,7 +53,7 @@ export class Wallet {
   }
 
   get paid(): readonly Paid[] {
-    return this.#journal.get<Paid[]>("paid") ?? [];
+    return (this.#journal.get("paid") as Paid[] | undefined) ?? [];
   }
 
   /** Makes this the next payment of `payDuring`. */
@@ -101,7 +101,7 @@ export class Wallet {
 
   /** A signed payment is recorded before it is sent, so an interrupted run sends the same payment again. */
   async #payNext(network: Network): Promise<void> {
-    let open = this.#journal.get<{ order: Order; signed: PreparedTransfer }>("open");
+    let open = this.#journal.get("open") as { order: Order; signed: PreparedTransfer } | undefined;
     if (open === undefined) {
       const next = this.#orders.shift() ?? { to: this.#shop, amount: "1" };
       open = {
