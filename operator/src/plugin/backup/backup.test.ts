@@ -23,7 +23,11 @@ async function run([verb, plural, name]: readonly string[], { input = "" } = {})
   const items = Object.values(KINDS)
     .filter((kind) => kind.plural === plural)
     .flatMap((kind) => bench.fake.table.all(kind));
-  return JSON.stringify(items.find(({ metadata }) => metadata.name === name) ?? { items });
+  const found = JSON.stringify(items.find(({ metadata }) => metadata.name === name) ?? { items });
+  // The network's status follows its task only after a delay.
+  if (plural === KINDS.TimeCoinNetwork.plural && world.bucket.stored.length > 0)
+    await world.turns(1);
+  return found;
 }
 
 async function plugin(command: string): Promise<string> {
@@ -48,6 +52,5 @@ it("takes a backup and shows it, or names the cause of its failure", async () =>
   const result = await plugin("backup");
   const { id, blockHash } = bucket.stored.at(-1)?.backup ?? {};
   expect(result).toContain(`0 demo: backup ${id} is verified`);
-  await world.turns(1);
   expect(await plugin("status")).toMatch(new RegExp(`backup hash +${blockHash}`));
 });

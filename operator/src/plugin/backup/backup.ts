@@ -8,9 +8,11 @@ import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { PluginError } from "../errors.ts";
 import type { Output } from "../output.ts";
-import { conditionIn, type View, warningsOf } from "../view.ts";
+import { conditionIn, NETWORKS, networkBy, type View, warningsOf } from "../view.ts";
 
 const POLL_MS = 2_000;
+/** A minute. The backup exists even if the operator stops before it has written the status. */
+const STATUS_POLLS = 30;
 
 function refuseIfImpossible(network: TimeCoinNetwork): void {
   const { name, spec } = network;
@@ -20,7 +22,18 @@ function refuseIfImpossible(network: TimeCoinNetwork): void {
     throw new PluginError("PLUGIN_USAGE", `${name} is ${spec.paused ? "paused" : "suspended"}`);
 }
 
-export async function backUp({ kubectl, network }: View): Promise<Output> {
+/** The user's next command, such as `check-keys --backup`, takes the newest backup from the network's status. */
+async function untilInStatus({ kubectl, network }: View, id = ""): Promise<void> {
+  for (let polls = 0; polls < STATUS_POLLS; polls++) {
+    const { status } = await networkBy(kubectl, ["get", NETWORKS, network.name]);
+    // An id begins with the time of its last block.
+    if ((status.backup?.last?.id ?? "") >= id) return;
+    await pause(POLL_MS);
+  }
+}
+
+export async function backUp(view: View): Promise<Output> {
+  const { kubectl, network } = view;
   refuseIfImpossible(network);
   const name = `${network.name}-backup-${rfc3339(Date.now()).replaceAll(/\D/g, "")}`;
   const input = JSON.stringify(ownTask(network, name, { action: "Backup" }));
@@ -31,6 +44,7 @@ export async function backUp({ kubectl, network }: View): Promise<Output> {
     const { reason, message } = conditionIn(status, "Complete") ?? {};
     if (reason === "Done") {
       const { backup, deletionFailure } = status;
+      await untilInStatus(view, backup?.id);
       const value = { network: network.name, task: name, backup, deletionFailure };
       return { value, lines: [`${network.name}: ${message}`] };
     }
