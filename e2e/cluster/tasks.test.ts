@@ -22,7 +22,8 @@ describe("tasks on a network of four", () => {
         ...run,
       });
     } catch (cause) {
-      throw new Error((await kubectl("get", "tct,pods", "-o", "wide")).stdout, { cause });
+      const { stdout } = await kubectl("get", "tct,pods", "-o", "wide");
+      throw new Error(`${page}: ${String(cause)}\n${stdout}`, { cause });
     }
   }
 

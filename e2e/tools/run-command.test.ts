@@ -82,6 +82,12 @@ describe("run", () => {
     await expect(failing("console.log('a')")).rejects.toThrow(/^RUN_FAILED: node /);
   });
 
+  it("stops the programs of a shell that hangs, which would keep its output open", async () => {
+    const options = { timeoutMs: 300, killDescendants: true };
+    const { code } = await failureOf(run("bash", ["-c", "sleep 3600 | cat; true"], options));
+    expect(code).toBe("RUN_TIMEOUT");
+  });
+
   it("returns any exit code where failure is allowed", async () => {
     const result = await run(node, ["-e", "process.exit(7)"], { timeoutMs, allowFailure: true });
     expect(result.exitCode).toBe(7);

@@ -26,6 +26,8 @@ export interface RunOptions {
   readonly timeoutMs: number;
   /** For a program that waits silently, such as `kubectl wait`: a new stage counts like output. */
   readonly stages?: ReadStages | undefined;
+  /** For a shell: a timeout also stops the programs that it has started, which would keep its output open. */
+  readonly killDescendants?: boolean | undefined;
   readonly cwd?: string | undefined;
   /** Added to the environment of this process; `undefined` removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
@@ -83,6 +85,7 @@ export async function run(
     maxBuffer: maxCapturedCharacters,
     cancelSignal: idle.signal,
     forceKillAfterDelay: killGraceMs,
+    killDescendants: options.killDescendants === true,
     reject: false,
   });
   const timer = setTimeout(() => idle.abort(), timeoutMs);

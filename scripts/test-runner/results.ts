@@ -8,7 +8,7 @@ export interface Result {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
-  /** Each failed test with the first line of its reason. */
+  /** Each failed test with its reason. */
   readonly failures: readonly string[];
   readonly files: readonly { readonly file: string; readonly durationMs: number }[];
 }
@@ -22,6 +22,7 @@ export interface StepResult extends Result {
 }
 
 const SLOWEST_FILES = 10;
+const MAX_REASON_CHARS = 2_000;
 
 /** The result of a step that is one test. */
 export const oneTest = (isFine: boolean, failure: string): Result => ({
@@ -83,10 +84,10 @@ function failuresOf({ name, status, message, assertionResults }: FileReport): st
   );
 }
 
-/** The first line of a failure. A failed property also gives its seed, without which nobody can repeat it. */
+/** A failure as one line, without its stack. Later lines often hold the cause, such as a seed or a pod's state. */
 function reasonIn(message: string): string {
-  const [first = "", second = ""] = message.split("\n", 2);
-  return second.startsWith("{ seed:") ? `${first} ${second}` : first;
+  const [text = ""] = message.split(/^\s+at /m, 1);
+  return text.replaceAll(/\s+/g, " ").trim().slice(0, MAX_REASON_CHARS);
 }
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1).padStart(7)} s`;

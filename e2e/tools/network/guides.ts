@@ -113,5 +113,6 @@ export async function runCommands(
     PATH: `${folder}:${path}`,
   };
   const stages = clusterStages(cluster, namespace);
-  return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs, stages })).stdout;
+  const options = { cwd: folder, env, timeoutMs, stages, killDescendants: true };
+  return (await run("bash", ["-c", commands], options)).stdout;
 }
