@@ -203,6 +203,18 @@ export interface DurableSigner extends Signer {
   beginAsNew(): void;
 }
 
+/**
+ * The highest height at which a signature of the key does not contradict its sign state. After
+ * `timed init --signed-up-to 100`, that is 101: the key may have voted there before the chain halted.
+ */
+export function accountedHeight(
+  state: Pick<DurableSigner, "last" | "isLost" | "minHeight">,
+): Height {
+  const { last, isLost, minHeight } = state;
+  if (last !== undefined) return Math.max(last.height, minHeight);
+  return isLost || minHeight === 0 ? minHeight : minHeight + 1;
+}
+
 /** @deprecated Use DurableSigner. */
 export type LastingSigner = DurableSigner;
 

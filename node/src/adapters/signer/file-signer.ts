@@ -13,7 +13,13 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
-import type { DurableSigner, SignPosition, SignRequest, SignResult } from "../../ports.ts";
+import {
+  accountedHeight,
+  type DurableSigner,
+  type SignPosition,
+  type SignRequest,
+  type SignResult,
+} from "../../ports.ts";
 import { type Disk, systemDisk } from "../disk.ts";
 import { openValidatorKey } from "./seed-file.ts";
 import { guardSigning, type LastSignature } from "./sign-guard.ts";
@@ -199,16 +205,17 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
  */
 function refuseOlder(
   path: string,
-  { last, minHeight: floor }: SignState,
+  state: SignState,
   { seenHeight, minHeight }: { seenHeight: Height; minHeight: Height },
 ): void {
   // A lost state has no last signature to compare; SignHold keeps it from signing.
-  if (last === "unknown") return;
-  const lastHeight = last === "none" ? 0 : last.height;
-  if (seenHeight <= Math.max(lastHeight, floor, minHeight)) return;
+  if (state.last === "unknown") return;
+  const last = lastSignatureOf(state);
+  const accounted = accountedHeight({ last, isLost: false, minHeight: state.minHeight });
+  if (seenHeight <= Math.max(accounted, minHeight)) return;
   throw new CodedError(
     "SIGN_STATE_OLD",
-    `${path}: the state ends at height ${lastHeight}, but the chain data shows a signature of this key at height ${seenHeight}`,
+    `${path}: the state ends at height ${last?.height ?? 0}, but the chain data shows a signature of this key at height ${seenHeight}`,
     { details: { path, height: seenHeight } },
   );
 }

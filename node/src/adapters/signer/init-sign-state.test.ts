@@ -92,6 +92,13 @@ describe("initSignState", () => {
     expect(signer.sign(request(13)).ok).toBe(true);
   });
 
+  it("starts with old votes of the height after signedUpTo, but of no later height", () => {
+    const disk = new MemoryDisk();
+    init(disk, { signedUpTo: 12 });
+    expect(codeOf(() => open(disk, 14))).toBe("SIGN_STATE_OLD");
+    expect(open(disk, 13).sign(request(13)).ok).toBe(true);
+  });
+
   it("accepts the same signedUpTo again, until the key has signed", () => {
     const disk = new MemoryDisk();
     open(disk);

@@ -90,7 +90,7 @@ export function initKey(
   const { genesisHash } = chain;
   const path = signStatePath(config.dataDir);
   const init = (key: Uint8Array, statePath: string): InitOutcome => {
-    const seenHeight = seenBy(config, chain)(key);
+    const seenHeight = seenBy(config, chain, signedUpTo)(key);
     return initSignState({ statePath, genesisHash, publicKey: key, seenHeight, signedUpTo });
   };
   const nextPath = nextKeyFileOf(config);
@@ -100,8 +100,12 @@ export function initKey(
   return init(publicKey, path) === "begun" ? "begun" : ofNext;
 }
 
-function seenBy({ consensus }: NodeConfig, { genesisHash, store, wal }: OpenChain) {
+function seenBy(
+  { consensus }: NodeConfig,
+  { genesisHash, store, wal }: OpenChain,
+  signedUpTo?: Height,
+) {
   const lastBlocks = consensus.doubleSignCheckHeight;
   return (publicKey: Uint8Array): Height =>
-    seenSigning({ publicKey, genesisHash, store, wal, lastBlocks });
+    seenSigning({ publicKey, genesisHash, store, wal, lastBlocks, signedUpTo });
 }

@@ -64,6 +64,8 @@ describe("seenSigning", () => {
     wal.append(encodeWalRecord({ nowMs: 0, input }) ?? new Uint8Array(0));
     const parts = { genesisHash: world.genesisHash, store: world.at(0).store, wal, lastBlocks: 10 };
     expect(seenSigning({ ...parts, publicKey: world.keyOf(1).publicKey })).toBe(7);
+    // The store ends far below this log, so the node would not replay it.
+    expect(seenSigning({ ...parts, publicKey: world.keyOf(1).publicKey, signedUpTo: 6 })).toBe(7);
     expect(seenSigning({ ...parts, publicKey: world.keyOf(2).publicKey })).toBe(0);
     expect(seenSigning({ ...parts, publicKey: new Uint8Array(32) })).toBe(0);
   });

@@ -9,6 +9,7 @@ import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type { Certificate, Height } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import type { Input } from "../../consensus/api.ts";
+import { signerOf } from "../../driver/core/logged-inputs.ts";
 import { decodeWalRecord } from "../../driver/core/wal-record.ts";
 import type { Store, Wal } from "../../ports.ts";
 
@@ -21,6 +22,11 @@ export interface SeenSigningOptions {
   readonly wal: Pick<Wal, "height" | "replay">;
   /** How many blocks to search, from the head down; 1 checks only the head. */
   readonly lastBlocks: number;
+  /**
+   * The height that `timed init` was given. If it is the store's head, the log of the next height is not searched:
+   * the node replays that log, and signs nothing that contradicts its own messages there.
+   */
+  readonly signedUpTo?: Height | undefined;
 }
 
 /**
@@ -54,11 +60,13 @@ const lost = (height: Height): CodedError =>
   );
 
 function seenInLog(options: SeenSigningOptions): Height {
-  const { wal, store } = options;
+  const { wal, store, signedUpTo = 0 } = options;
+  const head = store.head()?.height ?? 0;
+  if (signedUpTo > 0 && signedUpTo === head && wal.height === head + 1) return 0;
   const inputs = wal.replay(wal.height).map((record) => decodeWalRecord(record).input);
   // After a restore the log is ahead of the store, and its validator indexes refer to a set that
   // the store lacks.
-  if (wal.height > (store.head()?.height ?? 0) + 2)
+  if (wal.height > head + 2)
     return inputs.some((input) => isSignedBy(input, options)) ? wal.height : 0;
   const self = indexAt(wal.height, options);
   return self !== -1 && inputs.some((input) => signerOf(input) === self) ? wal.height : 0;
@@ -77,9 +85,4 @@ function indexAt(height: Height, { publicKey, store }: SeenSigningOptions): numb
   const head = store.head();
   invariant(head !== undefined, "the store holds a genesis");
   return validatorsAt(head, height).findIndex((one) => equalBytes(one.publicKey, publicKey));
-}
-
-function signerOf(input: Input): number | undefined {
-  if (input.type === "vote") return input.vote.validatorIndex;
-  return input.type === "proposal" ? input.message.proposal.proposerIndex : undefined;
 }

@@ -15,7 +15,7 @@ import { type ConsensusState, initialState } from "../../consensus/state.ts";
 import { type StepResult, step } from "../../consensus/step.ts";
 import type { Clock, Log, Metrics, Peer, Wal } from "../../ports.ts";
 import { HeightLog } from "./height-log.ts";
-import { splitInput, VoteBudget } from "./logged-inputs.ts";
+import { signerOf, splitInput, VoteBudget } from "./logged-inputs.ts";
 
 const MAX_QUEUED = 10_000;
 
@@ -112,10 +112,17 @@ export class CoreLoop {
     const { effects, changed } = this.#step(timed);
     if (changed) this.#log(timed);
     if (effects.some((effect) => SIGNS.has(effect.type))) this.#sync();
+    // No sign state records an own message that a peer has returned, so only the log prevents a contradiction.
+    if (changed && sender !== undefined && this.#isOwn(input)) this.#sync();
     for (const effect of effects) {
       if (!this.#heightLog.isFull || !SIGNS.has(effect.type)) this.#listener.perform(effect);
     }
     if (changed) this.#listener.onNewInput(input, sender);
+  }
+
+  #isOwn(input: Input): boolean {
+    const { self } = this.#state.context;
+    return self !== undefined && signerOf(input) === self;
   }
 
   #mayLog(input: Input): boolean {

@@ -43,3 +43,9 @@ export class VoteBudget {
     this.#logged.clear();
   }
 }
+
+/** The validator index of a vote or proposal. */
+export function signerOf(input: Input): number | undefined {
+  if (input.type === "vote") return input.vote.validatorIndex;
+  return input.type === "proposal" ? input.message.proposal.proposerIndex : undefined;
+}

@@ -28,6 +28,7 @@ import { EvidenceExchange, type EvidenceExchangeOptions } from "./evidence-excha
 import { Forwarding, type ForwardingOptions } from "./forwarding.ts";
 import { FutureFrames } from "./future-frames.ts";
 import { KnownMessages } from "./known-messages.ts";
+import { OwnMessageReturn, type OwnMessageReturnOptions } from "./own-message-return.ts";
 import { ProposalFetch, type ProposalFetchOptions } from "./proposal-fetch.ts";
 import { isSmall, proposalFrame } from "./proposal-frame.ts";
 import { ProposalIntake, type ProposalIntakeOptions } from "./proposal-intake.ts";
@@ -54,6 +55,7 @@ export type GossipOptions = Omit<
     BlockBodiesOptions &
     ResponseQuotaOptions &
     ForwardingOptions &
+    OwnMessageReturnOptions &
     UncountedPrecommitsOptions &
     DecidedPrecommitsOptions &
     CommitFetchOptions &
@@ -79,6 +81,7 @@ export class Gossip implements Feature<GossipType> {
   readonly #certificates: CertificateIntake;
   readonly #bodies: BlockBodies;
   readonly #forwarding: Forwarding;
+  readonly #ownMessages: OwnMessageReturn;
   readonly #commitFetch: CommitFetch;
   readonly #withheld: WithheldBlocks;
   readonly #future = new FutureFrames();
@@ -102,6 +105,7 @@ export class Gossip implements Feature<GossipType> {
     this.#certificates = new CertificateIntake({ ...options, known, votes: this.relay });
     this.#bodies = new BlockBodies({ ...options, quota });
     this.#forwarding = new Forwarding(options);
+    this.#ownMessages = new OwnMessageReturn(options);
     const nowMs = options.clock.monotonicMs();
     this.#untrustedEvidence = new TokenBucket(UNTRUSTED_EVIDENCE / 60, UNTRUSTED_EVIDENCE, nowMs);
   }
@@ -163,6 +167,7 @@ export class Gossip implements Feature<GossipType> {
     const { certificate } = certified;
     const proposal = core.proposalOf(certificate.blockHash);
     this.#forwarding.decided(proposal);
+    this.#ownMessages.onDecided();
     this.proposalFetch.decided(certificate, proposal);
     this.#withheld.decided(certificate);
     this.#commitFetch.clear();
@@ -222,6 +227,7 @@ export class Gossip implements Feature<GossipType> {
     }
     reach.onStall();
     this.#forwarding.onStall(effect.held);
+    this.#ownMessages.onStall();
   }
 
   /** Not during the first handshakes, nor before peers can have read the last rebroadcast. The core asks again. */

@@ -42,9 +42,9 @@ it("finds signatures above the last one that the sign state knows", () => {
   expect(elsewhere(undefined, 0).found).toEqual([1_842, 1_843]);
 });
 
-it("takes the word of `timed init --signed-up-to` for all up to its height", () => {
-  expect(elsewhere(undefined, 1_842).found).toEqual([1_843]);
-  expect(elsewhere(undefined, 1_843).found).toEqual([]);
+it("expects signatures up to the height after that of `timed init --signed-up-to`", () => {
+  expect(elsewhere(undefined, 1_841).found).toEqual([1_843]);
+  expect(elsewhere(undefined, 1_842).found).toEqual([]);
 });
 
 it("lets the signer forget what it finds first, and not at every block of a catch-up", () => {

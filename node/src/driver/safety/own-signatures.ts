@@ -4,7 +4,7 @@
 
 import { signerOf } from "@timecoin/protocol/ledger/late-precommits";
 import type { Height } from "@timecoin/protocol/types/chain";
-import type { DurableSigner, Log } from "../../ports.ts";
+import { accountedHeight, type DurableSigner, type Log } from "../../ports.ts";
 import type { DecidedBlock } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Outstanding } from "../core/replay.ts";
@@ -41,8 +41,7 @@ export class OwnSignatures {
   decided(decided: DecidedBlock): void {
     const { signer, hold, log } = this.#options;
     if (signer === undefined) return;
-    // The operator has vouched for everything at or below the floor (docs/design/signing.md#lost-state).
-    const known = Math.max(signer.last?.height ?? 0, signer.minHeight);
+    const known = accountedHeight(signer);
     for (const height of this.#signedAbove(known, decided)) {
       if (!hold.signedElsewhere(height)) continue;
       // Persisted, so that a restart during catch-up waits too, instead of being refused.

@@ -168,7 +168,7 @@ function planFor(
       `Start ${names}. Any other validator without its sign state waits ten blocks, as usual.`,
     ],
     risks: [
-      `The keys of ${names} may have voted at height ${next} before the loss. One that votes otherwise now is ejected for good, and loses a part of its bond.`,
+      `The keys of ${names} may have voted at height ${next} before the loss. A validator that contradicts such a vote is ejected permanently, and loses a part of its bond. From version 0.3.0 on, the other validators prevent this for the votes that they hold.`,
       fork,
       ...(lost.length === voters.length
         ? [
