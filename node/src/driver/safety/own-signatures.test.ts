@@ -67,7 +67,7 @@ it("finds its own late precommits above the sign state, and no other validator's
   const forgotten: number[] = [];
   const options = {
     chain: { hasSigned: () => false, isSelf: (key: Uint8Array) => key[0] === 0 },
-    signer: { minHeight: 1_838, forget: (height: number) => forgotten.push(height) },
+    signer: { isLost: true, minHeight: 1_838, forget: (height: number) => forgotten.push(height) },
     hold: { signedElsewhere: () => true },
     log: { error: () => undefined },
   };
