@@ -62,3 +62,28 @@ jobs:
           name: logs-${{ matrix.name }}
           path: ~/.cache/timecoin/logs
           include-hidden-files: true
+
+  # The short form of cluster.production needs a kind cluster with three workers, so it has a machine of its own.
+  production:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      # Micromamba fetches Vault and SeaweedFS.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: npm run benchmarks -- --small cluster.production
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: logs-production
+          path: ~/.cache/timecoin/logs
+          include-hidden-files: true
