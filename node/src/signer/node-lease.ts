@@ -1,7 +1,7 @@
 // Gives the signer to one connection at a time: the first that gets a signature, until it closes or
 // is silent. That keeps two nodes from taking heights from each other. Safety is signer-guard.ts's.
 
-/** An idle node requests the status every 2 s. */
+/** An idle node requests the status every second. */
 export const LEASE_MS = 5_000;
 
 export class NodeLease {
