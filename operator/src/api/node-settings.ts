@@ -15,6 +15,7 @@ import {
   withTextsRead,
 } from "@timecoin/sdk/node/config-layer";
 import { CONFIG_LEAVES, leafAt } from "@timecoin/sdk/node/config-leaves";
+import { LRUCache } from "lru-cache";
 import { SETTING_OWNERS } from "./setting-owners.ts";
 
 /** The settings of one template, and the path of that field. */
@@ -64,8 +65,21 @@ const REQUIRED = { dataDir: "/data", genesisFile: "/genesis", keys: { nodeKeyFil
 
 type Entry = readonly [key: string, value: unknown];
 
+/** A reconcile reads the same settings about ten times. The key is their JSON, and the bound is on its length. */
+const known = new LRUCache<string, Settings>({
+  maxSize: 100_000,
+  sizeCalculation: (_, key) => key.length,
+});
+
 /** Later templates override earlier ones, key by key. */
 export function readSettings(templates: readonly WrittenSettings[]): Settings {
+  const key = JSON.stringify(templates);
+  const settings = known.get(key) ?? parseSettings(templates);
+  known.set(key, settings);
+  return settings;
+}
+
+function parseSettings(templates: readonly WrittenSettings[]): Settings {
   const written = templates.map(({ path, value }) => ({ path, entries: entriesOf(value, "") }));
   if (written.every(({ entries }) => entries.length === 0)) return { values: {} };
   const [refusal] = written.flatMap(({ path, entries }) => refusalsOf(path, entries));

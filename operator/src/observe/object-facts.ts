@@ -2,6 +2,8 @@
  * Turns raw Kubernetes objects into facts. Fields are type-checked as they are read: one of the wrong type counts as
  * absent.
  */
+
+import { oncePer } from "@timecoin/protocol/internal/types/once-per";
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { NETWORK_KIND } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";
@@ -51,7 +53,10 @@ export const textIn = (parent: JsonObject | undefined, field: string): string =>
   return typeof value === "string" ? value : "";
 };
 
-export function podFactsOf(pod: KubeObject): PodFacts {
+/** Several steps of each reconcile read every pod. A store replaces objects and never mutates them. */
+export const podFactsOf: (pod: KubeObject) => PodFacts = oncePer(readPod);
+
+function readPod(pod: KubeObject): PodFacts {
   const containers = listIn(pod.status, "containerStatuses");
   const conditions = listIn(pod.status, "conditions");
   const readiness = conditions.find((each) => textIn(each, "type") === "Ready");

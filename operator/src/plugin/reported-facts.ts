@@ -4,7 +4,8 @@
  */
 
 import type { TimeCoinNetwork } from "../api/network.ts";
-import { build, WorkloadCache } from "../controllers/shared/build.ts";
+import { build } from "../controllers/shared/build.ts";
+import { ManifestCache } from "../controllers/shared/manifest-cache.ts";
 import {
   KEY_LABEL,
   SIGNER_ID_ANNOTATION,
@@ -91,7 +92,7 @@ export function reportedFacts(
   );
   const operator = { namespace: undefined, clusterDomain, podIps };
   const { facts } = build(
-    { operator, workloadCache: new WorkloadCache(), assumesSigners: true },
+    { operator, manifests: new ManifestCache(), assumesSigners: true },
     observation,
   );
   return { ...facts, members: facts.members.map((each) => asReported(network, each)) };

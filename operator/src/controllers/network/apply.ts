@@ -23,7 +23,6 @@ import type { KubeObject } from "../../kube/types.ts";
 import { refuseUnowned } from "../../observe/by-name.ts";
 import {
   type Drift,
-  driftOf,
   FIELD_MANAGER,
   formerManagersOf,
   hasEditor,
@@ -65,7 +64,8 @@ export async function applyShared(
   // The Services and the NetworkPolicy would let external nodes reach the restored validators.
   if (restoreSpecFault(facts) !== undefined) return false;
   const members = membersToWrite(facts).map(({ member }) => member);
-  const shared = networkManifests(contextOf(options, view), members, decision.budget);
+  const build = options.manifests.of(contextOf(options, view));
+  const shared = build(networkManifests, members, decision.budget);
   const services = [rpcServiceName(facts.network.name), runnerServiceName(facts.network.name)];
   const isAccess = ({ kind, metadata }: Manifest) =>
     kind === "NetworkPolicy" || services.includes(metadata.name);
@@ -96,7 +96,8 @@ export async function applyMembers(
     const isBegun = decision.markClaims.includes(member.name);
     const signsFor = isBegun ? genesisHash : (known?.signsFor ?? "");
     const size = known === undefined ? newClaimSize(facts, subject) : undefined;
-    const { node, claim } = memberManifests(context, member, signsFor, size);
+    const build = options.manifests.of(context, member.name);
+    const { node, claim } = build(memberManifests, member, signsFor, size);
     try {
       await apply(node);
       if (decision.applyClaims.includes(member.name))
@@ -166,8 +167,8 @@ export async function applyOne(
   if (live !== undefined) refuseForeign(live, uid);
   const manifest = withLiveClass(wanted, live);
   const isClaim = kind === "PersistentVolumeClaim";
-  const lost =
-    live === undefined ? [] : driftOf(isClaim ? { ...manifest, spec: {} } : manifest, live);
+  const compared = isClaim ? { ...manifest, spec: {} } : manifest;
+  const lost = live === undefined ? [] : options.manifests.driftOf(compared, live);
   const isChanged =
     live === undefined || !(isCurrent(live, manifest) || (isApplied(live) && hasLostIntent(lost)));
   const drift = isChanged ? [] : lost;

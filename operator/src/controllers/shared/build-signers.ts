@@ -7,7 +7,6 @@ import { workloadName } from "../../desired/names.ts";
 import { type SignerWorkload, signerWorkload } from "../../desired/signers/signer.ts";
 import type { SignerInput } from "../../desired/signers/signer-pod.ts";
 import { createsKeysInVault } from "../../desired/signers/vault-key.ts";
-import { driftOf } from "../../observe/drift/drift.ts";
 import { restartsOf } from "../../observe/object-facts.ts";
 import type { LiveObjects, Observation } from "../../observe/observation.ts";
 import {
@@ -20,11 +19,13 @@ import {
 import { keysToCreate } from "../../plan/keys/custody.ts";
 import { canTakeKey, isInVault, usesSigner } from "../../plan/signers/signer-state.ts";
 import { hasNeverStarted } from "../../plan/validation/spec-checks.ts";
+import type { ManifestCache } from "./manifest-cache.ts";
 import { hasFieldsToTake } from "./restored-fields.ts";
 
 export function buildSigners(
   context: BuildContext,
   observation: Observation,
+  cache: ManifestCache,
 ): Observation & { readonly signerWorkloads: ReadonlyMap<string, SignerWorkload> } {
   const { facts, live } = observation;
   const signerWorkloads = new Map<string, SignerWorkload>();
@@ -37,9 +38,10 @@ export function buildSigners(
     const restarts = restartsOf(
       live.statefulSets.get(workloadName(facts.network.name, member.name)),
     );
-    const wanted = signerWorkload(context, { member, ids: signer.ids, ...keys, restarts });
+    const input = { member, ids: signer.ids, ...keys, restarts };
+    const wanted = cache.of(context, member.name)(signerWorkload, input);
     signerWorkloads.set(member.name, wanted);
-    return { ...subject, signer: comparedSigner(signer, wanted, live) };
+    return { ...subject, signer: comparedSigner(signer, wanted, live, cache) };
   });
   return { ...observation, facts: { ...facts, members }, signerWorkloads };
 }
@@ -48,10 +50,11 @@ export function comparedSigner(
   signer: SignerFacts,
   { statefulSet, templateHash }: SignerWorkload,
   live: LiveObjects,
+  cache: ManifestCache,
 ): SignerFacts {
   const found = live.signers.get(`StatefulSet ${statefulSet.metadata.name}`);
   const hasDrifted =
-    found !== undefined && (driftOf(statefulSet, found).length > 0 || hasFieldsToTake(found));
+    found !== undefined && (cache.driftOf(statefulSet, found).length > 0 || hasFieldsToTake(found));
   return {
     ...signer,
     wanted: { intent: intentOf(statefulSet) ?? "", templateHash },

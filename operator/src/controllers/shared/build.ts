@@ -3,7 +3,6 @@
  * objects differ from them. It sends no request.
  */
 
-import type { Manifest } from "../../api/manifest.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
 import type { BuildContext, GenesisFacts, OperatorSettings } from "../../desired/context.ts";
 import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
@@ -13,10 +12,8 @@ import { type PodInput, VOUCH_FLAG } from "../../desired/member/pod-template.ts"
 import { podName, workloadName } from "../../desired/names.ts";
 import type { SignerWorkload } from "../../desired/signers/signer.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import { driftOf, hasEditedImage } from "../../observe/drift/drift.ts";
-import { sha256Of } from "../../observe/keys/genesis-reader.ts";
+import { hasEditedImage } from "../../observe/drift/drift.ts";
 import { nextKeyHashOf } from "../../observe/keys/identities.ts";
-import { lruCache } from "../../observe/lru.ts";
 import {
   lacksTrust,
   nodeContainerIn,
@@ -33,11 +30,12 @@ import { heldDown } from "../../plan/permits/experiments.ts";
 import { awaitsMigratingImage } from "../../plan/rules/migration.ts";
 import { isInTransfer } from "../../plan/storage/transfer.ts";
 import { buildSigners, isToUseSigner } from "./build-signers.ts";
+import type { ManifestCache } from "./manifest-cache.ts";
 import { hasFieldsToTake } from "./restored-fields.ts";
 
 export interface BuildOptions {
   readonly operator: OperatorSettings;
-  readonly workloadCache: WorkloadCache;
+  readonly manifests: ManifestCache;
   /** For a preview: the nodes move to their signers without waiting for them. */
   readonly assumesSigners?: true;
 }
@@ -51,14 +49,12 @@ export interface NetworkView extends Observation {
 }
 
 export function build(options: BuildOptions, observed: Observation): NetworkView {
-  const observation = buildSigners(contextOf(options, observed), observed);
+  const observation = buildSigners(contextOf(options, observed), observed, options.manifests);
   const { facts } = observation;
   const workloads = desiredWorkloads(options, observation);
   const members = facts.members.map((each) => {
     const wanted = workloads.get(each.member.name);
-    return wanted === undefined
-      ? each
-      : comparedWith(wanted, each, observation, options.workloadCache);
+    return wanted === undefined ? each : comparedWith(wanted, each, observation, options.manifests);
   });
   return { ...observation, facts: { ...facts, members }, workloads };
 }
@@ -67,6 +63,13 @@ export const contextOf = (
   { operator }: Pick<BuildOptions, "operator">,
   { facts }: Observation,
 ): BuildContext => ({ network: facts.network, operator });
+
+/** The genesis is a separate input, so that the cache hashes it once for all members. */
+const workloadOn = (
+  context: BuildContext,
+  genesis: GenesisFacts,
+  input: Omit<PodInput, "genesis">,
+): Workload => workloadOf(context, { ...input, genesis });
 
 function desiredWorkloads(
   options: BuildOptions,
@@ -77,7 +80,7 @@ function desiredWorkloads(
   const workloads = new Map<string, Workload>();
   if (facts.genesis.state !== "Present") return workloads;
   const { genesis } = facts.genesis;
-  const buildOne = options.workloadCache.builder(contextOf(options, observation), genesis);
+  const context = contextOf(options, observation);
   for (const subject of facts.members) {
     const { member, claim } = subject;
     const identity = usableIdentity(genesis, subject);
@@ -92,7 +95,8 @@ function desiredWorkloads(
     const nextKeyHash = nextKeyHashOf(subject.nextIdentity, statefulSet);
     const wanted = withTrustIfNeeded(network.name, member.name, live, (asksForTrust) => {
       const trust = trustFor(network, member, { genesis, claim, asksForTrust });
-      return buildOne({ member, identity, nextKeyHash, trust, restarts, signer });
+      const input = { member, identity, nextKeyHash, trust, restarts, signer };
+      return options.manifests.of(context, member.name)(workloadOn, genesis, input);
     });
     const isDown =
       heldDown(network).includes(member.name) ||
@@ -109,13 +113,13 @@ function comparedWith(
   wanted: Workload,
   subject: MemberFacts,
   { facts: { network }, live }: Observation,
-  cache: WorkloadCache,
+  cache: ManifestCache,
 ): MemberFacts {
   const { member, workload, pod } = subject;
   const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
   const hasDrifted =
     statefulSet !== undefined &&
-    (cache.hasDrift(wanted.statefulSet, statefulSet) || hasFieldsToTake(statefulSet));
+    (cache.driftOf(wanted.statefulSet, statefulSet).length > 0 || hasFieldsToTake(statefulSet));
   // The annotations of a pod can be edited, and its next container starts with that configuration.
   const config = live.pods.get(podName(network.name, member.name))?.metadata.annotations?.[
     CONFIG_ANNOTATION
@@ -127,52 +131,6 @@ function comparedWith(
     workload: workload && hasDrifted ? { ...workload, intent: "" } : workload,
     pod: isEdited ? { ...pod, templateHash: "" } : pod,
   };
-}
-
-const MAX_CACHED = 2_000;
-
-/**
- * Nearly every reconcile builds the same workloads, which takes half of its CPU time. With 1,000 pods, searching them
- * for drift takes another eighth. So both results are cached. Bound: 2,000 members.
- */
-export class WorkloadCache {
-  /** The last workload of each member, with a hash of all inputs of its builder. */
-  readonly #built = lruCache<{ readonly hash: string; readonly workload: Workload }>(MAX_CACHED);
-  /** By live object, the intent that it last matched. A store replaces objects and never mutates them. */
-  readonly #matched = new WeakMap<KubeObject, Manifest>();
-
-  /** `workloadOf` for the members of one network. It does not get the parts of the status that change all the time. */
-  builder(
-    { network, operator }: BuildContext,
-    genesis: GenesisFacts,
-  ): (input: Omit<PodInput, "genesis">) => Workload {
-    const { observedAt: _at, chain: _chain, conditions: _conditions, ...lasting } = network.status;
-    const { quorum: _quorum, validators: _validators, groups: _groups, ...others } = lasting;
-    const { storage: _storage, ...status } = others;
-    const { name, namespace, uid, spec, heldImages = {}, holdsPruning } = network;
-    const namespaceFacts = { assignedUser: network.namespaceFacts?.assignedUser };
-    const context = {
-      operator,
-      network: { name, namespace, uid, spec, status, heldImages, holdsPruning, namespaceFacts },
-    };
-    const shared = sha256Of(JSON.stringify([context, genesis]));
-    return (input) => {
-      const id = `${uid}/${input.member.name}`;
-      const hash = sha256Of(shared + JSON.stringify(input));
-      const known = this.#built.get(id);
-      if (known?.hash === hash) return known.workload;
-      const workload = workloadOf(context, { ...input, genesis });
-      this.#built.set(id, { hash, workload });
-      return workload;
-    };
-  }
-
-  hasDrift(intent: Manifest, live: KubeObject): boolean {
-    if (this.#matched.get(live) === intent) return false;
-    if (driftOf(intent, live).length > 0) return true;
-    this.#matched.set(live, intent);
-    return false;
-  }
 }
 
 type Live = Readonly<Record<"pods" | "statefulSets", ReadonlyMap<string, KubeObject>>>;

@@ -20,9 +20,10 @@ import { StatusDebouncer } from "../../status/debouncer.ts";
 import { ProgressClock } from "../../status/progress-clock.ts";
 import { ActionBackoff } from "./action-backoff.ts";
 import { ActionLog } from "./action-log.ts";
-import { type BuildOptions, WorkloadCache } from "./build.ts";
+import type { BuildOptions } from "./build.ts";
 import { DryRun } from "./dry-run.ts";
 import { LatencyFailures } from "./latency-failures.ts";
+import { ManifestCache } from "./manifest-cache.ts";
 import { RepairPace } from "./repair-pace.ts";
 import { Streaks } from "./streaks.ts";
 
@@ -104,7 +105,7 @@ export function reconcileOptionsOf(
     custody: new KeyCustody({ http, clock: memory }),
     signers: new SignerAdmin({ http, clock: memory, connect: given.connectSigner }),
     parsedNodes: new WeakMap(),
-    workloadCache: new WorkloadCache(),
+    manifests: new ManifestCache(),
     genesisReader: new GenesisReader(given.isPossessed),
     namespaces: new NamespaceReader({ http, reflectors: given.reflectors, clock: memory }),
     workerZones: new WorkerZones({ http, clock: memory }),

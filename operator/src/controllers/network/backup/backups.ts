@@ -50,7 +50,7 @@ async function keepPolicy(
   { object }: Work,
 ): Promise<void> {
   const { network } = view.facts;
-  const policy = bucketPolicy(contextOf(options, view));
+  const policy = options.manifests.of(contextOf(options, view))(bucketPolicy);
   if (policy !== undefined) return await applyOne(options, object, policy);
   const child = childOf(options.reflectors.NetworkPolicy, network, bucketPolicyName(network.name));
   if (child !== undefined) await remove(options, "NetworkPolicy", { child, object });

@@ -77,7 +77,7 @@ export async function startNewcomersSigner(
   if (ids === undefined) return found;
   const wanted = signerWorkload(contextOf(options, view), { member, ids, restarts: {} });
   await applyOne(options, object, wanted.statefulSet);
-  const signer = comparedSigner(found, wanted, view.live);
+  const signer = comparedSigner(found, wanted, view.live, options.manifests);
   if (isSignerOutdated(signer) && isSignerWritten(signer))
     await evictSigner(options, view, signer.pod);
   return signer;
@@ -92,9 +92,10 @@ async function keepSurroundings(
 ): Promise<void> {
   const context = contextOf(options, view);
   const { name } = context.network;
-  await applyOne(options, object, signerPolicy(context, member, pod?.vaultAddress));
-  await applyOne(options, object, signerService(context, member));
-  await applyOne(options, object, signerAccount(context, member));
+  const build = options.manifests.of(context, member.name);
+  await applyOne(options, object, build(signerPolicy, member, pod?.vaultAddress));
+  await applyOne(options, object, build(signerService, member));
+  await applyOne(options, object, build(signerAccount, member));
   if (ids === undefined)
     await keepSecret(options, view, signerName(name, member.name), [
       SIGNER_IDENTITY_FILE,

@@ -4,7 +4,7 @@ import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { workloadOf } from "../../desired/desired.ts";
 import type { Trust } from "../../desired/member/pod-template.ts";
-import { WorkloadCache } from "./build.ts";
+import { ManifestCache } from "./manifest-cache.ts";
 
 const { network, genesis: state, members } = healthyFacts();
 const [first] = members;
@@ -13,8 +13,9 @@ const { genesis } = state;
 const operator = { namespace: "o", clusterDomain: "cluster.local" };
 const { member } = first;
 const input = { member, identity: first.identity.identity, restarts: {} };
-const cache = new WorkloadCache();
-const build = (own: TimeCoinNetwork) => cache.builder({ network: own, operator }, genesis)(input);
+const cache = new ManifestCache();
+const build = (own: TimeCoinNetwork) =>
+  cache.of({ network: own, operator })(workloadOf, { ...input, genesis });
 
 it("builds nothing again for a status that was written again", () => {
   const status = { ...network.status, observedAt: "2026-01-01T00:00:00Z" };
@@ -28,7 +29,7 @@ it.each<[string, TimeCoinNetwork, GenesisFacts, Trust | undefined]>([
 ])("follows a change of the %s", (_, own, chain, trust) => {
   const before = build(network);
   const context = { network: own, operator };
-  const after = cache.builder(context, chain)({ ...input, trust });
+  const after = cache.of(context)(workloadOf, { ...input, trust, genesis: chain });
   expect(after).not.toEqual(before);
   expect(after).toEqual(workloadOf(context, { ...input, trust, genesis: chain }));
 });
