@@ -22,7 +22,7 @@ import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
 import { paramsAfter } from "@timecoin/protocol/ledger/params";
 import { identify, type TxRules } from "@timecoin/protocol/ledger/validate-transaction";
-import { PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
+import { type Certificate, PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
@@ -30,6 +30,8 @@ import { ListSchema } from "../src/observe/membership/validator-list.ts";
 import type { ReportedRules } from "../src/plan/facts.ts";
 
 const CALL = { signal: new AbortController().signal, takeWaitingSlot: () => undefined };
+
+const NO_SIGNATURE = new Uint8Array(64);
 
 const atOnce = (error: Error | undefined): void => {
   if (error !== undefined) throw error;
@@ -108,7 +110,7 @@ export class FakeChain {
   grow(signs = (_key: string) => true, timestampMs = this.head.timestampMs + 1_000): void {
     const { head } = this;
     const { params } = this.#rules;
-    const lastCommit = this.#store.block(head.height)?.certificate;
+    const lastCommit = this.#lastCommit();
     const [proposer] = head.validatorState.validators;
     if (proposer === undefined) throw new Error("nobody votes");
     const { block, applied, refused } = buildBlock(
@@ -126,14 +128,7 @@ export class FakeChain {
     );
     const { blockHash, created, spent, txids } = applied;
     const vote = { type: PRECOMMIT, height: block.header.height, round: 0, blockHash } as const;
-    const signed = head.validatorState.validators.map(({ publicKey }) => {
-      if (!signs(toHex(publicKey))) return undefined;
-      if (this.signingKeys.length === 0) return new Uint8Array(64);
-      const key = this.signingKeys.find((each) => equalBytes(each.publicKey, publicKey));
-      return key?.sign(voteSignBytes(params.genesisHash, vote));
-    });
-    const signatures = signed.filter((signature) => signature !== undefined);
-    const certificate = { ...vote, signers: signed.map(Boolean), signatures };
+    const certificate = this.#certify(vote, this.voters.map(signs));
     const certified = { block, certificate };
     const commit = { certified, blockHash, created, spent, txids, head: applied.head };
     this.#commits.push(commit);
@@ -143,14 +138,56 @@ export class FakeChain {
     for (const id of refused) this.#mempool.remove(toHex(id));
   }
 
+  /** The ledger reads only the signers of a block's last commit, so its signatures are zeros. */
+  #lastCommit(): Certificate | undefined {
+    const last = this.#store.block(this.head.height)?.certificate;
+    if (last === undefined) return undefined;
+    const { height, round, blockHash, signers } = last;
+    const signatures = signers.filter(Boolean).map(() => NO_SIGNATURE);
+    return { type: PRECOMMIT, height, round, blockHash, signers, signatures };
+  }
+
+  /** Few certificates are ever read, so the keys sign only then. */
+  #certify(
+    vote: Omit<Certificate, "signers" | "signatures">,
+    maySign: readonly boolean[],
+  ): Certificate {
+    const { genesisHash } = this.#rules.params;
+    const keys = this.head.validatorState.validators.map(({ publicKey }, i) => {
+      if (maySign[i] !== true) return undefined;
+      if (this.signingKeys.length === 0) return { sign: () => NO_SIGNATURE };
+      return this.signingKeys.find((each) => equalBytes(each.publicKey, publicKey));
+    });
+    let signatures: Uint8Array[] | undefined;
+    return {
+      ...vote,
+      signers: keys.map(Boolean),
+      get signatures() {
+        signatures ??= keys.flatMap((key) =>
+          key ? [key.sign(voteSignBytes(genesisHash, vote))] : [],
+        );
+        return signatures;
+      },
+    };
+  }
+
   /** An RPC client with the results and errors of a real node. */
   client(): RpcClient {
     return { url: "fake", call: (method, params) => this.#call(method, params) };
   }
 
-  /** Every node reports it, so it is computed once for each height and set of ejected keys. */
+  /** Every node reports it, so it is computed only when the members or the ejected keys change. */
   membersHash(): Promise<string> {
-    const state = [this.head.height, ...this.ejected].join();
+    const times = this.head.validatorState.members.map(
+      ({ validator, from, until, convictedAt, former }) => [
+        toHex(validator.publicKey),
+        from,
+        until,
+        convictedAt,
+        former?.until,
+      ],
+    );
+    const state = [...times, ...this.ejected].join();
     if (this.#membersHash?.state !== state) {
       const list = this.#call("getvalidators", {});
       const hash = list.then((result) => listDigest(ListSchema.parse(result).members));

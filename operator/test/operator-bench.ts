@@ -103,6 +103,8 @@ export class OperatorBench {
   #options: ReconcileOptions;
   /** By factory. As in production, a controller lives as long as its operator. */
   #controllers = new WeakMap<object, Reconcile>();
+  /** By reflector, the API server's objects when it last caught up. */
+  readonly #cached = new WeakMap<object, readonly KubeObject[]>();
   readonly #namespace: string;
   readonly #operatorClass: string;
   readonly #operatorNamespace: string;
@@ -322,19 +324,22 @@ export class OperatorBench {
   /** Waits until the caches match the API server. */
   async #caughtUp(): Promise<void> {
     for (const kind of WATCHED) {
+      const objects = this.fake.table.all(KINDS[kind]);
+      const cache = this.#reflectors[kind];
+      if (kind !== "Node" && this.#cached.get(cache) === objects) continue;
       const isWatched = ({ metadata, spec }: KubeObject): boolean =>
         kind === "Node"
           ? spec?.["unschedulable"] === true
           : !isWatchedByLabel(kind) || metadata.labels?.[MANAGED_BY] === "timecoin-operator";
-      const wanted = versionsOf(this.fake.table.all(KINDS[kind]).filter(isWatched));
+      const wanted = versionsOf(objects.filter(isWatched));
       const deadlineMs = performance.now() + CATCH_UP_MS;
-      const cache = this.#reflectors[kind];
       const isThere = () => versionsOf(cache.store.all()) === wanted;
       // The operator continues while listing nodes fails.
       while (kind === "Node" ? !(cache.listFails || (cache.synced && isThere())) : !isThere()) {
         if (performance.now() > deadlineMs) throw new Error(`the cache of ${kind} never caught up`);
         await setImmediate();
       }
+      this.#cached.set(cache, objects);
     }
   }
 

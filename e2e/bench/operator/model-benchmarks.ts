@@ -3,9 +3,11 @@
 // model with all features, and a user who follows the status. Then each fault below is planted,
 // and the model must notice it.
 
+import { availableParallelism } from "node:os";
 import { resultOf } from "../../tools/run-command.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { atLeast, exactly, figure } from "../figure.ts";
+import { inParallel } from "../in-parallel.ts";
 
 type Replacement = readonly [file: string, text: string, replacement: string];
 type Faults = Readonly<Record<string, readonly Replacement[]>>;
@@ -237,7 +239,8 @@ async function explorePlanner(say: Say, scale: number): Promise<SmallRun> {
 
 interface RecoveryTrial {
   readonly histories: number;
-  readonly pairs: Readonly<Record<"valid" | "covered", number>>;
+  readonly pairs: { readonly valid: number; readonly covered: readonly number[] };
+  readonly actions: Readonly<Record<string, number>>;
   readonly outcomes: Readonly<Record<string, number>>;
   readonly failures: readonly { readonly seed: number; readonly failure: string }[];
 }
@@ -245,34 +248,62 @@ interface RecoveryTrial {
 const RECOVERIES = 2_000;
 /** Fewer histories may miss a pair of features. */
 const COVERING_RECOVERIES = 100;
+/** Fewer histories are not worth the start of another process. */
+const MIN_SHARE = 10;
+
+/** A larger young generation saves two thirds of the time for garbage collection. */
+const RECOVERY_TRIAL = [
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "operator/test/model/recovery-trial.ts",
+];
+
+const recoveryTrial = (say: Say, seeds: readonly number[], fault = ""): Promise<RecoveryTrial> =>
+  resultOf([...RECOVERY_TRIAL, seeds.join(), ...(RECOVERY_FAULTS[fault]?.flat() ?? [])], say);
+
+/** Divides the seeds among the cores, and adds up the results. */
+async function runRecoveries(say: Say, seeds: readonly number[]): Promise<RecoveryTrial> {
+  const processes = Math.min(availableParallelism(), Math.ceil(seeds.length / MIN_SHARE));
+  const shares = Map.groupBy(seeds, (seed) => seed % processes).values();
+  const trials = await Promise.all(shares.map((share) => recoveryTrial(say, share)));
+  const total = (field: "outcomes" | "actions") => {
+    const sums: Record<string, number> = {};
+    for (const [name, count] of trials.flatMap((trial) => Object.entries(trial[field])))
+      sums[name] = (sums[name] ?? 0) + count;
+    return sums;
+  };
+  const covered = [...new Set(trials.flatMap(({ pairs }) => pairs.covered))];
+  return {
+    histories: trials.reduce((sum, { histories }) => sum + histories, 0),
+    pairs: { valid: trials[0]?.pairs.valid ?? 0, covered },
+    outcomes: total("outcomes"),
+    actions: total("actions"),
+    failures: trials.flatMap(({ failures }) => failures),
+  };
+}
 
 async function exploreRecoveries(
   say: Say,
   count: number,
   names = Object.keys(RECOVERY_FAULTS),
 ): Promise<SmallRun> {
-  const trial = (...args: readonly string[]) =>
-    resultOf<RecoveryTrial>(["operator/test/model/recovery-trial.ts", ...args], say);
-  const result = await trial(`1-${count}`);
-  const { histories, pairs, outcomes, failures } = result;
+  const seeds = Array.from({ length: count }, (_, i) => i + 1);
+  const { histories, pairs, outcomes, actions, failures } = await runRecoveries(say, seeds);
   // A planted fault counts only in a history that passes without it.
-  const passing = Array.from({ length: count }, (_, i) => i + 1).filter((seed) =>
-    failures.every((each) => each.seed !== seed),
-  );
+  const passing = seeds.filter((seed) => failures.every((each) => each.seed !== seed));
   const planted: (string | undefined)[] = [];
-  for (const name of passing.length > 0 ? names : []) {
-    const [found] = (await trial(passing.join(), ...(RECOVERY_FAULTS[name]?.flat() ?? [])))
-      .failures;
+  await inParallel(passing.length > 0 ? names : [], availableParallelism(), async (name) => {
+    const [found] = (await recoveryTrial(say, passing, name)).failures;
     say(`"${name}": ${found ? `seed ${found.seed}: ${found.failure}` : "not noticed"}`);
-    planted.push(found?.failure);
-  }
+    planted[names.indexOf(name)] = found?.failure;
+  });
   const failed = (kind: RegExp) => failures.filter(({ failure }) => kind.test(failure)).length;
   const noticed = planted.filter((text = "") => /^(wait|advice):/.test(text));
   const allPairs = count < COVERING_RECOVERIES ? undefined : exactly(pairs.valid);
   return {
     figures: [
       figure("histories", histories, atLeast(count)),
-      figure("valid pairs of features covered", pairs.covered, allPairs),
+      figure("valid pairs of features covered", pairs.covered.length, allPairs),
       figure("histories that end Ready", outcomes["Ready"] ?? 0, atLeast(1)),
       figure("violations", failures.length, exactly(0)),
       figure("violations of safety, or errors", failed(/^(?!wait:|advice:)/), exactly(0)),
@@ -280,7 +311,7 @@ async function exploreRecoveries(
       figure("advice that fails", failed(/^advice:/), exactly(0)),
       figure("planted faults noticed", noticed.length, exactly(names.length)),
     ],
-    detail: JSON.stringify({ ...result, failures: failures.map(({ seed }) => seed) }),
+    detail: JSON.stringify({ outcomes, actions, failures: failures.map(({ seed }) => seed) }),
     control: { fault: `the planted fault of "${names[0]}"`, figure: violations(planted[0]) },
   };
 }

@@ -65,8 +65,9 @@ export function applied(
   const wanted = leavesOf(intent);
   const present = leavesOf(live);
   const others = [...ownership].filter(([name]) => name !== owner);
-  const disputed = [...wanted]
-    .filter(([path, value]) => present.has(path) && !same(present.get(path), value))
+  const changed = [...wanted].filter(([path, value]) => !same(present.get(path), value));
+  const disputed = changed
+    .filter(([path]) => present.has(path))
     .flatMap(([path]) =>
       others.filter(([, paths]) => paths.has(path)).map(([name]) => ({ path, name })),
     );
@@ -77,7 +78,7 @@ export function applied(
   for (const path of ownership.get(owner) ?? []) {
     if (!wanted.has(path) && !others.some(([, paths]) => paths.has(path))) erase(object, path);
   }
-  for (const [path, value] of wanted) write(object, path, value);
+  for (const [path, value] of changed) write(object, path, value);
   const owned = ownership.get(owner);
   if (owned?.size !== wanted.size || [...owned].some((path) => !wanted.has(path)))
     next.set(owner, new Set(wanted.keys()));

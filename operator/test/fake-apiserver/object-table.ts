@@ -2,6 +2,7 @@
  * The fake's etcd: current objects, one revision counter, and a bounded history that watches replay. Objects are never
  * mutated: every write stores a new one.
  */
+import { oncePer } from "@timecoin/protocol/internal/types/once-per";
 import type { KubeObject, ResourceKind } from "../../src/kube/types.ts";
 import type { Ownership } from "./managed-fields.ts";
 
@@ -25,6 +26,9 @@ interface Collection {
   readonly rows: Map<string, Row>;
   sorted?: readonly KubeObject[] | undefined;
 }
+
+/** A stored object is sent many times. */
+export const jsonTextOf = oncePer((object: object) => JSON.stringify(object));
 
 const MAX_HISTORY = 10_000;
 

@@ -7,7 +7,7 @@ import type { Writable } from "node:stream";
 import { apiVersionOf, type KubeObject } from "../../src/kube/types.ts";
 import { ApiFailure, expired } from "./failure.ts";
 import type { Fault } from "./faults.ts";
-import type { Mutation, ObjectTable } from "./object-table.ts";
+import { jsonTextOf, type Mutation, type ObjectTable } from "./object-table.ts";
 import type { Route } from "./route.ts";
 import { type Predicate, selectorOf } from "./selector.ts";
 
@@ -181,9 +181,9 @@ export class WatchConnection {
       this.reset();
   }
 
-  #write(event: unknown): void {
+  #write({ type, object }: { readonly type: string; readonly object: object }): void {
     if (this.#stalled || this.#sink.stream.writableEnded) return;
-    this.#sink.stream.write(`${JSON.stringify(event)}\n`);
+    this.#sink.stream.write(`{"type":"${type}","object":${jsonTextOf(object)}}\n`);
   }
 }
 

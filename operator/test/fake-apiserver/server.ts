@@ -18,7 +18,7 @@ import { ACCESS_REVIEW, KINDS, NETWORK_CHAOS } from "../../src/kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../../src/kube/types.ts";
 import { ApiFailure, badRequest, invalid, notFound } from "./failure.ts";
 import { type Fault, FaultPlan } from "./faults.ts";
-import { ObjectTable } from "./object-table.ts";
+import { jsonTextOf, ObjectTable } from "./object-table.ts";
 import { Lists, WatchConnection, type WatchSink } from "./reads.ts";
 import { type ApiRequest, type Route, routeOf } from "./route.ts";
 import { dryTable, Writes } from "./writes.ts";
@@ -105,7 +105,8 @@ export class FakeApiServer {
     exchange: (request) =>
       this.#serveInProcess(request, (route) => {
         const { status, value } = this.#reply(route, request.body ?? "");
-        return { status, retryAfter: undefined, body: JSON.stringify(value) };
+        const body = isKubeObject(value) ? jsonTextOf(value) : JSON.stringify(value);
+        return { status, retryAfter: undefined, body };
       }),
     open: (request) =>
       this.#serveInProcess(request, (route, fault) => {

@@ -14,14 +14,7 @@ export function plantFault(file: string, text: string, replacement: string): voi
   replaceOnLoad(`operator/src/${file}`, text, replacement);
 }
 
-/** The light client verifies signatures in JavaScript, which would take a sixth of a trial's time. */
-export function verifyNatively(): void {
-  const native = import.meta.resolve("@timecoin/protocol/crypto/verify/verify");
-  const imports = `import { verifySignature as verifyPure } from "${native}"; import { keyHashOf }`;
-  replaceOnLoad("packages/sdk/src/prove-finality.ts", "import { keyHashOf, verifyPure }", imports);
-}
-
-function replaceOnLoad(file: string, text: string, replacement: string): void {
+export function replaceOnLoad(file: string, text: string, replacement: string): void {
   registerHooks({
     load(url, context, next) {
       const loaded = next(url, context);

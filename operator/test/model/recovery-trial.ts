@@ -5,12 +5,12 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { plantFaults, verifyNatively } from "./plant-fault.ts";
+import { plantFaults } from "./plant-fault.ts";
+import "./speed-ups.ts";
 
 const [list = "", ...changes] = process.argv.slice(2);
 if (!/^\d+(-\d+)?(,\d+(-\d+)?)*$/.test(list)) throw new Error("name seeds, such as 1-200,317");
 plantFaults(changes);
-verifyNatively();
 const { runRecovery } = await import("./recovery-histories.ts");
 const { pairsOf, validPairs } = await import("./recovery-features.ts");
 
@@ -19,26 +19,30 @@ const seeds = list.split(",").flatMap((range) => {
   return Array.from({ length: last - first + 1 }, (_, i) => first + i);
 });
 const folder = process.env["RECOVERY_TRACES"];
-const uncovered = new Set(validPairs());
+const isTraced = seeds.length === 1 || folder !== undefined;
+const valid = [...validPairs()];
+/** The positions in `valid` of the pairs that a history has had. */
+const covered = new Set<number>();
 const failures: { seed: number; failure: string }[] = [];
 const outcomes: Record<string, number> = {};
 const actions: Record<string, number> = {};
 let histories = 0;
 for (const seed of seeds) {
   const lines: string[] = [];
-  const trace = (line: string) => void lines.push(line);
+  const trace = isTraced ? (line: string) => void lines.push(line) : undefined;
   const { features, steps, outcome = "Failed", failure } = await runRecovery(seed, trace);
   histories += 1;
+  if (histories % 100 === 0) console.error(`${histories} of ${seeds.length} histories have run`);
   if (seeds.length === 1) console.error(lines.join("\n"));
   if (folder !== undefined) writeFileSync(join(folder, `${seed}.log`), `${lines.join("\n")}\n`);
   outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
   for (const [action = ""] of steps.map((step) => step.split(" ")))
     actions[action] = (actions[action] ?? 0) + 1;
-  for (const pair of pairsOf(features)) uncovered.delete(pair);
+  for (const pair of pairsOf(features)) covered.add(valid.indexOf(pair));
   if (failure === undefined) continue;
   failures.push({ seed, failure });
   if (changes.length > 0) break;
   console.error(`node operator/test/model/recovery-trial.ts ${seed} # ${failure}`);
 }
-const pairs = { valid: validPairs().size, covered: validPairs().size - uncovered.size };
+const pairs = { valid: valid.length, covered: [...covered] };
 console.log(JSON.stringify({ histories, pairs, outcomes, actions, failures }));

@@ -3,6 +3,7 @@
  * in files of src. It ends at the first failure, and prints a line of JSON. Run by the benchmark operator.restores.
  */
 import { plantFaults } from "./plant-fault.ts";
+import "./speed-ups.ts";
 
 const [wanted, ...changes] = process.argv.slice(2);
 plantFaults(changes);
