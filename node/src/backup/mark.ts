@@ -6,8 +6,10 @@ import type { Repository } from "./repository.ts";
 
 const WORD = /^[0-9A-Za-z-]{1,64}$/;
 const MAX_MARK_BYTES = 1_024;
-/** The holder of a mark that is divided into scopes. It keeps out callers without a scope, such as older releases. */
-const DIVIDED = "*";
+/** A mark of version 1 is only its holder. No holder has a slash, so 0.2.0 reads a later version as a taken mark. */
+const FORMAT_PREFIX = "timecoin/bucket-mark/";
+/** The whole content of a mark that is divided into scopes. Each scope has its own object, with its holder. */
+const DIVIDED = `${FORMAT_PREFIX}2`;
 
 export interface MarkRequest {
   readonly name: string;
@@ -35,7 +37,7 @@ function limitMsOf({ name, holder, scope, backupsUntil }: MarkRequest): number {
 
 /**
  * Succeeds if the mark is this holder's, also from an earlier call.
- * @throws CodedError BACKUP_MARK_TAKEN, BACKUP_CHAIN_WENT_ON, CLI_USAGE, and what the bucket does.
+ * @throws CodedError BACKUP_MARK_TAKEN, BACKUP_CHAIN_WENT_ON, CLI_USAGE, FORMAT_VERSION, and what the bucket does.
  */
 export async function takeMark(repository: Repository, request: MarkRequest): Promise<void> {
   const { name, holder, scope } = request;
@@ -75,5 +77,11 @@ async function writeOnce(
   }
   if (stored === undefined)
     throw new CodedError("BUCKET_UNREACHABLE", `${bucket.nameOf(key)} is missing after its write`);
-  return stored.toString().trimEnd();
+  const content = stored.toString().trimEnd();
+  if (content.startsWith(FORMAT_PREFIX) && content !== DIVIDED)
+    throw new CodedError(
+      "FORMAT_VERSION",
+      `${bucket.nameOf(key)} has the format of another release, and this release reads ${DIVIDED}`,
+    );
+  return content;
 }
