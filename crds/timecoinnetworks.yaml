@@ -5070,8 +5070,8 @@ spec:
                   required:
                     - bucket
                 restore:
-                  description: Restores the genesis and all members from a backup in a bucket. A network that has or
-                    has had data ignores it
+                  description: Restores the genesis and all members from a backup in a bucket. In a network that has
+                    or has had data, it restores nothing
                   type: object
                   properties:
                     requestedAt:
@@ -6548,7 +6548,7 @@ spec:
                         type: string
                         maxLength: 32
                       object:
-                        description: Name of the task, PVC or Secret
+                        description: Name of the task, pod, PVC or Secret
                         type: string
                         maxLength: 253
                       value:

@@ -79,7 +79,7 @@ export const SECOND_TIER_OTHERS = [
   "operator/src/{operator,client/client,plugin/plugin}.test.ts",
   "operator/src/controllers/chaos/changes.test.ts",
   "operator/src/controllers/network/{drain/drain,drift/repairs,failures/crashes}.test.ts",
-  "operator/src/controllers/network/backup/{backups,restore}.test.ts",
+  "operator/src/controllers/network/backup/{backups,halted-chain,restore}.test.ts",
   "operator/src/controllers/network/signers/signers.test.ts",
   "operator/src/controllers/network/upgrade/upgrade-at-height.test.ts",
   "operator/src/controllers/serving/two-operators.test.ts",

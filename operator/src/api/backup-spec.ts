@@ -93,6 +93,9 @@ export const BACKUP_CHOICE = {
     .describe("The hash that the last block of that backup must have"),
 };
 
+/** How long a request is valid after its `requestedAt`. */
+export const RESTORE_VALID_MS = 24 * 3_600_000;
+
 export const RestoreSpecSchema = z
   .object({
     requestedAt: dateTime.describe(
@@ -114,7 +117,7 @@ export const RestoreSpecSchema = z
   })
   .optional()
   .describe(
-    "Restores the genesis and all members from a backup in a bucket. A network that has or has had data ignores it",
+    "Restores the genesis and all members from a backup in a bucket. In a network that has or has had data, it restores nothing",
   );
 
 export type RestoreSpec = NonNullable<z.output<typeof RestoreSpecSchema>>;

@@ -3,6 +3,7 @@
  * its sentence is written from that data. The model in test/model performs each step as a user would.
  */
 import { z } from "zod";
+import { STATEMENT } from "./backup-spec.ts";
 
 interface Network {
   readonly name: string;
@@ -27,6 +28,9 @@ interface StepDefinition {
 
 const plugin = ({ namespace }: Network, words: string): string =>
   `kubectl timecoin ${words} -n ${namespace}`;
+
+const restoreWords = ({ name }: Network, { member, value, object }: StepTarget): string =>
+  `restore ${name} --member ${member} --source ${value}${object === undefined ? "" : ` --claim ${object}`}`;
 
 /** A sentence for each Event that announces a new key. */
 export const howToSaveKeys = (network: Network): string =>
@@ -92,7 +96,7 @@ export const NEXT_STEPS = {
       "Keep a copy of the Secret `object`, and delete it. The status then names the next step.",
     guide: "incidents/lost-key.md",
     text: (_, { object }) =>
-      `keep a copy of Secret ${object}, annotate the Secret with timecoin.dev/confirm-deletion=true, and delete it, so that the right key can be restored`,
+      `keep a copy of Secret ${object}, annotate the Secret with timecoin.dev/confirm-deletion=true, and delete it, so that a usable key can take its place`,
   },
   CopyKey: {
     meaning: "Copy the key of `member` from the pod `object` into a new Secret.",
@@ -127,6 +131,13 @@ export const NEXT_STEPS = {
     text: (_, { object }) =>
       `keep a copy of ConfigMap ${object}, and delete it, so that the right genesis can be restored`,
   },
+  RejoinChain: {
+    meaning:
+      "Delete the network, the ConfigMap `object` and the PVCs, and apply the network again. The members then fetch the chain from their peers.",
+    guide: "guides/kubernetes/external-chain.md",
+    text: (_, { object }) =>
+      `save the keys, and make sure that the peers have the chain. Then delete the network, ConfigMap ${object} and the PVCs, and apply the network again`,
+  },
   RequestRestore: {
     meaning: "Set `spec.restore`, which takes the genesis and the blocks from the bucket.",
     guide: "incidents/restore-from-bucket.md",
@@ -154,17 +165,24 @@ export const NEXT_STEPS = {
   },
 
   // One member.
+  SnapshotMember: {
+    meaning:
+      "Run a Snapshot task that copies the chain of `member` to the PVC `object`. Keep the task, because the operator reads its result.",
+    guide: "incidents/copy-chain.md",
+    text: (_, { member, object }) =>
+      `create a Snapshot task that copies the chain of ${member} to PVC ${object}`,
+  },
   RestoreMember: {
-    meaning: "Run a Restore task for `member`, with the source in `value`.",
+    meaning:
+      "Run a Restore task for `member`, with the source in `value`. For the source `Backup`, `object` is the backup's PVC.",
     guide: "incidents/restore-member.md",
-    text: (network, { member, value }) =>
-      `run ${plugin(network, `restore ${network.name} --member ${member} --source ${value}`)}`,
+    text: (network, target) => `run ${plugin(network, restoreWords(network, target))}`,
   },
   ReplaceClaim: {
     meaning: "Run a Restore task for `member`, with the source in `value` and `newClaim`.",
     guide: "incidents/pvc-lost.md",
-    text: (network, { member, value }) =>
-      `replace the PVC with ${plugin(network, `restore ${network.name} --member ${member} --source ${value} --new-claim`)}`,
+    text: (network, target) =>
+      `replace the PVC with ${plugin(network, `${restoreWords(network, target)} --new-claim`)}`,
   },
   RestoreVolumes: {
     meaning: "Bind the original volumes again. Never use a copy of a validator's volume.",
@@ -205,6 +223,13 @@ export const NEXT_STEPS = {
     guide: "incidents/restore-all-members.md",
     text: () => "restore all members from a backup, which undoes the later payments",
   },
+  ContinueFromBackup: {
+    meaning:
+      "Give up the blocks after the backup, if no other node runs with the validators' keys. Set `spec.expectedGenesisHash` to `value`, and set `spec.restore` with the current time and the statement.",
+    guide: "incidents/restore-all-members.md#continue-the-same-chain",
+    text: (_, { value }) =>
+      `if no other node runs with the validators' keys, give up the later blocks and their payments: set spec.expectedGenesisHash to ${value}, spec.restore.requestedAt to the current time, and spec.restore.statement to ${STATEMENT}`,
+  },
   RecoverQuorum: {
     meaning: "Run a RecoverQuorum task. Its plan lists the risks.",
     guide: "incidents/recover-quorum.md",
@@ -235,6 +260,13 @@ export const NEXT_STEPS = {
     meaning: "Wait for the task `object`, which repairs the network.",
     guide: "guides/kubernetes/tasks.md",
     text: (network, { object }) => `follow the task with ${plugin(network, `task ${object}`)}`,
+  },
+  RestartTaskPod: {
+    meaning:
+      "Check whether the pod `object` of a task still works. If the pod hangs, delete it, and the task starts a new pod.",
+    guide: "reference/kubernetes-recovery.md#a-task-that-hangs",
+    text: ({ namespace }, { object }) =>
+      `wait if the pod still uses CPU or disk. If the pod hangs, run kubectl delete pod ${object} -n ${namespace}, and the task starts a new pod`,
   },
   DeleteTask: {
     meaning: "Delete the task `object`. The status then names the next step.",
@@ -344,7 +376,7 @@ export const NextStepsSchema = z
       // Not an enum, so that an operator can read the status that a later release wrote.
       action: z.string().max(64).describe("What to do. docs/reference/conditions.md lists all"),
       member: z.string().max(32).optional().describe("The member that the step applies to"),
-      object: z.string().max(253).optional().describe("Name of the task, PVC or Secret"),
+      object: z.string().max(253).optional().describe("Name of the task, pod, PVC or Secret"),
       value: z.string().max(1024).optional().describe("The value to set"),
       message: z.string().max(2048).describe("The step as a sentence, with its guide"),
     }),

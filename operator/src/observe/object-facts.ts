@@ -94,6 +94,7 @@ function readPod(pod: KubeObject): PodFacts {
       : { nextKey: { number: Number(next), keyHash: labels[NEXT_KEY_LABEL] } }),
     restarts: crashesOf(nodeContainerOf(pod)),
     ...lastCrashOf(nodeContainerOf(pod)),
+    ...(lacksTrust(pod) && { lacksTrust: true }),
     createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
 }

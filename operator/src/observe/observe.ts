@@ -68,6 +68,7 @@ import {
   signerObjectsOf,
   tasksOn,
 } from "./stores.ts";
+import { snapshotsOf } from "./task/task-runs.ts";
 import { withHeldImages } from "./upgrade/held-images.ts";
 import { withKnownTag } from "./upgrade/ignored-tag.ts";
 import { withKeptPins, withoutPin } from "./upgrade/pins.ts";
@@ -131,7 +132,8 @@ export async function observe(
   const held = withHeldImages(await options.namespaces.withFacts(network), members, live);
   const found = { network: held, genesis, live, ...keys, leftovers, experiments, tasks };
   const signers = await readSigners(options, { network, members, live }, from);
-  const observation = factsFrom(options, { ...found, genesisObject, signers });
+  const snapshots = snapshotsOf(options.reflectors, network);
+  const observation = factsFrom(options, { ...found, genesisObject, signers, snapshots });
   return from === "Stores" ? observation : await withBackup(options, observation);
 }
 
@@ -165,7 +167,7 @@ interface FactSources extends Pick<ObserveOptions, "clock" | "parsedNodes"> {
 }
 
 type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
-  Partial<Pick<Facts, "experiments" | "tasks"> & Pick<Observation, "genesisObject">> &
+  Partial<Pick<Facts, "experiments" | "tasks" | "snapshots"> & Pick<Observation, "genesisObject">> &
   Pick<ReadContext, "live" | "signers" | keyof Identities>;
 
 /** Derives the facts from objects that were already read, as the plugin does too. */
@@ -195,6 +197,7 @@ export function factsFrom(options: FactSources, found: Found): Observation {
     leftovers,
     experiments,
     tasks,
+    snapshots: found.snapshots,
     workers: workerFactsOf(live.pods.values()),
   };
   const held = mustHoldPruning(facts) ? { network: { ...network, holdsPruning: true } } : {};

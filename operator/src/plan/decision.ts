@@ -26,6 +26,8 @@ export interface Decision {
   readonly firstStarts: readonly FirstStartStep[];
   /** Restored pods that must not run, and pods that have initialized their claim. */
   readonly removePods: readonly { readonly name: string; readonly uid: string }[];
+  /** The validators with a lost key that a suspension must stop. */
+  readonly stopKeyless?: readonly string[];
   readonly evict: Eviction | undefined;
   readonly scale: ScaleStep | undefined;
   /** The chain does not have the validators of the spec yet. */

@@ -112,6 +112,8 @@ export interface PodFacts {
   readonly templateHash: string;
   /** Its node asks for a trusted block, and the operator has none. It is replaced once there is one. */
   readonly awaitsTrust?: true;
+  /** Its node has last exited with TRUST_OLD, which does not count as a crash. */
+  readonly lacksTrust?: boolean;
   /** The hash of its template.settings, if it has any. */
   readonly settingsHash?: string;
   /** The address of the signer that its node uses. */
@@ -411,6 +413,8 @@ export interface Facts {
   /** The unfinished tasks on this network. `workers` has the pods of all its tasks. */
   readonly tasks: readonly TimeCoinTask[];
   readonly workers: readonly WorkerFacts[];
+  /** The finished Snapshot tasks, the oldest first. */
+  readonly snapshots?: readonly Pick<TimeCoinTask, "spec" | "status">[] | undefined;
 }
 
 /** The maximum age of a response that may justify a disruption. */

@@ -9,6 +9,8 @@ import {
   withStatus,
 } from "../../test/facts-fixture.ts";
 import type { Facts, PodFacts, ResponseFacts } from "../plan/facts.ts";
+import { lostQuorumAdvice } from "../plan/health/repairs.ts";
+import { membersKnown } from "../plan/keys/external-validators.ts";
 import { networkStatus } from "./network-status.ts";
 import { withIdleTime } from "./no-progress.ts";
 import { ProgressClock } from "./progress-clock.ts";
@@ -107,4 +109,34 @@ it.each([
 ])("names the repair of %s after a minute", (_, facts, steps) => {
   expect(reportAt(0, facts)).toBe("None");
   expect(reportAt(1, facts)).toBe(`NoProgress, ${steps}`);
+});
+
+it.each([
+  ["has no copy", [], "SnapshotMember"],
+  ["cannot be copied", [{}], "SnapshotMember,DeleteClaim"],
+  ["has the block", [{ lastBlock: { height: HEIGHT + 5, hash: "a" } }], "RestoreMember"],
+  ["lacks the block", [{ lastBlock: { height: 1, hash: "a" } }], "RestoreVolumes,StartSuccessor"],
+])("advises on a missing block if the PVC of a keyless validator %s", (_, results, actions) => {
+  const facts = withMembers(withStatus(changed(3, {}, LOST), decided), (each, i) =>
+    i < 3 ? each : { ...each, identity: { state: "Missing" }, pod: undefined, response: undefined },
+  );
+  const backup = { claimName: `demo-val-3-at-${HEIGHT + 5}-copy` };
+  const spec = {
+    networkRef: { name: "demo" },
+    action: "Snapshot",
+    member: "val-3",
+    backup,
+  } as const;
+  const snapshots = results.map((status) => ({ spec, status }));
+  const { nextSteps = [] } = lostQuorumAdvice({ ...facts, snapshots }, "") ?? {};
+  expect(nextSteps.map(({ action }) => action).join()).toBe(actions);
+});
+
+it("advises joining again if the genesis names no member", () => {
+  const facts = healthyFacts();
+  if (facts.genesis.state !== "Present") expect.unreachable();
+  const genesis = { ...facts.genesis.genesis, roster: { nextNumber: 0, validators: [] } };
+  expect(membersKnown({ ...facts, genesis: { ...facts.genesis, genesis } })).toMatchObject({
+    nextSteps: [{ action: "RejoinChain", object: "demo-genesis" }],
+  });
 });

@@ -3,21 +3,22 @@
  * reason NoProgress. The message has the cause and the next step.
  */
 
-import { isRestoreOpen } from "../api/backup-spec.ts";
+import { DEFAULT_BACKUP_TIMEOUT, isRestoreOpen } from "../api/backup-spec.ts";
 import type { Cause } from "../api/kstatus.ts";
 import { type Advice, advice, nextStep } from "../api/next-steps.ts";
+import { durationMs } from "../api/quantity.ts";
 import type { TimeCoinTask } from "../api/task.ts";
 import { stateOfRun } from "../plan/backup/facts.ts";
 import { hasLeft } from "../plan/consortium/membership.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { hasFullDisk, repairOf, takesPart, whatFails } from "../plan/health/failing.ts";
 import { hasNoPeers } from "../plan/health/no-peers.ts";
-import { lostQuorumAdvice } from "../plan/health/repairs.ts";
+import { lostQuorumAdvice, noSnapshotAdvice } from "../plan/health/repairs.ts";
 import { othersOf } from "../plan/keys/external-validators.ts";
 import { isKeyLost, lacksKey, stepsIfKeyIsLost } from "../plan/keys/lost-keys.ts";
 import { lacksSigner, signerTrouble } from "../plan/signers/signer-state.ts";
 import type { Assessment } from "./conditions.ts";
-import type { ProgressClock } from "./progress-clock.ts";
+import { copyingPods, type ProgressClock } from "./progress-clock.ts";
 
 /** For a cause that only a person can remove. The delay covers the pauses between the steps of a repair. */
 const KNOWN_CAUSE_MS = 60_000;
@@ -51,7 +52,23 @@ export function withIdleTime(
   return assessment;
 }
 
+/** A task's pod gets as long as a backup of the whole chain. The pod is only reported, because it may still work. */
+function overduePod(facts: Facts): Advice | undefined {
+  const { network, nowMs } = facts;
+  const { timeout = DEFAULT_BACKUP_TIMEOUT } = network.spec.backup ?? {};
+  const limit =
+    durationMs(timeout) > durationMs(DEFAULT_BACKUP_TIMEOUT) ? timeout : DEFAULT_BACKUP_TIMEOUT;
+  const pod = copyingPods(facts).find(({ createdAtMs }) => nowMs - createdAtMs > durationMs(limit));
+  if (pod === undefined || network.spec.paused) return undefined;
+  return advice(
+    `pod ${pod.name} of task ${network.status.task?.name} has run for more than ${limit}`,
+    nextStep(network, "RestartTaskPod", { object: pod.name }),
+  );
+}
+
 export function noProgress(facts: Facts, assessment: Assessment): Cause | undefined {
+  const overdue = overduePod(facts);
+  if (overdue !== undefined) return { reason: "NoProgress", ...overdue };
   const { idleMs = 0 } = assessment;
   if (idleMs < KNOWN_CAUSE_MS) return undefined;
   const found =
@@ -60,7 +77,7 @@ export function noProgress(facts: Facts, assessment: Assessment): Cause | undefi
   return found && { reason: "NoProgress", ...found };
 }
 
-const REPAIRS: ReadonlySet<string> = new Set(["Restore", "RecoverQuorum", "Move"]);
+const REPAIRS: ReadonlySet<string> = new Set(["Restore", "RecoverQuorum", "Move", "Snapshot"]);
 
 const holderOf = ({ network, tasks }: Facts): TimeCoinTask | undefined =>
   tasks.find(({ uid }) => uid === network.status.task?.uid);
@@ -95,7 +112,7 @@ function taskThatNeedsUser(facts: Facts): Advice | undefined {
 /** The step of a repair that the user has begun. It comes before the advice to begin another. */
 export function repairUnderWay(facts: Facts, assessment: Assessment): Advice | undefined {
   const holder = holderOf(facts);
-  const needsUser = taskThatNeedsUser(facts);
+  const needsUser = taskThatNeedsUser(facts) ?? overduePod(facts);
   if (needsUser !== undefined || holder === undefined) return needsUser;
   if (!REPAIRS.has(holder.spec.action)) return undefined;
   const { idleMs = 0 } = assessment;
@@ -116,7 +133,9 @@ function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
   const ofTask = taskThatNeedsUser(facts);
   if (ofTask !== undefined || facts.network.status.task !== undefined) return ofTask;
   const failing = failingOf(facts, assessment);
-  const [ofMember] = failing.flatMap((each) => repairOf(facts, each) ?? []);
+  const [ofMember] = failing.flatMap(
+    (each) => noSnapshotAdvice(facts, each) ?? repairOf(facts, each) ?? [],
+  );
   if (ofMember !== undefined) return ofMember;
   const retired = failing.find((each) => isVoter(each) && each.isKeyCurrent === false);
   if (retired !== undefined)

@@ -4,7 +4,7 @@
  */
 
 import { stateOfRun } from "../plan/backup/facts.ts";
-import { type Facts, type MemberFacts, STALE_MS } from "../plan/facts.ts";
+import { type Facts, type MemberFacts, STALE_MS, type WorkerFacts } from "../plan/facts.ts";
 import { validResponse } from "../plan/health/health.ts";
 
 const MAX_STAGES = 10_000;
@@ -26,7 +26,8 @@ export class ProgressClock {
       atMs: isReportedIdle(facts) ? Number.NEGATIVE_INFINITY : nowMs,
     };
     const { stages } = last;
-    const hasProgressed = isCopying(facts) || current.some((stage) => !stages.has(stage));
+    const hasProgressed =
+      copyingPods(facts).length > 0 || current.some((stage) => !stages.has(stage));
     if (stages.size > MAX_STAGES) stages.clear();
     for (const stage of current) stages.add(stage);
     const atMs = hasProgressed ? nowMs : last.atMs;
@@ -44,8 +45,8 @@ const isReportedIdle = ({ network: { status, generation } }: Facts): boolean =>
   status.conditions?.some(({ reason }) => reason === "NoProgress") === true;
 
 /** The pod of a task may copy blocks for hours, and reports nothing until it ends. */
-const isCopying = ({ network, workers }: Facts): boolean =>
-  workers.some(
+export const copyingPods = ({ network, workers }: Facts): readonly WorkerFacts[] =>
+  workers.filter(
     ({ task, hasPassed, hasFailed, deleting, message }) =>
       task === network.status.task?.uid && !(hasPassed || hasFailed || deleting) && message === "",
   );

@@ -78,9 +78,19 @@ async function sufferFaults(run: RecoveryRun): Promise<void> {
   run.note("the faults have ended");
 }
 
-async function start(seed: number, trace: RunOptions["trace"]): Promise<RecoveryRun> {
+/** Replaces the features and the faults that a seed would draw. */
+export interface Script {
+  readonly features: Features;
+  readonly faults: (run: RecoveryRun) => Promise<void> | void;
+}
+
+async function start(
+  seed: number,
+  trace: RunOptions["trace"],
+  script?: Script,
+): Promise<RecoveryRun> {
   const random = new SeededRandom(seed);
-  const features = drawFeatures(random);
+  const features = script?.features ?? drawFeatures(random);
   trace?.(JSON.stringify(features));
   const world = await RestoreWorld.start(specOf(features), { isOld: false, waitBlocks: 10 });
   const { bench } = world;
@@ -95,13 +105,17 @@ async function start(seed: number, trace: RunOptions["trace"]): Promise<Recovery
   return new RecoveryRun(world, { features, random, trace });
 }
 
-export async function runRecovery(seed: number, trace?: RunOptions["trace"]): Promise<Recovery> {
-  const run = await start(seed, trace);
+export async function runRecovery(
+  seed: number,
+  trace?: RunOptions["trace"],
+  script?: Script,
+): Promise<Recovery> {
+  const run = await start(seed, trace, script);
   const user = new RecoveryUser(run);
   const history = { features: run.features, steps: user.performed };
   try {
     await liveWithoutFaults(run);
-    await sufferFaults(run);
+    await (script?.faults ?? sufferFaults)(run);
     let outcome = await user.recover();
     if (outcome !== "Ready") return { ...history, outcome };
     await run.passDays(1);

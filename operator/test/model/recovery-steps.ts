@@ -51,10 +51,11 @@ const newestOwnBackup = ({ world }: RecoveryRun) =>
   world.kubelet.commands.bucket.stored.findLast(({ backup }) => backup.series !== "partner")
     ?.backup;
 
-const restoreOf = ({ member, value }: StepTarget): TaskFields => ({
+const restoreOf = ({ member, value, object }: StepTarget): TaskFields => ({
   action: "Restore",
   member,
   source: value as TaskFields["source"],
+  ...(object !== undefined && { backup: { claimName: object } }),
 });
 
 /** The user accepts the risks of the plan, which may be that heights are signed again. */
@@ -103,6 +104,7 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   AssumeRuleSupport: nothingIsBroken,
   ReplaceTreasury: nothingIsBroken,
   ImportKey: nothingIsBroken,
+  RejoinChain: nothingIsBroken,
 
   RestoreKeys: restoreKeys,
   SaveData: (run) => copyFromPods(run, run.world.bench.names("Pod")),
@@ -129,12 +131,24 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
 
   // A volume that the model loses never comes back.
   RestoreVolumes: () => false,
+  // If the PVC exists, this copy has failed before.
+  SnapshotMember: ({ world }, { member, object: claimName = "" }) =>
+    world.kubelet.volumeOf(claimName) === undefined && {
+      action: "Snapshot",
+      member,
+      backup: { claimName },
+    },
   RestoreMember: (_, target) => restoreOf(target),
   ReplaceClaim: (_, target) => ({ ...restoreOf(target), newClaim: true }),
   DeleteClaim: (run, { object }) => remove(run, "PersistentVolumeClaim", object),
   MoveMember: (_, { member }) => ({ action: "Move", member }),
 
   RestoreBackup: (run) => newestOwnBackup(run) !== undefined && restoreOf({ value: "Bucket" }),
+  ContinueFromBackup: (run, { value: expectedGenesisHash }) =>
+    commit(run, {
+      expectedGenesisHash,
+      restore: { requestedAt: rfc3339(Date.now()), statement: STATEMENT },
+    }),
   RecoverQuorum: () => ({ action: "RecoverQuorum" }),
   StartSuccessor({ judge }, { value }) {
     judge.checkMayEnd();
@@ -147,6 +161,7 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
 
   ApproveTask: (run, { object = "" }) => approve(run, object),
   AwaitTask: () => true,
+  RestartTaskPod: (run, { object }) => remove(run, "Pod", object),
   DeleteTask: (run, { object }) => remove(run, "TimeCoinTask", object),
 
   RequestRestore: (run) =>

@@ -5,6 +5,7 @@
 
 import type { NetworkStatus } from "../../src/api/network-status.ts";
 import type { NextAction } from "../../src/api/next-steps.ts";
+import type { TaskFields } from "../task-bench.ts";
 import { MINUTE_MS, type RecoveryRun } from "./recovery-run.ts";
 import { approve, STEPS } from "./recovery-steps.ts";
 
@@ -78,7 +79,7 @@ export class RecoveryUser {
       if (performed.at(-1) === text || uses === MAX_USES || performed.length === MAX_STEPS)
         throw new Error(`advice: ${text} is advised again`);
       performed.push(text);
-      if (result !== true) await this.#follow(this.#run.createTask(result), shown);
+      if (result !== true) await this.#follow(result, shown);
       await this.#changesWithin(OUTDATED_MS, shown);
       return true;
     }
@@ -86,9 +87,10 @@ export class RecoveryUser {
   }
 
   /** As the plugin does, the user approves the plan and follows the task, unless the status asks for something new. */
-  async #follow(name: string, shown: string): Promise<void> {
+  async #follow(fields: TaskFields, shown: string): Promise<void> {
     const run = this.#run;
     const { tasks } = run.world;
+    const name = run.createTask(fields);
     const asksForMore = () =>
       textOf(this.#steps) !== shown &&
       this.#steps.some(({ action }) => action !== "AwaitTask" && action !== "ApproveTask");
@@ -98,6 +100,8 @@ export class RecoveryUser {
       if (!asksForMore()) quietAtMs = Date.now();
       return "completionTime" in tasks.status(name) || Date.now() - quietAtMs > OUTDATED_MS;
     });
+    // A Snapshot also shows whether a PVC has any block, so its failure is a result.
+    if (isOver && fields.action === "Snapshot") return;
     if (!isOver || /^(Refused|Unsafe|Failed)/.test(tasks.state(name)))
       throw new Error(`advice: ${this.performed.at(-1)} ends with ${tasks.state(name)}`);
     const { lastBlock } = tasks.status(name);

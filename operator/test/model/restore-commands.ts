@@ -67,6 +67,9 @@ export class RestoreCommands {
     const transfer = volumes.get("transfer") ?? new Volume();
     if (line.startsWith("init")) return this.#init(mounts.openNode(), line);
     if (line.startsWith("backup")) return this.#useBucket(pod, data, line);
+    const backup = volumes.get("backup") ?? new Volume();
+    if (line.startsWith("chain save")) return copyChain(data, backup, line);
+    if (/^chain (check|restore)/.test(line)) return copyChain(backup, data, line);
     if (line.startsWith("chain drop")) return drop(data, line);
     if (line.startsWith("chain last-state")) return this.#readLastState(pod, data);
     if (line.startsWith("chain move"))
@@ -127,6 +130,15 @@ function drop(volume: Volume, line: string): JsonObject {
   volume.copies.clear();
   volume.isCorrupt = false;
   return ended(0, "the chain is dropped");
+}
+
+function copyChain(from: Volume, to: Volume, line: string): JsonObject {
+  const [[genesisHash = "", copy] = []] = from.copies;
+  if (copy === undefined || copy.head.height === 0) return ended(1, "there is no block to copy");
+  drop(to, line);
+  to.copies.set(genesisHash, { ...copy });
+  const { height, hash: blockHash } = copy.head;
+  return ended(0, JSON.stringify({ firstHeight: copy.baseHeight, height, blockHash }));
 }
 
 function move(from: Volume, to: Volume): JsonObject {

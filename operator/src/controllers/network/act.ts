@@ -7,6 +7,7 @@ import { hasNeverStarted } from "../../plan/validation/spec-checks.ts";
 import type { NetworkView } from "../shared/build.ts";
 import { awaitsCrd } from "../shared/old-crd.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
+import { stopKeyless } from "../shared/stop-keyless.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { closeBudget } from "./drain/close-budget.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
@@ -79,6 +80,9 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
     await attempt("evict a pod", () => evictAsDecided(options, view, work));
+  await attempt("stop members without a key", async () => {
+    for (const member of decision.stopKeyless ?? []) await stopKeyless({ options, view }, member);
+  });
   await attempt("replace signers", () => retireSigners(options, view, work));
   await attempt("prune", () => prune(options, view, work));
   await attempt("check the image", async () => {

@@ -4,6 +4,7 @@ import type { TaskSpec } from "../../api/task.ts";
 import { traitsOf } from "../../api/task-traits.ts";
 import { counted, noSuchMember } from "../../api/wording.ts";
 import { cannotSync, type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
+import { needsCopy } from "../../plan/health/chain-copy.ts";
 import { hasFullDisk } from "../../plan/health/failing.ts";
 import { healthOf } from "../../plan/health/health.ts";
 import { hasLostVolume, lostVolumeAdvice } from "../../plan/health/lost-volume.ts";
@@ -46,7 +47,7 @@ export function takesVote(facts: Facts, spec: TaskSpec, subject: MemberFacts): b
   if (!isVoter(subject) || subject.response?.isStateLost === true || isMeantDown(facts, subject))
     return false;
   const { onlyReads, movesData, replacesChain } = traitsOf(spec);
-  if (onlyReads) return true;
+  if (onlyReads) return !needsCopy(facts);
   if (cannotSync(subject)) return false;
   if (movesData && (hasFullDisk(facts, subject) || isReportedHalted(facts))) return false;
   return subject.pod?.running === true && !(replacesChain && isReportedHalted(facts));

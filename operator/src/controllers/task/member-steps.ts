@@ -3,8 +3,6 @@
 import type { TaskStatus, TimeCoinTask } from "../../api/task.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
 import { traitsOf } from "../../api/task-traits.ts";
-import { workloadName } from "../../desired/names.ts";
-import { KINDS } from "../../kube/kinds.ts";
 import {
   cannotSync,
   type Facts,
@@ -19,8 +17,8 @@ import { healthOf, quorateState, signingMembers, validResponse } from "../../pla
 import { lacksKey } from "../../plan/keys/lost-keys.ts";
 import { isGoingDown, isReportedHalted, subjectsOf, whyNotStop } from "../../plan/permits/tasks.ts";
 import { signerTrouble } from "../../plan/signers/signer-state.ts";
-import { wouldLoseClaim } from "../shared/guards.ts";
-import { acting, type Step, type TaskContext, type TaskInput } from "./action.ts";
+import { stopKeyless } from "../shared/stop-keyless.ts";
+import { acting, type Step, type TaskInput } from "./action.ts";
 import { claimJob, ended, runJobs, stoppingPod } from "./jobs.ts";
 import { failed, refused, running } from "./states.ts";
 
@@ -64,18 +62,7 @@ export function scalingDown(
       isHeldByTask(facts.network, each.member.name) &&
       whyNotStop(facts, task, each) === undefined,
   )?.member;
-  return member && acting(`${member.name} stops`, "ScaleDown", scaleDown, member.name);
-}
-
-async function scaleDown(
-  { options, view }: TaskContext,
-  member: string,
-): Promise<string | undefined> {
-  if (await wouldLoseClaim(options, view, member)) return undefined;
-  const { name: network, namespace } = view.facts.network;
-  const ref = { kind: KINDS.StatefulSet, namespace, name: workloadName(network, member) };
-  await options.http.mergePatch(ref, { spec: { replicas: 0 } });
-  return `stopped ${member}, whose key is lost`;
+  return member && acting(`${member.name} stops`, "ScaleDown", stopKeyless, member.name);
 }
 
 /** Undefined once the members are down, and the status has the step Working. */

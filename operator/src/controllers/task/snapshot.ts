@@ -6,6 +6,7 @@ import { BACKUP_LABEL, LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { templateOf } from "../../desired/member/member-template.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
+import { needsCopy } from "../../plan/health/chain-copy.ts";
 import { healthOf, reportedQuorate } from "../../plan/health/health.ts";
 import { isMeantDown, rpcWarnings } from "../../plan/permits/tasks.ts";
 import { lacksOldBlocks } from "../../plan/storage/copies.ts";
@@ -110,7 +111,7 @@ function next(input: Input, subjects: Subjects): Step {
   if (workerNamed(facts, job.name)?.hasPassed === true) return saved(facts, job);
   // A Snapshot does not change its member, so it aborts if the chain needs that member.
   const { status, message } = reportedQuorate(facts, healthOf(facts));
-  if (isVoter(subject) && !isMeantDown(facts, subject) && status !== "True")
+  if (isVoter(subject) && !isMeantDown(facts, subject) && status !== "True" && !needsCopy(facts))
     return aborted(`the chain needs ${subject.member.name}: ${message}`);
   return (
     beforeWork(input, subjects) ??

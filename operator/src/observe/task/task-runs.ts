@@ -3,18 +3,22 @@ import { TASK_CONDITIONS } from "../../api/conditions.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { readStatus } from "../../api/read-status.ts";
 import { TaskSpecSchema, TaskStatusSchema } from "../../api/task.ts";
-import type { TaskRun } from "../../plan/backup/facts.ts";
+import { isFinished, type TaskRun } from "../../plan/backup/facts.ts";
 import { objectIn, textIn } from "../object-facts.ts";
 import type { Reflectors } from "../stores.ts";
 import { isRestored } from "./run-record.ts";
 
+type Network = Pick<TimeCoinNetwork, "name" | "namespace" | "uid" | "createdAtMs">;
+
 /** The oldest first. Restored copies, and tasks that ended before this network existed, are left out. */
 export const runsOf = (
   { TimeCoinTask }: Reflectors,
-  network: Pick<TimeCoinNetwork, "name" | "namespace" | "uid" | "createdAtMs">,
+  network: Network,
+  action?: TaskRun["spec"]["action"],
 ): readonly TaskRun[] =>
   TimeCoinTask.store
     .all()
+    .filter(({ spec }) => action === undefined || textIn(spec, "action") === action)
     .filter(({ metadata }) => metadata.namespace === network.namespace)
     .filter(({ spec }) => textIn(objectIn(spec, "networkRef"), "name") === network.name)
     .filter((object) => object.metadata.deletionTimestamp === undefined && !isRestored(object))
@@ -28,3 +32,6 @@ export const runsOf = (
       return [{ name, uid, createdAtMs: Date.parse(creationTimestamp), isOwned, spec, status }];
     })
     .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
+
+export const snapshotsOf = (reflectors: Reflectors, network: Network): readonly TaskRun[] =>
+  runsOf(reflectors, network, "Snapshot").filter(isFinished);

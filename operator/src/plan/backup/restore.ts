@@ -13,6 +13,7 @@
  */
 import {
   isRestoreOpen,
+  RESTORE_VALID_MS,
   type RestoreSpec,
   STATEMENT,
   type StoredBackup,
@@ -49,7 +50,6 @@ import {
   taskFault,
 } from "./restore-report.ts";
 
-const VALID_MS = 24 * 3_600_000;
 const CLOCK_SKEW_MS = 5 * 60_000;
 const RETRY_MS = 30_000;
 const GUIDE = "docs/incidents/restore.md";
@@ -104,7 +104,7 @@ export function nextRestoreStep(input: RestoreInput): RestoreStep {
   if (before?.state === "Restored") return { status: before };
   const backup = before?.backup;
   if (backup === undefined && hasHadData(facts)) {
-    const message = "the network has or has had data, so spec.restore does nothing";
+    const message = "the network has or has had data, so spec.restore restores nothing";
     return { status: { state: "NotNeeded", message } };
   }
   if (backup === undefined) return choosing(input);
@@ -171,7 +171,7 @@ function choiceOf({ network }: Facts, { backupId, lastHash, requestedAt }: Resto
 
 function whyExpired(facts: Facts, request: RestoreSpec): Advice | undefined {
   const ageMs = facts.nowMs - Date.parse(request.requestedAt);
-  if (ageMs >= -CLOCK_SKEW_MS && ageMs <= VALID_MS) return undefined;
+  if (ageMs >= -CLOCK_SKEW_MS && ageMs <= RESTORE_VALID_MS) return undefined;
   const fault = ageMs < 0 ? "is in the future" : "is more than 24 hours old";
   return renewal(facts, `spec.restore.requestedAt ${fault}`);
 }

@@ -5,7 +5,20 @@ import { retainBlocksOf, startFromOf } from "../../desired/storage/retention.ts"
 import { type Facts, hasCorruptStore, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { othersOf } from "../keys/external-validators.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
+import {
+  awaitsRepairs,
+  cannotStart,
+  copyStateOf,
+  copyWith,
+  getsNoChain,
+  mayHaveBlocks,
+  snapshotStep,
+  stepsToRead,
+  unreadMembers,
+} from "./chain-copy.ts";
 import { healthOf, lostStates, reportedQuorate, validResponse } from "./health.ts";
+import { canGiveUpBlocks } from "./lost-blocks.ts";
+import { toleratedFaults } from "./quorum.ts";
 import { lacksTrustedBlock, provenOf } from "./trusted-block.ts";
 
 /** The lowest block that the member can get from a peer; undefined if no peer's blocks are known. */
@@ -25,9 +38,13 @@ export function sourceFor(facts: Facts, subject: MemberFacts): "Peers" | "PeerSn
   const mayServe = (each: MemberFacts) =>
     each.member.name !== subject.member.name &&
     mayHaveBlocks(facts, each) &&
+    !cannotStart(facts, each) &&
     !hasCorruptStore(each);
   const hasPeer = lowest !== undefined || othersOf(facts) > 0 || facts.members.some(mayServe);
   if (!hasPeer && status.backup?.last !== undefined) return "Bucket";
+  // A member that syncs from restored peers would wait for the trusted block, which is lost.
+  const { height = 0 } = healthOf(facts);
+  if (height === status.backup?.last?.height && awaitsRepairs(facts)) return "Bucket";
   if (lowest === undefined)
     return othersOf(facts) > 0 && startFromOf(spec, subject.member) === "Snapshot"
       ? "PeerSnapshot"
@@ -39,24 +56,50 @@ export function sourceFor(facts: Facts, subject: MemberFacts): "Peers" | "PeerSn
   return canCatchUp ? "Bucket" : "PeerSnapshot";
 }
 
+/** On a halted chain, the PVC of a validator without its key may have blocks that no peer has. */
+function stepWithCopy(
+  facts: Facts,
+  subject: MemberFacts,
+  action: "RestoreMember" | "ReplaceClaim",
+): NextStep | undefined {
+  if (!awaitsRepairs(facts)) return undefined;
+  const { height = 0 } = healthOf(facts);
+  const unread = unreadMembers(facts).find(
+    (each) => cannotStart(facts, each) && copyStateOf(facts, each) === "None",
+  );
+  if (height === 0 && unread !== undefined) return snapshotStep(facts, unread);
+  const copy = copyWith(facts, Math.max(height, facts.network.status.backup?.last?.height ?? 0));
+  return copy && nextStep(facts.network, action, { member: subject.member.name, ...copy });
+}
+
 /** The Restore of this member, or the step that must come before it. */
 export function restoreStep(
   facts: Facts,
   subject: MemberFacts,
   action: "RestoreMember" | "ReplaceClaim" = "RestoreMember",
 ): NextStep {
+  const ofCopy = stepWithCopy(facts, subject, action);
+  if (ofCopy !== undefined) return ofCopy;
   const source = sourceFor(facts, subject);
   return source === "PeerSnapshot" && lacksTrustedBlock(facts, lowestPeerBlock(facts, subject) ?? 1)
     ? nextStep(facts.network, "SetTrustedBlock")
     : nextStep(facts.network, action, { member: subject.member.name, value: source });
 }
 
-function mayHaveBlocks(facts: Facts, subject: MemberFacts): boolean {
-  const { claim, transfer } = subject;
-  if (transfer?.takenFrom !== undefined) return true;
-  if (claim === undefined || claim.isLost === true) return false;
-  const response = validResponse(facts, subject, STALE_MS);
-  return response === undefined ? claim.signsFor !== "" : response.height > 0;
+/** A halted chain makes no new snapshot. So if pruned peers offer none, an empty member needs a copy of a peer's PVC. */
+export function noSnapshotAdvice(facts: Facts, subject: MemberFacts): Advice | undefined {
+  if (!getsNoChain(facts, subject) || !awaitsRepairs(facts)) return undefined;
+  if (sourceFor(facts, subject) !== "PeerSnapshot") return undefined;
+  const { height = 0 } = healthOf(facts);
+  const member = subject.member.name;
+  const cause = `${member} has no blocks, and gets no snapshot from its pruned peers`;
+  const copy = copyWith(facts, height);
+  if (copy !== undefined)
+    return advice(cause, nextStep(facts.network, "RestoreMember", { member, ...copy }));
+  const source = facts.members.find(
+    (each) => validResponse(facts, each, STALE_MS)?.height === height,
+  );
+  return source && advice(cause, snapshotStep(facts, source), restoreStep(facts, subject));
 }
 
 /** The steps for validators whose PVCs are gone. One validator is restored at a time. */
@@ -72,6 +115,35 @@ export function stepsForLostClaims(
   ];
 }
 
+/** The steps that fetch blocks which no running member has; undefined if no PVC and no backup can have any. */
+function laterBlocksAdvice(
+  facts: Facts,
+  cause: string,
+  { member }: MemberFacts,
+): Advice | undefined {
+  const { network } = facts;
+  const { height = 0 } = healthOf(facts);
+  const [unread] = unreadMembers(facts);
+  if (unread !== undefined)
+    return advice(
+      `${cause}. The PVC of ${unread.member.name} may have blocks above ${height}`,
+      ...stepsToRead(facts, unread),
+    );
+  const inBucket = network.status.backup?.last?.height ?? 0;
+  // If no PVC has data, one task restores all members from the bucket.
+  const hasData = facts.members.some((each) => mayHaveBlocks(facts, each));
+  const source =
+    copyWith(facts, Math.max(height + 1, inBucket)) ??
+    (inBucket > height && hasData ? { value: "Bucket" } : undefined);
+  return (
+    source &&
+    advice(
+      `${cause}. Only a backup has blocks above ${height}`,
+      nextStep(network, "RestoreMember", { member: member.name, ...source }),
+    )
+  );
+}
+
 /** What to do if the validators that have lost their sign states wait for blocks that the others cannot decide. */
 export function lostQuorumAdvice(facts: Facts, cause: string): Advice | undefined {
   const { network } = facts;
@@ -81,23 +153,31 @@ export function lostQuorumAdvice(facts: Facts, cause: string): Advice | undefine
   const keyless = facts.members.filter(
     (each) => isVoter(each) && isKeyLost(facts, each) && !waiting.includes(each),
   ).length;
-  if (lost === 0 || total - keyless - lost >= needed) return undefined;
+  const lacking = needed - (total - keyless - lost);
+  if (waiting[0] === undefined || lacking <= 0) return undefined;
   const orElse = (text: string, ...steps: NextStep[]): Advice =>
     advice(text, nextStep(network, "RestoreVolumes"), ...steps);
   if (othersOf(facts) > 0) return orElse(cause, nextStep(network, "AskPartners"));
+  const { decidedHeight = 0 } = provenOf(facts);
+  // If at most f validators sign again, consensus decides a block that they lack in the same way.
+  const mayLoseBlocks = height === 0 || decidedHeight > height || lacking > toleratedFaults(total);
+  const later = mayLoseBlocks ? laterBlocksAdvice(facts, cause, waiting[0]) : undefined;
+  if (later !== undefined) return later;
   if (height === 0)
     return orElse(`${cause}. No member has a block`, nextStep(network, "RestoreBackup"));
-  const { decidedHeight = 0 } = provenOf(facts);
   if (decidedHeight > height)
     return orElse(
       `${cause}. Block ${decidedHeight} was decided, and the members have blocks only up to ${height}`,
+      ...(canGiveUpBlocks(facts)
+        ? [nextStep(network, "ContinueFromBackup", { value: network.status.chain?.genesisHash })]
+        : []),
       nextStep(network, "StartSuccessor", { value: "acceptLostBlocks" }),
     );
   const recover = nextStep(network, "RecoverQuorum");
   if (lost + keyless < total) return orElse(cause, recover);
   // No validator has kept its PVC, so the blocks may be a backup's, and the keys may have signed later blocks.
   return orElse(
-    `${cause}. Continue this chain only if block ${height} was its last block`,
+    `${cause}. Continue this chain only if block ${height} was its last block, or you have given up the later blocks`,
     recover,
     nextStep(network, "StartSuccessor"),
   );

@@ -14,16 +14,17 @@ import { discardsOldBlocks, startFromOf } from "../../desired/storage/retention.
 import { type ClaimFacts, type Facts, isVoter, STALE_MS } from "../facts.ts";
 import { isShared } from "../keys/external-validators.ts";
 import { healthOf, validResponse } from "./health.ts";
+import { hasGivenUpBlocks } from "./lost-blocks.ts";
 import { toleratedFaults } from "./quorum.ts";
 
 type Proven = Pick<NonNullable<NetworkStatus["chain"]>, "decidedHeight" | "trustedBlock">;
 
-/** Values that the responses do not prove now are kept from the status. */
+/** Values that the responses do not prove now are kept from the status, unless the user has given up those blocks. */
 export function provenOf(facts: Facts): Proven {
   const { genesis, network } = facts;
   const isSame =
     genesis.state === "Present" && genesis.genesis.hash === network.status.chain?.genesisHash;
-  const before = (isSame ? network.status.chain : undefined) ?? {};
+  const before = (isSame && !hasGivenUpBlocks(facts) ? network.status.chain : undefined) ?? {};
   const faults = toleratedFaults(healthOf(facts).total);
   const responses = facts.members
     .filter(isVoter)

@@ -7,6 +7,7 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf, type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
 import type { ConditionState } from "../../api/condition.ts";
+import { advice, nextStep } from "../../api/next-steps.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";
 import { genesisName } from "../../desired/names.ts";
@@ -64,6 +65,8 @@ export function externalsFault({ network, members }: Facts): string | undefined 
 /** A check of Accepted: an imported genesis does not say which validators are members, so its ConfigMap must. */
 export function membersKnown({ genesis, network }: Facts): ConditionState | undefined {
   if (genesis.state !== "Present" || genesis.genesis.roster.validators.length > 0) return undefined;
-  const message = `ConfigMap ${genesisName(network.name)} does not say which validators are members here. Delete the network, this ConfigMap and the claims, and apply the network again. The members then take the chain from their peers`;
-  return { status: "False", reason: "GenesisMismatch", message };
+  const object = genesisName(network.name);
+  const cause = `ConfigMap ${object} does not say which validators are members here`;
+  const step = nextStep(network, "RejoinChain", { object });
+  return { status: "False", reason: "GenesisMismatch", ...advice(cause, step) };
 }

@@ -61,6 +61,7 @@ function paused(facts: Facts, decision: Decision): Decision {
     ...decision,
     ...NO_STEP,
     isExpired: false,
+    stopKeyless: [],
     genesis: { kind: "Keep" },
     upgrade: frozenUpgrade(facts),
     disruptions: facts.network.status.disruptions ?? [],
@@ -91,6 +92,10 @@ function suspended(facts: Facts, decision: Decision): Decision {
     [pod ?? [], (signer?.wanted && signer.pod) ?? []].flat(),
   ).length;
   const pending = members.filter(patchPending).map(({ member }) => member.name);
+  const keyless = stoppable
+    .filter((each) => each.wanted === undefined && isKeyLost(facts, each))
+    .filter(({ workload }) => workload !== undefined && workload.isScaledDown !== true)
+    .map(({ member }) => member.name);
   const upgrade = isPromoted(network.spec) && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
   const message = risk?.message ?? `${counted(pods, "pod is", "pods are")} still there`;
   const stopping = { status: "True", reason: "Suspending", message } as const;
@@ -102,6 +107,7 @@ function suspended(facts: Facts, decision: Decision): Decision {
     ...NO_STEP,
     upgrade,
     applyWorkloads: risk === undefined ? pending : [],
+    stopKeyless: risk === undefined ? keyless : [],
     // Keep the permit, in case the suspension is cancelled while its member is still down.
     disruptions: pods > 0 ? (network.status.disruptions ?? []) : [],
     findings: { ...decision.findings, suspension },

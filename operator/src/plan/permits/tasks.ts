@@ -14,6 +14,7 @@ import { servesRpc } from "../../desired/access/rpc-servers.ts";
 import { isTurnNext, takesTurns } from "../consortium/turns.ts";
 import { type Decision, pendingChange } from "../decision.ts";
 import { cannotSync, type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
+import { needsCopy } from "../health/chain-copy.ts";
 import { hasFullDisk } from "../health/failing.ts";
 import { healthOf, quorateState, reportedQuorate, validResponse } from "../health/health.ts";
 import { podsAtRisk, risksOf, signerRisks } from "../keys/at-risk.ts";
@@ -186,8 +187,9 @@ export function whyNotAdopted(
   if (changesKey && isDown) return `${task.spec.member} must be ready first`;
   // A rollout or a join may be waiting for the very member that the task repairs.
   const isBroken = isDown || isReportedHalted(facts) || subjects.some(cannotSync);
-  // A Snapshot is the only way to get blocks from the claim of a validator without a key.
-  const rescues = onlyReads && isDown && subjects.every((each) => lacksKey(facts, each));
+  // A Snapshot is the only way to get blocks from the claim of a validator without a key, or of a pruned survivor.
+  const isKeyless = isDown && subjects.every((each) => lacksKey(facts, each));
+  const rescues = onlyReads && (isKeyless || needsCopy(facts));
   const isRepair = repairs === "Chain" || rescues || (isBroken && repairs === "Member");
   // The chain may take a day to remove a validator whose key is lost.
   const awaitsRemoval = Progressing.reason === "Scaling" && hasLostKey(facts);
@@ -226,6 +228,7 @@ export function whyNotStop(
   // A pod that is down for a moment would come back. A backup keeps it down, so that is checked like a stop.
   if (!isRunning && (!onlyReads || isMeantDown(facts, subject))) return undefined;
   if (network.spec.suspend) return `${member.name} is being suspended`;
+  if (onlyReads && needsCopy(facts)) return undefined;
   if ((keepsOldChain || movesData) && isReportedHalted(facts)) return undefined;
   if (replacesChain && pod?.ready === false && cannotSync(subject)) return undefined;
   // Its container runs for a moment between two crashes.

@@ -3,6 +3,7 @@
  * key may already vote, so its claim is created first: a voting member without a claim would count as having lost it.
  */
 
+import { nextStep } from "../../../api/next-steps.ts";
 import type { GenesisFacts, Identity } from "../../../desired/context.ts";
 import { memberManifests } from "../../../desired/desired.ts";
 import { keysName, type Member } from "../../../desired/names.ts";
@@ -34,8 +35,9 @@ export async function prepareImported(
     known.state === "Damaged" ? known.reason : faultOf(options, view, genesis, known.identity);
   if (fault !== undefined) {
     const next = importsKeys(network) ? "import another key" : "the operator creates a new one";
-    const message = `Secret ${keysName(network.name, member)} ${fault}. Delete it, and ${next}`;
-    throw new ScaleRefusal("KeyUnusable", message);
+    const object = keysName(network.name, member);
+    const message = `Secret ${object} ${fault}. Delete it, and ${next}`;
+    throw new ScaleRefusal("KeyUnusable", message, [nextStep(network, "DeleteSecret", { object })]);
   }
   const { claim } = memberManifests(contextOf(options, view), member, "");
   await applyOne(options, object, claim);

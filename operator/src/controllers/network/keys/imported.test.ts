@@ -73,11 +73,19 @@ describe("one more validator", () => {
     expect(isFirstStart(bench, "val-1")).toBe(false);
   });
 
-  it("is refused with the key of a member", async () => {
+  it("is refused with the key of a member, until that Secret is replaced", async () => {
     await bring(0);
     await bench.converge();
     expect(bench.condition("ScaleRefused").message).toContain("has a key of val-0");
     expect(bench.names("TimeCoinNode")).toEqual(["demo-val-0"]);
+    expect(bench.object("TimeCoinNetwork", "demo")?.status).toMatchObject({
+      nextSteps: [{ action: "DeleteSecret", object: "demo-val-1-keys" }],
+    });
+    bench.remove("Secret", "demo-val-1-keys");
+    await bring(1);
+    await bench.settle();
+    expect(bench.cluster.chainOf("demo")?.voters).toContain(entryOf(1).publicKey);
+    expect(bench.condition("Ready").status).toBe("True");
   });
 
   it("is checked also if the spec has gone back to Generate", async () => {

@@ -93,10 +93,15 @@ it("replaces one of four validators at the chain's minimum, while a rollout wait
   );
 });
 
-it("replaces one of five with signers after a single change of the spec", async () => {
+it("replaces one of five with signers, also after a suspension", async () => {
   await start({ validators: { replicas: 5, signer: {} } });
   loseKey("val-1", "val-1-signer");
-  declareLost("val-1", { rules: RULES });
+  declareLost("val-1", { rules: RULES, suspend: true });
+  await runUntil(bench, () => bench.condition("Ready").reason === "Suspended");
+  expect(bench.names("Pod")).not.toContain("demo-val-1-0");
+  apply({ suspend: false });
+  await runUntil(bench, () => bench.condition("Quorate").status === "True");
+  bench.cluster.stalls.length = 0;
   await passSilenceLimit();
   await expectReplaced("val-1", 5);
 });

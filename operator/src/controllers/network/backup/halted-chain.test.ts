@@ -1,0 +1,77 @@
+// Rare losses, written as scripts for the model in test/model. Its judge fails if an existing block is given up.
+
+import { expect, it, vi } from "vitest";
+import { FAULTS, FEATURE_EVENTS } from "../../../../test/model/recovery-faults.ts";
+import type { Features } from "../../../../test/model/recovery-features.ts";
+import { runRecovery, type Script } from "../../../../test/model/recovery-histories.ts";
+import { MINUTE_MS } from "../../../../test/model/recovery-run.ts";
+import { approve } from "../../../../test/model/recovery-steps.ts";
+import { STATEMENT } from "../../../api/backup-spec.ts";
+import { rfc3339 } from "../../../api/rfc3339.ts";
+
+const PLAIN: Features = {
+  signers: "none",
+  retention: false,
+  archive: false,
+  bucket: "none",
+  restore: false,
+  move: false,
+  others: "none",
+  age: "young",
+  keys: "saved",
+};
+
+/** The steps with which the user reaches Ready. */
+async function stepsAfter(features: Partial<Features>, faults: Script["faults"]): Promise<string> {
+  const lines: string[] = [];
+  const script = { features: { ...PLAIN, ...features }, faults };
+  const { failure, outcome, steps } = await runRecovery(1, (line) => void lines.push(line), script);
+  expect(failure ?? outcome, lines.slice(-40).join("\n")).toBe("Ready");
+  return steps.join(", ");
+}
+
+it("copies the newest blocks from the PVC of a validator without its key", async () => {
+  const steps = await stepsAfter({ bucket: "own" }, async (run) => {
+    await run.runFor(MINUTE_MS);
+    FEATURE_EVENTS.loseKey(run, "val-3");
+    for (const member of ["val-0", "val-1", "val-2"]) FAULTS.loseClaim(run, member);
+  });
+  expect(steps).toMatch(/SnapshotMember val-3 (\S+), RestoreMember val-0 \1 Backup.*RecoverQuorum/);
+});
+
+it("copies the chain of a pruned survivor that offers no snapshot", async () => {
+  const steps = await stepsAfter({ retention: true }, async (run) => {
+    // The survivor has pruned the block that the status trusts.
+    await run.world.runNodes(5, () => false);
+    for (const { copy } of run.world.nodes.running) copy.baseHeight = copy.head.height;
+    for (const member of ["val-0", "val-1", "val-2"]) FAULTS.loseClaim(run, member);
+    run.world.bench.restart();
+  });
+  expect(steps).toMatch(/SnapshotMember val-3 (\S+), RestoreMember val-0 \1 Backup.*RecoverQuorum/);
+});
+
+it("continues from a backup with keys in Vault, but not on a statement from before the loss", async () => {
+  const steps = await stepsAfter({ bucket: "own", signers: "vault" }, async (run) => {
+    run.world.commit({ restore: { requestedAt: rfc3339(Date.now()), statement: STATEMENT } });
+    await run.runFor(2 * MINUTE_MS);
+    FAULTS.loseValidatorClaims(run);
+  });
+  expect(steps).toMatch(/^RestoreBackup, ContinueFromBackup \w+, RecoverQuorum$/);
+});
+
+it("reports a task's pod after six hours, and leaves the pod running", async () => {
+  const steps = await stepsAfter({}, async (run) => {
+    const { world } = run;
+    vi.spyOn(world.kubelet.commands, "run").mockReturnValueOnce({ running: {} });
+    const name = run.createTask({ action: "Restore", member: "val-0", source: "Peers" });
+    await run.runFor(MINUTE_MS, () => approve(run, name));
+    await run.runFor(MINUTE_MS);
+    for (const stalled of ["False", "True"]) {
+      await world.skip(200 * MINUTE_MS);
+      await run.step();
+      expect(run.condition("Stalled")?.status).toBe(stalled);
+      expect(world.tasks.state(name)).toMatch(/^Running: pod \S+ works/);
+    }
+  });
+  expect(steps).toMatch(/^RestartTaskPod \S+$/);
+});
