@@ -1,6 +1,6 @@
 /** Where a party is in joining or leaving its chain (docs/design/parties.md#joining). */
 import type { NetworkSpec } from "../../api/network-spec.ts";
-import { type ChainState, type Facts, isValidator, STALE_MS } from "../facts.ts";
+import { type ChainState, type Facts, isValidator, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 
 export const isLeaving = ({ consortium }: NetworkSpec): boolean => consortium?.leaving === true;
@@ -12,9 +12,14 @@ function leavingWait(facts: Facts): string | undefined {
   const { network, members } = facts;
   const unsure = members.find(({ chainState }) => chainState === "New");
   if (!isLeaving(network.spec) || unsure === undefined) return undefined;
-  if (members.some((each) => each.confirmsList && validResponse(facts, each, STALE_MS)))
+  return doubtAboutVote(facts, unsure);
+}
+
+/** A member that is still syncing reports an old validator list, which lacks later joins and rotated keys. */
+export function doubtAboutVote(facts: Facts, { member }: MemberFacts): string | undefined {
+  if (facts.members.some((each) => each.confirmsList && validResponse(facts, each, STALE_MS)))
     return undefined;
-  return `${unsure.member.name} may still have a vote: no member has caught up with the chain`;
+  return `${member.name} may still have a vote: no member has caught up with the chain`;
 }
 
 /** Whether the party was asked to leave, and the chain no longer counts on any of its validators. */

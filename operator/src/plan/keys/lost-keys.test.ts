@@ -86,3 +86,10 @@ it.each([
   const chain = { ...CHAIN, others: 1, validators };
   expect(assessed({ ...facts, chain }).conditions.ScaleRefused.reason).toBe(reason);
 });
+
+it("a party keeps a keyless member that is missing only from the list of a syncing node", () => {
+  const syncing = declared([{ ...GONE, chainState: "New" }], 5, { consortium: { party: "north" } });
+  expect(assessed(syncing).scale).toBeUndefined();
+  const synced = withMembers(syncing, (each) => ({ ...each, confirmsList: true }));
+  expect(assessed(synced).scale).toEqual({ kind: "Remove", member: "val-0" });
+});

@@ -7,7 +7,7 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/storage/retention.ts";
-import { hasLeft, syncWait } from "../consortium/membership.ts";
+import { doubtAboutVote, hasLeft, syncWait } from "../consortium/membership.ts";
 import { turnWait } from "../consortium/turns.ts";
 import type { ScaleStep } from "../decision.ts";
 import { mayHideReplacement } from "../drain/drain.ts";
@@ -16,7 +16,8 @@ import { type Health, signersOf } from "../health/health.ts";
 import { neededBeside, quorumOf } from "../health/quorum.ts";
 import { risksOf } from "../keys/at-risk.ts";
 import { awaitsRestoredData } from "../keys/custody.ts";
-import { isKeyLost } from "../keys/lost-keys.ts";
+import { isShared } from "../keys/external-validators.ts";
+import { isKeyLost, lacksKey } from "../keys/lost-keys.ts";
 import { freshSignersBeside, isAboutToSign } from "../permits/arbiter.ts";
 import { lacksGuest, wantedReserve, wantedValidators } from "../permits/experiments.ts";
 import { permitHolder } from "../permits/holder.ts";
@@ -108,7 +109,10 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     text,
     refused = NOT_REFUSED,
     needsFreshResponses = false,
-  } = unlessManual(facts, unlessAtRisk(facts, keepingOne(validators, gap, next)));
+  } = unlessManual(
+    facts,
+    unlessAtRisk(facts, unlessInDoubt(facts, keepingOne(validators, gap, next))),
+  );
   const voting = validators.filter((each) => isVoter(each) && !isKeyLost(facts, each)).length;
   const isLeaving = validators.some(({ chainState }) => chainState === "Leaving");
   return {
@@ -145,6 +149,17 @@ function keepingOne(validators: readonly MemberFacts[], gap: Gap, next: Plan): P
   if (next.step?.kind !== "Remove" || last === undefined || more.length > 0) return next;
   const text = `${last.member.name} has no vote, and is removed once another validator is there`;
   return { step: { kind: "Add", group: gap.short ?? last.member.group }, text };
+}
+
+/** If a keyless member were removed while it still has a vote, nothing would ask the chain to remove it. */
+function unlessInDoubt(facts: Facts, next: Plan): Plan {
+  const { step } = next;
+  if (step?.kind !== "Remove" || !isShared(facts.network)) return next;
+  const subject = facts.members.find(({ member }) => member.name === step.member);
+  if (subject === undefined || subject.chainState === "Left" || !lacksKey(facts, subject))
+    return next;
+  const doubt = doubtAboutVote(facts, subject);
+  return doubt === undefined ? next : waits(doubt);
 }
 
 function unlessManual(facts: Facts, next: Plan): Plan {
