@@ -91,7 +91,7 @@ function obstacleOf(facts: Facts, { top, lost }: Census): TaskState | undefined 
   const { decidedHeight: decided = 0 } = provenOf(facts);
   if (decided > top) {
     return unsafe(
-      `block ${decided} was decided, and the members have blocks only up to ${top}. Continuing would rewrite the chain. Restore a claim or a backup with that block, or start a new chain`,
+      `block ${decided} was decided, and the members have blocks only up to ${top}. Continuing would rewrite the chain. Restore a claim or a backup with that block, or follow the next steps of the network`,
     );
   }
   if (top === 0 && !hasNeverRun(facts, lost)) {
@@ -172,7 +172,7 @@ function planFor(
       fork,
       ...(lost.length === voters.length
         ? [
-            `If block ${top} is from a backup and the chain went on, do not approve this plan: use a task with a successor (docs/incidents/restore.md).`,
+            `If block ${top} is from a backup and the chain went on, approve this plan only if you give up the later blocks. Otherwise use a task with a successor (docs/incidents/restore.md).`,
           ]
         : []),
       "If an old pod of these validators still runs on a worker that is cut off, its key signs twice. Make sure that the machine is off.",
