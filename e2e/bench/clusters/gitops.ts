@@ -270,8 +270,8 @@ async function measure(say: Say, validators: number): Promise<SmallRun> {
 export const CLUSTER_GITOPS: Benchmark = {
   name: "cluster.gitops",
   target:
-    "InProgress until create, scale and upgrade end, Failed after a rollback; a prune and a restore lose and repeat nothing",
-  what: "a network under Helm 4 and kstatus, then a prune by label and a restore by Velero",
+    "InProgress until create, scale and upgrade end, Failed after a rollback; a prune and a restore lose and repeat nothing; under Flux the values win over a manual change; Prometheus scrapes with the generated configuration",
+  what: "a network under Helm 4 and kstatus, then a prune by label and a restore by Velero, then Flux and the Prometheus Operator",
   measure: (say) => measure(say, 5),
   small: (say) => measure(say, 4),
 };
