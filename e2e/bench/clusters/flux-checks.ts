@@ -71,9 +71,14 @@ async function checkManualChanges(kube: KubeAccess, flux: KubeAccess, check: Che
   const changeByHand = () => patchSpec(kube, "tcn", { upgrade: { observe: BY_HAND } });
   const live = async () =>
     (await kube.run(["get", "tcn", NAME, "-o=jsonpath={.spec.upgrade.observe}"])).stdout;
+  const isObserved = async (): Promise<boolean> => {
+    const { metadata, status } = (await flux.find("helmrelease", NAME)) ?? {};
+    return status?.["observedGeneration"] === metadata?.generation;
+  };
   const upgradeAfterManualChange = async (values: object) => {
     await patchSpec(flux, "helmrelease", { suspend: true });
-    await outcome(flux);
+    // A release that is suspended while Flux corrects drift keeps the reason Progressing.
+    await untilEqual("Flux has seen the suspension", isObserved, true);
     await changeByHand();
     return [(await commit(flux, values)).reason, await live()];
   };
