@@ -265,7 +265,7 @@ const recoveryTrial = (say: Say, seeds: readonly number[], fault = ""): Promise<
 async function runRecoveries(say: Say, seeds: readonly number[]): Promise<RecoveryTrial> {
   const processes = Math.min(availableParallelism(), Math.ceil(seeds.length / MIN_SHARE));
   const shares = Map.groupBy(seeds, (seed) => seed % processes).values();
-  const trials = await Promise.all(shares.map((share) => recoveryTrial(say, share)));
+  const trials = await Promise.all([...shares].map((share) => recoveryTrial(say, share)));
   const total = (field: "outcomes" | "actions") => {
     const sums: Record<string, number> = {};
     for (const [name, count] of trials.flatMap((trial) => Object.entries(trial[field])))
