@@ -31,7 +31,7 @@ export const PLUGIN_ERRORS = {
     "Check --context and --namespace, and use one file for each chain. If a new chain has begun by mistake, see docs/incidents/remove-new-chain.md.",
   ),
   PLUGIN_KEYS_MISSING: entry(
-    "The file lacks a key, or has a damaged or different key in its place.",
+    "The file lacks a key or the genesis, or has a damaged or different key in its place.",
     "If the cluster has the key, run `save-keys`. Otherwise see docs/incidents/restore-key.md.",
   ),
   PLUGIN_KEY_CONFLICT: entry(
@@ -48,7 +48,7 @@ export const PLUGIN_ERRORS = {
   ),
   PLUGIN_TASK_FAILED: entry(
     "The task was refused, or one of its steps has failed.",
-    "Fix the cause in the message, and repeat the command. A Failed task keeps its member stopped until the step succeeds or you delete the task.",
+    "Fix the cause in the message, and repeat the command. A Refused task has ended. A Failed task keeps its member stopped until the step succeeds or you delete the task.",
   ),
   PLUGIN_RESTORE_STALLED: entry(
     "The restore has not continued for 45 seconds. The request stays in spec.restore.",

@@ -49,9 +49,27 @@ it("reports a key until it is in a file, also the new key of a rotation", async 
   await world.reach("Saved", "KeysSaved");
   expect(await plugin("rotate-key demo val-2")).toMatch(/^0 [^]*Done[^]*save-keys/);
   expect(world.state("KeysSaved")).toContain("demo-val-2-keys-2 was never saved");
-  expect(await plugin("check-keys demo FILE")).toMatch(/^1 [^]*keys-2 +Missing[^]*3 of 4/);
+  expect(await plugin("check-keys demo FILE")).toMatch(
+    /^1 [^]*keys-2 +Missing[^]*val-2 \(not in use\)[^]*3 of 4/,
+  );
+  const stale = readFileSync(file);
   expect(await plugin("save-keys demo FILE")).toMatch(/^0 added Secret demo-val-2-keys-2\nwrote/);
   expect(await plugin("check-keys demo FILE")).toMatch(/^0 [^]*4 of 4/);
+  writeFileSync(file, stale);
+  world.bench.remove("Secret", "demo-val-2-keys-2");
+  expect(await plugin("restore-keys demo FILE")).toMatch(
+    /^1 [^]*no usable copy of demo-val-2-keys-2/,
+  );
+});
+
+it("does not count a file without the genesis as a save", async () => {
+  const { bench } = world;
+  writeFileSync(file, JSON.stringify({ kind: "List", items: bench.fake.table.all(KINDS.Secret) }));
+  expect(await plugin("check-keys demo FILE")).toMatch(/^1 [^]*lacks the genesis/);
+  bench.applyNetwork({ spec: { paused: true } });
+  bench.remove("ConfigMap", "demo-genesis");
+  expect(await plugin("save-keys demo FILE")).toContain("Save again");
+  expect(kubectl.transcript).not.toContain("annotate");
 });
 
 it("keeps a saved key that the cluster has lost or replaced, and replaces none in the cluster", async () => {

@@ -25,6 +25,7 @@ import {
 import {
   chainOf,
   findItem,
+  genesisIdOf,
   hasSameData,
   idOf,
   isKey,
@@ -90,6 +91,12 @@ function rotationNotes(
   ];
 }
 
+function missingGenesis({ name }: TimeCoinNetwork, file: KeysFile): PluginError | undefined {
+  const id = genesisIdOf(name);
+  if (findItem(file.items, id) !== undefined) return undefined;
+  return new PluginError("PLUGIN_KEYS_MISSING", `${file.path} lacks the genesis, ${id}`);
+}
+
 export async function checkKeys(
   source: NetworkSource,
   file: KeysFile,
@@ -114,18 +121,27 @@ export async function checkKeys(
     .filter(({ metadata }) => !checks.some(({ secret }) => secret === metadata.name))
     .map((key) => checkOther(network.name, key, file));
   const keys = [...checks, ...others];
+  const isSecondKey = (key: KeyCheck): boolean =>
+    checks.some(({ name, secret }) => name === key.name && secret !== key.secret);
   const usable = checks.filter(isUsable).length;
   return {
     value: { file: file.path, against, validators: checks.length, usable, keys },
     lines: [
       ...columns([
         ["KEY OF", "SECRET", "STATE"],
-        ...keys.map(({ name, secret, state }) => [name, secret, state]),
+        ...keys.map((key) => [
+          isSecondKey(key) ? `${key.name} (not in use)` : key.name,
+          key.secret,
+          key.state,
+        ]),
       ]),
       `${file.path} has ${usable} of ${checks.length} validator keys of ${against}`,
       ...vaultNote(checks),
       ...validators.flatMap((validator) => rotationNotes(network, validator, file)),
     ],
-    failure: missingKeys(file.path, keys),
+    // A backup has its own copy of the genesis.
+    failure:
+      missingKeys(file.path, keys) ??
+      (backup === undefined ? missingGenesis(network, file) : undefined),
   };
 }

@@ -1,5 +1,5 @@
 /** `restore-keys`: creates the objects of a keys file that the namespace lacks. It never changes or deletes one. */
-import { parseNetwork } from "../../api/network.ts";
+import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import { counted } from "../../api/wording.ts";
 import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../../desired/keys/keys-secret.ts";
@@ -11,7 +11,7 @@ import { PluginError } from "../errors.ts";
 import type { Kubectl } from "../kubectl.ts";
 import type { Output } from "../output.ts";
 import { findBy, listBy, NETWORKS } from "../view.ts";
-import { secretsAndConfigMaps } from "./cluster-keys.ts";
+import { checkValidator, missingKeys, secretsAndConfigMaps, validatorsOf } from "./cluster-keys.ts";
 import {
   chainOf,
   findItem,
@@ -59,6 +59,21 @@ function problemOf(item: KubeObject, present: KubeObject | undefined): string | 
     : "has other data in the cluster, and was not changed";
 }
 
+/** An error if neither the cluster nor the file has a validator's key, as with a file from before a rotation. */
+function stillMissing(
+  network: TimeCoinNetwork,
+  present: readonly KubeObject[],
+  file: KeysFile,
+): PluginError | undefined {
+  const checks = (validatorsOf(network, present) ?? []).map((validator) =>
+    checkValidator(network, validator, [...present, ...file.items]),
+  );
+  return missingKeys(
+    file.path,
+    checks.filter(({ state }) => state === "Missing"),
+  );
+}
+
 /** The network need not exist. */
 export async function restoreKeys(
   kubectl: Kubectl,
@@ -82,6 +97,7 @@ export async function restoreKeys(
   });
   const fatal = problems.filter(({ isFatal }) => isFatal).map(({ text }) => text);
   const warnings = problems.filter(({ isFatal }) => !isFatal).map(({ text }) => text);
+  const incomplete = parsed.ok ? stillMissing(parsed.network, present, file) : undefined;
   const created = missing.map(idOf);
   return {
     value: { network, genesisHash: file.genesisHash, created, warnings },
@@ -92,6 +108,6 @@ export async function restoreKeys(
       ...(file.genesisHash === undefined ? [] : [`genesis hash: ${file.genesisHash}`]),
     ],
     failure:
-      fatal.length === 0 ? undefined : new PluginError("PLUGIN_KEY_CONFLICT", fatal.join("; ")),
+      fatal.length === 0 ? incomplete : new PluginError("PLUGIN_KEY_CONFLICT", fatal.join("; ")),
   };
 }

@@ -110,8 +110,9 @@ export async function saveKeys(view: View, path: string): Promise<Output> {
   refuseOtherChain(earlier, genesisHash);
   const { items, notes } = merge(network, earlier, current);
   await writeKeysFile(path, items);
-  const unrecorded = await recordSave(view, keys);
   const validators = validatorsOf(network, items);
+  // A file without the genesis cannot restore the chain, so the status must keep asking for a save.
+  const unrecorded = validators && (await recordSave(view, keys));
   const checks = (validators ?? []).map((validator) => checkValidator(network, validator, items));
   const added = current.map(idOf).filter((id) => findItem(earlier.items, id) === undefined);
   return {
