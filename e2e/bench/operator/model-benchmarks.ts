@@ -160,6 +160,18 @@ export const RECOVERY_FAULTS: Faults = {
   "a restore takes a partner's backup": [["plan/backup/choice.ts", "seriesOfOthers(input)", "[]"]],
 };
 
+/** The features that a planted fault needs. Its trial skips the seeds without them, which saves several minutes. */
+const NEEDED_FEATURES: Readonly<Record<string, readonly string[]>> = {
+  "a restore needs every key": ["keys=lost"],
+  "a party's restore needs its light client": ["restore=true", "others=parties", "age=old"],
+  "a party cannot restore behind pruned partners": [
+    "restore=true",
+    "others=parties",
+    "retention=true",
+  ],
+  "a restore takes a partner's backup": ["restore=true", "bucket=shared"],
+};
+
 interface Model {
   /** With its first arguments. */
   readonly program: readonly string[];
@@ -258,8 +270,10 @@ const RECOVERY_TRIAL = [
   "operator/test/model/recovery-trial.ts",
 ];
 
-const recoveryTrial = (say: Say, seeds: readonly number[], fault = ""): Promise<RecoveryTrial> =>
-  resultOf([...RECOVERY_TRIAL, seeds.join(), ...(RECOVERY_FAULTS[fault]?.flat() ?? [])], say);
+function recoveryTrial(say: Say, seeds: readonly number[], fault = ""): Promise<RecoveryTrial> {
+  const selection = [seeds.join(), ...(NEEDED_FEATURES[fault] ?? [])].join(":");
+  return resultOf([...RECOVERY_TRIAL, selection, ...(RECOVERY_FAULTS[fault]?.flat() ?? [])], say);
+}
 
 /** Divides the seeds among the cores, and adds up the results. */
 async function runRecoveries(say: Say, seeds: readonly number[]): Promise<RecoveryTrial> {

@@ -1,6 +1,6 @@
 /** The features that a history of operator.recovery draws, and the spec that has them. */
 
-import type { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
+import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
 import { nodeIdOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { NetworkSpecInput } from "../../src/api/network-spec.ts";
 import { VAULT } from "../fake-signers.ts";
@@ -48,9 +48,18 @@ export function pick<T>(random: SeededRandom, items: readonly T[]): T {
 
 export const drawFeatures = (random: SeededRandom): Features => pick(random, COMBINATIONS);
 
+const valuesOf = (features: Features): readonly string[] =>
+  Object.entries(features).map(([name, value]) => `${name}=${value}`);
+
+/** Whether the history of this seed has all these values, such as "age=old". */
+export function drawsAll(seed: number, wanted: readonly string[]): boolean {
+  const drawn = valuesOf(drawFeatures(new SeededRandom(seed)));
+  return wanted.every((value) => drawn.includes(value));
+}
+
 /** Each pair of its values, such as "signers=vault age=old". */
 export function pairsOf(features: Features): readonly string[] {
-  const values = Object.entries(features).map(([name, value]) => `${name}=${value}`);
+  const values = valuesOf(features);
   return values.flatMap((first, i) => values.slice(i + 1).map((second) => `${first} ${second}`));
 }
 
