@@ -254,7 +254,7 @@ export const NEXT_STEPS = {
     meaning: "Read and approve the plan of the task `object`.",
     guide: "guides/kubernetes/tasks.md#approve-a-plan",
     text: (network, { object }) =>
-      `read and approve the plan with ${plugin(network, `approve ${object}`)}`,
+      `read and approve the plan with ${plugin(network, `approve ${object}`)}, or delete the task if it was a mistake`,
   },
   AwaitTask: {
     meaning: "Wait for the task `object`, which repairs the network.",

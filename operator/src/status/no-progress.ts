@@ -11,9 +11,11 @@ import type { TimeCoinTask } from "../api/task.ts";
 import { stateOfRun } from "../plan/backup/facts.ts";
 import { hasLeft } from "../plan/consortium/membership.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
+import { mayHaveBlocks } from "../plan/health/chain-copy.ts";
 import { hasFullDisk, repairOf, takesPart, whatFails } from "../plan/health/failing.ts";
 import { hasNoPeers } from "../plan/health/no-peers.ts";
 import { lostQuorumAdvice, noSnapshotAdvice } from "../plan/health/repairs.ts";
+import { provenOf } from "../plan/health/trusted-block.ts";
 import { othersOf } from "../plan/keys/external-validators.ts";
 import { isKeyLost, lacksKey, stepsIfKeyIsLost } from "../plan/keys/lost-keys.ts";
 import { lacksSigner, signerTrouble } from "../plan/signers/signer-state.ts";
@@ -92,6 +94,14 @@ const taskAdvice = (
     nextStep(network, action, { object: task.name }),
   );
 
+/** Such a Restore repairs nothing, so the user has probably named the wrong member. */
+function restoresSoundMember(facts: Facts, { spec }: TimeCoinTask): boolean {
+  const subject = facts.members.find(({ member }) => member.name === spec.member);
+  if (spec.action !== "Restore" || subject?.pod?.ready !== true) return false;
+  const { decidedHeight = 0 } = provenOf(facts);
+  return mayHaveBlocks(facts, subject) && (subject.response?.height ?? 0) >= decidedHeight;
+}
+
 /** A task that has failed, or a repair that waits for its approval. spec.restore approves its own tasks. */
 function taskThatNeedsUser(facts: Facts): Advice | undefined {
   const holder = holderOf(facts);
@@ -104,6 +114,7 @@ function taskThatNeedsUser(facts: Facts): Advice | undefined {
     (task) =>
       REPAIRS.has(task.spec.action) &&
       stateOfRun(task).reason === "AwaitingApproval" &&
+      !restoresSoundMember(facts, task) &&
       !(isRestoring && task.spec.member === undefined && task.spec.successor === undefined),
   );
   return waiting && taskAdvice(facts, waiting, "ApproveTask");

@@ -152,3 +152,21 @@ it("fails while its pod or its member does not start, and then continues", async
   bench.remove("Pod", "demo-val-2-0");
   await tasks.finish();
 });
+
+it("neither plans nor advises the Restore of a sound member while others lack their claims", async () => {
+  const { bench, tasks } = world;
+  await lose({ keys: [], claims: ["val-0", "val-1"] });
+  await approve({ ...RESTORE, member: "val-0" });
+  await tasks.finish();
+  replaceTask({ ...RESTORE, newClaim: true });
+  await tasks.reach("Unsafe");
+  expect(tasks.state()).toContain("the chain is halted");
+  replaceTask(RESTORE);
+  await tasks.reach("AwaitingApproval");
+  bench.later(6_000);
+  await tasks.turns(3);
+  expect(world.status().nextSteps?.at(-1)).toMatchObject({
+    action: "RestoreMember",
+    member: "val-1",
+  });
+});

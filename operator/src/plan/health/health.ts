@@ -176,7 +176,7 @@ export function quorateState(facts: Facts, health: Health, graceMs = 0): Conditi
     const message = `${shareOf(responded, total, "validator", ["responds", "respond"])}, ${counted(needed, "is", "are")} needed to determine the chain's state${whyPodsWait(facts)}`;
     return { status: "Unknown", reason: "ProbesUnanswered", message };
   }
-  const message = `no block was decided for ${limitMs} ms${whoWaits(facts)}${whereToLook(facts)}`;
+  const message = `no block was decided for more than ${limitMs} ms${whoWaits(facts)}${whereToLook(facts)}`;
   return { status: "False", reason: "NoRecentCommit", message };
 }
 

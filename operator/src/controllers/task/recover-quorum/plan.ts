@@ -164,7 +164,7 @@ function planFor(
         ? []
         : [`Read the claims of ${reads.join(", ")}, and refuse if one has a later block.`]),
       `Stop ${names}.`,
-      `Give each your word that its key has signed nothing that counts above height ${top}.`,
+      `Give each a new sign state, which lets its key sign above height ${top}.`,
       `Start ${names}. Any other validator without its sign state waits ten blocks, as usual.`,
     ],
     risks: [

@@ -16,7 +16,7 @@ import { DISK_GUIDE, hasFullDisk } from "../../../plan/health/failing.ts";
 import { healthOf, quorateState, validResponse } from "../../../plan/health/health.ts";
 import { toleratedFaults } from "../../../plan/health/quorum.ts";
 import { trustedBlocksOf } from "../../../plan/health/trusted-block.ts";
-import { mayHaveBlocks } from "../../../plan/permits/tasks.ts";
+import { isReportedHalted, mayHaveBlocks } from "../../../plan/permits/tasks.ts";
 import type { Proposal } from "../action.ts";
 import { backupFault, type ClaimFindings } from "../backup-claim.ts";
 import type { MemberInput } from "../member-plan.ts";
@@ -49,9 +49,15 @@ export function restoreOf(input: MemberInput<RestoreFindings>): Proposal {
   // Enough that at least one of them is honest.
   const needed = toleratedFaults(health.total) + 1;
   const deletesClaim = spec.newClaim === true ? claim?.uid : undefined;
-  if (deletesClaim !== undefined && mayHaveBlocks(facts, subject) && copies < needed)
+  const deletesBlocks = deletesClaim !== undefined && mayHaveBlocks(facts, subject);
+  if (deletesBlocks && copies < needed)
     return unsafe(
       `the claim of ${name} may hold the only copy of a block: ${counted(needed, "other member")} must be ready and have all blocks, and ${counted(copies, "does", "do")}. A Restore without newClaim sets the old chain aside instead`,
+    );
+  // An approved task would wait, and delete the PVC as soon as the chain has recovered.
+  if (deletesBlocks && isReportedHalted(facts))
+    return unsafe(
+      `the chain is halted, so the PVC of ${name} may hold the only copy of a block. A Restore without newClaim sets the old chain aside instead`,
     );
   const keepsClaim = claim !== undefined && deletesClaim === undefined;
   const isEmpty = keepsClaim && validResponse(facts, subject, STALE_MS)?.height === 0;
@@ -95,12 +101,12 @@ function restoreText(
     Peers: `Start ${name}. It takes every block from the other members.`,
     PeerSnapshot: `Start ${name}. It takes the newest state from the other members, and no old blocks. Where they have no snapshot yet, it takes every block.`,
   }[source];
-  const lostState = `${name} does not know what its key has signed. It signs again ten blocks after it has caught up. If a third of the validators wait like this, the chain stands.`;
+  const lostState = `${name} does not know what its key has signed. It signs again ten blocks after it has caught up. If a third of the validators wait like this, the chain halts.`;
   const oldChain =
     keepsOldChain === true
       ? [
-          `${name} may have the only copy of a block. So its chain is set aside on its claim, in a folder chain.before-restore-N. If nobody else has its newest block, the chain stands until you put that folder back.`,
-          `While the chain stands, ${name} is stopped even if the others cannot spare it.`,
+          `${name} may have the only copy of a block. So its chain is set aside on its claim, in a folder chain.before-restore-N. If nobody else has its newest block, the chain is halted until you put that folder back.`,
+          `While the chain is halted, ${name} is stopped even if the others cannot spare it.`,
         ]
       : [`The blocks that ${name} has now are deleted for good.`];
   return {
