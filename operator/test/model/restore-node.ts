@@ -47,6 +47,8 @@ export interface NodeOptions {
 
 /** The blocks below a snapshot that a joining node fetches. */
 const BELOW_SNAPSHOT = 16;
+/** No disk fills up. The operator records a member's lowest block only together with its disk. */
+const DISK = { totalBytes: 10 * 2 ** 30, freeBytes: 9 * 2 ** 30, daysLeft: undefined };
 
 export class RestoreNode {
   readonly options: NodeOptions;
@@ -195,7 +197,7 @@ export class RestoreNode {
       turn: this.turn,
       signerProblem: this.signerProblem,
       storage: {
-        disk: undefined,
+        disk: DISK,
         lowestBlock: copy.baseHeight,
         lowestPeerBlock: lowestKeptAbove(head.height, kept),
       },
