@@ -147,7 +147,9 @@ it("shows the next steps for a missing key, and declares it lost only on request
   expect(await plugin("status demo")).toContain(
     `\nNext step: ${world.status().nextSteps?.[0]?.message}`,
   );
-  expect(await plugin("declare-lost demo val-1")).toContain("PLUGIN_NOT_CONFIRMED");
+  expect(await plugin("declare-lost demo val-1")).toMatch(
+    /copy the key from pod demo-val-1-0[^]*PLUGIN_NOT_CONFIRMED/,
+  );
   expect(kubectl.transcript).not.toContain("--patch");
   await plugin("declare-lost demo val-1", "yes");
   await plugin("fence demo val-1 --lift");

@@ -28,9 +28,14 @@ export async function declareLost(
   const entry = { ...listed.find((each) => each.name === name), name, keyLost: true };
   const members = [...listed.filter((each) => each.name !== name), entry];
   if (print) return printed(networkPatch(network.name, { validators: { members } }));
+  const copy = network.status.nextSteps?.find(
+    ({ action, member }) => action === "CopyKey" && member === name,
+  );
   dialog.show([
     `The operator will remove ${name} from the chain permanently, and add a new validator.`,
-    "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/restore-key.md).",
+    copy === undefined
+      ? "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/restore-key.md)."
+      : `warning: the key is not lost yet, and the operator waits while a pod has it. You can ${copy.message}.`,
   ]);
   if (!(yes ?? (await dialog.confirm(`Declare the key of ${name} lost?`))))
     throw new PluginError("PLUGIN_NOT_CONFIRMED", `the key of ${name} is not declared lost`);
