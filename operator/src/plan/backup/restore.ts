@@ -291,7 +291,9 @@ function filling(input: RestoreInput, backup: StoredBackup): RestoreStep {
   const { facts, findings, request, runs } = input;
   const name = restoreTaskName(facts);
   const task = runs.find((run) => run.name === name && isOwn(run, "Restore"));
-  if (task === undefined ? hasBlocks(facts, backup) : isDone(task)) {
+  // A deleted task may have filled some PVCs. Its replacement is then Unsafe, and never starts.
+  const hasNoUsableTask = task === undefined || stateOfRun(task).reason === "Unsafe";
+  if (hasNoUsableTask ? hasBlocks(facts, backup) : isDone(task)) {
     const { status } = restoring(facts, `the members have block ${backup.height}`);
     return { status: { ...status, hasData: true } };
   }
