@@ -125,6 +125,7 @@ export class Gossip implements Feature<GossipType> {
         this.#proposals.pending.onTransactions(sender, message.requestId, message.transactions);
         return;
       case "reach":
+        this.#ownMessages.onReach(sender, message.missing);
         if (this.#options.reach.claimed(sender, message.missing)) this.#forwarding.reached(sender);
         return;
       default:
@@ -167,7 +168,6 @@ export class Gossip implements Feature<GossipType> {
     const { certificate } = certified;
     const proposal = core.proposalOf(certificate.blockHash);
     this.#forwarding.decided(proposal);
-    this.#ownMessages.onDecided();
     this.proposalFetch.decided(certificate, proposal);
     this.#withheld.decided(certificate);
     this.#commitFetch.clear();
@@ -227,7 +227,6 @@ export class Gossip implements Feature<GossipType> {
     }
     reach.onStall();
     this.#forwarding.onStall(effect.held);
-    this.#ownMessages.onStall();
   }
 
   /** Not during the first handshakes, nor before peers can have read the last rebroadcast. The core asks again. */

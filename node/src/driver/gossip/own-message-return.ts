@@ -1,52 +1,54 @@
-// Sends a validator its own proposals and votes, if it connects while a height is stalled. The validator may have lost
-// its disk. Its core signs no position for which it holds an own message, so it does not contradict these messages
-// once an administrator lets it sign again (docs/design/signing.md#lost-state).
+// Sends a validator its own proposals and votes of the current height, if it has lost its sign state. The validator
+// asks by naming itself in a `reach` message. Its core signs no position for which it holds an own message, so it does
+// not contradict these messages once an administrator lets it sign again (docs/design/signing.md#lost-state).
 //
-// Bound: the messages of one validator in the rounds that the core keeps, once for each link.
+// Bound: the messages of one validator in the rounds that the core keeps, once for each link and height.
 
-import { PREVOTE } from "@timecoin/protocol/types/chain";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
+import type { Peer } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook, PeerState } from "../peers/peer-book.ts";
 
 export interface OwnMessageReturnOptions {
   readonly core: CoreView;
-  readonly peers: Pick<PeerBook, "validators">;
+  readonly peers: Pick<PeerBook, "get">;
   readonly outbound: Pick<Outbound, "to">;
 }
 
 export class OwnMessageReturn {
   readonly #options: OwnMessageReturnOptions;
-  /** The links that were open at the last decision, or that have been served since. */
-  #informed: readonly PeerState[] = [];
+  readonly #servedAt = new WeakMap<PeerState, Height>();
 
   constructor(options: OwnMessageReturnOptions) {
     this.#options = options;
   }
 
-  onDecided(): void {
-    this.#informed = this.#options.peers.validators();
-  }
-
-  onStall(): void {
+  /** The peer reports that it lacks the messages of these public keys. */
+  onReach(sender: Peer, missing: readonly Uint8Array[]): void {
     const { core, peers } = this.#options;
-    const head = core.context.height - 1;
-    // At height 1 all links are new, and a large set needs its time for handshakes.
-    if (head === 0) return;
-    const before = new Set(this.#informed);
-    // A validator that still syncs would drop the messages.
-    this.#informed = peers.validators().filter((each) => before.has(each) || each.height === head);
-    for (const state of this.#informed) if (!before.has(state)) this.#sendTo(state);
+    const { height, validators } = core.context;
+    const state = peers.get(sender.id);
+    // A validator that still syncs would drop the messages. It repeats its report.
+    if (state?.validatorIndex === undefined || state.height !== height - 1) return;
+    const own = validators[state.validatorIndex]?.publicKey;
+    const asks = own !== undefined && missing.some((key) => equalBytes(key, own));
+    if (!asks || this.#servedAt.get(state) === height) return;
+    this.#servedAt.set(state, height);
+    this.#send(sender, state.validatorIndex);
   }
 
-  #sendTo({ peer, validatorIndex = -1 }: PeerState): void {
+  /** The votes come first, because a proposal makes the receiver vote. */
+  #send({ id }: Peer, index: number): void {
     const { core, outbound } = this.#options;
-    for (const { round, type, votes } of core.counted()) {
-      const proposal = type === PREVOTE ? core.proposalIn(round) : undefined;
-      if (proposal?.proposal.proposerIndex === validatorIndex)
-        outbound.to(peer.id, { type: "proposal", proposal });
-      const vote = votes[validatorIndex];
-      if (vote !== undefined) outbound.to(peer.id, { type: "vote", vote });
+    const counted = core.counted();
+    for (const vote of counted.flatMap(({ votes }) => votes[index] ?? []))
+      outbound.to(id, { type: "vote", vote });
+    for (const round of new Set(counted.map((each) => each.round))) {
+      const proposal = core.proposalIn(round);
+      if (proposal?.proposal.proposerIndex === index)
+        outbound.to(id, { type: "proposal", proposal });
     }
   }
 }

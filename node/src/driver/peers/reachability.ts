@@ -4,6 +4,7 @@
 //
 // A validator is unheard if it has no link to this node, or if its link is silent: no frame has arrived since the
 // previous stall of this height, and for at least SILENT_MS. So is a leader that withholds its blocks from this node.
+// A validator without its sign state also names itself, to get its own messages back (gossip/own-message-return.ts).
 //
 // Reports are unverified. A peer that lies only receives more copies of signed messages. Bound: one set of at most
 // MAX_VALIDATORS keys per connected validator.
@@ -11,7 +12,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate";
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
-import type { Clock, Peer } from "../../ports.ts";
+import type { Clock, DurableSigner, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs, isLargeSet, quietMs } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
@@ -32,6 +33,7 @@ export interface ReachabilityOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly peers: PeerBook;
+  readonly signer?: Pick<DurableSigner, "isLost"> | undefined;
   readonly outbound: Pick<Outbound, "to" | "toEach">;
 }
 
@@ -220,8 +222,10 @@ export class Reachability {
 
   /** Public keys of the validators that this node does not hear directly, in the order of the set. */
   #unheard(): readonly Uint8Array[] {
-    const { chain, peers } = this.#options;
-    const heard = new Set<number | undefined>([chain.selfIndex]);
+    const { chain, peers, signer } = this.#options;
+    // Before the first block, a missing sign state only means that the validator is not initialized yet.
+    const lacksOwn = signer?.isLost === true && chain.head.height > 0;
+    const heard = new Set<number | undefined>(lacksOwn ? [] : [chain.selfIndex]);
     for (const { peer, validatorIndex } of peers.validators()) {
       if (!this.#silent.has(peer.id)) heard.add(validatorIndex);
     }
