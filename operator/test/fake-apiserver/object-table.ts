@@ -28,7 +28,8 @@ interface Collection {
 }
 
 /** A stored object is sent many times. */
-export const jsonTextOf = oncePer((object: object) => JSON.stringify(object));
+const serialized = oncePer((object: object) => ({ text: JSON.stringify(object) }));
+export const jsonTextOf = (object: object): string => serialized(object).text;
 
 const MAX_HISTORY = 10_000;
 

@@ -4,9 +4,7 @@
 // Bound: a result lives as long as its object.
 
 /** Callers share the result, and must not change it. */
-export function oncePer<K extends object, V extends object | string>(
-  compute: (key: K) => V,
-): (key: K) => V {
+export function oncePer<K extends object, V extends object>(compute: (key: K) => V): (key: K) => V {
   const results = new WeakMap<K, V>();
   return (key) => {
     const known = results.get(key);
