@@ -45,7 +45,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
     guides: ["incidents/restore-key.md", "incidents/pvc-terminating.md"],
   },
   { name: "cluster.production", minutes: 35, guides: ["examples/production.yaml"] },
-  { name: "operator.recovery", minutes: 180 },
+  { name: "operator.recovery", minutes: 60 },
   { name: "operator.control-plane", minutes: 30 },
   {
     name: "ops.alerts",

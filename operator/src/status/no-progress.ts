@@ -90,7 +90,7 @@ const taskAdvice = (
   action: "ApproveTask" | "AwaitTask" | "DeleteTask",
 ): Advice =>
   advice(
-    `task ${task.name}: ${stateOfRun(task).message}`,
+    `task ${task.name}: ${stateOfRun(task).message.replace(/\.$/, "")}`,
     nextStep(network, action, { object: task.name }),
   );
 
