@@ -58,6 +58,16 @@ describe("CachedScript", () => {
     }
   });
 
+  it("does not mix its cache with a file that another process still writes", () => {
+    const files = newFiles();
+    run(files);
+    writeFileSync(files.cache, "");
+    const overlap = `const other = fs.openSync(process.argv[3], "w");
+      process.once("exit", () => fs.writeSync(other, "x".repeat(100_000)))`;
+    expect(run(files, overlap)).toMatchObject({ isSaved: true });
+    expect(run(files)).toMatchObject({ value: 1, isFromCache: true });
+  });
+
   it("runs if its cache cannot be written", () => {
     const { script } = newFiles();
     expect(run({ script, cache: join(script, "cache") })).toMatchObject({

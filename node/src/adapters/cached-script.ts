@@ -2,7 +2,7 @@
 // taken before a module runs, so it lacks every function. A cache that is missing, outdated, damaged or read-only costs
 // only time.
 
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { cachedDataVersionTag } from "node:v8";
 import { Script } from "node:vm";
@@ -48,8 +48,10 @@ export class CachedScript {
     checksum.writeUInt32LE(crc32(bytecode, this.#sourceChecksum));
     try {
       mkdirSync(dirname(this.#cachePath), { recursive: true });
-      // Whoever reads it half written finds a wrong checksum.
-      writeFileSync(this.#cachePath, Buffer.concat([checksum, bytecode]), { mode: 0o644 });
+      // The nodes of a devnet save at the same time. Writing in place could leave a mix of their files.
+      const own = `${this.#cachePath}.${process.pid}`;
+      writeFileSync(own, Buffer.concat([checksum, bytecode]), { mode: 0o644 });
+      renameSync(own, this.#cachePath);
       return true;
     } catch {
       return false;
