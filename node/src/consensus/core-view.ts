@@ -89,9 +89,13 @@ export class CoreView {
 
   /** Whether a vote of this validator and type is counted in the round in progress. */
   hasVoted(validatorIndex: number, type: VoteType): boolean {
-    const { rounds, round } = this.#state();
-    const { prevotes, precommits } = rounds.get(round) ?? {};
-    return (type === PREVOTE ? prevotes : precommits)?.votes[validatorIndex] !== undefined;
+    return this.voteIn(this.round, type, validatorIndex) !== undefined;
+  }
+
+  /** The first vote of this validator that was counted for this round and type. */
+  voteIn(round: Round, type: VoteType, validatorIndex: number): Vote | undefined {
+    const { prevotes, precommits } = this.#state().rounds.get(round) ?? {};
+    return (type === PREVOTE ? prevotes : precommits)?.votes[validatorIndex];
   }
 
   /** The valid value, which this node proposes if it leads. */

@@ -15,7 +15,7 @@ import type { RuleSupport } from "./peers/rule-support.ts";
 import type { RemoteSigning } from "./safety/remote-signing.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import { SignQueue } from "./safety/sign-queue.ts";
-import { Signing } from "./safety/signing.ts";
+import { Signing, type SigningOptions } from "./safety/signing.ts";
 import type { Sync } from "./sync/sync.ts";
 import type { LiveLeaders } from "./timing/live-leaders.ts";
 import type { RoundWaits } from "./timing/round-waits.ts";
@@ -28,6 +28,7 @@ type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 export interface EffectsOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
+  readonly core: SigningOptions["core"];
   readonly pool: Pick<DriverPool, "drop">;
   readonly flow: Pick<TxFlow, "select" | "isSpread" | "entered">;
   readonly hold: SignHold;

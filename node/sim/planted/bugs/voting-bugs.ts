@@ -134,6 +134,7 @@ export const VOTING_BUGS: readonly PlantedBug[] = [
       " || ownVote(state, voteType, self) !== undefined) return;",
       ") return;",
     ),
+    edit("driver/safety/signing.ts", "this.contradictsCore(effect)", "false"),
     edit(
       "adapters/signer/sign-guard.ts",
       '    : refuse("SIGN_CONFLICT", `other bytes were signed at ${positionText(last)}`);',

@@ -69,7 +69,9 @@ export class DecidedPrecommits {
   /** The block of this commit is durable, and no later height has begun. */
   committed(certificate: Certificate): void {
     const round = this.#isDue(certificate) ? this.#freeRound(certificate) : undefined;
-    if (round === undefined) return;
+    // With a signer, the core has left this height by the time of the signature.
+    if (round === undefined || this.#signing.contradictsCore(precommitOf(certificate, round)))
+      return;
     this.#waiting.push({ certificate, round });
     this.release();
   }

@@ -2,18 +2,26 @@
 // the same verification as a peer's message, so this node never sends what others would refuse. SignHold has already
 // allowed it.
 
-import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { invariant } from "@timecoin/protocol/types/errors";
+import type { CoreView } from "../../consensus/core-view.ts";
 import type { Log, Metrics, Signer, SignPosition, SignRefusal, SignRequest } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseProposal, refuseVote } from "../chain/verify-message.ts";
 import { type SignProposal, type SignVote, signPositionOf } from "../core/sign-position.ts";
 
+const CONTRADICTION = {
+  ok: false,
+  code: "SIGN_CONFLICT",
+  reason: "a peer has sent another message that this key signed for the same round and step",
+} as const;
+
 export interface SigningOptions {
   readonly chain: ChainState;
+  readonly core: Pick<CoreView, "context" | "voteIn" | "proposalIn">;
   readonly signer: Signer | undefined;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -67,10 +75,22 @@ export class Signing {
     const { signer, chain } = this.#options;
     if (signer === undefined) return undefined;
     const request = signRequestOf(chain.verifyContext.genesisHash, effect);
-    const result = signer.sign(request);
+    const result = this.contradictsCore(effect) ? CONTRADICTION : signer.sign(request);
     if (result.ok) return result.signature;
     reportRefusal(this.#options, request, result);
     return undefined;
+  }
+
+  /** After a lost sign state, the core holds own messages that the guard does not know (gossip/own-message-return.ts). */
+  contradictsCore(effect: SignVote | SignProposal): boolean {
+    const { core } = this.#options;
+    const { height, self } = core.context;
+    if (effect.height !== height || self === undefined) return false;
+    const own =
+      effect.type === "signVote"
+        ? core.voteIn(effect.round, effect.voteType, self)
+        : core.proposalIn(effect.round)?.proposal;
+    return own !== undefined && !equalBytes(own.blockHash, effect.blockHash ?? ZERO_HASH);
   }
 }
 
