@@ -299,6 +299,12 @@ export interface Transport {
   /** Addresses that a peer sent, as "nodeId@host:port". */
   learn(addresses: readonly string[], fromPeerId: string): void;
   known(): readonly string[];
+  /**
+   * Dials a few more known addresses, because no linked peer has what this node needs. A later call replaces those
+   * links by the next ones, unless they are in use. Returns false once every address has been tried.
+   * A transport that links to all known addresses does not have this method.
+   */
+  searchPeers?(isInUse: (peerId: string) => boolean): boolean;
   stop(done: () => void): void;
 }
 

@@ -17,6 +17,8 @@ export interface SavedFileOptions<S extends z.ZodType> {
   readonly maxBytes: number;
   /** Changes within this time are written together. */
   readonly delayMs: number;
+  /** A shorter delay for the first write. It doubles with each write, up to `delayMs`. */
+  readonly firstDelayMs?: number;
   /** Returns the contents at the time of writing. */
   readonly contents: () => z.input<S>;
   readonly clock: Clock;
@@ -30,11 +32,13 @@ export class SavedFile<S extends z.ZodType> {
   #timer: Timer | undefined;
   /** The write in progress, or the last one. */
   #writing: Promise<void> = Promise.resolve();
+  #delayMs: number;
   #isDirty = false;
   #hasFailed = false;
 
   constructor(options: SavedFileOptions<S>) {
     this.#options = options;
+    this.#delayMs = options.firstDelayMs ?? options.delayMs;
   }
 
   /** The saved contents; undefined if there is nothing usable. */
@@ -58,7 +62,7 @@ export class SavedFile<S extends z.ZodType> {
   /** Schedules a write. */
   changed(): void {
     this.#isDirty = true;
-    this.#timer ??= this.#options.clock.startTimer(this.#options.delayMs, () => this.#write());
+    this.#timer ??= this.#options.clock.startTimer(this.#delayMs, () => this.#write());
   }
 
   /** Flushes pending changes, and calls `done` once all writes have finished. */
@@ -72,7 +76,8 @@ export class SavedFile<S extends z.ZodType> {
     this.#timer = undefined;
     if (!this.#isDirty) return;
     this.#isDirty = false;
-    const { path, contents, log } = this.#options;
+    const { path, contents, log, delayMs } = this.#options;
+    this.#delayMs = Math.min(delayMs, 2 * this.#delayMs);
     const text = `${JSON.stringify(contents(), null, 1)}\n`;
     this.#writing = this.#writing
       .then(() => replaceFile(path, text))

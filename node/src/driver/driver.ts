@@ -9,6 +9,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type {
   CertifiedBlock,
+  Height,
   Satoshi,
   Transaction,
   Validator,
@@ -66,6 +67,11 @@ export class Driver implements DriverCallbacks {
   /** The validators whose announcement the chain's first vote on the rules waits for. */
   get missingRuleSupport(): readonly Validator[] {
     return this.#parts.support.missingValidators;
+  }
+
+  /** The lowest block that a peer keeps, if the node has found no peer with its next block. */
+  get lowestPeerBlock(): Height | undefined {
+    return this.#parts.sync.pruned.lowestKept;
   }
 
   /** The first height that it may sign, why it does not sign the current one, and how far its clock is off. */

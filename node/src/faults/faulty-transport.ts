@@ -133,6 +133,10 @@ export class FaultyTransport implements Transport {
     return this.#inner.known();
   }
 
+  searchPeers(isInUse: (peerId: string) => boolean): boolean {
+    return this.#inner.searchPeers?.(isInUse) ?? false;
+  }
+
   stop(done: () => void): void {
     for (const peerId of this.#links.keys()) this.#drop(peerId);
     this.#inner.stop(done);

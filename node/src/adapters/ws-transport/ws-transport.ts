@@ -102,6 +102,8 @@ export class WsTransport implements Transport {
           ? options.clock.monotonicMs() + LOOK_AGAIN_MS
           : this.#gate.isolation.nodeBannedUntil(peerId),
       dial: (address) => this.#dial(address),
+      close: (peerId) =>
+        this.#table?.disconnect(peerId, "PEER_DISCONNECTED", "lacks the blocks that are needed"),
     });
     this.#listener = this.#openListener();
   }
@@ -229,6 +231,10 @@ export class WsTransport implements Transport {
     const own = this.#hasMoved ? this.#ownAddress() : undefined;
     const others = this.#addresses.addressesToShare();
     return own === undefined ? others : [`${this.#options.identity.nodeId}@${own}`, ...others];
+  }
+
+  searchPeers(isInUse: (peerId: string) => boolean): boolean {
+    return this.#dialler.search(isInUse);
   }
 
   penalize(peerId: string, { severity, points, reason }: ScoredPenalty): void {
@@ -381,7 +387,7 @@ export class WsTransport implements Transport {
       return fail("PEER_BANNED", "banned while it was dialled");
     }
     const isUntrusted = !ip.isCluster && !this.#gate.protectedPeers.has(peerId);
-    if (isUntrusted && this.#isGroupFull(ip.group)) {
+    if (isUntrusted && this.#isGroupFull(ip.group) && !this.#dialler.isSearching(peerId)) {
       ws.close(wireCode("PEER_TOO_MANY"));
       return fail("PEER_TOO_MANY", `too many outbound links to ${ip.group}`);
     }

@@ -13,7 +13,6 @@ import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { SignerLink } from "../../adapters/signer/signer-link.ts";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Driver } from "../../driver/driver.ts";
-import { lowestKeptAbove } from "../../driver/sync/pruned-peers.ts";
 import type { DurableSigner } from "../../ports.ts";
 import { ejectedView } from "../../rpc/views.ts";
 import type { ChainTurns } from "./chain-turns.ts";
@@ -139,7 +138,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
       state: options.sync.state(target, head.height),
       targetHeight: target ?? head.height,
       joining: lifecycle.joining,
-      lowestPeerBlock: lowestKeptAbove(head.height, peers) ?? null,
+      lowestPeerBlock: driver.lowestPeerBlock ?? null,
     },
     ...turnOf(options, lifecycle),
     ...lifecycle.storage,

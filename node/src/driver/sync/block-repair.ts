@@ -39,6 +39,8 @@ export interface BlockRepairOptions {
   readonly peers: PeerBook;
   readonly requester: BlockRequester;
   readonly written: Written;
+  /** Links to further nodes, which are asked after the pause. */
+  readonly search: () => void;
 }
 
 export class BlockRepair {
@@ -128,6 +130,7 @@ export class BlockRepair {
       this.#asked.clear();
       this.#unavailable.clear();
       this.#pausedUntilMs = nowMs + PAUSE_MS;
+      this.#options.search();
       return;
     }
     const { height, peerId } = next;

@@ -121,6 +121,10 @@ export class BlockSync {
     return this.#waiting.get(height)?.certified;
   }
 
+  hasBlocksFrom(peerId: string): boolean {
+    return [...this.#waiting.values()].some((waiting) => waiting.peerId === peerId);
+  }
+
   /** Takes out the block of `height`, if it is here, and drops what lies below. */
   take(height: Height): WaitingBlock | undefined {
     const waiting = this.#waiting.get(height);

@@ -2,7 +2,7 @@
 // snapshots to others. Joining from a snapshot happens before the driver starts (snapshots/).
 
 import type { StatusMessage } from "@timecoin/protocol/codec/frames";
-import type { Peer, Store } from "../../ports.ts";
+import type { Peer, Store, Transport } from "../../ports.ts";
 import type { Feature, MessageOf, Work } from "../feature.ts";
 import { hasSendCapacity, type Outbound } from "../peers/outbound.ts";
 import type { Safety } from "../safety/safety.ts";
@@ -12,7 +12,7 @@ import { BlockSync } from "./block-sync.ts";
 import { CatchUp, type CatchUpOptions } from "./catch-up.ts";
 import { HeightClaims, type HeightClaimsOptions } from "./height-claims.ts";
 import type { SyncOptions } from "./plan/planner.ts";
-import { PrunedPeers } from "./pruned-peers.ts";
+import { PrunedPeers, type PrunedPeersOptions } from "./pruned-peers.ts";
 import { SnapshotResponses, type SnapshotResponsesOptions } from "./snapshot-responses.ts";
 
 type SyncType =
@@ -25,11 +25,16 @@ type SyncType =
   | "snapshotChunk";
 
 export type SyncFeatureOptions = Omit<
-  CatchUpOptions & BlockRepairOptions & HeightClaimsOptions & SnapshotResponsesOptions,
-  "sync" | "forks" | "offsetMs"
+  CatchUpOptions &
+    BlockRepairOptions &
+    HeightClaimsOptions &
+    PrunedPeersOptions &
+    SnapshotResponsesOptions,
+  "sync" | "forks" | "offsetMs" | "search"
 > & {
   readonly store: Pick<Store, "encodedBlock">;
   readonly outbound: Pick<Outbound, "blocksTo">;
+  readonly transport: Pick<Transport, "searchPeers">;
   readonly sync: SyncOptions;
   readonly safety: Pick<Safety, "forks" | "clocks" | "reviewHold">;
 };
@@ -37,10 +42,10 @@ export type SyncFeatureOptions = Omit<
 export class Sync implements Feature<SyncType> {
   readonly catchUp: CatchUp;
   readonly claims: HeightClaims;
+  readonly pruned: PrunedPeers;
   readonly #options: SyncFeatureOptions;
   readonly #blocks: BlockSync;
   readonly #repair: BlockRepair;
-  readonly #pruned: PrunedPeers;
   readonly #snapshots: SnapshotResponses;
 
   constructor(options: SyncFeatureOptions) {
@@ -49,8 +54,10 @@ export class Sync implements Feature<SyncType> {
     this.#blocks = new BlockSync(options, options.sync);
     this.catchUp = new CatchUp({ ...options, forks, sync: this.#blocks });
     this.claims = new HeightClaims({ ...options, offsetMs: () => clocks.offsetMs });
-    this.#repair = new BlockRepair(options);
-    this.#pruned = new PrunedPeers(options);
+    const search = (): boolean =>
+      options.transport.searchPeers?.((peerId) => this.#isInUse(peerId)) ?? false;
+    this.#repair = new BlockRepair({ ...options, search });
+    this.pruned = new PrunedPeers({ ...options, search });
     this.#snapshots = new SnapshotResponses(options);
   }
 
@@ -92,8 +99,15 @@ export class Sync implements Feature<SyncType> {
 
   onTick(): void {
     this.#repair.check();
-    this.#pruned.check();
+    this.pruned.check();
     this.catchUp.advance();
+  }
+
+  /** Whether closing the link would lose blocks that are requested or buffered. */
+  #isInUse(peerId: string): boolean {
+    const { requester } = this.#options;
+    const requests = [...requester.open("catchUp"), ...requester.open("repair")];
+    return requests.some((one) => one.peerId === peerId) || this.#blocks.hasBlocksFrom(peerId);
   }
 
   #onStatus(sender: Peer, status: StatusMessage): void {

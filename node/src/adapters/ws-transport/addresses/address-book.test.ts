@@ -209,6 +209,16 @@ describe("advertised addresses", () => {
     expect(shared(0)).toEqual([1, 10, 11, 12, 13, 41]);
   });
 
+  it("include every full node in time, also beside 100 validators", () => {
+    const { book, validators } = openBook();
+    for (let i = 1; i <= 100; i++) validators.add(idOf(i));
+    for (let i = 1; i <= 110; i++) book.selfAdvertised(addressOf(i), "group");
+    const messages = Array.from({ length: 10 }, (_, i) =>
+      addressesToShare(book.entries(), (id) => validators.has(id), 60 * i).slice(0, 64),
+    );
+    expect(new Set(messages.flat()).size).toBe(110);
+  });
+
   it("rotate among validators if not all fit", () => {
     const { book, validators } = openBook();
     for (let i = 1; i <= 3; i++) validators.add(idOf(i));
@@ -249,15 +259,16 @@ describe("the address book on disk", () => {
     const opened = openBook();
     const warnings: object[] = [];
     const none = () => {};
+    const clock = new VirtualClock();
     const saved = new SavedAddresses({
       path,
       book: opened.book,
       places: () => [[idOf(7), "203.0.113.7"]],
       isOutbound: () => true,
-      clock: new VirtualClock(),
+      clock,
       log: { debug: none, info: none, warn: (fields) => warnings.push(fields), error: none },
     });
-    return { ...opened, saved, warnings };
+    return { ...opened, saved, warnings, clock };
   }
   const closed = (saved: SavedAddresses): Promise<void> =>
     new Promise((resolve) => {
@@ -283,6 +294,14 @@ describe("the address book on disk", () => {
     expect(entries.map(({ isTried }) => isTried)).toEqual([false, ...Array<boolean>(7).fill(true)]);
     expect(entries.filter(({ isAnchor }) => isAnchor)).toHaveLength(4);
     expect(entries[1]).toMatchObject({ source: "teller", group: "group-3" });
+  });
+
+  it("is written half a second after the first link", async () => {
+    const path = newPath();
+    const { saved, clock } = openSaved(path);
+    saved.changed();
+    clock.advance(500);
+    await expect.poll(() => openSaved(path).saved.restore(), { timeout: 60_000 }).toHaveLength(1);
   });
 
   it("counts as empty if a byte was lost, with a warning", async () => {

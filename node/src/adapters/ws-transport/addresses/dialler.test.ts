@@ -44,6 +44,10 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false, yiel
     lacksQuorum: () => apart.now,
     isGroupFull: (group) => fullGroups.has(group),
     bannedUntil: (id) => banned.get(id),
+    close: (id) => {
+      linked.delete(id);
+      clock.startTimer(0, () => dialler.unlinked(id));
+    },
     dial: ({ id }) => {
       dials.push({ id, atMs: clock.monotonicMs() });
       const result = succeeds.get(id) ?? succeeds.get("all");
@@ -81,6 +85,25 @@ const waits = (dials: readonly { atMs: number }[]): number[] =>
   dials.slice(1).map(({ atMs }, i) => atMs - (dials[i]?.atMs ?? 0));
 
 describe("dialler", () => {
+  it("searches all known addresses with four extra links, and keeps a link that is in use", () => {
+    const { clock, book, dials, dialler, succeeds, linked, fullGroups } = openDialler();
+    for (let number = 1; number <= 8; number++) book.configure(addressOf(number));
+    for (let number = 9; number <= 20; number++) book.learn(addressOf(number), "source");
+    succeeds.set("all", true).set(idOf(9), false);
+    fullGroups.add("host");
+    dialler.start();
+    clock.advance(1_000);
+    const inUse = (): string | undefined => [...linked][8];
+    const kept = new Set<string | undefined>();
+    for (let step = 0; step < 200 && dialler.search((id) => id === inUse()); step++) {
+      clock.advance(500);
+      kept.add(inUse());
+      expect(linked.size).toBeLessThanOrEqual(12);
+    }
+    expect([dials.length, new Set(dials.map(({ id }) => id)).size, kept.size]).toEqual([20, 20, 1]);
+    expect([...book.entries()].filter(({ failures }) => failures > 0)).toHaveLength(1);
+  });
+
   it.each([
     { lost: 16, lacksQuorum: false, isCalm: true },
     { lost: 16, lacksQuorum: true, isCalm: false },

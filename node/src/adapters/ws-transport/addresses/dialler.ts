@@ -20,6 +20,7 @@
 //   are dialled within seconds, and every listed node in its turn. So links to listed nodes do not
 //   count towards maxOutbound, those that are no validators have dial slots of their own, and on a
 //   node with a peers file no dial holds a slot for more than SLOT_MS.
+// - While no linked peer has the blocks that the node needs, a few more addresses are dialled in turn (search-links.ts).
 //
 // One timer serves the earliest due address.
 
@@ -30,6 +31,7 @@ import type { PeerLimits } from "../limits.ts";
 import type { AddressBook } from "./address-book.ts";
 import { type AddressEntry, isConfigured, isFromFile } from "./address-entry.ts";
 import { DialSlots } from "./dial-slots.ts";
+import { SearchLinks } from "./search-links.ts";
 
 export interface DiallerOptions {
   readonly book: AddressBook;
@@ -68,6 +70,8 @@ export interface DiallerOptions {
   readonly bannedUntil: (peerId: string) => number | undefined;
   /** Starts one attempt; its end is reported by dialled(). */
   readonly dial: (address: PeerAddress) => void;
+  /** Closes a link that search() has opened. */
+  readonly close?: (peerId: string) => void;
 }
 
 /** Minimum interval between early redials of lost peers. */
@@ -89,6 +93,7 @@ export class Dialler {
   readonly #slots: DialSlots;
   /** For the nodes of the peers file that are not known to be validators. */
   readonly #listedSlots: DialSlots;
+  readonly #search = new SearchLinks();
   #dialing = 0;
   /** The dials to nodes of the peers file; a part of #dialing. */
   readonly #listedDials = new Set<string>();
@@ -138,6 +143,7 @@ export class Dialler {
   unlinked(peerId: string): void {
     const { book, clock, limits } = this.#options;
     const entry = book.get(peerId);
+    this.#search.delete(peerId);
     if (entry?.linkedSinceMs !== undefined) {
       const livedMs = clock.monotonicMs() - entry.linkedSinceMs;
       entry.linkedSinceMs = undefined;
@@ -160,6 +166,7 @@ export class Dialler {
     this.#listedDials.delete(peerId);
     this.#slots.release(peerId);
     this.#listedSlots.release(peerId);
+    if (group === undefined) this.#search.delete(peerId);
     const entry = book.get(peerId);
     if (entry !== undefined) {
       entry.isDialing = false;
@@ -171,6 +178,50 @@ export class Dialler {
       }
     }
     this.wake();
+  }
+
+  /** One step of Transport.searchPeers. */
+  search(isInUse: (peerId: string) => boolean): boolean {
+    const { book, clock, limits, outboundLinks } = this.#options;
+    if (!this.#isRunning || limits.targetPeers === 0) return false;
+    const nowMs = clock.monotonicMs();
+    const idle = [...book.entries()].filter(
+      (entry) => entry.linkedSinceMs === undefined && !entry.isDialing && !this.#isNeeded(entry),
+    );
+    const due = this.#search.due(idle, nowMs).filter((entry) => this.#dueAt(entry) <= nowMs);
+    const hasUntried = due.some((entry) => !this.#search.hasTried(entry));
+    const isAtLimit = (): boolean =>
+      this.#search.isFull || outboundLinks() + this.#dialing >= limits.maxOutbound;
+    const left = new Set(due);
+    while (left.size > 0 && !this.#slots.isFull && this.#untrustedDials.take(0, nowMs) === 0) {
+      if (isAtLimit()) this.#endTrial(isInUse, nowMs);
+      const entry = isAtLimit() ? undefined : this.#draw([...left]);
+      if (entry === undefined) break;
+      left.delete(entry);
+      this.#untrustedDials.take(1, nowMs);
+      this.#search.add(entry, nowMs);
+      this.#dial(entry);
+    }
+    const canDial = this.#search.size > 0 || !isAtLimit();
+    return (hasUntried && canDial) || this.#search.awaitsFirstReport(nowMs);
+  }
+
+  /** Whether search() has dialled this peer. Such a link may exceed the limit of its address group. */
+  isSearching(peerId: string): boolean {
+    return this.#search.has(peerId);
+  }
+
+  /** Closes one link of the search, if one has brought nothing. */
+  #endTrial(isInUse: (peerId: string) => boolean, nowMs: number): void {
+    const id = this.#search.pastTrial(nowMs).find(({ address }) => !isInUse(address.id))
+      ?.address.id;
+    if (id === undefined) return;
+    this.#search.delete(id);
+    const entry = this.#options.book.get(id);
+    if (entry === undefined || this.#isNeeded(entry)) return;
+    // The address works, so unlinked() must not count the short link as a failure.
+    entry.linkedSinceMs = undefined;
+    this.#options.close?.(id);
   }
 
   /**
@@ -330,19 +381,21 @@ export class Dialler {
   #mayDial(entry: AddressEntry): boolean {
     if (this.#slotsFor(entry).isFull) return false;
     if (isFromFile(entry)) return true;
-    const { limits, isValidator } = this.#options;
-    const isNeeded = isValidator ? this.#isProtected(entry) : isConfigured(entry);
-    if (!isNeeded) return this.#isBelowTarget();
+    if (!this.#isNeeded(entry)) return this.#isBelowTarget();
     const listed = (this.#listedLinks ?? 0) + this.#listedDials.size;
-    return this.#outbound + this.#dialing - listed < limits.maxOutbound;
+    return this.#outbound + this.#dialing - listed < this.#options.limits.maxOutbound;
+  }
+
+  /** Whether the peer is dialled however many links there are. */
+  #isNeeded(entry: AddressEntry): boolean {
+    return this.#options.isValidator ? this.#isProtected(entry) : isConfigured(entry);
   }
 
   /** Whether a peer that is not needed may be dialled. */
   #isBelowTarget(): boolean {
     const { targetPeers, maxOutbound } = this.#options.limits;
-    return (
-      !this.#slots.isFull && this.#outbound + this.#dialing < Math.min(targetPeers, maxOutbound)
-    );
+    const target = Math.min(targetPeers + this.#search.size, maxOutbound);
+    return !this.#slots.isFull && this.#outbound + this.#dialing < target;
   }
 
   /** Those that this process has been linked to. */

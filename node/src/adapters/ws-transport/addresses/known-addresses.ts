@@ -97,7 +97,7 @@ export class KnownAddresses {
 
   /** The addresses to advertise to the next peer. */
   addressesToShare(): readonly string[] {
-    this.#introduced += MAX_PEER_ADDRESSES;
+    this.#introduced += MAX_PROTECTED;
     const { protectedPeers } = this.#options;
     const isProtected = (peerId: string): boolean => protectedPeers.has(peerId);
     return addressesToShare(this.book.entries(), isProtected, this.#introduced);
@@ -164,12 +164,14 @@ export class AdvertisementRate {
 // and self-advertised addresses are shared.
 
 const MAX_UNTRUSTED_OF_GROUP = 4;
+/** The rest of a message is left for other nodes. Otherwise nobody would learn of an archive in a large set. */
+const MAX_PROTECTED = MAX_PEER_ADDRESSES - MAX_UNTRUSTED_OF_GROUP;
 /** After this many consecutive failures an address is not shared, unless it is linked. */
 const FAILURES_TO_HIDE = 3;
 
 /**
  * @param first the starting offset among protected peers; the caller rotates it, as not all may
- * fit.
+ * fit. The untrusted peers rotate with it.
  */
 export function addressesToShare(
   entries: Iterable<AddressEntry>,
@@ -186,8 +188,15 @@ export function addressesToShare(
     if (isConfigured(entry) || isProtected(id)) sure.push(text);
     else untrusted.push(entry);
   }
-  const start = sure.length === 0 ? 0 : first % sure.length;
-  return [...sure.slice(start), ...sure.slice(0, start), ...fewOfEachGroup(untrusted)];
+  const others = fewOfEachGroup(rotated(untrusted, Math.floor(first / MAX_PROTECTED)));
+  const reserved = others.slice(0, MAX_UNTRUSTED_OF_GROUP);
+  const firsts = rotated(sure, first).toSpliced(MAX_PROTECTED, 0, ...reserved);
+  return [...firsts, ...others.slice(reserved.length)];
+}
+
+function rotated<T>(list: readonly T[], offset: number): readonly T[] {
+  const start = list.length === 0 ? 0 : offset % list.length;
+  return [...list.slice(start), ...list.slice(0, start)];
 }
 
 function fewOfEachGroup(entries: readonly AddressEntry[]): readonly string[] {

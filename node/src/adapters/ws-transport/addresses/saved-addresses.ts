@@ -18,6 +18,8 @@ const MAX_ENTRIES = 2_048;
 const MAX_PROTECTED_ADDRESSES = 1_024;
 const MAX_ANCHORS = 4;
 const WRITE_DELAY_MS = 30_000;
+/** A node learns most addresses from its first links, and needs them if it is killed soon after. */
+const FIRST_WRITE_DELAY_MS = 500;
 
 const text = z.string().max(MAX_PEER_ADDRESS_BYTES);
 const AddressesSchema = z.strictObject({
@@ -63,6 +65,7 @@ export class SavedAddresses {
       schema: AddressesSchema,
       maxBytes: MAX_BYTES,
       delayMs: WRITE_DELAY_MS,
+      firstDelayMs: FIRST_WRITE_DELAY_MS,
       contents: () => this.#contents(),
     });
   }

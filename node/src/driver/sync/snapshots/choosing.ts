@@ -1,7 +1,8 @@
 // Joining by snapshot, step 1: choose the snapshot. The node gives its peers time to respond. Then it takes the highest
 // snapshot below the trusted block. If any validator offers one, only validators' offers count. An offer is not checked
 // until the header of its block is proven. If no peer offers a snapshot, the node follows the chain from block 1. It
-// first waits until a peer has sent that block, because any peer can claim to have it.
+// first waits until a peer has sent that block, because any peer can claim to have it. If no peer has either, the node
+// searches among the other nodes that it knows.
 //
 // A halted chain has no block above the snapshot that its nodes made at their start. So if none is offered below the
 // trusted block, one of that block itself is accepted.
@@ -9,6 +10,7 @@
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { violation } from "../../peers/penalties.ts";
+import { MAX_SEARCH_MS } from "../pruned-peers.ts";
 import type { JoinedPeer } from "./joined-peers.ts";
 import type { JoinTools, Phase } from "./phase.ts";
 import { ProvingBlock } from "./proving.ts";
@@ -24,6 +26,8 @@ const OFFERS_MS = 2_000;
 const ASK_AGAIN_MS = 5_000;
 /** If no peer has a snapshot for this long, those that claim to have all blocks are asked for the first. */
 const NO_SNAPSHOT_MS = 10_000;
+/** A step of the search reads the whole address book, so it does not run after every input. */
+const SEARCH_STEP_MS = 1_000;
 const FIRST_BLOCK: Range = { fromHeight: 1, count: 1 };
 const FIRST_BLOCK_MS = 5_000;
 
@@ -33,6 +37,8 @@ export class ChoosingSnapshot implements Phase {
   #sinceMs: number;
   #askedAtMs: number;
   #hasAskedAgain = false;
+  #searchedAtMs = -Infinity;
+  #isSearching = false;
 
   constructor(tools: JoinTools) {
     this.#tools = tools;
@@ -97,14 +103,24 @@ export class ChoosingSnapshot implements Phase {
 
   /** No peer offers a snapshot. */
   #nobody(waitedMs: number): void {
-    const { clock, peers } = this.#tools;
+    const { clock, peers, maxWaitMs = Infinity } = this.#tools;
     const nowMs = clock.monotonicMs();
-    if (waitedMs >= NO_SNAPSHOT_MS) this.#askForFirst();
-    if (waitedMs >= (this.#tools.maxWaitMs ?? Infinity)) this.#refuseOutdated();
+    if (waitedMs >= NO_SNAPSHOT_MS) {
+      this.#askForFirst();
+      this.#search(nowMs);
+    }
+    if (waitedMs >= Math.max(maxWaitMs, this.#isSearching ? MAX_SEARCH_MS : 0))
+      this.#refuseOutdated();
     if (nowMs - this.#askedAtMs < ASK_AGAIN_MS) return;
     this.#hasAskedAgain = true;
     this.#askedAtMs = nowMs;
     peers.forgetOffers();
+  }
+
+  #search(nowMs: number): void {
+    if (nowMs - this.#searchedAtMs < SEARCH_STEP_MS) return;
+    this.#searchedAtMs = nowMs;
+    this.#isSearching = this.#tools.search();
   }
 
   /** @throws CodedError TRUST_OLD if every peer is past the trusted block, offers nothing, and lacks block 1. */
@@ -115,7 +131,11 @@ export class ChoosingSnapshot implements Phase {
       claim !== undefined &&
       claim.baseHeight > 1 &&
       claim.height > trust.height;
-    if (!peers.all().every(isUseless)) return;
+    // Two new nodes must not wait for each other.
+    const hasValidator = peers.all().some(({ peer }) => peers.isValidator(peer));
+    const isNew = ({ peer, claim }: JoinedPeer): boolean =>
+      hasValidator && !peers.isValidator(peer) && (claim?.height ?? 0) < trust.height;
+    if (!peers.all().every((one) => isUseless(one) || isNew(one))) return;
     throw new CodedError(
       "TRUST_OLD",
       `no peer keeps block 1, or offers a snapshot up to the trusted block ${trust.height}`,

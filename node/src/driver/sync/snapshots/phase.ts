@@ -39,6 +39,8 @@ export interface JoinTools {
   readonly sink: SnapshotSink;
   readonly peers: JoinedPeers;
   readonly penalize: Penalize;
+  /** One step of the search for other peers. False once every address has been tried. */
+  readonly search: () => boolean;
   /** Writes that are under way. */
   readonly writes: () => number;
   readonly write: (write: (done: (error?: Error) => void) => void) => void;

@@ -75,6 +75,8 @@ export class StateSync {
       ...options,
       peers: this.#peers,
       penalize: this.#penalize,
+      search: () =>
+        options.transport.searchPeers?.((peerId) => this.#isSendingBlocks(peerId)) ?? false,
       writes: () => this.#writes,
       write: (write) => this.#write(write),
       enter: (phase) => {
@@ -142,6 +144,9 @@ export class StateSync {
       case "status":
         from.claim = message.status;
         return;
+      case "peers":
+        this.#options.transport.learn(message.addresses, peer.id);
+        return;
       case "snapshot": {
         const asked = this.#matchingRequest(from, "snapshot", message.requestId);
         if (asked?.kind === "snapshot") this.#offered(from, asked.maxHeight, message.manifest);
@@ -161,6 +166,10 @@ export class StateSync {
         // Including pings: the driver will respond to them once it runs.
         return;
     }
+  }
+
+  #isSendingBlocks(peerId: string): boolean {
+    return this.#peers.get(peerId)?.open?.request.kind === "blocks";
   }
 
   #offered(from: JoinedPeer, maxHeight: Height, manifest: SnapshotManifest | undefined): void {
