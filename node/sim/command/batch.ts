@@ -24,6 +24,10 @@ export interface BatchResult {
   /** Virtual time of all runs, and heights decided in it. */
   readonly virtualMs: number;
   readonly heights: number;
+  /** Heights outside outages: their number, the longest time, and the highest ratio of time to bound. */
+  readonly timedHeights: number;
+  readonly longestHeightMs: number;
+  readonly boundShare: number;
   /** The first MAX_FAILURES of them. */
   readonly failures: readonly Failure[];
 }
@@ -37,6 +41,9 @@ export const NO_RUNS: BatchResult = {
   coverage: NO_COUNTS,
   virtualMs: 0,
   heights: 0,
+  timedHeights: 0,
+  longestHeightMs: 0,
+  boundShare: 0,
   failures: [],
 };
 
@@ -50,10 +57,15 @@ export function runBatch({ first, runs }: Batch): BatchResult {
 }
 
 function resultOf(request: RunRequest, report: RunReport): BatchResult {
-  const { outcome, coverage, virtualMs, heights } = report;
+  const { outcome, coverage, virtualMs, heights, heightTimes } = report;
   const outcomes = { ...NO_RUNS.outcomes, [outcome]: 1 };
   const failures = isFailure(report, request.faulty) ? [{ request, report }] : [];
-  return { runs: 1, outcomes, coverage, virtualMs, heights, failures };
+  const times = {
+    timedHeights: heightTimes.length,
+    longestHeightMs: heightTimes.reduce((most, { tookMs }) => Math.max(most, tookMs), 0),
+    boundShare: heightTimes.reduce((most, one) => Math.max(most, one.tookMs / one.boundMs), 0),
+  };
+  return { runs: 1, outcomes, coverage, virtualMs, heights, ...times, failures };
 }
 
 /** The sum of two results, with the failures sorted by seed and size. */
@@ -75,6 +87,9 @@ export function addResults(a: BatchResult, b: BatchResult): BatchResult {
     coverage: addCounts(a.coverage, b.coverage),
     virtualMs: a.virtualMs + b.virtualMs,
     heights: a.heights + b.heights,
+    timedHeights: a.timedHeights + b.timedHeights,
+    longestHeightMs: Math.max(a.longestHeightMs, b.longestHeightMs),
+    boundShare: Math.max(a.boundShare, b.boundShare),
     failures: failures.slice(0, MAX_FAILURES),
   };
 }

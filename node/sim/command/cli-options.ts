@@ -51,6 +51,7 @@ const OPTIONS = {
   members: flag,
   rules: flag,
   fair: flag,
+  pauses: flag,
   signers: flag,
   idle: flag,
   whole: flag,
@@ -65,7 +66,7 @@ export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
 
 export const USAGE = `npm run sim -- [--seed N|commit|today] [--nodes 4,7|mixed] [--heights H] [--mode fast|whole|timed]
   [--runs N | --seconds S | --minutes M] [--jobs N|all] [--idle] [--json] [--trace] [--covers]
-  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair]
+  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair|--pauses]
   [--signers] [--plant "bug"]
   Tables of timed runs have options of their own: npm run sim -- --table scaling --help
   What each option does: node/sim/README.md`;
@@ -97,16 +98,7 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
   if (rules && (twins || members || faulty !== "f")) {
     throw new RangeError("--rules is a fixed set with f faulty: no f+1, no --twins, no --members");
   }
-  if (
-    fair &&
-    args.some((arg) =>
-      /^--(twins|members|rules|mode|whole|faulty|plan|only-faults|without)\b/.test(arg),
-    )
-  ) {
-    throw new RangeError(
-      "--fair draws its own links and culprits: it takes only --nodes and --heights",
-    );
-  }
+  checkSceneOptions(args);
   const only = values["only-faults"];
   return {
     seed: seedOf(values.seed, nowMs),
@@ -127,9 +119,21 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
     members,
     rules,
     fair,
+    pauses: values.pauses,
     signers,
     idle,
   };
+}
+
+/** Runs with `--fair` or `--pauses` draw a scene instead of a fault plan. */
+function checkSceneOptions(args: readonly string[]): void {
+  const has = (pattern: RegExp): boolean => args.some((arg) => pattern.test(arg));
+  const hasPlan = has(/^--(twins|members|rules|mode|whole|faulty|plan|only-faults|without)\b/);
+  const takes = "it takes only --nodes and --heights";
+  if (args.includes("--fair") && hasPlan)
+    throw new RangeError(`--fair draws its own links and culprits: ${takes}`);
+  if (args.includes("--pauses") && (hasPlan || has(/^--(fair|signers)\b/)))
+    throw new RangeError(`--pauses draws its own links and faults: ${takes}`);
 }
 
 const sizesOf = (given: string): readonly number[] =>

@@ -66,12 +66,15 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
   }
   for (const name of missing) out.error(`not met in these runs: ${name}`);
   const summary = { runs, unsafe, stuck, unfair, forked, halted, runsPerSecond };
-  const about = { seed: options.seed, lastSeed, virtualMs, heights, coverage };
+  const { timedHeights, longestHeightMs, boundShare } = result;
+  const times = { timedHeights, longestHeightMs, boundShare: Number(boundShare.toFixed(3)) };
+  const about = { seed: options.seed, lastSeed, virtualMs, heights, ...times, coverage };
   out.log(JSON.stringify({ ...summary, ...about }));
   return isFine ? 0 : 1;
 }
 
-function sceneOf({ rules, fair, heights }: CliOptions): string {
+function sceneOf({ rules, fair, pauses, heights }: CliOptions): string {
+  if (pauses === true) return "with validators down, frozen or late";
   if (fair === true) return "on uneven links";
   return rules === true ? "across activations" : `to height ${heights}`;
 }
@@ -117,10 +120,10 @@ function* batchesOf(
 }
 
 const requestOf = (options: CliOptions, nodes: number): RunRequest => {
-  const { seed, heights, mode, twins, members, rules, fair } = options;
+  const { seed, heights, mode, twins, members, rules, fair, pauses } = options;
   const { signers, faulty, only, without, change } = options;
   const faults = { signers, faulty, only, without, change };
-  return { seed, nodes, heights, mode, twins, members, rules, fair, ...faults };
+  return { seed, nodes, heights, mode, twins, members, rules, fair, pauses, ...faults };
 };
 
 function explain({ request, report }: Failure, shrinks: boolean, out: Console): void {

@@ -1,6 +1,7 @@
 // The result of a run.
 
 import type { Counts } from "../checks/coverage.ts";
+import type { HeightTime } from "../checks/height-times.ts";
 
 export interface RunReport {
   readonly seed: number;
@@ -11,6 +12,8 @@ export interface RunReport {
   readonly virtualMs: number;
   /** Heights that the furthest honest node decided. */
   readonly heights: number;
+  /** The heights outside outages, each with its time and its bound. */
+  readonly heightTimes: readonly HeightTime[];
   readonly byzantine: string;
   /** Highest round that an honest validator signed in. */
   readonly maxRound: number;

@@ -4,6 +4,7 @@ import { NO_COUNTS } from "../checks/coverage.ts";
 import type { FaultName, PlanChange } from "../faults/plan.ts";
 import { simulateFair } from "../modes/fair.ts";
 import { simulateMembers } from "../modes/members.ts";
+import { simulatePauses } from "../modes/pauses.ts";
 import { simulateRules } from "../modes/rules.ts";
 import { simulate } from "../modes/simulation.ts";
 import { simulateTwins } from "../modes/twins.ts";
@@ -32,6 +33,8 @@ export interface RunRequest {
   readonly rules?: boolean | undefined;
   /** Checks pay, membership and pace (modes/fair.ts). Of the other fields, it uses only `nodes` and `heights`. */
   readonly fair?: boolean | undefined;
+  /** Measures pauses (modes/pauses.ts). Of the other fields, it uses only `nodes` and `heights`. */
+  readonly pauses?: boolean | undefined;
   /** Adds faulty signers, also to runs with `members`, `rules` or `fair`. */
   readonly signers?: boolean | undefined;
   readonly faulty: "f" | "f+1";
@@ -54,12 +57,13 @@ export function runRequest(request: RunRequest, trace?: (line: string) => void):
     if (twins) return simulateTwins({ seed, trace });
     if (members) return simulateMembers({ seed, signers, trace });
     if (request.fair === true) return simulateFair({ ...request, trace });
+    if (request.pauses === true) return simulatePauses({ ...request, trace });
     return (request.rules === true ? simulateRules : simulate)({ ...request, trace });
   } catch (cause) {
     const reason = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
     const nothing = { events: 0, virtualMs: 0, heights: 0, byzantine: "unknown", maxRound: 0 };
     const none = { transactions: 0, convicted: 0, deaths: 0, coverage: NO_COUNTS };
-    return { seed, outcome: "unsafe", reason, ...nothing, ...none };
+    return { seed, outcome: "unsafe", reason, heightTimes: [], ...nothing, ...none };
   }
 }
 
@@ -71,6 +75,7 @@ export function replayLine({ seed, nodes, heights, ...rest }: RunRequest): strin
   const parts = [`npm run sim -- --seed ${seed} ${size}`];
   if (rest.rules === true) parts.push("--rules");
   if (rest.fair === true) parts.push("--fair");
+  if (rest.pauses === true) parts.push("--pauses");
   if (rest.signers === true) parts.push("--signers");
   if (mode !== DEFAULT_MODE) parts.push(`--mode ${mode}`);
   if (faulty !== "f") parts.push(`--faulty ${faulty}`);

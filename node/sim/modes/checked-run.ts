@@ -10,6 +10,7 @@ import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { Checks } from "../checks/checks.ts";
 import type { ChecksOptions } from "../checks/decisions.ts";
 import { isUnfair } from "../checks/fairness.ts";
+import { HeightTimes, type NetworkFacts } from "../checks/height-times.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { traced } from "../command/trace.ts";
 import type { SignerPlan } from "../faults/plan.ts";
@@ -55,6 +56,7 @@ export abstract class CheckedRun implements MachineEvents {
   protected readonly machines: Machine[] = [];
   protected readonly honest: Machine[] = [];
   protected readonly counts = { events: 0, transactions: 0, deaths: 0 };
+  protected heightTimes: HeightTimes | undefined;
   readonly #options: CheckedRunOptions;
   readonly #events: MachineEvents;
   /** The checks, if all of them are wanted. */
@@ -83,10 +85,22 @@ export abstract class CheckedRun implements MachineEvents {
   /** Called before each event. Returns how the run has ended, or undefined if it continues. */
   protected abstract end(isDrained: boolean): End | undefined;
 
+  /** Makes the run stuck if a height takes longer than the formula allows. */
+  protected timeHeights(facts: NetworkFacts): void {
+    const { chain, culprits, history } = this.#options;
+    const head = history?.at(-1)?.head ?? chain.state.head;
+    const { decisions } = this.checks;
+    const nowMs = () => this.time.monotonicMs();
+    this.heightTimes = new HeightTimes({ ...facts, chain, head, culprits, decisions, nowMs });
+  }
+
   /** Runs the clock until a check fails, the run ends or no event is left. */
   protected play(): End {
     const { violations } = this.checks;
     for (let isDrained = false; violations.length === 0; this.counts.events++) {
+      const overdue = this.heightTimes?.failure;
+      if (overdue !== undefined)
+        return { outcome: "stuck", reason: `${overdue}, at ${this.heightsText}` };
       const end = this.end(isDrained);
       if (end !== undefined) return end;
       if (isDrained) return { outcome: "stuck", reason: "the event queue drained" };
@@ -137,6 +151,7 @@ export abstract class CheckedRun implements MachineEvents {
     if (machine.isUp) return;
     this.#all?.resumes(machine);
     machine.start(dieAt);
+    this.heightTimes?.restarts(machine);
   }
 
   /** Each machine's height, for the report of a stuck run. */
@@ -150,7 +165,8 @@ export abstract class CheckedRun implements MachineEvents {
     const virtualMs = Math.round(this.time.monotonicMs());
     const heights = Math.max(0, ...this.honest.map(({ height }) => height - history.length));
     const met = { ...this.counts, maxRound, convicted, coverage };
-    return { seed, ...end, virtualMs, heights, byzantine, ...met };
+    const heightTimes = this.heightTimes?.times ?? [];
+    return { seed, ...end, virtualMs, heights, heightTimes, byzantine, ...met };
   }
 
   signed(machine: Machine, request: SignRequest, stage?: SignStage): void {
@@ -163,6 +179,7 @@ export abstract class CheckedRun implements MachineEvents {
 
   committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
     this.#all?.commits(machine, certified, head);
+    this.heightTimes?.commits(machine, head);
     if (this.#options.judges !== "blocks" || !this.checks.isHonest(machine)) return;
     const subject = `validator ${machine.options.index} at height ${head.height}`;
     this.checks.decisions.decides(subject, certified, head);
@@ -182,6 +199,9 @@ export abstract class CheckedRun implements MachineEvents {
 
   logged(machine: Machine, message: string, fields: object): void {
     this.#all?.logs(machine, message, fields);
+    if (message !== "newRound") return;
+    const { height, round } = fields as { readonly height: number; readonly round: number };
+    this.heightTimes?.enters(machine, height, round);
   }
 
   forked(machine: Machine, found: ForkFound): void {
@@ -189,6 +209,7 @@ export abstract class CheckedRun implements MachineEvents {
   }
 
   stopped(machine: Machine, error: unknown): void {
+    this.heightTimes?.restarts(machine);
     if (error !== undefined) this.checks.fails(machine, error, false);
   }
 
