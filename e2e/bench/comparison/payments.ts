@@ -1,6 +1,7 @@
 // The trials with payments: the most that a network sustains, how ours behaves when it is offered ten times as much,
 // and how long a payment takes at half of it.
 
+import { FAST_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { atLeast, atMost, below, exactly } from "../figure.ts";
 import { BLOCK_MS, rampSecondsOf } from "./capacities.ts";
 import { chainsFor } from "./chain.ts";
@@ -12,9 +13,8 @@ import { withChain } from "./with-chain.ts";
 const SIZES = [4, 16, 50];
 /** The flood, as a multiple of the capacity. */
 const OVERLOAD = 10;
-/** Our least time between two heights with payments, up to `MAX_FAST_VALIDATORS`; above them it is a second. */
+/** Our least time between two heights with payments, up to `FAST_VALIDATORS`; above them it is a second. */
 const SHORT_PAUSE_MS = 50;
-const MAX_FAST_VALIDATORS = 31;
 
 async function measureThroughput(run: TrialRun): Promise<Values> {
   const { txPerSec, window, checksPerTx } = await run.capacities.of(run);
@@ -64,7 +64,7 @@ async function measureFinality(run: TrialRun): Promise<Values> {
   const { contender, validators } = run;
   const txPerSec = run.txPerSec ?? Math.round((await run.capacities.ours(run)) / 2);
   const paced = await atEvenRate(run, txPerSec, BLOCK_MS);
-  const hasChoice = contender.name === "cometbft" && validators <= MAX_FAST_VALIDATORS;
+  const hasChoice = contender.name === "cometbft" && validators <= FAST_VALIDATORS;
   const short = hasChoice ? await atEvenRate(run, txPerSec, SHORT_PAUSE_MS) : paced;
   const { finalityMs, intervalMs, peakMB } =
     short.finalityMs.p50 < paced.finalityMs.p50 ? short : paced;

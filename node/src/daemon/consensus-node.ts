@@ -10,6 +10,7 @@ import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { ChainState } from "../driver/chain/chain-state.ts";
 import { Driver } from "../driver/driver.ts";
 import type { DriverOptions } from "../driver/driver-options.ts";
+import { coreSharingOf } from "../driver/peers/all-to-all.ts";
 import { SignHold } from "../driver/safety/sign-hold.ts";
 import { waitingTransactions } from "../driver/transactions/waiting-transactions.ts";
 import { EvidencePool } from "../mempool/evidence-pool.ts";
@@ -106,6 +107,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     adaptive: config.consensus.adaptive,
     compactFromBytes: config.consensus.compactFromBytes,
     voteRelay: config.consensus.voteRelay,
+    ...coreSharingOf(genesis.profile, config.consensus),
     assumeRuleSupport: config.consensus.assumeRuleSupport,
     pacing: { minBlockMs, emptyBlockIntervalMs },
     sync: { ...config.sync, graceMs: SYNC_GRACE_MS },

@@ -21,12 +21,13 @@ import type {
 } from "../ports.ts";
 import type { ChainState } from "./chain/chain-state.ts";
 import type { VoteRelayMode } from "./gossip/collectors.ts";
+import type { CoreSharing } from "./peers/all-to-all.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import type { SyncOptions } from "./sync/plan/planner.ts";
 import type { PacingParams } from "./timing/pacing.ts";
 import type { DriverPool } from "./transactions/waiting-transactions.ts";
 
-export interface DriverOptions {
+export interface DriverOptions extends CoreSharing {
   readonly clock: Clock;
   readonly wal: Wal;
   readonly store: Store;

@@ -113,7 +113,7 @@ function buildShared(options: DriverOptions, driver: DriverCallbacks) {
     remote:
       signer && remoteKeys && new RemoteSigning({ ...options, signer, remoteKeys, clock }, driver),
     support: new RuleSupport({ ...options, peers, outbound }),
-    reach: new Reachability({ clock, chain, peers, outbound, signer }),
+    reach: new Reachability({ ...options, clock, peers, outbound }),
     requester: new BlockRequester({ clock, outbound }),
     penalize: penalties({ transport, metrics, warnings, voters }),
     precisionMs: consensus.precisionMs,

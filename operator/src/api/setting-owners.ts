@@ -73,6 +73,7 @@ export const SETTING_OWNERS: Readonly<Record<string, Refusal>> = {
   "consensus.timeoutGrowth": FREE,
   "consensus.maxTimeoutMs": FREE,
   "consensus.voteRelay": FREE,
+  "consensus.validatorsPerCore": FREE,
   "consensus.compactFromBytes": FREE,
   "consensus.doubleSignCheckHeight": LOST_STATE,
   "consensus.assumeRuleSupport": FREE,

@@ -21,6 +21,7 @@ import type { Genesis, GenesisAllocation, GenesisProfile } from "./genesis/types
 import { DEFAULT_EVIDENCE_AGE_MS } from "./ledger/params.ts";
 import type { HashHex } from "./types/chain.ts";
 import { fail, ok, type Result } from "./types/errors.ts";
+import { FAST_VALIDATORS } from "./types/limits.ts";
 import { NEWEST_RULES } from "./types/rules.ts";
 import { STORED_FORMATS, whyOtherVersion } from "./types/stored-formats.ts";
 import { bondOfTier } from "./types/tiers.ts";
@@ -38,11 +39,10 @@ export type {
 } from "./genesis/types.ts";
 
 export { validatorSetOf } from "./genesis/validator-set.ts";
+export { FAST_VALIDATORS } from "./types/limits.ts";
 
 /** 256 validators and 4,096 allocations fit four times over. */
 const MAX_GENESIS_CHARACTERS = 4 * 1024 * 1024;
-/** Larger sets default to one block per second. */
-export const FAST_VALIDATORS = 31;
 
 /**
  * The non-default parameters of a new genesis, which begins with the newest rules. A node waits up to 5 s for a proposal, so one that takes that long must

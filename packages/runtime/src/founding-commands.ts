@@ -16,7 +16,7 @@ import {
 import { type PartyEntry, parsePartyEntry } from "@timecoin/protocol/consortium/party-entry";
 import { termsOf, warningsOf } from "@timecoin/protocol/consortium/terms";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import { MAX_GENESIS_DURATION_MS } from "@timecoin/protocol/types/limits";
+import { FAST_VALIDATORS, MAX_GENESIS_DURATION_MS } from "@timecoin/protocol/types/limits";
 import { type Command, Option } from "commander";
 import { millisecondsOption } from "./duration-option.ts";
 import { readText, writeNewFile } from "./local-files.ts";
@@ -52,7 +52,7 @@ export const addAssemble = (parent: Command): Command =>
     )
     .option(
       "--block-interval <duration>",
-      "minimum time between blocks; defaults to 50ms for up to 31 validators, and 1s for more",
+      `minimum time between blocks; defaults to 50ms for up to ${FAST_VALIDATORS} validators, and 1s for more`,
       millisecondsOption(1, MAX_GENESIS_DURATION_MS),
     )
     .option(

@@ -20,12 +20,10 @@ import type { SlowLeaders } from "../timing/slow-leaders.ts";
 
 export type VoteRelayMode = "mesh" | "leader" | "auto";
 
-/** `auto` relays in sets larger than this, whatever the links. */
-export const MESH_VALIDATORS = 31;
 /** On links with a shorter round trip, the relay's two further delays cost less than the mesh's frames. */
 export const FAST_ROUND_TRIP_MS = 20;
 const SUBSTITUTES = 2;
-/** An older peer collects only in round 0 as its leader, and under `auto` only above MESH_VALIDATORS. */
+/** An older peer collects only in round 0 as its leader, and under `auto` only in a large set. */
 const COLLECTOR_VERSION = 4;
 
 export interface CollectorsOptions {
@@ -58,7 +56,7 @@ export class Collectors {
     const { voteRelay: mode } = this.#options;
     const { length } = context.validators;
     this.#nilRound = undefined;
-    this.#isAlwaysOn = mode === "leader" || (mode === "auto" && length > MESH_VALIDATORS);
+    this.#isAlwaysOn = mode === "leader" || (mode === "auto" && isLargeSet({ length }));
     this.#isOn =
       this.#isAlwaysOn ||
       (mode === "auto" && length >= RELAY_VALIDATORS && this.#hasFastQuorum(context));

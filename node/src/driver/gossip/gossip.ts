@@ -235,7 +235,8 @@ export class Gossip implements Feature<GossipType> {
     const last = this.#lastRebroadcast;
     const now = { height: chain.head.height, atMs: clock.monotonicMs() };
     const isSoon =
-      now.height === last.height && now.atMs - last.atMs < allToAllMs(chain.validators);
+      now.height === last.height &&
+      now.atMs - last.atMs < allToAllMs(chain.validators, this.#options);
     if (isSoon || reach.isLinking || this.#isCatchingUp()) return false;
     this.#lastRebroadcast = now;
     return true;

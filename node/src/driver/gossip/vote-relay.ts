@@ -23,22 +23,17 @@ import { isCommit } from "../../consensus/conflict.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { isNil } from "../../consensus/tally.ts";
 import type { Clock, Metrics, Timer } from "../../ports.ts";
-import { allToAllMs } from "../peers/all-to-all.ts";
+import { allToAllMs, type CoreSharing, isLargeSet } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import { isAfter, isSame, type Position } from "../timing/position.ts";
-import {
-  Collectors,
-  type CollectorsOptions,
-  FAST_ROUND_TRIP_MS,
-  MESH_VALIDATORS,
-} from "./collectors.ts";
+import { Collectors, type CollectorsOptions, FAST_ROUND_TRIP_MS } from "./collectors.ts";
 
 /** Time for a validator to decide from the votes, write the block and report its height. */
 const OWN_DECISION_MS = 200;
 
-export interface VoteRelayOptions extends CollectorsOptions {
+export interface VoteRelayOptions extends CollectorsOptions, CoreSharing {
   readonly clock: Clock;
   readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to" | "toValidators">;
@@ -278,7 +273,7 @@ export class VoteRelay {
     if (isRelayed && this.#learnedHeight === height && !this.#collectors.hasSelf(round)) return;
     // Over a one-way link a peer cannot request the previous height, so its certificate must not be skipped.
     this.#sendWaiting();
-    const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators));
+    const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators, this.#options));
     const timer = clock.startTimer(waitMs, () => this.#sendWaiting());
     this.#waiting = { certificate, timer };
     const isDue = isRelayed || this.#collectors.servesAsLeader(round);
@@ -321,7 +316,7 @@ export class VoteRelay {
   #mayWait(): boolean {
     const { core, peers } = this.#options;
     const { length } = core.context.validators;
-    if (length > MESH_VALIDATORS) return peers.validators().length + 1 >= quorumPower(length);
+    if (isLargeSet({ length })) return peers.validators().length + 1 >= quorumPower(length);
     return this.#isWholeMesh() && !this.#mayLeaveBehind();
   }
 

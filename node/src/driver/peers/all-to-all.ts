@@ -1,26 +1,45 @@
-// Large sets need longer waits than small ones (docs/design/consensus.md#large-sets). When each of n validators sends a
-// few frames to each other one, the work grows with n², and validators that share a machine need seconds for it. A node
-// that reacts sooner with still more frames keeps the network overloaded permanently.
+// The time that a validator set needs to exchange frames (docs/design/consensus.md#large-sets). When each of n validators
+// sends a few frames to each other one, the work of a node grows with n. Validators that share a core also wait for each
+// other's work. A node that reacts sooner with still more frames keeps the network overloaded permanently.
 
-/** With more links to validators than this, periodic messages are sent less often. */
-export const MANY_LINKS = 30;
+import type { GenesisProfile } from "@timecoin/protocol/genesis";
+import { FAST_VALIDATORS } from "@timecoin/protocol/types/limits";
+
 /** From this size on, `voteRelay: auto` relays if links are fast. */
 export const RELAY_VALIDATORS = 10;
-const MS_PER_LINK = 1;
-/** That of 100 validators. Larger sets do not fit on one machine. */
+/** The CPU time that a node is granted for the frames of one link. */
+const MS_PER_LINK = 2;
+/** The smallest machine on which a whole test network must run without a setting. */
+const TEST_MACHINE_CORES = 2;
+/** The exchange of 100 validators on two cores. */
 const MAX_MS = 10_000;
 const MAX_LARGE_BLOCK_MS = 12_000;
 
-export const isLargeSet = ({ length }: { readonly length: number }): boolean =>
-  length - 1 > MANY_LINKS;
+interface Sized {
+  readonly length: number;
+}
 
-/** The time that is granted to one such exchange: 16 ms for 4 validators, 256 ms for 16, 2.5 s for 50. */
-export const allToAllMs = ({ length }: { readonly length: number }): number =>
-  Math.min(MAX_MS, MS_PER_LINK * length ** 2);
+export interface CoreSharing {
+  /** How many validators share one CPU core. Undefined if the whole set shares TEST_MACHINE_CORES. */
+  readonly validatorsPerCore?: number | undefined;
+}
+
+/** Applies the default of `consensus.validatorsPerCore`: only Mainnet validators have cores of their own. */
+export const coreSharingOf = (profile: GenesisProfile, configured: CoreSharing): CoreSharing => ({
+  validatorsPerCore: configured.validatorsPerCore ?? (profile === "Mainnet" ? 1 : undefined),
+});
+
+export const isLargeSet = ({ length }: Sized): boolean => length > FAST_VALIDATORS;
+
+/** The time that is granted to one exchange. For 50 validators it is 100 ms with a core each, and 2.5 s on two cores. */
+export function allToAllMs({ length }: Sized, sharing: CoreSharing): number {
+  const { validatorsPerCore = length / TEST_MACHINE_CORES } = sharing;
+  return Math.min(MAX_MS, MS_PER_LINK * length * validatorsPerCore);
+}
 
 /** After this long without a frame a link counts as silent, and no further link is expected. */
-export const quietMs = (set: { readonly length: number }): number => 4 * allToAllMs(set);
+export const quietMs = (set: Sized, sharing: CoreSharing): number => 4 * allToAllMs(set, sharing);
 
 /** The extra time that a large block may need. Its cap is lower, because any leader can claim it. */
-export const largeBlockMs = (set: { readonly length: number }): number =>
-  Math.min(MAX_LARGE_BLOCK_MS, quietMs(set));
+export const largeBlockMs = (set: Sized, sharing: CoreSharing): number =>
+  Math.min(MAX_LARGE_BLOCK_MS, quietMs(set, sharing));

@@ -16,7 +16,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer, Store, Transport } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { isLargeSet, MANY_LINKS, RELAY_VALIDATORS } from "./all-to-all.ts";
+import { isLargeSet, RELAY_VALIDATORS } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -26,7 +26,7 @@ const TICKS_PER_BEAT = 10;
 const VALIDATORS_PER_BEAT = 5;
 /** In the largest sets a beat goes to more, so that each gets one a minute. */
 const MAX_TURNS = 12;
-/** With more than MANY_LINKS links to validators, what all of them should get goes to a third at a time. */
+/** If the connected validators are a large set, what all of them should get goes to a third at a time. */
 const LARGE_SET_TURNS = 3;
 /** A link this young gets addresses whenever more are known, so that a new network connects quickly. */
 const NEW_LINK_MS = 30_000;
@@ -40,7 +40,8 @@ const IMPLIED_HEIGHT_VERSION = 4;
 /** In how many beats all validator links get one: on a healthy chain, and otherwise. */
 const slowTurns = (links: number): number =>
   Math.min(MAX_TURNS, Math.ceil(links / VALIDATORS_PER_BEAT));
-const fastTurns = (links: number): number => (links > MANY_LINKS ? LARGE_SET_TURNS : 1);
+const fastTurns = (links: number): number =>
+  isLargeSet({ length: links + 1 }) ? LARGE_SET_TURNS : 1;
 
 /** The longest time between two pings to a validator, for a node with this many links to validators. */
 export const pingIntervalMs = (links: number): number => BEAT_MS * slowTurns(links);

@@ -14,7 +14,7 @@ import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate"
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, DurableSigner, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, isLargeSet, quietMs } from "./all-to-all.ts";
+import { allToAllMs, type CoreSharing, isLargeSet, quietMs } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -29,7 +29,7 @@ const FORWARDERS = 4;
 const MAX_EFFORT = 12;
 const NOBODY: ReadonlySet<HashHex> = new Set();
 
-export interface ReachabilityOptions {
+export interface ReachabilityOptions extends CoreSharing {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly peers: PeerBook;
@@ -134,11 +134,13 @@ export class Reachability {
   check(): void {
     const sinceMs = this.#options.clock.monotonicMs() - this.#reportedAtMs;
     const { validators } = this.#options.chain;
-    if (this.#reported === "" || sinceMs < allToAllMs(validators)) return;
+    if (this.#reported === "" || sinceMs < allToAllMs(validators, this.#options)) return;
     const unheard = this.#unheard();
     // While validators return one by one, a report for each would cost more than the copies that it saves.
     const mayWait =
-      isLargeSet(validators) && sinceMs < 2 * quietMs(validators) && unheard.length > 0;
+      isLargeSet(validators) &&
+      sinceMs < 2 * quietMs(validators, this.#options) &&
+      unheard.length > 0;
     if (mayWait && unheard.every((key) => this.#reported.includes(toHex(key)))) return;
     if (keyOf(unheard) !== this.#reported) this.#report(unheard);
   }
@@ -212,7 +214,7 @@ export class Reachability {
   }
 
   #findSilent(nowMs: number): void {
-    const silentMs = Math.max(SILENT_MS, quietMs(this.#options.chain.validators));
+    const silentMs = Math.max(SILENT_MS, quietMs(this.#options.chain.validators, this.#options));
     for (const { peer } of this.#options.peers.validators()) {
       const heardAtMs = this.#heardAtMs.get(peer.id) ?? nowMs;
       const isSilent = heardAtMs < this.#stoppedAtMs && nowMs - heardAtMs >= silentMs;
@@ -280,9 +282,13 @@ class Linking {
     if (isOver || links <= this.#mostLinks) return;
     this.#mostLinks = links;
     const nowMs = clock.monotonicMs();
-    this.#untilMs = links + 1 >= validators.length ? nowMs : nowMs + quietMs(validators);
+    this.#untilMs =
+      links + 1 >= validators.length ? nowMs : nowMs + quietMs(validators, this.#options);
     const periods = head.height === 0 && validators.length > SLOW_START_VALIDATORS ? 6 : 2;
     if (links + 1 >= quorumPower(validators.length))
-      this.#deadlineMs = Math.min(this.#deadlineMs, nowMs + periods * quietMs(validators));
+      this.#deadlineMs = Math.min(
+        this.#deadlineMs,
+        nowMs + periods * quietMs(validators, this.#options),
+      );
   }
 }

@@ -15,7 +15,7 @@ import type { CompleteHeightReport, HeightReport } from "@timecoin/protocol/type
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Log, NodeSigner, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, quietMs } from "../peers/all-to-all.ts";
+import { allToAllMs, type CoreSharing, quietMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
@@ -36,7 +36,7 @@ const MAX_AHEAD_MS = 60_000;
 const FRAMES_PER_SECOND = 3;
 const NO_CHALLENGE = 0n;
 
-export interface HeightReportsOptions {
+export interface HeightReportsOptions extends CoreSharing {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly log: Log;
   readonly chain: Pick<ChainState, "head" | "validators" | "selfIndex" | "verifyContext">;
@@ -118,11 +118,14 @@ export class HeightReports {
     if (chain.selfIndex === undefined) return;
     if (hold.awaitedPower === 0) this.#responseHeights.clear();
     const nowMs = clock.monotonicMs();
-    const periodMs = Math.max(PERIOD_MS, quietMs(chain.validators));
+    const periodMs = Math.max(PERIOD_MS, quietMs(chain.validators, this.#options));
     const isAsking = this.#mustAsk(nowMs, periodMs);
     const isDue = nowMs - this.#signedAtMs >= periodMs;
     if (isDue && (isAsking || this.#isAsked || this.#isChallengeOpen)) this.#sign(isAsking);
-    if (this.#unsent.size > 0 && nowMs - this.#sentAtMs >= allToAllMs(chain.validators))
+    if (
+      this.#unsent.size > 0 &&
+      nowMs - this.#sentAtMs >= allToAllMs(chain.validators, this.#options)
+    )
       this.#send();
   }
 

@@ -21,7 +21,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ConsensusTimers, FiredTimeout } from "../core/timers.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { allToAllMs, largeBlockMs } from "../peers/all-to-all.ts";
+import { allToAllMs, type CoreSharing, largeBlockMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { isLarge, isLargeSize, PROPOSING_VERSION } from "./large-blocks.ts";
@@ -41,7 +41,7 @@ const MAX_VOTER_MS = 500;
 /** Added to those round trips, because no ping shows a voter's signer. The vote may be the third that waits for it. */
 const VOTER_SIGNER_MS = 60;
 
-export interface RoundWaitsOptions {
+export interface RoundWaitsOptions extends CoreSharing {
   readonly clock: Pick<Clock, "monotonicMs">;
   /** False: no timeout is postponed for large blocks, large sets or late timers. */
   readonly adaptive: boolean;
@@ -268,7 +268,9 @@ export class RoundWaits implements Feature<"proposing"> {
   #limitMs(current: CurrentRound, step: Step, wait: Wait, isBusy: boolean): number {
     const { core } = this.#options;
     // A large set that gives up on a slow round goes back to the mesh, which makes the next round slower still.
-    const busyMs = isBusy ? Math.max(MAX_PROPOSE_MS, largeBlockMs(core.context.validators)) : 0;
+    const busyMs = isBusy
+      ? Math.max(MAX_PROPOSE_MS, largeBlockMs(core.context.validators, this.#options))
+      : 0;
     if (step === "prevote" || step === "precommit")
       return isBusy
         ? wait.startedAtMs + Math.max(MAX_VOTE_MS, busyMs / 2)
@@ -301,7 +303,7 @@ export class RoundWaits implements Feature<"proposing"> {
   #votesMs(round: Round): number {
     const { voteMs, context } = this.#options.core;
     if (!this.#isRelayed(round)) return 2 * voteMs;
-    const exchangeMs = allToAllMs(context.validators);
+    const exchangeMs = allToAllMs(context.validators, this.#options);
     return Math.min(Math.max(2 * voteMs, exchangeMs / 2), Math.max(MAX_PROPOSE_MS, exchangeMs));
   }
 

@@ -14,7 +14,7 @@ import type { HashHex, Height, Round } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, isLargeSet, largeBlockMs } from "../peers/all-to-all.ts";
+import { allToAllMs, type CoreSharing, isLargeSet, largeBlockMs } from "../peers/all-to-all.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import { LeaderSamples } from "./leader-samples.ts";
 
@@ -32,7 +32,7 @@ const MIN_PROPOSE_MS = 50;
 /** For this many turns after a round that failed although late voters were waited for, they are not. */
 const HASTY_TURNS = 64;
 
-export interface SlowLeadersOptions {
+export interface SlowLeadersOptions extends CoreSharing {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly core: Pick<CoreView, "context">;
   readonly chain: Pick<ChainState, "blockWorkMs">;
@@ -98,7 +98,7 @@ export class SlowLeaders {
     if (this.#quorum.height !== height)
       this.#quorum = { height, ms: this.#rounds.quorumMs(validators, self) };
     // It is 0 until f + 1 validators have led, which takes minutes in a large set.
-    const assumedMs = isLargeSet(validators) ? allToAllMs(validators) / 4 : 0;
+    const assumedMs = isLargeSet(validators) ? allToAllMs(validators, this.#options) / 4 : 0;
     return USUAL_FACTOR * ((this.#quorum.ms || assumedMs) + chain.blockWorkMs);
   }
 
@@ -179,7 +179,10 @@ export class SlowLeaders {
   }
 
   #fullMs(): number {
-    return Math.max(ALLOWANCE_MS, largeBlockMs(this.#options.core.context.validators));
+    return Math.max(
+      ALLOWANCE_MS,
+      largeBlockMs(this.#options.core.context.validators, this.#options),
+    );
   }
 
   #nowMs(): number {

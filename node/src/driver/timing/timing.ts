@@ -6,7 +6,8 @@
 // - D is the shortest one-way delay within which a quorum of the power is reached, with this node at 0. For a link it
 //   is half of (round trip + 4 deviations), as in RFC 6298. For a validator without a link it is the lateness of its
 //   votes (vote-times.ts). If less than a quorum is measured, an estimate from the size of the set is used
-//   (peers/all-to-all.ts). A large set has a minimum. If this node has a signer, the time of a signature is added.
+//   (peers/all-to-all.ts). A large set on shared cores has a minimum. If this node has a signer, the time of a
+//   signature is added.
 // - X is the time that proposals take (proposal-times.ts). A 20-byte ping does not predict a block of a megabyte.
 // - B is the time that the last large block took here, from its arrival until it was stored. The next leader may
 //   still be busy with it. B halves with each height, so an idle network does not wait for it.
@@ -19,7 +20,7 @@ import type { Block, HashHex, Height, ValidatorSet } from "@timecoin/protocol/ty
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightTimeouts } from "../../consensus/api.ts";
 import type { Clock, Metrics } from "../../ports.ts";
-import { allToAllMs, isLargeSet } from "../peers/all-to-all.ts";
+import { allToAllMs, type CoreSharing, isLargeSet } from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
 import { isLarge } from "./large-blocks.ts";
 import type { Position } from "./position.ts";
@@ -72,7 +73,7 @@ const fixedTimeouts = (
   voteMs: voteMs + Math.round(1.5 * signerMs),
 });
 
-export interface TimingOptions {
+export interface TimingOptions extends CoreSharing {
   readonly clock: Pick<Clock, "monotonicMs">;
   /** False: the configured timeouts, plus a signer's time. */
   readonly adaptive: boolean;
@@ -155,7 +156,7 @@ export class Timing {
       : delayMs;
     const proposalMs = this.#proposals.quorumMs(validators, self);
     const signerMs = remote?.delayMs ?? 0;
-    const assumed = (ms = allToAllMs(validators) / 2): number =>
+    const assumed = (ms = allToAllMs(validators, this.#options) / 2): number =>
       Math.max(ms, this.#leastDelayMs(validators)) + signerMs;
     const measured = {
       delayMs: assumed(delayMs),
@@ -172,10 +173,10 @@ export class Timing {
     return timeouts;
   }
 
-  /** Pings on an idle machine do not show how long a large set takes if all its nodes work at once. */
+  /** Pings on an idle machine do not show how long a large set takes if all its nodes need the same cores. */
   #leastDelayMs(validators: ValidatorSet): number {
-    if (!isLargeSet(validators)) return 0;
-    return allToAllMs(validators) / (this.#blocks < COLD_BLOCKS ? 2 : 16);
+    if (!isLargeSet(validators) || this.#options.validatorsPerCore === 1) return 0;
+    return allToAllMs(validators, this.#options) / (this.#blocks < COLD_BLOCKS ? 2 : 16);
   }
 
   #noteProposal({ height }: Position): void {

@@ -8,7 +8,7 @@ import type { HashHex } from "@timecoin/protocol/types/chain";
 import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Timer } from "../../ports.ts";
-import { allToAllMs } from "../peers/all-to-all.ts";
+import { allToAllMs, type CoreSharing } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 
@@ -18,7 +18,7 @@ const AT_ONCE_MS = 5;
 const FAN_OUT = 8;
 const MAX_PENDING = 20_000;
 
-export interface TxAnnouncementsOptions {
+export interface TxAnnouncementsOptions extends CoreSharing {
   readonly clock: Clock;
   readonly outbound: Pick<Outbound, "to">;
   readonly peers: PeerBook;
@@ -41,7 +41,10 @@ export class TxAnnouncements {
     if (this.#timer !== undefined) return;
     const { clock, peers, core } = this.#options;
     // Among many validators batches are fewer, and fewer still while the network is slow.
-    const batchMs = Math.max(BATCH_MS, Math.min(allToAllMs(peers.validators()), core.proposeMs));
+    const batchMs = Math.max(
+      BATCH_MS,
+      Math.min(allToAllMs(peers.validators(), this.#options), core.proposeMs),
+    );
     const delayMs = Math.max(AT_ONCE_MS, this.#lastAtMs + batchMs - clock.monotonicMs());
     this.#timer = clock.startTimer(delayMs, () => this.#flush());
   }

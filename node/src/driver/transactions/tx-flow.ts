@@ -206,7 +206,7 @@ export class TxFlow {
     const { chain, clock, pool } = this.#options;
     if (this.#backlog.records.length > pool.size) this.#sweep();
     const { budgetMs, heightMs } = this.target;
-    const blockMs = Math.max(budgetMs, heightMs, allToAllMs(chain.validators));
+    const blockMs = Math.max(budgetMs, heightMs, allToAllMs(chain.validators, this.#options));
     const dueAtMs = clock.monotonicMs() - OVERDUE_BLOCKS * blockMs;
     if (this.#committedAtMs > dueAtMs) return;
     for (const pending of this.#backlog.records) {

@@ -2,6 +2,8 @@
 // before it allocates.
 
 export const MAX_VALIDATORS = 256;
+/** A set of more validators is large: it defaults to one block per second, relays its votes and sends fewer frames. */
+export const FAST_VALIDATORS = 31;
 /** Counts current validators, registered ones, and former ones whose bond is still held. */
 export const MAX_MEMBERS = 1_024;
 /** Validator sets are known at least this far back. A starting node needs them to find its own signatures. */

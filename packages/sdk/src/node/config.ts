@@ -4,6 +4,7 @@
 // from it. It never holds a secret: keys and tokens are referenced by file path.
 
 import { parseIp, parseIpRange } from "@timecoin/protocol/types/ip-range";
+import { FAST_VALIDATORS, MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { ORIGIN_HINT, originOf } from "@timecoin/runtime/pure/cors";
 import * as z from "zod";
 import { MAX_PROXIES, PROXY_HINT, proxyRangeOf } from "./trusted-proxies.ts";
@@ -298,7 +299,15 @@ const Consensus = z.strictObject({
     .enum(["mesh", "leader", "auto"])
     .default("auto")
     .describe(
-      "mesh broadcasts votes, leader relays them through the leader, auto uses leader above 31 validators, or from 10 on fast links",
+      `mesh broadcasts votes, leader relays them through the leader, auto uses leader above ${FAST_VALIDATORS} validators, or from 10 on fast links`,
+    ),
+  validatorsPerCore: z
+    .int()
+    .min(1)
+    .max(MAX_VALIDATORS)
+    .optional()
+    .describe(
+      "How many validators share one CPU core. A higher number lengthens the waits of a large set. Defaults to 1 on Mainnet, and to half of the validators on Testnet and Devnet",
     ),
   compactFromBytes: z
     .int()
