@@ -8,6 +8,7 @@ spec:
   image: { repository: timecoin/timed, tag: 0.3.0 }
   chain:
     id: stress-100
+    # With this profile, the timeouts allow for validators that share two cores.
     profile: Devnet
     genesis:
       create: { blockInterval: 2s, emptyBlockInterval: 2s }

@@ -70,14 +70,13 @@ export class Collectors {
   /** Whether the leader of this round is absent or silent, so that nil votes are expected. */
   isSkipped(round: Round): boolean {
     const { core, leaders } = this.#options;
-    return leaders.isAbsent(leaderOf(core.context, round)) || this.isSilent(round);
+    return leaders.isAbsent(leaderOf(core.context, round)) || this.#isSilent(round);
   }
 
   /** Whether this node of a large set has given up on a leader that is connected, and has seen no sign of its block. */
-  isSilent(round: Round): boolean {
-    const { core, leaders } = this.#options;
+  #isSilent(round: Round): boolean {
+    const { core } = this.#options;
     if (round !== this.#nilRound || !isLargeSet(core.context.validators)) return false;
-    if (leaders.isAbsent(leaderOf(core.context, round))) return false;
     return core.proposalIn(round) === undefined && !core.hasBlockPrevote(round);
   }
 
@@ -86,6 +85,11 @@ export class Collectors {
     const { context } = this.#options.core;
     const mayBeRelayed = this.#isOn || context.validators.length >= RELAY_VALIDATORS;
     return mayBeRelayed && leaderOf(context, round) === context.self;
+  }
+
+  /** Whether this node may hold votes of this round that the other validators lack. */
+  serves(round: Round): boolean {
+    return this.servesAsLeader(round) || (this.#isOn && this.hasSelf(round));
   }
 
   /** Whether this node is a collector of this round. */
@@ -105,6 +109,11 @@ export class Collectors {
     );
     const isServed = links.length > 0 || (self !== undefined && collectors.includes(self));
     return isServed ? links.map(({ id }) => id) : undefined;
+  }
+
+  /** The peer id of this round's leader, if it is connected. */
+  leaderLinks(round: Round): readonly string[] {
+    return this.#linksTo([leaderOf(this.#options.core.context, round)]).map(({ id }) => id);
   }
 
   /** The peer id of the validator that is expected to propose the next height's block, if it is connected. */

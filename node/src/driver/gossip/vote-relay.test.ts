@@ -1,7 +1,7 @@
 // Votes by way of the leader, through whole nodes: with honest leaders, and with one that proposes and
 // then says nothing, or only half.
 
-import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { decodeFrame, frameTypeOf, type Message } from "@timecoin/protocol/codec/frames";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { type Block, PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
@@ -10,6 +10,7 @@ import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
+import { leaderAt } from "../../../test/faulty-validators.ts";
 import { certificateOf, isNil } from "../../consensus/tally.ts";
 
 type Mode = "mesh" | "leader" | "auto";
@@ -164,6 +165,55 @@ describe("a commit certificate in a mesh", () => {
   });
 });
 
+describe("two of seven validators are missing, and a third does not get the proposal", () => {
+  const PROPOSE_MS = 300;
+  const VOTE_MS = 2_000;
+
+  /** The rebroadcast is due only after 2 T_vote, so the leader's message ends the round. */
+  it.each([
+    { fault: "down", voteTimeouts: 0 },
+    { fault: "frozen", voteTimeouts: 1 },
+    { fault: "lagging", voteTimeouts: 1 },
+  ])("the leader publishes the prevotes and gets no debt: $fault", ({ fault, voteTimeouts }) => {
+    const missing = new Set<string>();
+    let lostLink = "";
+    const network = new DriverNetwork({
+      validators: 7,
+      consensus: { voteRelay: "leader", timeoutVoteMs: VOTE_MS },
+      delayMs: (from, to, frame) => {
+        if (missing.has(to) || (fault === "frozen" && missing.has(from))) return undefined;
+        return frame && frameTypeOf(frame) === "proposal" && from + to === lostLink ? undefined : 2;
+      },
+    });
+    network.start();
+    network.untilHeight(1);
+    const ofRound = (round: number) => leaderAt(network, network.at(0), 3, round);
+    const [leader, voter, late] = [ofRound(0), ofRound(2), ofRound(3)];
+    lostLink = leader.options.id + late.options.id;
+    for (const node of [ofRound(4), ofRound(5)])
+      if (fault === "down") node.crash();
+      else missing.add(node.options.id);
+    network.untilHeight(2, voter);
+    const { core } = voter.node.driver;
+    network.until("it has prevoted", () => core.step === "prevote");
+    const startedAtMs = network.clock.monotonicMs();
+    network.until("it has the prevotes of four others", () => core.othersPower === 4);
+    const tookMs = network.clock.monotonicMs() - startedAtMs;
+    expect(tookMs).toBeCloseTo(PROPOSE_MS + voteTimeouts * VOTE_MS, -2);
+    network.untilHeight(3, voter);
+    expect(voter.commits[2]?.certificate.round).toBe(1);
+
+    // A leader in debt would not collect the votes of its next turn.
+    lostLink = "";
+    const index = network.setIndexOf(network.nodes.indexOf(leader));
+    const leads = () => core.step === "prevote" && leaderOf(core.context, core.round) === index;
+    network.until("it leads again", leads, 60_000);
+    network.run(3);
+    expect(core.hasVoted(network.setIndexOf(network.nodes.indexOf(late)), PREVOTE)).toBe(false);
+    network.checkSafety();
+  });
+});
+
 interface Scene {
   readonly network: DriverNetwork;
   readonly peer: LoosePeer;
@@ -226,22 +276,13 @@ describe("a relaying leader that", () => {
     expectDecided(scene, 450);
   });
 
-  it("shows one another block, and votes nil, costs a few delays: the others show their votes", () => {
+  it("shows one another block, and votes nil, costs no more", () => {
     const scene = proposed(60_000);
     const { network, peer, leaderIndex, height, others } = scene;
     const nil = { type: PREVOTE, height, round: 0, blockHash: new Uint8Array(32) } as const;
-    const prevotes = () => prevotesHeard(peer).filter(({ round }) => round === 0).length;
-    network.until("all have voted", () => prevotes() === 3);
-    network.run(100);
-    // One nil prevote is no dissent yet: two for the block went to the leader alone.
-    expect(prevotes()).toBe(3);
-    const votedAtMs = network.clock.monotonicMs();
     const vote = network.voteOf(leaderIndex, nil);
     for (const node of others) peer.send(node, { type: "vote", vote });
-    network.until("round 1", () => others.every(({ node }) => node.driver.core.round === 1));
-    expect(network.clock.monotonicMs() - votedAtMs).toBeLessThan(10);
-    network.untilHeight(height + 2, ...others);
-    network.checkSafety();
+    expectDecided(scene, 450);
   });
 
   it("proposes two good blocks, and never votes, is convicted", () => {

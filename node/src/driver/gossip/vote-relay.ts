@@ -3,8 +3,10 @@
 // collectors of its round (collectors.ts), which broadcast each quorum as a certificate: 5 delays, and O(n) messages.
 //
 // Only the expected vote is relayed: for nil if the leader is skipped, and otherwise for a block. Any other goes to
-// everybody. A round falls back to the mesh once it shows that its collectors will get no quorum, or that more than f
-// power does not relay. The whole height does once it stalls. So a silent collector costs at most one T_rebroadcast.
+// everybody. Three rules end a round whose collectors get no quorum for one value:
+// - A collector that has held a quorum of mixed prevotes for T_vote sends those prevotes to everybody.
+// - Prevotes for two blocks prove a fault, so the round uses the mesh at once.
+// - After a rebroadcast, the rest of the height uses the mesh. So a silent collector costs at most one T_rebroadcast.
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the
 // votes and reveal that by their next status or vote, so this node waits for that first. It does not wait if only a
@@ -45,7 +47,7 @@ export interface VoteRelayOptions extends CollectorsOptions, CoreSharing {
     | "round"
     | "isDecided"
     | "hasBlockPrevote"
-    | "nilPower"
+    | "counted"
     | "othersPower"
     | "faultyPower"
     | "hasSplitRound"
@@ -58,8 +60,6 @@ export interface VoteRelayOptions extends CollectorsOptions, CoreSharing {
 /** An own vote that only collectors have received. */
 interface RelayedVote {
   readonly vote: Vote;
-  /** It was cast because the leader was silent. */
-  readonly isAfterSilence: boolean;
   readonly peerIds: Set<string>;
 }
 
@@ -70,8 +70,6 @@ export class VoteRelay {
   #meshUpTo: Position = { height: 0, round: 0 };
   /** Those of the last round in which this node voted: at most two. */
   #relayed: RelayedVote[] = [];
-  /** The power whose prevotes of this round have arrived singly. */
-  #direct = { height: 0, round: 0, power: 0 };
   /** The last height that was decided without the mesh. */
   #relayedHeight: Height = 0;
   /** The last round whose polka this node has broadcast as the leader. */
@@ -114,8 +112,7 @@ export class VoteRelay {
   /** Sends a vote that this node has just signed. */
   vote(vote: Vote): void {
     if (vote.type === PREVOTE && isNil(vote.blockHash)) this.#collectors.prevotedNil(vote.round);
-    const isAfterSilence = this.#collectors.isSilent(vote.round);
-    const relayed = { vote, isAfterSilence, peerIds: new Set<string>() };
+    const relayed = { vote, peerIds: new Set<string>() };
     this.#relayed = this.#relayed.filter((earlier) => earlier.vote.round === vote.round);
     if (this.#relay(relayed)) this.#relayed.push(relayed);
     else this.#options.outbound.toValidators({ type: "vote", vote });
@@ -132,48 +129,23 @@ export class VoteRelay {
     this.#relayed = [];
   }
 
-  /** Checks whether to fall back to the mesh, or to broadcast the polka. */
+  /** Broadcasts what the other validators need to finish the round. */
   onNewInput(input: Input): void {
-    const { round, isDecided } = this.#options.core;
+    const { core } = this.#options;
+    const { round, isDecided } = core;
     if (isDecided) return;
-    if (this.#relayed[0]?.isAfterSilence === true) this.#reviewSilence(round);
-    if (input.type === "vote" && this.#collectors.isOn) this.#countDirect(input.vote);
-    if (this.#collectors.isOn && !this.#isMesh(round) && this.#isDivided(round))
-      this.#revealRound();
+    if (this.#relayed.length > 0 && core.hasSplitRound) this.#revealRound();
+    if (input.type === "timeout" && input.step === "prevote") this.#publishPrevotes(input.round);
     if (this.#collectors.servesAsLeader(round)) this.#broadcastPolka(round);
   }
 
-  /** If the leader was only late, its voters must see the nil votes, but the round may still succeed through it. */
-  #reviewSilence(round: Round): void {
-    if (this.#collectors.isSkipped(round)) return;
-    for (const { vote } of this.#relayedNow())
-      this.#options.outbound.toValidators({ type: "vote", vote });
-    this.#relayed = [];
-  }
-
-  /**
-   * Whether votes of this round contradict the relayed ones, so that the collectors may get no quorum. Only a node
-   * that sees all prevotes can then end the round.
-   */
-  #isDivided(round: Round): boolean {
-    const { core } = this.#options;
-    if (this.#collectors.isSkipped(round)) return core.hasBlockPrevote(round);
-    return core.nilPower(round) > core.faultyPower || core.hasSplitRound;
-  }
-
-  /**
-   * Others that avoid a slow collector may need this node's votes. Otherwise that collector could hold the round by
-   * being fast for a few.
-   */
-  #countDirect(vote: Vote): void {
-    const { core } = this.#options;
-    const { type, height, round, validatorIndex } = vote;
-    const { validators, self } = core.context;
-    if (type !== PREVOTE || round !== core.round || validatorIndex === self) return;
-    if (!isSame(this.#direct, vote)) this.#direct = { height, round, power: 0 };
-    this.#direct.power += validators[validatorIndex]?.power ?? 0;
-    const isAvoided = this.#direct.power > core.faultyPower && !this.#collectors.hasSelf(round);
-    if (isAvoided && !this.#isMesh(round)) this.#revealRound();
+  /** No certificate holds mixed prevotes of round 0, so they go as single votes, which every release accepts. */
+  #publishPrevotes(round: Round): void {
+    const { core, outbound } = this.#options;
+    if (!this.#collectors.serves(round)) return;
+    const prevotes = core.counted().find((held) => held.round === round && held.type === PREVOTE);
+    for (const vote of prevotes?.votes ?? [])
+      if (vote !== undefined) outbound.toValidators({ type: "vote", vote });
   }
 
   /** Switches to the mesh for the current round, and broadcasts the votes that only its collectors have. */
@@ -196,7 +168,9 @@ export class VoteRelay {
     if (links === undefined) return false;
     // The next height's leader puts the precommits into its block.
     const next = type === PREVOTE || isSkipped ? [] : this.#collectors.nextHeightLinks();
-    for (const peerId of [...links, ...next]) {
+    // A skipped leader may only be late. It then holds the prevotes for its block, and needs the nil prevotes too.
+    const leader = type === PREVOTE && isSkipped ? this.#collectors.leaderLinks(round) : [];
+    for (const peerId of [...links, ...next, ...leader]) {
       if (!peerIds.has(peerId)) this.#options.outbound.to(peerId, { type: "vote", vote });
       peerIds.add(peerId);
     }

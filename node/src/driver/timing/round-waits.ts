@@ -2,6 +2,7 @@
 // core asks for timeouts that were fixed when the height began. This module fires one early, or postpones it.
 //
 // T_propose fires at once if the leader is absent (live-leaders.ts), and early if it has been slow (slow-leaders.ts).
+// T_vote fires at once if only absent validators have not prevoted.
 // Relayed votes wait at most 5 s for their certificate, or 10 s in the largest sets. A timeout is postponed:
 // - while a large block is on its way or being verified. Its leader announces it with `proposing`. This lasts only as
 //   long as the leader's allowance (slow-leaders.ts);
@@ -29,7 +30,7 @@ import type { LiveLeaders } from "./live-leaders.ts";
 import type { Pace } from "./pacing.ts";
 import { isSame, type Position } from "./position.ts";
 import type { SlowLeaders } from "./slow-leaders.ts";
-import { MAX_PROPOSE_MS, MAX_VOTE_MS } from "./timing.ts";
+import { MAX_PROPOSE_MS } from "./timing.ts";
 
 type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 
@@ -125,6 +126,7 @@ export class RoundWaits implements Feature<"proposing"> {
     }
     if (step === "propose") this.#enter(timeout);
     if (this.#current === undefined || !isSame(this.#current, timeout)) return timeout;
+    if (step === "prevote" && this.#hasAllPrevotes()) return { ...timeout, delayMs: 0 };
     // The rebroadcast ends a relay that has failed. A leader that withholds its certificates should cost no more than
     // a silent one, so it is due after T_propose, unless this node has voted lately.
     const isSooner = step === "rebroadcast" && this.#isRelayed(timeout.round);
@@ -209,14 +211,33 @@ export class RoundWaits implements Feature<"proposing"> {
     const leader = leaderOf(core.context, current.round);
     if (leader === core.context.self) return;
     const nowMs = this.#nowMs();
+    const isExcused = !isDecided && this.#lackedVoters(current);
+    const relayedMs = Math.min(nowMs, current.timedOutAtMs) - current.relayedAtMs;
     slowLeaders.ended({
       leader,
       tookMs: nowMs - current.enteredAtMs,
       extraMs: Math.max(0, nowMs - this.#extraFromMs(current)),
-      relayedMs: Math.max(0, Math.min(nowMs, current.timedOutAtMs) - current.relayedAtMs),
-      failedMs: isDecided ? 0 : Math.min(nowMs - current.enteredAtMs, current.ordinaryMs),
+      relayedMs: isExcused ? 0 : Math.max(0, relayedMs),
+      failedMs:
+        isDecided || isExcused ? 0 : Math.min(nowMs - current.enteredAtMs, current.ordinaryMs),
       hasFailedLate: current.hasWaitedForVoters && !isDecided,
     });
+  }
+
+  /** Whether a failed round would have had a polka with the prevotes that are missing. Its leader is not at fault. */
+  #lackedVoters({ round }: Position): boolean {
+    const { core } = this.#options;
+    if (!core.hasBlockPrevote(round) || core.polkaOf(round) !== undefined) return false;
+    return core.nilPower(round) <= core.faultyPower && !core.hasSplitRound;
+  }
+
+  /** Whether only absent validators could still complete a polka. With a polka, T_vote is the wait for its block. */
+  #hasAllPrevotes(): boolean {
+    const { core, leaders, adaptive } = this.#options;
+    if (!adaptive || core.polkaOf(core.round) !== undefined) return false;
+    return core.context.validators.every(
+      (_, index) => core.hasVoted(index, PREVOTE) || leaders.isAbsent(index),
+    );
   }
 
   #review(): void {
@@ -271,10 +292,7 @@ export class RoundWaits implements Feature<"proposing"> {
     const busyMs = isBusy
       ? Math.max(MAX_PROPOSE_MS, largeBlockMs(core.context.validators, this.#options))
       : 0;
-    if (step === "prevote" || step === "precommit")
-      return isBusy
-        ? wait.startedAtMs + Math.max(MAX_VOTE_MS, busyMs / 2)
-        : this.#votersAtMs(current, step);
+    if (step === "prevote" || step === "precommit") return this.#votersAtMs(current, step);
     if (core.step === "propose") {
       const proposeMs = Math.max(current.proposeMs, busyMs);
       const proposalAtMs = Math.max(current.enteredAtMs + proposeMs, this.#idleUntilMs(current));
