@@ -70,7 +70,7 @@ describe("a network of four validators", () => {
   it("votes for rules version 2 without a restart", async () => {
     const { output, ...rest } = await follow("vote-on-rules", "Change the rules");
     expect(rest).toMatchObject({ touched: [], doing: "Complete" });
-    expect(output).toMatch(/^rules +version 2 since height \d+$/m);
+    expect(output).toMatch(/^rules +version 2, with the current parameters since height \d+$/m);
   });
 
   it("loses no member to a tag that does not exist", async () => {

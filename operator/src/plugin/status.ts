@@ -116,7 +116,7 @@ const faucetText = ({ url, reason, message }: NonNullable<NetworkStatus["faucet"
   `${url === undefined ? "" : `${url}  `}${reason}: ${message}`;
 
 function rulesText({ version, since, scheduled }: NonNullable<NetworkStatus["rules"]>): string {
-  const active = `version ${version} since ${since === 0 ? "the genesis" : `height ${since}`}`;
+  const active = `version ${version}${since === 0 ? " since the genesis" : `, with the current parameters since height ${since}`}`;
   if (scheduled === undefined) return active;
   const values = parametersText(scheduled.parameters);
   return `${active}; a change to version ${scheduled.version}${values && ` with ${values}`} is scheduled for height ${scheduled.height}`;

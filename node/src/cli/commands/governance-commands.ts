@@ -205,9 +205,12 @@ function describe({ version, parameters, admissionKey, activationHeight }: Chang
 
 function statusText(rules: Rules): string {
   const { height, active, scheduled, proposals, quorum, missingValidators = [] } = rules;
-  const since = active.since === 0 ? "the genesis" : `block ${active.since}`;
+  const since =
+    active.since === 0
+      ? " since the genesis"
+      : `, with the current parameters since block ${active.since}`;
   const lines = [
-    `block ${height}: rules version ${active.version} since ${since}; this node has the versions up to ${rules.newestVersion}`,
+    `block ${height}: rules version ${active.version}${since}; this node has the versions up to ${rules.newestVersion}`,
     ...[...valuesOf(active.parameters), admissionText(active.admissionKey ?? NO_ADMISSION_KEY)].map(
       (line) => `  ${line}`,
     ),

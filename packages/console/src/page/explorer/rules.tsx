@@ -119,7 +119,7 @@ export function Rules({ open }: InNetwork): JSX.Element {
               </Panel>
               <Panel
                 title="Active rules"
-                aside={`version ${version} since ${since === 0 ? "the genesis" : `height ${whole(since)}`}`}
+                aside={`version ${version}${since === 0 ? " since the genesis" : `, with the current parameters since height ${whole(since)}`}`}
               >
                 <Facts
                   rows={[
