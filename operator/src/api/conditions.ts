@@ -347,7 +347,7 @@ export const NETWORK_CONDITIONS = {
       ),
       ...same("Ready", "AwaitingStatement", "RestoreFailed"),
       NoProgress:
-        "The network is not Ready, and has made no progress for ten minutes, or for one minute if only a person can remove the cause. The operator keeps trying. A network that is suspended, paused, in an experiment or waiting for its genesis does not get this reason.",
+        "The network is not Ready, and has made no progress for ten minutes, or for one minute if only a person can remove the cause. A Ready network also gets this reason if a join or an exit has been blocked for ten minutes. The operator keeps trying. A network that is suspended, paused, in an experiment or waiting for its genesis does not get this reason.",
       DataAtRisk: "A change is pending, and DisruptionBlocked names data that must be saved first.",
     },
   },

@@ -15,7 +15,7 @@ import { hasNeverStarted } from "../plan/validation/spec-checks.ts";
 import type { Assessment } from "./conditions.ts";
 import { noProgress, repairUnderWay } from "./no-progress.ts";
 
-/** The other reasons of ScaleRefused resolve by themselves, or are a manual step that the spec asks for. */
+/** The other reasons of ScaleRefused may resolve by themselves (blocked-scaling.ts), or are a planned manual step. */
 const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
   "BelowMinimum",
   "BelowReserve",

@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
 import {
   assessed,
+  CHAIN,
   GENESIS_HASH,
   HEIGHT,
   healthyFacts,
@@ -83,6 +84,34 @@ it("keeps the report when the operator restarts, but not for a new spec", () => 
 it.each(["suspend", "paused"])("never stalls a network with spec.%s", (field) => {
   const facts = changed(4, { ready: false }, {}, healthyFacts({ spec: { [field]: true } }));
   expect([0, 60].map((minute) => reportAt(minute, facts))).toEqual(["None", "None"]);
+});
+
+/** val-0 is about to join four members and this many silent external validators. */
+function joining(
+  pod: Partial<PodFacts>,
+  others = 0,
+  mode: "Manual" | undefined = undefined,
+): Facts {
+  const validators = { replicas: 5, ...(mode && { membership: { mode } }) };
+  const facts = changed(1, pod, {}, healthyFacts({ spec: { validators } }));
+  return withMembers({ ...facts, chain: { ...CHAIN, others } }, (each, i) =>
+    i === 0 ? { ...each, chainState: "Registered" } : each,
+  );
+}
+
+it.each([
+  ["a silent external validator", joining({}, 1), "NoProgress, Investigate"],
+  ["a node that does not sync", joining({ ready: false }), "NoProgress, Investigate val-0"],
+  ["a trusted block", joining({ ready: false, awaitsTrust: true }), "NoProgress, SetTrustedBlock"],
+  ["a planned manual step", joining({}, 0, "Manual"), "None"],
+])("reports a Ready network whose join waits for %s", (_, facts, report) => {
+  // The time of an earlier outage does not count.
+  statusAt(0, changed(2, { ready: false }, {}, facts));
+  expect(assessed(facts).conditions.Ready.status).toBe("True");
+  expect([20, 29, 30].map((minute) => reportAt(minute, facts))).toEqual(["None", "None", report]);
+  const reported = withStatus(facts, statusAt(30, facts));
+  clock = new ProgressClock();
+  expect(reportAt(0, reported)).toBe(report);
 });
 
 const LOST = { isStateLost: true };

@@ -1,6 +1,6 @@
 /**
  * The bound on every wait: a network that should be Ready, is not, and makes no progress becomes Stalled with the
- * reason NoProgress. The message has the cause and the next step.
+ * reason NoProgress. So does a Ready network whose scaling is blocked. The message has the cause and the next step.
  */
 
 import { DEFAULT_BACKUP_TIMEOUT, isRestoreOpen } from "../api/backup-spec.ts";
@@ -19,21 +19,30 @@ import { provenOf } from "../plan/health/trusted-block.ts";
 import { othersOf } from "../plan/keys/external-validators.ts";
 import { isKeyLost, lacksKey, stepsIfKeyIsLost } from "../plan/keys/lost-keys.ts";
 import { lacksSigner, signerTrouble } from "../plan/signers/signer-state.ts";
+import {
+  blockedScalingAdvice,
+  isScalingBlocked,
+  lastCopyAdvice,
+  unreadyNewcomer,
+} from "./blocked-scaling.ts";
 import type { Assessment } from "./conditions.ts";
-import { copyingPods, type ProgressClock } from "./progress-clock.ts";
+import { copyingPods, type Goal, type ProgressClock } from "./progress-clock.ts";
 
 /** For a cause that only a person can remove. The delay covers the pauses between the steps of a repair. */
 const KNOWN_CAUSE_MS = 60_000;
 /** For any other cause. It is also the time that a rollout allows for an image and a volume. */
 const DEADLINE_MS = 600_000;
 
-/** Whether the network is not Ready although it should be. */
-function awaitsReady(facts: Facts, { conditions: { Ready }, bucket }: Assessment): boolean {
+/** What the network should reach within the bound; undefined if it may stay as it is. */
+function goalOf(facts: Facts, assessment: Assessment): Goal | undefined {
+  const { Ready } = assessment.conditions;
   const { spec, status } = facts.network;
-  if (spec.suspend || spec.paused || status.experiment !== undefined) return false;
-  if (Ready.reason === "AwaitingGenesis" || hasLeft(facts)) return false;
-  const restore = bucket?.restore;
-  return isRestoreOpen(restore) ? restore.state === "Restoring" : Ready.status !== "True";
+  if (spec.suspend || spec.paused || status.experiment !== undefined) return undefined;
+  if (Ready.reason === "AwaitingGenesis" || hasLeft(facts)) return undefined;
+  const restore = assessment.bucket?.restore;
+  if (isRestoreOpen(restore)) return restore.state === "Restoring" ? "Ready" : undefined;
+  if (Ready.status !== "True") return "Ready";
+  return isScalingBlocked(facts, assessment) ? "Scaled" : undefined;
 }
 
 interface Reading {
@@ -48,8 +57,11 @@ export function withIdleTime(
   assessment: Assessment,
   { clock, key, nowMs }: Reading,
 ): Assessment {
-  if (awaitsReady(facts, assessment))
-    return { ...assessment, idleMs: clock.idleMs(key, facts, nowMs) };
+  const goal = goalOf(facts, assessment);
+  if (goal === "Scaled") clock.forget(key, ["Ready"]);
+  // A new validator in a crash loop makes Ready flap, which must not restart the time of its join.
+  else if (!isScalingBlocked(facts, assessment)) clock.forget(key, ["Scaled"]);
+  if (goal !== undefined) return { ...assessment, idleMs: clock.idleMs(key, facts, goal, nowMs) };
   clock.forget(key);
   return assessment;
 }
@@ -73,9 +85,11 @@ export function noProgress(facts: Facts, assessment: Assessment): Cause | undefi
   if (overdue !== undefined) return { reason: "NoProgress", ...overdue };
   const { idleMs = 0 } = assessment;
   if (idleMs < KNOWN_CAUSE_MS) return undefined;
+  const isLate = idleMs >= DEADLINE_MS;
   const found =
-    knownCause(facts, assessment) ??
-    (idleMs < DEADLINE_MS ? undefined : otherCause(facts, assessment));
+    goalOf(facts, assessment) === "Scaled"
+      ? scalingCause(facts, assessment, isLate)
+      : (knownCause(facts, assessment) ?? (isLate ? otherCause(facts, assessment) : undefined));
   return found && { reason: "NoProgress", ...found };
 }
 
@@ -182,7 +196,21 @@ function otherCause(facts: Facts, assessment: Assessment): Advice {
       ...stepsIfKeyIsLost(facts, suspect),
     );
   const needsPartners = othersOf(facts) > 0 && Quorate.status !== "True";
-  return advice(state, nextStep(network, needsPartners ? "AskPartners" : "Investigate"));
+  if (needsPartners) return advice(state, nextStep(network, "AskPartners"));
+  return lastCopyAdvice(facts, assessment) ?? advice(state, nextStep(network, "Investigate"));
+}
+
+function scalingCause(facts: Facts, assessment: Assessment, isLate: boolean): Advice | undefined {
+  const ofLastCopy = lastCopyAdvice(facts, assessment);
+  // A user who has just made the advised copy does not wait for the deadline again.
+  if (!isLate) return ofLastCopy?.nextSteps[0]?.action === "DeleteClaim" ? ofLastCopy : undefined;
+  const newcomer = unreadyNewcomer(facts);
+  return (
+    taskThatNeedsUser(facts) ??
+    (newcomer && (repairOf(facts, newcomer) ?? diskOrSigner(facts, newcomer))) ??
+    ofLastCopy ??
+    blockedScalingAdvice(facts, assessment)
+  );
 }
 
 /** Both may recover without the user: a volume grows, or Vault fails over. */

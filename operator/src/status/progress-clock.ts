@@ -1,6 +1,6 @@
 /**
  * Measures how long each network has been without progress. Progress is a stage that the network has not had since it
- * was last Ready, so a pod that crashes and restarts in a loop makes none. Bound: MAX_STAGES for each served network.
+ * began to wait, so a pod that crashes and restarts in a loop makes none. Bound: MAX_STAGES for each network and goal.
  */
 
 import { stateOfRun } from "../plan/backup/facts.ts";
@@ -8,6 +8,10 @@ import { type Facts, type MemberFacts, STALE_MS, type WorkerFacts } from "../pla
 import { validResponse } from "../plan/health/health.ts";
 
 const MAX_STAGES = 10_000;
+
+const GOALS = ["Ready", "Scaled"] as const;
+/** What a network waits for. Each goal has its own time. */
+export type Goal = (typeof GOALS)[number];
 
 interface Progress {
   readonly stages: Set<string>;
@@ -18,12 +22,12 @@ export class ProgressClock {
   readonly #networks = new Map<string, Progress>();
 
   /** The time since the last progress. `nowMs` is monotonic. */
-  idleMs(network: string, facts: Facts, nowMs: number): number {
+  idleMs(network: string, facts: Facts, goal: Goal, nowMs: number): number {
     const current = stagesOf(facts);
-    const last = this.#networks.get(network) ?? {
+    const last = this.#networks.get(`${goal} ${network}`) ?? {
       stages: new Set(current),
       // A restarted operator must not retract the report.
-      atMs: isReportedIdle(facts) ? Number.NEGATIVE_INFINITY : nowMs,
+      atMs: isReportedIdle(facts, goal) ? Number.NEGATIVE_INFINITY : nowMs,
     };
     const { stages } = last;
     const hasProgressed =
@@ -31,18 +35,21 @@ export class ProgressClock {
     if (stages.size > MAX_STAGES) stages.clear();
     for (const stage of current) stages.add(stage);
     const atMs = hasProgressed ? nowMs : last.atMs;
-    this.#networks.set(network, { stages, atMs });
+    this.#networks.set(`${goal} ${network}`, { stages, atMs });
     return nowMs - atMs;
   }
 
-  forget(network: string): void {
-    this.#networks.delete(network);
+  forget(network: string, goals: readonly Goal[] = GOALS): void {
+    for (const goal of goals) this.#networks.delete(`${goal} ${network}`);
   }
 }
 
-const isReportedIdle = ({ network: { status, generation } }: Facts): boolean =>
-  status.observedGeneration === generation &&
-  status.conditions?.some(({ reason }) => reason === "NoProgress") === true;
+function isReportedIdle({ network }: Facts, goal: Goal): boolean {
+  const { observedGeneration, conditions = [] } = network.status;
+  const wasReady = conditions.some(({ type, status }) => type === "Ready" && status === "True");
+  if (observedGeneration !== network.generation || wasReady !== (goal === "Scaled")) return false;
+  return conditions.some(({ reason }) => reason === "NoProgress");
+}
 
 /** The pod of a task may copy blocks for hours, and reports nothing until it ends. */
 export const copyingPods = ({ network, workers }: Facts): readonly WorkerFacts[] =>

@@ -39,6 +39,17 @@ it("copies the newest blocks from the PVC of a validator without its key", async
   expect(steps).toMatch(/SnapshotMember val-3 (\S+), RestoreMember val-0 \1 Backup.*RecoverQuorum/);
 });
 
+it("replaces a validator that has the last old blocks and no key", async () => {
+  const steps = await stepsAfter({}, async (run) => {
+    // The operator guards the old blocks only above height 1,000, which the chain then reaches before the removal.
+    await run.world.runNodes(500, () => false);
+    for (const { copy, options } of run.world.nodes.running)
+      if (options.name !== "demo-val-3-0") copy.baseHeight = 2;
+    FEATURE_EVENTS.loseKey(run, "val-3");
+  });
+  expect(steps).toMatch(/val-4 PeerSnapshot, SnapshotMember val-3 \S+, DeleteClaim val-3/);
+});
+
 it("copies the chain of a pruned survivor that offers no snapshot", async () => {
   const steps = await stepsAfter({ retention: true }, async (run) => {
     // The survivor has pruned the block that the status trusts.
