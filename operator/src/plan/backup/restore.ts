@@ -28,6 +28,7 @@ import { imageOf } from "../../desired/upgrade/member-image.ts";
 import type { Findings } from "../decision.ts";
 import { type Facts, isVoter, STALE_MS } from "../facts.ts";
 import { credibleHeight, healthOf, validResponse } from "../health/health.ts";
+import { hasLostVolume, lostVolumeDeletion } from "../health/lost-volume.ts";
 import { needsLightClient, provenOf } from "../health/trusted-block.ts";
 import { findsNoData } from "../keys/custody.ts";
 import { isShared, othersOf } from "../keys/external-validators.ts";
@@ -114,7 +115,7 @@ export function nextRestoreStep(input: RestoreInput): RestoreStep {
   const started = input.runs.find(
     (run) => isOwn(run, "Restore") && run.status.startTime !== undefined && !isFinished(run),
   );
-  if (started !== undefined) return followed(facts, started);
+  if (started !== undefined) return awaitingVolume(facts, started) ?? followed(facts, started);
   const isChosen = before?.choice === choiceOf(facts, request) && facts.genesis.state !== "Missing";
   const isFilled = input.runs.some((run) => run.name === restoreTaskName(facts) && isDone(run));
   return isChosen || isFilled || hasBlocks(facts, backup)
@@ -256,6 +257,13 @@ function followed(facts: Facts, task: TaskRun): RestoreStep {
     ? failed(facts, taskFault(facts, task.name, state))
     : restoring(facts, `task ${task.name}: ${state.message}`);
   return { ...step, task: task.name };
+}
+
+/** A new task would wait for the same lost volume. The running task continues once the user has deleted that PVC. */
+function awaitingVolume(facts: Facts, task: TaskRun): RestoreStep | undefined {
+  const lost = facts.members.find(hasLostVolume);
+  if (lost === undefined || stateOfRun(task).reason !== "Failed") return undefined;
+  return { ...failed(facts, lostVolumeDeletion(facts, lost)), task: task.name };
 }
 
 export const hasPeersOutside = ({ network }: Facts): boolean =>

@@ -1,8 +1,9 @@
 /** What to do about a claim in phase Lost. The operator waits, because only a person knows if the volume can return. */
 
-import { type Advice, advice, nextStep } from "../../api/next-steps.ts";
+import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { claimName } from "../../desired/names.ts";
 import { type Facts, isVoter, type MemberFacts } from "../facts.ts";
+import { isInTransfer } from "../storage/transfer.ts";
 import { healthOf, reportedQuorate } from "./health.ts";
 import { restoreStep } from "./repairs.ts";
 
@@ -11,18 +12,28 @@ export const hasLostVolume = ({ claim }: MemberFacts): boolean => claim?.isLost 
 export const lostVolumeOf = ({ network }: Facts, { member }: MemberFacts): string =>
   `PersistentVolumeClaim ${claimName(network.name, member.name)} has lost its volume`;
 
-/** While blocks are decided, the other members have all that an empty claim needs. */
+const unlessVolumeReturns = (facts: Facts, subject: MemberFacts, step: NextStep): Advice =>
+  advice(lostVolumeOf(facts, subject), nextStep(facts.network, "RestoreVolumes"), step);
+
+/** The user only deletes the PVC, and a task creates the next PVC. */
+export function lostVolumeDeletion(facts: Facts, subject: MemberFacts): Advice {
+  const { network } = facts;
+  const member = subject.member.name;
+  const object = claimName(network.name, member);
+  return unlessVolumeReturns(facts, subject, nextStep(network, "DeleteClaim", { member, object }));
+}
+
+/**
+ * While blocks are decided, the other members have all that an empty claim needs. During a move, the member's own data
+ * is still on the transfer PVC.
+ */
 export function lostVolumeRepair(facts: Facts, subject: MemberFacts): Advice {
   const health = healthOf(facts);
   const lost = facts.members.filter(isVoter).filter(hasLostVolume).length;
   const isQuorate =
     health.total - lost >= health.needed && reportedQuorate(facts, health).status === "True";
-  const { network } = facts;
-  const member = subject.member.name;
-  const otherwise = isQuorate
-    ? restoreStep(facts, subject, "ReplaceClaim")
-    : nextStep(network, "DeleteClaim", { member, object: claimName(network.name, member) });
-  return advice(lostVolumeOf(facts, subject), nextStep(network, "RestoreVolumes"), otherwise);
+  if (!isQuorate || isInTransfer(subject)) return lostVolumeDeletion(facts, subject);
+  return unlessVolumeReturns(facts, subject, restoreStep(facts, subject, "ReplaceClaim"));
 }
 
 export const lostVolumeAdvice = (facts: Facts, subject: MemberFacts): string =>

@@ -5,7 +5,7 @@ import { FAULTS, FEATURE_EVENTS } from "../../../../test/model/recovery-faults.t
 import type { Features } from "../../../../test/model/recovery-features.ts";
 import { runRecovery, type Script } from "../../../../test/model/recovery-histories.ts";
 import { MINUTE_MS } from "../../../../test/model/recovery-run.ts";
-import { approve } from "../../../../test/model/recovery-steps.ts";
+import { approve, restoreKeys, STEPS } from "../../../../test/model/recovery-steps.ts";
 import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 
@@ -68,6 +68,19 @@ it("continues from a backup with keys in Vault, but not on a statement from befo
     FAULTS.loseValidatorClaims(run);
   });
   expect(steps).toMatch(/^RestoreBackup, ContinueFromBackup \w+, RecoverQuorum$/);
+});
+
+it("continues a restore whose deleted task has filled some PVCs", async () => {
+  await stepsAfter({ bucket: "own", others: "external" }, async (run) => {
+    const { world } = run;
+    await FEATURE_EVENTS.loseNamespace(run);
+    await STEPS.AddStatement(run, {});
+    restoreKeys(run);
+    await run.runFor(MINUTE_MS, () => world.kubelet.volumeOf("demo-val-0-data") !== undefined);
+    FAULTS.loseVolume(run, "val-0");
+    await run.runFor(MINUTE_MS);
+    expect(await STEPS.DeleteTask(run, { object: run.status.task?.name })).toBe(true);
+  });
 });
 
 it("reports a task's pod after six hours, and leaves the pod running", async () => {

@@ -8,7 +8,8 @@ it.each([
   ["a key is lost, and so is a PVC during its move", 1354, "RecoverQuorum"],
   ["the namespace is lost, and so is a key in Vault", 63, "DeclareKeyLost"],
   ["the only archive is damaged, and has no backup", 806, "PeerSnapshot"],
-  ["a volume is lost while a restore fills the PVCs", 684, "DeleteTask"],
+  ["a volume is lost while a restore fills the PVCs", 866, "DeleteClaim"],
+  ["the new volume of a move is lost", 687, "MoveMember"],
 ])("the next steps lead to Ready if %s", async (_, seed, action) => {
   const { failure, outcome, steps } = await runRecovery(seed);
   expect(failure).toBeUndefined();
