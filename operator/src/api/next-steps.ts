@@ -55,6 +55,11 @@ export const NEXT_STEPS = {
     text: ({ namespace }, { object }) =>
       `run kubectl delete service ${object} -n ${namespace}. The operator recreates the Service, usually with a new address`,
   },
+  AddArchive: {
+    meaning: "Add a group with `archive: true` to `spec.fullNodes`. Its members fetch all blocks.",
+    guide: "guides/kubernetes/retention.md",
+    text: () => "add a group with archive: true to spec.fullNodes",
+  },
   FundTreasury: {
     meaning: "Send coins to the treasury's address, which is in `value`.",
     guide: "guides/kubernetes/treasury.md",

@@ -48,7 +48,7 @@ export function isScalingBlocked(facts: Facts, { conditions, isScaling }: Assess
   return lacksVotes && !awaitsRemoval(facts);
 }
 
-/** No archive can sync from a validator without its key, so the user copies that validator's PVC before deleting it. */
+/** No archive can sync from a validator that cannot start, so the user copies that validator's PVC before deleting it. */
 export function lastCopyAdvice(facts: Facts, { conditions }: Assessment): Advice | undefined {
   const { network, members, snapshots = [] } = facts;
   const { reason, message } = conditions.ScaleRefused;
@@ -56,7 +56,7 @@ export function lastCopyAdvice(facts: Facts, { conditions }: Assessment): Advice
   const member = members.find(
     (each) => !isVoter(each) && cannotStart(facts, each) && mayBeLastCopy(facts, each),
   )?.member.name;
-  if (member === undefined) return advice(message, nextStep(network, "CorrectSpec"));
+  if (member === undefined) return advice(message, nextStep(network, "AddArchive"));
   const copy = `${network.name}-${member}-old-blocks`;
   const runs = snapshots.filter(
     ({ spec }) => spec.member === member && spec.backup?.claimName.startsWith(copy) === true,

@@ -106,6 +106,11 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   ImportKey: nothingIsBroken,
   RejoinChain: nothingIsBroken,
 
+  AddArchive(run) {
+    const { fullNodes = [] } = run.world.spec;
+    return commit(run, { fullNodes: [...fullNodes, { name: "old", replicas: 1, archive: true }] });
+  },
+
   RestoreKeys: restoreKeys,
   SaveData: (run) => copyFromPods(run, run.world.bench.names("Pod")),
   CopyKey: (run, { object = "" }) => copyFromPods(run, [object]),

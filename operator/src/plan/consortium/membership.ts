@@ -2,6 +2,7 @@
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { type ChainState, type Facts, isValidator, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
 
 export const isLeaving = ({ consortium }: NetworkSpec): boolean => consortium?.leaving === true;
 
@@ -42,9 +43,12 @@ function trustWait({ members }: Facts): string | undefined {
 }
 
 /** What a party that joins later waits for while none of its members has a block; undefined afterwards. */
-function firstSyncWait({ network, members }: Facts): string | undefined {
+function firstSyncWait(facts: Facts): string | undefined {
+  const { network, members } = facts;
   const block = network.spec.consortium?.trustedBlock;
   if (block === undefined || (network.status.chain?.height ?? 0) > 0) return undefined;
   if (members.some(({ response }) => (response?.height ?? 0) > 0)) return undefined;
+  // Only a replacement can sync if every member has lost its key.
+  if (members.length > 0 && members.every((each) => isKeyLost(facts, each))) return undefined;
   return `the members sync from the partners, and trust block ${Number.parseInt(block, 10)}. If they log TRUST_OLD, join again with a newer invitation`;
 }

@@ -7,6 +7,7 @@ import {
   withMembers,
 } from "../../../test/facts-fixture.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
+import { syncWait } from "../consortium/membership.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 
 const NO_SECRET: Partial<MemberFacts> = { identity: { state: "Missing" }, wanted: undefined };
@@ -92,4 +93,11 @@ it("a party keeps a keyless member that is missing only from the list of a synci
   expect(assessed(syncing).scale).toBeUndefined();
   const synced = withMembers(syncing, (each) => ({ ...each, confirmsList: true }));
   expect(assessed(synced).scale).toEqual({ kind: "Remove", member: "val-0" });
+});
+
+it("a party that has lost its only key does not wait for its first sync", () => {
+  const consortium = { party: "north", trustedBlock: `9:${"a".repeat(64)}` };
+  const facts = declared([GONE], 1, { consortium });
+  const network = { ...facts.network, status: {} };
+  expect(syncWait({ ...facts, network })).toBeUndefined();
 });

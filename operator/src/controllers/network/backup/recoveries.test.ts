@@ -10,6 +10,7 @@ it.each([
   ["the only archive is damaged, and has no backup", 806, "PeerSnapshot"],
   ["a volume is lost while a restore fills the PVCs", 866, "DeleteClaim"],
   ["the new volume of a move is lost", 687, "MoveMember"],
+  ["a replaced validator has the last old blocks", 1004, "AddArchive"],
 ])("the next steps lead to Ready if %s", async (_, seed, action) => {
   const { failure, outcome, steps } = await runRecovery(seed);
   expect(failure).toBeUndefined();
