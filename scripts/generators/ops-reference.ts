@@ -21,7 +21,7 @@ const ENDPOINTS: readonly (readonly [string, string, string])[] = [
   [
     "/safe-to-stop",
     "200, 409",
-    "Without this node, the signers of the last 3 certificates still have a quorum, plus one in reserve if there are 7 or more validators. With `ops.takeTurns`, it is also the validator's [turn](../guides/consortium/consortium-turns.md).",
+    "Without this node, the [validators that sign](../design/rollouts.md#who-counts-as-signing) still have a quorum, plus one in reserve if there are 7 or more validators. With `ops.takeTurns`, it is also the validator's [turn](../guides/consortium/consortium-turns.md).",
   ],
   ["/status", "200", "The fields below."],
   ["/metrics", "200", "See [metrics.md](metrics.md)."],

@@ -351,8 +351,9 @@ function assemble(
     },
   });
   const { chain } = node;
+  const { peers } = node.driver;
   const protectValidators = followValidators(transport, chain);
-  const signers = new RecentSigners(chain, store);
+  const signers = new RecentSigners({ ...ports, ...genesis.parameters, chain, peers });
   const turns = new ChainTurns(chain, genesis.parameters.emptyBlockIntervalMs);
   const sync = syncStateOf(node, opened);
   const version = buildVersion(env);

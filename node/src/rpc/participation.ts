@@ -1,5 +1,6 @@
 // Who signed the last blocks. A height counts by the certificate that the next block carries: it is the same on all
 // nodes, and has signers that came after the first quorum. So the newest height does not count yet.
+// Late precommits count too, as they do for rewards, so the last 20 heights can still gain signers.
 // A walk reads at most MAX_HEIGHTS + 1 blocks and no further one after MAX_TRANSACTIONS, and yields after each.
 
 import { setImmediate } from "node:timers/promises";
@@ -33,9 +34,13 @@ export async function participation(api: NodeApi, wanted: number): Promise<Parti
   const heights: SignedHeight[] = [];
   let next = api.store.block(head.height)?.block;
   let decoded = 0;
+  const late = new Set<string>();
   for (let height = head.height - 1; height >= lowest && decoded < MAX_TRANSACTIONS; height--) {
     await setImmediate();
-    const signers = next?.lastCommit?.signers;
+    for (const one of next?.latePrecommits ?? []) late.add(`${one.height}/${one.validatorIndex}`);
+    const signers = next?.lastCommit?.signers.map(
+      (hasSigned, index) => hasSigned || late.has(`${height}/${index}`),
+    );
     next = api.store.block(height)?.block;
     if (signers === undefined || next === undefined) break;
     decoded += next.transactions.length;

@@ -116,7 +116,7 @@ export const NetworkStatusSchema = z.object({
     .object({
       total: count("Voting power of all validators of the chain"),
       needed: count("Voting power needed to decide a block"),
-      signing: count("Voting power that signed within the last 3 heights"),
+      signing: count("Voting power that has signed recently"),
       margin: z.int().describe("signing minus needed. Below 0 no block is decided"),
       knownMargin: z
         .int()

@@ -361,6 +361,7 @@ export function responseFactsOf(
                 ? undefined
                 : Math.max(0, receivedAtMs - status.lastCommitAtMs),
             lastSignedHeight: status.lastSignedHeight,
+            signsByOwnReport: status.signsByOwnReport,
             signedAgeMs: signedAtMs === undefined ? undefined : nowMs - signedAtMs,
             isCatchingUp: status.isCatchingUp,
             joining: status.joining,

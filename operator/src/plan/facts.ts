@@ -230,6 +230,8 @@ export interface ResponseFacts extends StorageFacts {
   readonly joining?: string | undefined;
   /** Height that it signed last; undefined if it never did. */
   readonly lastSignedHeight: number | undefined;
+  /** It is in its own list of recent signers, which includes late ones. */
+  readonly signsByOwnReport?: boolean | undefined;
   /** Time since a response last showed a recent signature; undefined if none did. */
   readonly signedAgeMs: number | undefined;
   /** It does not know what its key has signed, and waits for blocks before it signs. */
@@ -298,6 +300,8 @@ export interface ChainFacts {
   readonly othersSigning: number;
   /** By responses younger than FRESH_MS. */
   readonly othersSigningNow: number;
+  /** The names of the members that sign, by the same responses. */
+  readonly membersSigningNow?: readonly string[];
   readonly minValidators: number;
   /** Joins and exits in this epoch, and how many there may be. */
   readonly setChanges: number;

@@ -15,7 +15,9 @@ export interface MemberStatus {
   readonly isReady: boolean;
   /** The member is a validator and is connected to every other validator. */
   readonly hasAllLinks: boolean;
-  /** Validator keys in the member's most recent certificates. */
+  /** The last height that the member has signed, by its own report. */
+  readonly signedHeight?: number;
+  /** The keys of the validators that the member has recently seen to sign. */
   readonly signers: readonly string[];
   /** Validator keys ejected by evidence in the member's chain. */
   readonly ejected: readonly string[];

@@ -11,7 +11,7 @@ import type { HeightSeen } from "./verdict/observations.ts";
  */
 const periodMsOf = (members: number): number => Math.max(100, 20 * members, members ** 2);
 
-/** `/status` lists the signers of the last three blocks. */
+/** `/status` lists the signers of the last three blocks. It lists a late signer for longer, so the member's own report must agree. */
 const RECENT_BLOCKS = 3;
 
 interface Sample extends MemberStatus {
@@ -64,8 +64,10 @@ export class Watcher {
     const before = this.head.findLast(({ atMs }) => atMs <= sinceMs)?.height ?? 0;
     if (sample === undefined || sample.atMs <= sinceMs || !sample.isReady) return false;
     const needsNoWitness = member.power === 0 || this.#network.members.length === 1;
+    const witnessedHeight = this.#signedAt.get(member.publicKey) ?? 0;
+    const signedHeight = Math.min(witnessedHeight, sample.signedHeight ?? Infinity);
     // One more block may have been decided before the fault without being seen.
-    const signs = needsNoWitness || (this.#signedAt.get(member.publicKey) ?? 0) > before + 1;
+    const signs = needsNoWitness || signedHeight > before + 1;
     return signs && sample.height > before && sample.height >= this.headHeight - 1;
   }
 

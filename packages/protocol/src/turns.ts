@@ -52,9 +52,9 @@ export interface TurnBlock {
   readonly timestampMs: number;
   /** The node ids of the validators of this height. */
   readonly validators: readonly string[];
-  /** Those in its certificate. */
+  /** Those in its certificate, and those of its late precommits that are recent. */
   readonly signers: readonly string[];
-  /** Those in the parent's certificate that it carries, which also has the late ones. */
+  /** Those in the parent's certificate that it carries, which may have more signers than the first quorum. */
   readonly parentSigners: readonly string[];
 }
 

@@ -24,7 +24,8 @@ function probeOn(network: DriverNetwork) {
     const { node: own, signer } = network.at(index);
     const { chain, driver } = own;
     const nodeId = nodeIdOf((chain.validators[chain.selfIndex ?? -1] as Validator).nodeKey);
-    const watches = { turns, signers: new RecentSigners(node.chain, store) };
+    const seen = { ...genesis.parameters, chain: node.chain, store, peers: node.driver.peers };
+    const watches = { turns, signers: new RecentSigners({ ...seen, clock: network.clock }) };
     const about = { version: "0", nodeId, genesis, genesisHash, signer, chain, driver };
     const nowMs = head.timestampMs + laterMs;
     const process = { nowMs, lastCommitAtMs: head.timestampMs, draining: false, joining: null };

@@ -4,10 +4,12 @@ import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Turn, TurnTracker } from "@timecoin/protocol/turns";
 import type { Certificate, CertifiedBlock } from "@timecoin/protocol/types/chain";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
+import { LateSigners } from "./late-signers.ts";
 
 export class ChainTurns {
   readonly #chain: Pick<ChainState, "validatorsAt">;
   readonly #tracker: TurnTracker;
+  readonly #lateSigners = new LateSigners();
   /** By node key, because a node id costs a hash. */
   readonly #ids = new WeakMap<Uint8Array, string>();
 
@@ -16,11 +18,14 @@ export class ChainTurns {
     this.#tracker = new TurnTracker(emptyBlockIntervalMs);
   }
 
-  add({ block: { header, lastCommit }, certificate }: CertifiedBlock, nowMs: number): void {
-    const { height, timestampMs } = header;
+  add({ block, certificate }: CertifiedBlock, nowMs: number): void {
+    const { height, timestampMs } = block.header;
+    const late = [...this.#lateSigners.add(block)].flatMap(([signedHeight, indices]) =>
+      this.#idsAt(signedHeight).filter((_, index) => indices.has(index)),
+    );
     const signed = {
-      signers: this.#signersOf(certificate),
-      parentSigners: this.#signersOf(lastCommit),
+      signers: [...this.#signersOf(certificate), ...late],
+      parentSigners: this.#signersOf(block.lastCommit),
     };
     this.#tracker.add({ height, timestampMs, validators: this.#idsAt(height), ...signed }, nowMs);
   }

@@ -18,7 +18,13 @@ function statusOf(network: DriverNetwork, { node, options, signer, store }: Test
   const { genesis, genesisHash } = network;
   const about = { version: "0", nodeId: options.id, genesis, genesisHash };
   const watches = {
-    signers: new RecentSigners(chain, store),
+    signers: new RecentSigners({
+      ...genesis.parameters,
+      chain,
+      store,
+      peers: driver.peers,
+      clock: network.clock,
+    }),
     turns: new ChainTurns(chain, genesis.parameters.emptyBlockIntervalMs),
     sync: new SyncState(chain, () => false),
   };

@@ -32,9 +32,7 @@ const Masternode = z.strictObject({
   is_active: z
     .boolean()
     .describe(`It votes, and has signed one of the last ${ACTIVE_BLOCKS} blocks`),
-  last_signed_height: height(
-    "Last height whose certificate in a block holds its signature",
-  ).optional(),
+  last_signed_height: height("Last height for which a block holds its signature").optional(),
 });
 
 /** The keys in the last certificates. The state's own record misses a replaced key, and is empty under rules version 0. */
@@ -122,13 +120,13 @@ const truncated = z
 
 const getAttestationStats = defineMethod({
   name: "getattestationstats",
-  summary: "How many of the validators' signatures are in the certificates of the last blocks.",
+  summary: "How many of the validators' signatures the chain has counted for the last blocks.",
   params: z.strictObject({ blocks: heightsParam(50) }),
   result: z.strictObject({
     blocks: z.int().describe("Heights that were read"),
     latest_sequence: height("The newest of them; 0 if there is none"),
     total_heartbeats: z.int().describe("One for each validator at each height"),
-    verified_heartbeats: z.int().describe("Those that are in the certificate"),
+    verified_heartbeats: z.int().describe("Those that are in the certificate, or in a later block"),
     missed_heartbeats: z.int().describe("Those that are not"),
     unique_masternodes: z.int().describe("Validators that signed at least once"),
     verification_rate: z
@@ -195,8 +193,10 @@ const getHeartbeatHistory = defineMethod({
         z.strictObject({
           sequence: height("Height"),
           timestamp: z.int().describe("Time of the block, in seconds since the Unix epoch"),
-          verified: z.boolean().describe("Its signature is in the certificate"),
-          witness_count: z.int().describe("All signatures in the certificate"),
+          verified: z
+            .boolean()
+            .describe("Its signature is in the certificate, or in a later block"),
+          witness_count: z.int().describe("All signatures that the chain has for this height"),
         }),
       )
       .describe("The heights at which it had a vote, the newest first"),

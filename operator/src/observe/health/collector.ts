@@ -417,11 +417,11 @@ function chainHeight(own: NodeResponse, responses: ReadonlyMap<string, Collected
 const BEHIND_MS = 10_000;
 
 /**
- * Whether it signed one of its last heights and is level with the chain. That is compared by block time, because a fast
+ * Whether it has signed recently and is level with the chain. That is compared by block time, because a fast
  * chain advances many heights during one round of probes.
  */
 function signs(
-  { genesisHash, height, lastSignedHeight, lastCommitAtMs }: NodeResponse,
+  { genesisHash, height, lastSignedHeight, lastCommitAtMs, signsByOwnReport }: NodeResponse,
   responses: ReadonlyMap<string, CollectedResponse>,
 ): boolean {
   if (lastSignedHeight === undefined || lastCommitAtMs === undefined) return false;
@@ -429,7 +429,7 @@ function signs(
     .filter(({ status }) => status?.genesisHash === genesisHash)
     .map(({ status }) => status?.lastCommitAtMs ?? 0);
   return (
-    lastSignedHeight > height - SIGNING_WINDOW &&
+    (signsByOwnReport === true || lastSignedHeight > height - SIGNING_WINDOW) &&
     lastCommitAtMs >= Math.max(0, ...newestMs) - BEHIND_MS
   );
 }

@@ -85,6 +85,16 @@ describe("/status", () => {
     });
   });
 
+  it("of a validator that counts itself as signing says so", async () => {
+    const self = { ...STATUS.self, publicKey: "aa", lastSignedHeight: 30 };
+    const target = await answering(200, {
+      ...STATUS,
+      self,
+      validators: { signedRecently: ["aa"] },
+    });
+    expect(await askStatus(target, options)).toMatchObject({ signsByOwnReport: true });
+  });
+
   it("of a node that is far behind says so", async () => {
     const target = await answering(200, {
       ...STATUS,

@@ -26,6 +26,8 @@ export interface NodeResponse {
   /** Epoch milliseconds by the node's clock; undefined before the first block. */
   readonly lastCommitAtMs: number | undefined;
   readonly lastSignedHeight: number | undefined;
+  /** It is in its own list of recent signers. */
+  readonly signsByOwnReport?: true;
   /** It is far behind, so the blocks that it commits are old ones. */
   readonly isCatchingUp?: true;
   readonly joining?: ResponseFacts["joining"];
@@ -41,7 +43,7 @@ export interface NodeResponse {
   readonly limitedPeer?: ResponseFacts["limitedPeer"];
   /** The most complete hash that it has of the validator list; undefined from a node that is too old to report one. */
   readonly membersHash?: string | undefined;
-  /** Validators in any of the last certificates. */
+  /** The validators that it has recently seen to sign. */
   readonly signedRecently?: readonly string[];
   /** Absent from a node without rule changes. */
   readonly rules?: ReportedRules;
@@ -102,6 +104,7 @@ const StatusSchema = z.object({
   limitedPeer: NodeStatusSchema.shape.limitedPeer.catch(undefined),
   turn: NodeStatusSchema.shape.turn.catch(undefined),
   self: z.object({
+    publicKey: orAbsent(z.string()),
     lastSignedHeight: z.int().min(0).nullish(),
     signState: z.string().nullish(),
     firstStartNonce: z
@@ -155,6 +158,9 @@ export async function askStatus(
     lastCommitAtMs: lastCommitAtMs ?? undefined,
     // 0 is how a node says that it knows of none.
     lastSignedHeight: self.lastSignedHeight || undefined,
+    ...(validators?.signedRecently.some((key) => key === self.publicKey) && {
+      signsByOwnReport: true,
+    }),
     ...((parsed.data.sync?.targetHeight ?? 0) > height + NEAR_BLOCKS ? { isCatchingUp: true } : {}),
     ...(parsed.data.peers?.connected === 0 ? { isAlone: true } : {}),
     ...(parsed.data.limitedPeer && { limitedPeer: parsed.data.limitedPeer }),

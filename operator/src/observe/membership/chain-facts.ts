@@ -66,6 +66,9 @@ export function chainFactsOf(
     others: others.length,
     othersSigning: others.filter(({ isSigning }) => isSigning).length,
     othersSigningNow: others.filter(({ publicKey }) => signsNow(publicKey)).length,
+    membersSigningNow: validators.flatMap(({ member, publicKey }) =>
+      member !== undefined && signsNow(publicKey) ? member : [],
+    ),
     minValidators,
     setChanges,
     maxSetChanges,

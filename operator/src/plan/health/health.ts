@@ -45,14 +45,17 @@ export function validResponse(facts: Facts, { response }: MemberFacts, maxAgeMs:
   return response.genesisHash === chainHash(facts) ? response : undefined;
 }
 
-/** The validators that signed one of the last heights, by responses at most `maxAgeMs` old. */
+/**
+ * The validators that sign, by responses at most `maxAgeMs` old. On a busy chain, a distant validator is several heights
+ * behind. It counts if enough members confirm its own report.
+ */
 export function signingMembers(facts: Facts, maxAgeMs: number): ReadonlySet<string> {
   const height = highestHeight(facts, maxAgeMs) ?? 0;
   const signing = facts.members.filter(isVoter).filter((member) => {
-    const signed = validResponse(facts, member, maxAgeMs)?.lastSignedHeight;
-    return (
-      signed !== undefined && signed > height - SIGNING_WINDOW && !reportsSignerFailure(member)
-    );
+    const response = validResponse(facts, member, maxAgeMs);
+    if (response?.lastSignedHeight === undefined || reportsSignerFailure(member)) return false;
+    if (response.lastSignedHeight > height - SIGNING_WINDOW) return true;
+    return response.signsByOwnReport && facts.chain?.membersSigningNow?.includes(nameOf(member));
   });
   return new Set(signing.map(({ member }) => member.name));
 }

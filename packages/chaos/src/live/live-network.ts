@@ -104,6 +104,7 @@ export class LiveNetwork implements ChaosNetwork {
       height,
       isReady: sync.state === "caughtUp" && self.notSigning === null,
       hasAllLinks: self.validator && peers.validators >= validators.count - 1,
+      signedHeight: self.lastSignedHeight,
       signers: validators.signedRecently,
       ejected: validators.ejected.map(({ publicKey }) => publicKey),
     };

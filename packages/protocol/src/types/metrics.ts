@@ -152,7 +152,7 @@ export const METRICS = {
   missing_validators: gauge("Validators absent from the certificate in the last block."),
   validator_missed_blocks_total: counter("Certificates in blocks that lack this node's signature."),
   validator_last_signed_height: gauge(
-    "Last height whose certificate, in the next block, has this node's signature.",
+    "Last height for which a block has this node's signature, in a certificate or as a late precommit.",
   ),
   validator_signed_elsewhere_height: gauge(
     "Last height with a signature of this node's key that its sign state does not know; 0 if none.",

@@ -59,7 +59,9 @@ export const NodeStatusSchema = z.object({
     signedRecently: z
       .array(hash("Validator key"))
       .max(256)
-      .describe("Validators in any of the last 3 certificates"),
+      .describe(
+        "Validators that signed one of the last 3 heights, or whose late signature arrived in the last 2 s. A validator whose link has closed since then is left out",
+      ),
     signedRecentlyPower: whole("Their voting power"),
     membersHash: hash(
       "Hash of the chain's validator list (getvalidators); equal on two nodes if their lists are equal",
@@ -91,7 +93,9 @@ export const NodeStatusSchema = z.object({
       ),
     validator: z.boolean().describe("True if that key votes at the current height"),
     power: whole("Its voting power; 0 if it does not vote"),
-    lastSignedHeight: whole("Last height whose certificate it signed; 0 if none is known"),
+    lastSignedHeight: whole(
+      "Last height that it signed, in a certificate or up to 5 s late; 0 if none is known",
+    ),
     signsFrom: whole("First height that it may sign").default(1),
     signState: z
       .enum(["new", "kept", "lost"])
