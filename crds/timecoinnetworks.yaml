@@ -6067,7 +6067,7 @@ spec:
                     signing:
                       type: integer
                       minimum: 0
-                      description: Voting power that signed within the last 3 heights
+                      description: Voting power that has signed recently
                     margin:
                       type: integer
                       description: signing minus needed. Below 0 no block is decided

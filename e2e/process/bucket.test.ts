@@ -16,6 +16,8 @@ import { Readable } from "node:stream";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
+import { openDatabase } from "@timecoin/node/internal/adapters/level-store/reads";
+import { hasSingleFormat } from "@timecoin/node/internal/adapters/level-store/rebuild";
 import { Bucket, type BucketOptions } from "@timecoin/node/internal/adapters/s3/bucket";
 import { type CreateOptions, createBackup } from "@timecoin/node/internal/backup/create";
 import { PART_BYTES, sha256Of } from "@timecoin/node/internal/backup/layout";
@@ -125,6 +127,12 @@ async function headIn(directory: string) {
   const found = { head: opened.head(), base: opened.base(), outputs: opened.utxoCount() };
   await finished((done) => opened.close(done));
   return found;
+}
+async function isSingleIn(directory: string): Promise<boolean> {
+  const db = await openDatabase(join(directory, "chain"));
+  const isSingle = hasSingleFormat(db);
+  await db.close();
+  return isSingle;
 }
 const headOf = ({ store: own }: ServedChain) => ({
   head: own.head(),
@@ -265,7 +273,7 @@ describe("the client", () => {
 
 describe("a backup", () => {
   it.each(["fixtures/rules-2-backup.tar.gz", "fixtures/b1dcf56a/devnet.tar.gz"])(
-    "of %s restores the same chain",
+    "of %s restores the same chain, in the same format by default",
     async (fixture) => {
       await using source = await serveChain(fixture);
       const { backup } = await create({ partBytes: 20_000, note: "a note" }, source);
@@ -278,6 +286,9 @@ describe("a backup", () => {
       expect(restored).toEqual({ backup, provenBy: "Genesis" });
       expect(await headIn(dataDir)).toEqual(headOf(source));
       expect(readFileSync(genesisFile)).toEqual(readFileSync(source.genesisFile));
+      expect(await isSingleIn(dataDir)).toBe(false);
+      await restoreFromBucket(repositoryOf(source), { dataDir, singleCertificate: true });
+      expect(await isSingleIn(dataDir)).toBe(true);
     },
   );
 

@@ -50,6 +50,7 @@ interface Flags extends BucketFlags {
   readonly publicKey?: string;
   readonly keepOld?: boolean;
   readonly retainBlocks?: number;
+  readonly singleCertificate?: boolean;
   readonly name: string;
   readonly holder: string;
   readonly backupsUntil?: string;
@@ -141,6 +142,14 @@ const addRestoreOptions = (command: Command): Command =>
       "--retain-blocks <count>",
       "store only this many of the newest blocks; pass the node's store.retainBlocks",
       wholeNumber(0, Number.MAX_SAFE_INTEGER),
+    )
+    .option(
+      "--single-certificate",
+      "store one certificate for a block. By default, the database gets the format of the one that was backed up",
+    )
+    .option(
+      "--no-single-certificate",
+      "store two, so that releases before 0.2.0 can open the database",
     );
 
 function addTrustOptions(command: Command): void {
@@ -271,10 +280,10 @@ async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
 }
 
 async function restore(repository: Repository, flags: Flags): Promise<Outcome> {
-  const { dataDir, genesisFile, keepOld, retainBlocks } = flags;
+  const { dataDir, genesisFile, keepOld, retainBlocks, singleCertificate } = flags;
   const publicKey =
     flags.publicKey === undefined ? undefined : hexOf("--public-key", flags.publicKey, 32);
-  const place = { dataDir, genesisFile, keepOld, publicKey, retainBlocks };
+  const place = { dataDir, genesisFile, keepOld, publicKey, retainBlocks, singleCertificate };
   const result = await restoreFromBucket(repository, { ...choiceOf(flags), ...place });
   process.stderr.write(signStateWarning(flags));
   const aside = result.oldChain === undefined ? "" : `the old chain is in ${result.oldChain}\n`;

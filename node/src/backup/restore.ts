@@ -36,6 +36,8 @@ export interface RestoreOptions
   readonly genesisFile?: string | undefined;
   /** Older blocks are verified, but not stored. 0 stores all. */
   readonly retainBlocks?: number | undefined;
+  /** As store.singleCertificate. Default: as in the database that was backed up. */
+  readonly singleCertificate?: boolean | undefined;
 }
 
 async function openChosen(repository: Repository, id: string | undefined) {
@@ -68,8 +70,11 @@ export async function restoreFromBucket(
       readGenesis(genesisFile, repository.genesisHash);
     }
     const database = await RestoredDatabase.begin(target, chosen.genesisHash, BULK_SIZES);
-    // As for any new database, so that the chain fits where it did before.
-    const isSingle = (chosen.genesis.parameters.rulesVersion ?? 1) >= 2;
+    // In its former format, the chain fits where it did before, and the same releases can open it.
+    const isSingle =
+      options.singleCertificate ??
+      chosen.manifest.singleCertificate ??
+      (chosen.genesis.parameters.rulesVersion ?? 1) >= 2;
     const sink: ChainSink = {
       addOutputs: (utxos) => database.addOutputs(utxos),
       addBlock: async (certified) => {

@@ -1252,7 +1252,7 @@ export interface Methods {
         state: "registered" | "joining" | "active" | "leaving" | "left";
         /** It votes, and has signed one of the last 10 blocks */
         is_active: boolean;
-        /** Last height whose certificate in a block holds its signature */
+        /** Last height for which a block holds its signature */
         last_signed_height?: number;
       }[];
     };
@@ -1275,7 +1275,7 @@ export interface Methods {
           state: "registered" | "joining" | "active" | "leaving" | "left";
           /** It votes, and has signed one of the last 10 blocks */
           is_active: boolean;
-          /** Last height whose certificate in a block holds its signature */
+          /** Last height for which a block holds its signature */
           last_signed_height?: number;
           /** The same as state */
           status: "registered" | "joining" | "active" | "leaving" | "left";
@@ -1287,7 +1287,7 @@ export interface Methods {
           message: string;
         };
   };
-  /** How many of the validators' signatures are in the certificates of the last blocks. */
+  /** How many of the validators' signatures the chain has counted for the last blocks. */
   getattestationstats: {
     params: {
       /** Heights to read, back from the one before the newest; at most 100 are */
@@ -1300,7 +1300,7 @@ export interface Methods {
       latest_sequence: number;
       /** One for each validator at each height */
       total_heartbeats: number;
-      /** Those that are in the certificate */
+      /** Those that are in the certificate, or in a later block */
       verified_heartbeats: number;
       /** Those that are not */
       missed_heartbeats: number;
@@ -1333,9 +1333,9 @@ export interface Methods {
         sequence: number;
         /** Time of the block, in seconds since the Unix epoch */
         timestamp: number;
-        /** Its signature is in the certificate */
+        /** Its signature is in the certificate, or in a later block */
         verified: boolean;
-        /** All signatures in the certificate */
+        /** All signatures that the chain has for this height */
         witness_count: number;
       }[];
       /** True if fewer heights were read than requested: they are too many or too large, or this node lacks them */

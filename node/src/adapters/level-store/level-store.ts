@@ -140,7 +140,7 @@ export class LevelStore implements Store {
     this.#snapshots = new StoreSnapshots(options.db);
   }
 
-  get snapshots(): Snapshots & Pick<StoreSnapshots, "oldestHeight"> {
+  get snapshots(): Snapshots & Pick<StoreSnapshots, "oldestHeight" | "expire"> {
     return this.#snapshots;
   }
 
@@ -184,9 +184,10 @@ export class LevelStore implements Store {
    * Prunes some of the blocks below `height` per call, and gives their space back in the background. `done` gets an
    * error only if the disk failed.
    * @param headerHeight headers and certificates stay from this height on.
+   * @param scale multiplies the size of the batch.
    */
-  prune(height: Height, done: (error?: Error) => void, headerHeight = height): void {
-    this.#dropLowest({ base: height, headerBase: headerHeight }, (error) => {
+  prune(height: Height, done: (error?: Error) => void, headerHeight = height, scale = 1): void {
+    this.#dropLowest({ base: height, headerBase: headerHeight }, scale, (error) => {
       if (error === undefined)
         this.#space.pruned(
           () => this.#written,
@@ -204,7 +205,7 @@ export class LevelStore implements Store {
    * @throws CodedError STORE_*.
    */
   async pruneNow(wanted: Bases, isEnough: () => boolean = () => false): Promise<void> {
-    const drop = promisify((done: (error?: Error) => void) => this.#dropLowest(wanted, done));
+    const drop = promisify((done: (error?: Error) => void) => this.#dropLowest(wanted, 1, done));
     try {
       // Its iterators would keep every pruned record on the disk.
       await this.#stateAudit?.close();
@@ -228,7 +229,8 @@ export class LevelStore implements Store {
     return this.#betweenWrites(() => {
       const state = this.#state;
       invariant(state !== undefined, "only an initialised store is exported");
-      this.#export = new ChainExport({ db: this.#db, state, base: this.base(), encodedBlock });
+      const chain = { state, base: this.base(), singleCertificate: this.#hasSingle };
+      this.#export = new ChainExport({ db: this.#db, ...chain, encodedBlock });
       return this.#export;
     });
   }
@@ -422,12 +424,12 @@ export class LevelStore implements Store {
     return { base: highest, headerBase: Math.min(headerBase, highest) };
   }
 
-  #dropLowest(wanted: Bases, done: (error?: Error) => void): void {
+  #dropLowest(wanted: Bases, scale: number, done: (error?: Error) => void): void {
     if (this.#pruning || !isBelow(this.#bases, this.#reachable(wanted))) return done();
     this.#pruning = true;
     this.#inBackground(
       async () => {
-        const { bases, batch } = dropLowest(this.#db, this.#bases, this.#reachable(wanted));
+        const { bases, batch } = dropLowest(this.#db, this.#bases, this.#reachable(wanted), scale);
         for (let height = this.base(); height < bases.base; height++) this.#holes.delete(height);
         // Reads see the new bases at once.
         this.#bases = bases;

@@ -26,7 +26,6 @@ import { type LevelDatabase, openDatabase, readRecord } from "./reads.ts";
 import {
   copyReadable,
   damagedName,
-  finishRebuild,
   hasSingleFormat,
   markName,
   rebuildingName,
@@ -46,7 +45,7 @@ import {
   seal,
   VersionRecord,
 } from "./records.ts";
-import { removeUnfinished } from "./restored-database.ts";
+import { finishSwap, removeUnfinished } from "./restored-database.ts";
 import { rewriteSplitKeys } from "./split-keys.ts";
 
 /**
@@ -102,7 +101,7 @@ export async function openLevelStore(options: OpenStoreOptions): Promise<LevelSt
   let path: string;
   try {
     refuseUnfinishedMigration(directory);
-    finishRebuild(directory);
+    finishSwap(directory);
     mkdirSync(directory, { recursive: true });
     path = realpathSync(directory);
     removeUnfinished(path);

@@ -17,7 +17,7 @@ export interface Bases {
 }
 
 /** Per batch, so that pruning does not delay the next commit. */
-const MAX_BLOCKS = 32;
+export const MAX_BLOCKS = 32;
 const MAX_TXS = 500;
 /** Deleting a header reads nothing. */
 const MAX_HEADERS = 256;
@@ -30,12 +30,14 @@ export function dropLowest(
   db: LevelDatabase,
   kept: Bases,
   wanted: Bases,
+  scale = 1,
 ): { readonly bases: Bases; readonly batch: Batch } {
   const batch = new Batch(db);
   let { base, headerBase } = kept;
-  for (let txs = 0; base < Math.min(wanted.base, kept.base + MAX_BLOCKS) && txs < MAX_TXS; base++)
+  const top = Math.min(wanted.base, kept.base + scale * MAX_BLOCKS);
+  for (let txs = 0; base < top && txs < scale * MAX_TXS; base++)
     txs += dropBody(db, batch, base, base >= wanted.headerBase);
-  const end = Math.min(wanted.headerBase, base, headerBase + MAX_HEADERS);
+  const end = Math.min(wanted.headerBase, base, headerBase + scale * MAX_HEADERS);
   for (; headerBase < end; headerBase++) batch.delete(KEYS.block(headerBase));
   batch.add(putBase(base));
   return { bases: { base, headerBase }, batch };

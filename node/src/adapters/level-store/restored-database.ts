@@ -8,7 +8,14 @@ import { invariant } from "@timecoin/protocol/types/errors";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import { storeError } from "./errors.ts";
 import { type BULK_SIZES, type LevelDatabase, openDatabase } from "./reads.ts";
-import { BatchWriter, markName, moveTo, writeBalances } from "./rebuild.ts";
+import {
+  BatchWriter,
+  finishRebuild,
+  markName,
+  moveTo,
+  realDirectory,
+  writeBalances,
+} from "./rebuild.ts";
 import { FORMAT_VERSION, GenesisRecord, KEYS, VersionRecord } from "./records.ts";
 import { put, putBase, putHead } from "./writes.ts";
 
@@ -140,16 +147,39 @@ export function emptyDatabase(directory: string): void {
 }
 
 /**
- * Replaces the database in `directory` with the finished one. Each step is one rename. A crash in
- * between leaves no database there, and the next start removes the leftovers.
+ * Replaces the database in `directory` with the finished one. Each step is one rename, and finishSwap() continues after
+ * a crash between them.
+ * @param aside where to keep the old database, which is otherwise deleted.
  * @throws CodedError STORE_*.
  */
-export function swapInRestored(directory: string): void {
+export function swapInRestored(directory: string, aside?: string): void {
   invariant(existsSync(restoringName(directory)), "a database was restored");
   try {
+    if (aside !== undefined) {
+      // This name shows finishSwap() that the new database is complete.
+      mkdirSync(emptyName(directory));
+      moveTo(directory, aside);
+    }
     moveAway(directory);
     moveTo(restoringName(directory), directory);
     removeUnfinished(directory);
+  } catch (error) {
+    throw storeError(error, directory);
+  }
+}
+
+/**
+ * Completes a restore or a rebuild that was interrupted between its two renames.
+ * @throws CodedError STORE_*.
+ */
+export function finishSwap(directory: string): void {
+  try {
+    const target = realDirectory(directory);
+    finishRebuild(target);
+    if (existsSync(target) || !existsSync(emptyName(target))) return;
+    if (existsSync(restoringName(target))) swapInRestored(target);
+    // An interrupted emptyDatabase(). Its leftover would make a later, partial copy look complete.
+    else emptyDatabase(target);
   } catch (error) {
     throw storeError(error, directory);
   }

@@ -4,6 +4,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  renameSync,
   rmSync,
   symlinkSync,
 } from "node:fs";
@@ -251,6 +252,15 @@ describe("a pruned store", () => {
   });
 });
 
+it("an expired snapshot is no longer offered or served", async () => {
+  const { store } = await chain(5);
+  await made(store);
+  store.snapshots.expire(4);
+  expect(store.snapshots.oldestHeight).toBe(5);
+  store.snapshots.expire(5);
+  expect([store.snapshots.newest(5), await chunk(store, 5, 0)]).toEqual([undefined, undefined]);
+});
+
 describe("a restored database", () => {
   async function restore(from: LevelStore, directory: string): Promise<RestoredDatabase> {
     const { height } = from.head() as ChainHead;
@@ -286,6 +296,16 @@ describe("a restored database", () => {
     const change = nextCommit(store, [payAll([coin], 3)]);
     await commit(next, change);
     expect(next.head()).toEqual(change.head);
+  });
+
+  it("is swapped in by the next start after a crash between the renames, also behind a symlink", async () => {
+    const { store, directory } = await source();
+    await (await restore(store, directory)).finish(store.head() as ChainHead);
+    const link = newDirectory();
+    symlinkSync(directory, link);
+    renameSync(directory, `${directory}.replaced`);
+    expect((await open(link)).head()).toEqual(store.head());
+    expect(existsSync(`${directory}.replaced`)).toBe(false);
   });
 
   it("that cannot be swapped in fails with a code, and the old one stays", async () => {

@@ -27,6 +27,8 @@ export class StoreSnapshots implements Snapshots {
   #kept: readonly KeptSnapshot[] = [];
   #making: Promise<SnapshotManifest | undefined> | undefined;
   readonly #reads = new Set<Promise<void>>();
+  /** Closes the files of expired snapshots. */
+  #expiring: Promise<unknown> | undefined;
   #isReading = false;
   #closed = false;
 
@@ -84,10 +86,18 @@ export class StoreSnapshots implements Snapshots {
     }
   }
 
+  /** Stops offering the snapshots up to `height`. */
+  expire(height: Height): void {
+    const expired = this.#kept.filter(({ manifest }) => manifest.height <= height);
+    this.#kept = this.#kept.filter((kept) => !expired.includes(kept));
+    const closing = expired.map(({ file }) => file.close());
+    this.#expiring = Promise.allSettled([this.#expiring, ...closing]).then(() => undefined);
+  }
+
   /** Resolves once all reads have finished. */
   async close(): Promise<void> {
     this.#closed = true;
-    await Promise.allSettled([this.#making, ...this.#reads]);
+    await Promise.allSettled([this.#making, this.#expiring, ...this.#reads]);
     await Promise.all(this.#kept.map(({ file }) => file.close()));
     this.#kept = [];
   }

@@ -139,7 +139,7 @@ class BackupRoute {
     yield { kind: FRAME.end, payload: new Uint8Array() };
   }
 
-  #about({ base, state: { head } }: ChainExport): About {
+  #about({ base, singleCertificate, state: { head } }: ChainExport): About {
     const { identity, genesisHash } = this.#options;
     const hashes = { genesisHash: toHex(genesisHash), blockHash: toHex(head.blockHash) };
     return {
@@ -150,6 +150,7 @@ class BackupRoute {
       blockTime: new Date(head.timestampMs).toISOString(),
       nodeKey: toHex(identity.nodeKey),
       signature: toHex(identity.sign(aboutSignBytes(hashes))),
+      singleCertificate,
     };
   }
 }

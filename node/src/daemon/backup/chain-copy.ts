@@ -27,6 +27,7 @@ import {
 } from "../../adapters/level-store/rebuild.ts";
 import {
   emptyDatabase,
+  finishSwap,
   removeUnfinished,
   restoringName,
   swapInRestored,
@@ -155,7 +156,8 @@ export const signStateWarning = ({ dataDir }: Pick<ChainCopyOptions, "dataDir">)
 export async function dropChain({ dataDir, keepOld }: ChainCopyOptions): Promise<string> {
   return await whileDown(dataDir, async () => {
     const target = realDirectory(chainDirectory(dataDir));
-    const aside = keepOld === true && existsSync(target) ? setAside(target) : undefined;
+    const aside = keepOld === true && existsSync(target) ? asideName(target) : undefined;
+    if (aside !== undefined) moveTo(target, aside);
     emptyDatabase(target);
     const dropped = "dropped the chain: the node will sync it from its peers";
     return aside === undefined ? dropped : `${dropped}; the old chain is in ${aside}`;
@@ -210,18 +212,16 @@ export async function swapChain<T>(
     const target = realDirectory(chainDirectory(dataDir));
     removeUnfinished(target);
     const made = await make(target);
-    const aside = keepOld === true && existsSync(target) ? setAside(target) : undefined;
-    swapInRestored(target);
+    const aside = keepOld === true && existsSync(target) ? asideName(target) : undefined;
+    swapInRestored(target, aside);
     return { made, aside };
   });
 }
 
-/** Never overwrites a chain that was set aside earlier. Returns the new path. */
-function setAside(directory: string, number = 1): string {
+/** A path that no chain has been set aside to yet. */
+function asideName(directory: string, number = 1): string {
   const aside = `${directory}.before-restore-${number}`;
-  if (existsSync(aside)) return setAside(directory, number + 1);
-  moveTo(directory, aside);
-  return aside;
+  return existsSync(aside) ? asideName(directory, number + 1) : aside;
 }
 
 /**
@@ -235,6 +235,7 @@ export async function whileDown<T>(dataDir: string, work: () => Promise<T>): Pro
     checkDataFormats(dataDir);
     refuseIfHalted(dataDir);
     refuseUnfinishedMigration(chainDirectory(dataDir));
+    finishSwap(chainDirectory(dataDir));
     return await work();
   } finally {
     await lock.release();

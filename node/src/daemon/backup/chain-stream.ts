@@ -50,7 +50,13 @@ export const About = Backup.pick({
   height: true,
   blockHash: true,
   blockTime: true,
-}).extend({ type: z.string(), nodeKey: hex(32), signature: hex(64) });
+}).extend({
+  type: z.string(),
+  nodeKey: hex(32),
+  signature: hex(64),
+  /** Whether the node's database stores one certificate for a block. Absent from a backup of 0.2.0. */
+  singleCertificate: z.boolean().optional(),
+});
 export type About = z.infer<typeof About>;
 
 export const aboutSignBytes = (about: Pick<About, "genesisHash" | "blockHash">): Uint8Array =>

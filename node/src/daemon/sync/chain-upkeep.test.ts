@@ -32,9 +32,9 @@ class World {
       headerBase: () => this.headerBase,
       isWriting: false,
       makeSnapshot: (_, done) => void this.making.push({ height: this.#head.height, done }),
-      prune: (height, done, headerHeight) => {
+      prune: (height, done, headerHeight, scale = 1) => {
         this.pruned.push(height);
-        this.#base = Math.max(this.#base, Math.min(height, this.#base + BATCH_BLOCKS));
+        this.#base = Math.max(this.#base, Math.min(height, this.#base + scale * BATCH_BLOCKS));
         this.headerBase = Math.max(this.headerBase, Math.min(headerHeight ?? height, this.#base));
         done();
       },
@@ -60,9 +60,17 @@ class World {
     if (this.#head.height === 0) this.#upkeep.start();
     for (let next = this.#head.height + 1; next <= height; next++) {
       this.clock.advance(100);
-      this.#head = { ...this.#head, height: next };
+      this.#head = { ...this.#head, height: next, timestampMs: this.clock.nowMs() };
       this.#upkeep.committed(next);
     }
+  }
+
+  /** One write of 64 blocks, the last of which has this age. Returns how many blocks are kept then. */
+  write(ageMs: number): number {
+    const height = this.#head.height + 64;
+    this.#head = { ...this.#head, height, timestampMs: this.clock.nowMs() - ageMs };
+    for (let next = height - 63; next <= height; next++) this.#upkeep.committed(next);
+    return height - this.#base + 1;
   }
 
   /** Completes the snapshot in progress, with `oldest` as the oldest one offered. */
@@ -78,6 +86,9 @@ class World {
     return {
       newest: () => undefined,
       chunk: ignore,
+      expire: () => {
+        this.#oldest = undefined;
+      },
       get oldestHeight() {
         return oldest();
       },
@@ -135,6 +146,28 @@ describe("ChainUpkeep", () => {
     world.ready(200);
     world.grow(2_001);
     expect(lastPruned(world)).toBe(100);
+  });
+
+  it.each(["ready", "in progress"])(
+    "keeps the retention in a catch-up that leaves no time for timers, beside a snapshot that is %s",
+    (state) => {
+      const world = new World();
+      world.startAt(737);
+      world.clock.advance(1_000);
+      if (state === "ready") world.ready(737);
+      const kept = Array.from({ length: 100 }, () => world.write(3_600_000));
+      expect([Math.max(...kept), kept.at(-1)]).toEqual([677, 600]);
+      if (state !== "ready") world.ready(737);
+      world.clock.advance(10_000);
+      expect(world.making.map(({ height }) => height)).toEqual([7_137]);
+    },
+  );
+
+  it("makes a snapshot when a write crosses a multiple of the interval", () => {
+    const world = new World();
+    world.grow(190);
+    world.write(0);
+    expect(world.making.map(({ height }) => height)).toEqual([254]);
   });
 
   it("resumes pruning when the snapshot is replaced", () => {
