@@ -87,18 +87,39 @@ export const SIGNER_COUNTERS = [
   "movedKeys",
 ] as const;
 
-const ALL_COUNTERS = [...COUNTERS, ...RULE_COUNTERS, ...SIGNER_COUNTERS] as const;
+/** The counters of storage runs, which reach no others. */
+const STORAGE_COUNTERS = [
+  /** Runs in which a validator's newest signature in the ledger was more than three heights old. */
+  "lateSigners",
+  "crashedValidators",
+  "frozenValidators",
+  /** Runs in which a catch-up pruned all blocks that its node had before. */
+  "prunedCatchUps",
+  "lostBlocks",
+  /** A new node loaded a snapshot; it found no suitable one, and followed an archive from block 1. */
+  "snapshotJoins",
+  "archiveJoins",
+] as const;
+
+const ALL_COUNTERS = [
+  ...COUNTERS,
+  ...RULE_COUNTERS,
+  ...SIGNER_COUNTERS,
+  ...STORAGE_COUNTERS,
+] as const;
 export type Counter = (typeof ALL_COUNTERS)[number];
 
 /** The counters that runs of this kind can reach. */
 export const countersOf = ({
   rules,
   signers,
+  storage,
 }: {
+  readonly storage?: boolean | undefined;
   readonly signers?: boolean | undefined;
   readonly rules?: boolean | undefined;
 }): readonly Counter[] => [
-  ...COUNTERS,
+  ...(storage === true ? STORAGE_COUNTERS : COUNTERS),
   ...(rules === true ? RULE_COUNTERS : []),
   ...(signers === true ? SIGNER_COUNTERS : []),
 ];

@@ -52,6 +52,7 @@ const OPTIONS = {
   rules: flag,
   fair: flag,
   pauses: flag,
+  storage: flag,
   signers: flag,
   idle: flag,
   whole: flag,
@@ -66,7 +67,7 @@ export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
 
 export const USAGE = `npm run sim -- [--seed N|commit|today] [--nodes 4,7|mixed] [--heights H] [--mode fast|whole|timed]
   [--runs N | --seconds S | --minutes M] [--jobs N|all] [--idle] [--json] [--trace] [--covers]
-  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair|--pauses]
+  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair|--pauses|--storage]
   [--signers] [--plant "bug"]
   Tables of timed runs have options of their own: npm run sim -- --table scaling --help
   What each option does: node/sim/README.md`;
@@ -120,12 +121,13 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
     rules,
     fair,
     pauses: values.pauses,
+    storage: values.storage,
     signers,
     idle,
   };
 }
 
-/** Runs with `--fair` or `--pauses` draw a scene instead of a fault plan. */
+/** Runs with `--fair`, `--pauses` or `--storage` draw a scene instead of a fault plan. */
 function checkSceneOptions(args: readonly string[]): void {
   const has = (pattern: RegExp): boolean => args.some((arg) => pattern.test(arg));
   const hasPlan = has(/^--(twins|members|rules|mode|whole|faulty|plan|only-faults|without)\b/);
@@ -134,6 +136,8 @@ function checkSceneOptions(args: readonly string[]): void {
     throw new RangeError(`--fair draws its own links and culprits: ${takes}`);
   if (args.includes("--pauses") && (hasPlan || has(/^--(fair|signers)\b/)))
     throw new RangeError(`--pauses draws its own links and faults: ${takes}`);
+  if (args.includes("--storage") && (hasPlan || has(/^--(fair|pauses|heights)\b/)))
+    throw new RangeError("--storage draws its own links and full nodes: it takes only --nodes");
 }
 
 const sizesOf = (given: string): readonly number[] =>

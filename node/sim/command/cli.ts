@@ -73,8 +73,9 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
   return isFine ? 0 : 1;
 }
 
-function sceneOf({ rules, fair, pauses, heights }: CliOptions): string {
+function sceneOf({ rules, fair, pauses, storage, heights }: CliOptions): string {
   if (pauses === true) return "with validators down, frozen or late";
+  if (storage === true) return "that prune, beside an archive";
   if (fair === true) return "on uneven links";
   return rules === true ? "across activations" : `to height ${heights}`;
 }
@@ -120,10 +121,10 @@ function* batchesOf(
 }
 
 const requestOf = (options: CliOptions, nodes: number): RunRequest => {
-  const { seed, heights, mode, twins, members, rules, fair, pauses } = options;
+  const { seed, heights, mode, twins, members, rules, fair, pauses, storage } = options;
   const { signers, faulty, only, without, change } = options;
   const faults = { signers, faulty, only, without, change };
-  return { seed, nodes, heights, mode, twins, members, rules, fair, pauses, ...faults };
+  return { seed, nodes, heights, mode, twins, members, rules, fair, pauses, storage, ...faults };
 };
 
 function explain({ request, report }: Failure, shrinks: boolean, out: Console): void {

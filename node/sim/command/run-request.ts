@@ -7,6 +7,7 @@ import { simulateMembers } from "../modes/members.ts";
 import { simulatePauses } from "../modes/pauses.ts";
 import { simulateRules } from "../modes/rules.ts";
 import { simulate } from "../modes/simulation.ts";
+import { simulateStorage } from "../modes/storage.ts";
 import { simulateTwins } from "../modes/twins.ts";
 import { plantedName } from "../planted/plant.ts";
 import type { RunReport } from "./run-report.ts";
@@ -35,7 +36,9 @@ export interface RunRequest {
   readonly fair?: boolean | undefined;
   /** Measures pauses (modes/pauses.ts). Of the other fields, it uses only `nodes` and `heights`. */
   readonly pauses?: boolean | undefined;
-  /** Adds faulty signers, also to runs with `members`, `rules` or `fair`. */
+  /** Nodes prune, beside an archive (modes/storage.ts). Of the other fields, it uses only `nodes`. */
+  readonly storage?: boolean | undefined;
+  /** Adds faulty signers, also to runs with `members`, `rules`, `fair` or `storage`. */
   readonly signers?: boolean | undefined;
   readonly faulty: "f" | "f+1";
   /** These faults in every run, and no other. */
@@ -56,6 +59,7 @@ export function runRequest(request: RunRequest, trace?: (line: string) => void):
   try {
     if (twins) return simulateTwins({ seed, trace });
     if (members) return simulateMembers({ seed, signers, trace });
+    if (request.storage === true) return simulateStorage({ ...request, trace });
     if (request.fair === true) return simulateFair({ ...request, trace });
     if (request.pauses === true) return simulatePauses({ ...request, trace });
     return (request.rules === true ? simulateRules : simulate)({ ...request, trace });
@@ -71,7 +75,8 @@ export function runRequest(request: RunRequest, trace?: (line: string) => void):
 export function replayLine({ seed, nodes, heights, ...rest }: RunRequest): string {
   const { mode, twins, members, faulty, only, without, change } = rest;
   const scene = twins ? "--twins" : "--members";
-  const size = twins || members ? scene : `--nodes ${nodes} --heights ${heights}`;
+  const extent = rest.storage === true ? "--storage" : `--heights ${heights}`;
+  const size = twins || members ? scene : `--nodes ${nodes} ${extent}`;
   const parts = [`npm run sim -- --seed ${seed} ${size}`];
   if (rest.rules === true) parts.push("--rules");
   if (rest.fair === true) parts.push("--fair");

@@ -25,7 +25,7 @@ export const MAX_SLOWDOWN = 3;
 export const PACE_HEIGHTS = 300;
 const ONCE_MS = 6_000;
 /** The block times of a new chain. */
-const BLOCK_TIMES = {
+export const BLOCK_TIMES = {
   minBlockMs: 50,
   emptyBlockIntervalMs: 1_000,
   precisionMs: 500,

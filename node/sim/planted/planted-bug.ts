@@ -23,6 +23,8 @@ export interface PlantedBug {
   readonly rules?: true;
   /** Shows only in the long runs that judge pay, membership and pace. */
   readonly fair?: true;
+  /** Shows only in the runs with pruning, an archive, distance and load. */
+  readonly storage?: true;
   /** Shows only if validators have signers. */
   readonly signers?: true;
 }
@@ -49,6 +51,9 @@ export const ofFairness = (planted: PlantedBug): PlantedBug => ({ ...planted, fa
 
 /** A bug that shows only in runs with signers. */
 export const ofSigners = (planted: PlantedBug): PlantedBug => ({ ...planted, signers: true });
+
+/** A bug that shows only in storage runs. */
+export const ofStorage = (planted: PlantedBug): PlantedBug => ({ ...planted, storage: true });
 
 /** The source with the edit made. */
 export function editSource(source: string, { file, find, replace }: Edit): string {

@@ -10,6 +10,7 @@ import { MEMBER_BUGS } from "./bugs/member-bugs.ts";
 import { PAYMENT_BUGS } from "./bugs/payment-bugs.ts";
 import { RULE_BUGS } from "./bugs/rule-bugs.ts";
 import { GUARD_BUGS, WAITING_BUGS } from "./bugs/signer-bugs.ts";
+import { STORAGE_BUGS } from "./bugs/storage-bugs.ts";
 import { VOTING_BUGS } from "./bugs/voting-bugs.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 
@@ -23,6 +24,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...MEMBER_BUGS,
   ...RULE_BUGS,
   ...FAIRNESS_BUGS,
+  ...STORAGE_BUGS,
   ...GUARD_BUGS,
   ...WAITING_BUGS,
 ];

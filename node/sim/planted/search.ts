@@ -42,7 +42,7 @@ export interface TrialResult {
 /** Each run has its own seed. The same seed at another size or mode would repeat most faults. */
 export function* runsFrom(
   position: SearchPosition,
-  bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair" | "signers">,
+  bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair" | "storage" | "signers">,
 ): Generator<RunRequest, never> {
   const { seed } = position;
   for (let { runs } = position; ; runs++) {
@@ -52,11 +52,12 @@ export function* runsFrom(
       seed: seed + runs,
       nodes: rng.pick(fair ? FAIR_SIZES : SIZES),
       heights: HEIGHTS,
-      mode: rng.pick(members || fair ? (["fast"] as const) : MODES),
+      mode: rng.pick(members || bug.storage || fair ? (["fast"] as const) : MODES),
       twins: false,
       members,
       rules: bug.rules,
       fair,
+      storage: bug.storage,
       signers: bug.signers,
       faulty: bug.faulty ?? "f",
       only: undefined,

@@ -107,6 +107,14 @@ export class MemoryStore implements Store {
     return this.#utxos.get(keyOf(outPoint));
   }
 
+  outputs(): readonly Utxo[] {
+    return [...this.#utxos.values()];
+  }
+
+  get isWriting(): boolean {
+    return this.#pending !== undefined;
+  }
+
   utxosOf(
     address: Uint8Array,
     limit: number,
@@ -185,7 +193,7 @@ export class MemoryStore implements Store {
   }
 
   #of(address: Uint8Array): Utxo[] {
-    return [...this.#utxos.values()].filter((utxo) => equalBytes(utxo.address, address));
+    return this.outputs().filter((utxo) => equalBytes(utxo.address, address));
   }
 
   #write(change: () => void, done: (error?: Error) => void): void {

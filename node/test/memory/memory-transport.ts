@@ -186,7 +186,7 @@ export class MemoryTransport implements Transport {
     const due = this.#redialing.has(address);
     if (due || this.#stopped || this.#entries.has(peerId) || peerId === this.id) return;
     const route = this.#hub.route(this.id, peerId);
-    this.#hub.carry(route, undefined, () => this.#reached(address, peerId));
+    this.#hub.carry(route, undefined, () => this.link(address, peerId));
     // Check again later, whatever the result of this attempt. That does nothing if the link is up.
     const redialMs = this.#options.redialMs ?? DEFAULT_REDIAL_MS;
     this.#redialing.add(address);
@@ -196,7 +196,8 @@ export class MemoryTransport implements Transport {
     });
   }
 
-  #reached(address: string, peerId: string): void {
+  /** Completes a dial, if the peer is up and neither side has banned the other. */
+  protected link(address: string, peerId: string): void {
     const remote = this.#hub.at(address);
     if (this.#stopped || !(remote instanceof MemoryTransport) || remote.id !== peerId) return;
     if (this.#entries.has(peerId) || remote.#entries.has(this.id)) return;
