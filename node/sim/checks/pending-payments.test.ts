@@ -67,6 +67,16 @@ describe("an admitted payment", () => {
     expect(payments.count).toBe(0);
   });
 
+  it("is unsent only from the height that its last forward was for", () => {
+    const { payments, machine, admit, commit, reported } = scene();
+    admit(spend(0));
+    payments.sends(machine, { type: "forwardedTxs", transactions: [spend(0)] });
+    for (let height = 1; height <= 3; height++) commit();
+    expect(reported()).toEqual([]);
+    commit();
+    expect(reported()).toEqual(["forwarding"]);
+  });
+
   it.each([
     { forwards: false, announces: false, expected: ["forwarding", "gossip"] },
     { forwards: true, announces: false, expected: ["gossip"] },

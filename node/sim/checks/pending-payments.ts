@@ -45,6 +45,8 @@ interface Admitted {
   /** The blocks that left it out: their total weight, and their number since the node last forwarded it. */
   missedBlocks: number;
   unsentBlocks: number;
+  /** The first height that counts as unsent. A forward during a height is for the next block at the latest. */
+  unsentFrom: Height;
 }
 
 export interface PendingPaymentsOptions {
@@ -116,6 +118,7 @@ export class PendingPayments {
       isLinked: links.length > 0 && links.length === nodeIds.length - 1,
       missedBlocks: 0,
       unsentBlocks: 0,
+      unsentFrom: 0,
     });
   }
 
@@ -197,7 +200,8 @@ export class PendingPayments {
     const dueMs = nowMs + ANNOUNCE_MS + chain.set.length ** 2;
     for (const [position, payment] of this.#of(machine).entries()) {
       payment.missedBlocks += transactions.length === 0 ? 1 : LOADED_BLOCK_WEIGHT;
-      payment.unsentBlocks = couldForward && position === 0 ? payment.unsentBlocks + 1 : 0;
+      const isUnsent = couldForward && position === 0 && header.height >= payment.unsentFrom;
+      payment.unsentBlocks = isUnsent ? payment.unsentBlocks + 1 : 0;
       if (!payment.isLinked || payment.isAnnounced) continue;
       if (payment.unsentBlocks >= FORWARD_BLOCKS)
         this.#report(machine, "forwarding", `keeps ${payment.txid} to itself at ${header.height}`);
@@ -233,6 +237,7 @@ export class PendingPayments {
     this.#options.coverage.count(payment.forwards === 0 ? "forwards" : "forwardsAgain");
     payment.forwards++;
     payment.unsentBlocks = 0;
+    payment.unsentFrom = machine.height + 2;
   }
 
   #announces(machine: Machine, witnessId: string): void {

@@ -34,11 +34,8 @@ describe("a plan", () => {
     }
   });
 
-  it("loses forwards only in floods on reliable links, and in most of those", () => {
-    const eligible = drawn.filter(
-      ({ floods, loss, roundCuts, partitions, stalls }) =>
-        floods.length > 0 && [loss, roundCuts, partitions, stalls].every(isEmpty),
-    );
+  it("loses forwards only in floods, and in most of those", () => {
+    const eligible = drawn.filter(({ floods }) => floods.length > 0);
     const losing = drawn.filter(({ forwardLoss }) => forwardLoss > 0);
     expect(eligible).toEqual(expect.arrayContaining(losing));
     expect(losing.length).toBeGreaterThan(eligible.length / 2);

@@ -299,9 +299,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
   })),
   payments: drawPayments,
   floods: drawFloods,
-  // On reliable links only. With lost votes too, a node can forward less often than pending-payments.ts allows.
-  forwardLoss: ({ floods, loss, roundCuts, partitions, stalls }) =>
-    floods.length > 0 && loss + roundCuts.length + partitions.length + stalls.length === 0 ? 1 : 0,
+  forwardLoss: ({ floods }) => (floods.length > 0 ? 1 : 0),
   signers: drawSignersOfPlan,
   // From one to all but one, as during a rolling upgrade.
   oldNodes: ({ nodes }, rng) => {
