@@ -13,8 +13,8 @@ export interface SeedRange {
   readonly nodes: number;
   readonly firstSeed: number;
   readonly runs: number;
-  /** Default fast. The last three are the simulator's flags of those names. `members` sets the number of nodes itself. */
-  readonly mode?: "fast" | "whole" | "members" | "rules" | "fair";
+  /** Default fast. All but the first two are the simulator's flags of those names. `members` sets the number of nodes itself. */
+  readonly mode?: "fast" | "whole" | "members" | "rules" | "fair" | "storage";
 }
 
 /** The last line of the simulator's output. */
@@ -36,7 +36,7 @@ export type Totals = (count: Exclude<keyof SimulationSummary, "coverage"> | Coun
 /** About this much work in one process: n² events a run, and n = 4 is 1. */
 const JOB_WEIGHT = 2_000;
 /** Runs with a scene of their own are longer. */
-const WEIGHTS = { fast: 1, whole: 1, rules: 2, members: 8, fair: 8 } as const;
+const WEIGHTS = { fast: 1, whole: 1, rules: 2, members: 8, fair: 8, storage: 16 } as const;
 
 /** Cuts ranges into jobs of about equal work. */
 function jobsOf(ranges: readonly SeedRange[]): readonly SeedRange[] {

@@ -50,7 +50,9 @@ export function drawStorageScene(seed: number, validators: number): StorageScene
   const distant = indices.slice(0, 1 + rng.int(faultyPower(validators)));
   // Turns rely on a validator after 10 s.
   const fromMs = rng.pick([3_000, 12_000]);
-  const toMs = fromMs + 4_000 + rng.int(1_500);
+  const farMs = rng.pick([5, 40, 100, 150, 150]);
+  // After some seconds of load, a validator at 150 ms is skipped as a leader. Only then is it in no certificate.
+  const toMs = fromMs + (farMs > 100 ? 9_000 : 3_000) + rng.int(1_500);
   const stop = {
     index: rng.pick(rng.chance(0.6) ? distant : indices),
     atMs: toMs - rng.int(1_000),
@@ -67,7 +69,7 @@ export function drawStorageScene(seed: number, validators: number): StorageScene
     ],
     snapshotEveryBlocks,
     distant: rng.chance(0.3) ? [...distant, validators] : distant,
-    farMs: rng.pick([5, 40, 100, 150, 150]),
+    farMs,
     voteRelay: rng.chance(0.25) ? "leader" : "auto",
     load: { fromMs, toMs, everyMs: rng.pick([50, 50, 50, 200]) },
     stop: rng.chance(0.8) && faultyPower(validators) > 0 ? stop : undefined,

@@ -1162,7 +1162,7 @@ export interface Methods {
         until?: number;
         /** Height of the block with evidence against it */
         convictedAt?: number;
-        /** Last height whose certificate in a block holds its signature */
+        /** Last height for which a block holds its signature */
         lastSigned?: number;
         /** 1, 10 or 100 bonds, and as many shares of the rewards; always one vote */
         tier: "Bronze" | "Silver" | "Gold";

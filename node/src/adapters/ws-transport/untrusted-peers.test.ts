@@ -98,6 +98,18 @@ describe("untrusted peers", () => {
     expect(a.transport.peers()).toHaveLength(4);
   });
 
+  it("of a full address group are dialled in a search for blocks", async () => {
+    const archive = await nodes.node(21);
+    const node = await nodes.node(22, { limits: { maxOutboundOfGroup: 0 } });
+    for (const one of [archive, node]) one.start();
+    node.transport.learn([archive.address], "a peer");
+    expect(node.transport.searchPeers(() => false)).toBe(true);
+    await until(() => {
+      node.transport.searchPeers(() => false);
+      return node.transport.peers().length === 1;
+    }, "the archive is linked");
+  });
+
   it("that flood WebSocket pings are banned", async () => {
     const a = await nodes.listening();
     const identity = openNodeIdentity(randomBytes(32));

@@ -37,7 +37,7 @@ const MemberView = z.strictObject({
   from: height("First height at which it votes").optional(),
   until: height("First height at which it no longer votes").optional(),
   convictedAt: height("Height of the block with evidence against it").optional(),
-  lastSigned: height("Last height whose certificate in a block holds its signature").optional(),
+  lastSigned: height("Last height for which a block holds its signature").optional(),
   tier: z
     .enum(TIERS)
     .describe("1, 10 or 100 bonds, and as many shares of the rewards; always one vote"),
