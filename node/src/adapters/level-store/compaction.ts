@@ -72,9 +72,22 @@ const ALL = spanOfTables({ gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) });
 const LEAST_DUE_BYTES = 256 * 1024;
 /** Deleted records may take this share of a database, up to a slice. */
 const DUE_SHARE = 1 / 32;
+/** About what a compaction of a small database appends to LevelDB's MANIFEST. */
+const MANIFEST_BYTES_PER_COMPACTION = 512;
 
-/** Whether this many deleted bytes are worth a compaction. */
-export async function isCompactionDue(db: LevelDatabase, deletedBytes: number): Promise<boolean> {
-  if (deletedBytes < LEAST_DUE_BYTES) return false;
-  return deletedBytes >= Math.min(SLICE_BYTES, DUE_SHARE * (await sizeOf(db, ALL)));
+/**
+ * Whether this many deleted bytes are worth a compaction. LevelDB shortens its MANIFEST only when it opens a database,
+ * so frequent compactions would soon cost more space than they save. Deleted records may therefore take as much space
+ * as the MANIFEST, up to a slice.
+ * @param compactions since the database was opened.
+ */
+export async function isCompactionDue(
+  db: LevelDatabase,
+  deletedBytes: number,
+  compactions = 0,
+): Promise<boolean> {
+  if (deletedBytes >= SLICE_BYTES) return true;
+  const manifestBytes = compactions * MANIFEST_BYTES_PER_COMPACTION;
+  if (deletedBytes < Math.max(LEAST_DUE_BYTES, manifestBytes)) return false;
+  return deletedBytes >= DUE_SHARE * (await sizeOf(db, ALL));
 }

@@ -47,6 +47,7 @@ export class PrunedSpace {
   #checked: Bases | undefined;
   /** Since the last compaction began. */
   #replacedBytes = 0;
+  #compactions = 0;
   #running: Promise<void> = Promise.resolve();
   #isRunning = false;
 
@@ -101,7 +102,7 @@ export class PrunedSpace {
         this.#checked = bases;
         const sizes = await Promise.all(this.#spans(bases).map((span) => sizeOf(this.#db, span)));
         const sizeBytes = sizes.reduce((sum, size) => sum + size, this.#replacedBytes);
-        if (await isCompactionDue(this.#db, sizeBytes))
+        if (await isCompactionDue(this.#db, sizeBytes, this.#compactions))
           await this.#compact(bases, (slice) => this.#paced(slice));
         if (this.#closing.signal.aborted) return;
       }
@@ -125,6 +126,7 @@ export class PrunedSpace {
 
   async #compact(bases: Bases, run: (slice: () => Promise<void>) => Promise<void>): Promise<void> {
     this.#replacedBytes = 0;
+    this.#compactions++;
     for (const span of this.#spans(bases)) {
       let { from } = span;
       const slice = async (): Promise<void> => {

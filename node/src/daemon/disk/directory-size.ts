@@ -8,7 +8,8 @@ import { RESERVE_FILE } from "../../adapters/disk-reserve.ts";
 
 /** The data directory has files, and databases that have files. */
 const MAX_DEPTH = 2;
-const MAX_LOG_BYTES = 1024 * 1024;
+/** Dozens of compactions, and little beside the few MiB of a small pruned database. */
+const MAX_LOG_BYTES = 64 * 1024;
 
 export interface DirectorySize {
   /** The space that all files take, without the reserve. */
