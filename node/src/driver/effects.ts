@@ -187,6 +187,7 @@ export class Effects {
     if (name === "newRound") {
       metrics.gauge("consensus_round", round);
       if (round > 0) metrics.count("consensus_rounds_total", { reason });
+      if (round > 0) log.info({ height, round, reason }, "no block yet: starting another round");
       this.#measureViewChange(round);
       if (round > 0) this.#options.gossip.sendToDissenter();
     }
