@@ -39,6 +39,8 @@ jobs:
           init-shell: none
       # The two named packages are for release.rehearsal.
       - run: .ci/install-packages docker-registry skopeo
+      # net.discovery needs user namespaces, which Ubuntu restricts.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm run benchmarks:small -- --part ${{ matrix.part }}/${{ strategy.job-total }}
       - uses: actions/upload-artifact@v4
         if: failure()

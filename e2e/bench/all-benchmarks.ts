@@ -22,6 +22,7 @@ import { SAFETY_BENCHMARK } from "./consensus/seed-benchmarks.ts";
 import { VIEW_CHANGE_BENCHMARK } from "./consensus/view-change-benchmark.ts";
 import { CONSOLE_BENCHMARK } from "./console/console-benchmark.ts";
 import { DAEMON_BENCHMARK } from "./daemon-benchmarks.ts";
+import { DISCOVERY_BENCHMARK } from "./discovery/discovery-benchmark.ts";
 import { LARGE_DEVNET_BENCHMARK } from "./large-devnet-benchmark.ts";
 import { MEMORY_BENCHMARK } from "./memory-benchmarks.ts";
 import { ALERTS_BENCHMARK } from "./monitoring/alerts-benchmark.ts";
@@ -31,6 +32,7 @@ import { FUZZ_BENCHMARK } from "./network/fuzz-benchmarks.ts";
 import { OVERHEAD_BENCHMARK } from "./network/overhead-benchmarks.ts";
 import { PROCESSES_BENCHMARK } from "./network/processes-benchmark.ts";
 import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
+import { SYNC_MEMORY_BENCHMARK } from "./network/sync-memory-benchmark.ts";
 import { VERSIONS_BENCHMARK } from "./network/version-benchmarks.ts";
 import { CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
 import { CHANGES_BENCHMARK } from "./operator/changes-benchmark.ts";
@@ -104,6 +106,8 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   DAEMON_BENCHMARK,
   MEMORY_BENCHMARK,
   ...SYNC_BENCHMARKS,
+  SYNC_MEMORY_BENCHMARK,
+  DISCOVERY_BENCHMARK,
   OVERHEAD_BENCHMARK,
   VERSIONS_BENCHMARK,
   SOAK_BENCHMARK,

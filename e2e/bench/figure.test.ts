@@ -1,5 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { atLeast, atMost, below, check, describeFigure, exactly, figure, timed } from "./figure.ts";
+import {
+  atLeast,
+  atMost,
+  below,
+  check,
+  describeFigure,
+  exactly,
+  figure,
+  timed,
+  worstOf,
+} from "./figure.ts";
 
 describe("a figure", () => {
   it.each([
@@ -33,4 +43,14 @@ describe("a figure", () => {
       "signs again: no (MISSED, target: yes)",
     ]);
   });
+});
+
+it.each([
+  ["gap", [900, 1_200, 3], undefined, "1,200"],
+  ["rate", [50, 48, 49], undefined, "48"],
+  ["kills", [16, 15, 16], exactly(16), "15"],
+  ["gap", [20, Number.NaN, 3], atMost(10), "not measured"],
+])("keeps the worst %s of %j", (name, values, target, worst) => {
+  const runs = values.map((value) => figure(name, value, target));
+  expect(worstOf(runs, ["rate"]).map(({ value }) => value)).toEqual([worst]);
 });

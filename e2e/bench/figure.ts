@@ -80,3 +80,25 @@ export const check = (name: string, holds: boolean): Figure => ({
 
 export const describeFigure = ({ name, value, target, isMet }: Figure): string =>
   `${name}: ${value}${isMet ? "" : ` (MISSED${target === "" ? "" : `, target: ${target}`})`}`;
+
+/** Reads a value such as "1,054 ms". The amount is NaN if the value does not begin with a number. */
+export function quantityOf({ value }: Pick<Figure, "value">): { amount: number; unit: string } {
+  const [digits = "", ...unit] = value.split(" ");
+  return { amount: Number.parseFloat(digits.replaceAll(",", "")), unit: unit.join(" ") };
+}
+
+/**
+ * The worst value of each figure among several runs. An unmeasured value is worse than a miss, and a miss is worse than
+ * any other value.
+ * @param higherIsBetter the names of the figures whose lowest value is the worst.
+ */
+export function worstOf(figures: readonly Figure[], higherIsBetter: readonly string[]): Figure[] {
+  return [...Map.groupBy(figures, ({ name }) => name)].flatMap(([name, values]) => {
+    const sign = higherIsBetter.includes(name) ? 1 : -1;
+    const worstFirst = (a: Figure, b: Figure): number =>
+      Number(a.isMeasured) - Number(b.isMeasured) ||
+      Number(a.isMet) - Number(b.isMet) ||
+      sign * (quantityOf(a).amount - quantityOf(b).amount);
+    return values.toSorted(worstFirst).slice(0, 1);
+  });
+}

@@ -58,7 +58,7 @@ npm run release:checks -- list                          show their state and exp
   --json            the result as one line of JSON on standard output
   --consensus       without a NAME: the benchmarks of consensus
   --validators N,M  only these sizes: perf.*, net.faults, net.overhead, stress.fifty, consensus.processes
-  --repeats N       N runs: perf.*, sync.thousand, devnet.hundred
+  --repeats N       N runs: perf.*, sync.thousand, devnet.hundred, stress.fifty
   --part K/N        the Kth of N parts. With --small: of the benchmarks; safety: of the seeds;
                     chain.rules-upgrade: 1/2 on kind, 2/2 simulated;
                     chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine;

@@ -6,7 +6,7 @@ import { allReach, type LocalNetwork } from "../tools/processes/local-network.ts
 import { type Benchmark, type Say, type SmallRun } from "./benchmark.ts";
 import { OfferedLoad, type Outcome } from "./comparison/offered-load.ts";
 import { paymentsOn } from "./comparison/timecoin-api.ts";
-import { below, exactly, figure, timed } from "./figure.ts";
+import { below, exactly, type Figure, figure, timed } from "./figure.ts";
 
 const LOADED = { validators: 4, emptyBlockIntervalMs: 1_000 };
 /** The limit for each step: the blocks, the sending, and the wait for finality. */
@@ -14,10 +14,14 @@ const WAIT_MS = 300_000;
 const SAMPLE_MS = 100;
 const HALTED_SECONDS = 20;
 
-const largest = ({ nodes }: LocalNetwork, of: "residentMiB" | "peakResidentMiB"): number =>
+export const largest = ({ nodes }: LocalNetwork, of: "residentMiB" | "peakResidentMiB"): number =>
   Math.max(...nodes.map((node) => node[of]()));
 
-const finalIn = ({ sent }: Outcome): number =>
+/** A size of 0 means that the process has ended, or that the system has no /proc. */
+export const residentFigure = (name: string, mib: number): Figure =>
+  timed(name, mib === 0 ? Number.NaN : (mib * 2 ** 20) / 1e6, below(500), "MB");
+
+export const finalIn = ({ sent }: Outcome): number =>
   sent.filter(({ finalHeight }) => finalHeight !== undefined).length;
 
 /** Payments that do not depend on each other, for the first `entries` nodes. */
@@ -75,7 +79,7 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
   return {
     figures: [
       finalFigure(loaded.final),
-      timed("after 1,000 blocks", (quietMiB * 2 ** 20) / 1e6, below(500), "MB"),
+      residentFigure("after 1,000 blocks", quietMiB),
       timed("peak with 40,000 payments at once", loaded.mib, undefined, "MiB"),
       timed("peak if the chain is halted", halted.mib, undefined, "MiB"),
       timed("peak until it has resumed", halted.laterMiB, undefined, "MiB"),

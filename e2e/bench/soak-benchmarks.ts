@@ -1,148 +1,189 @@
-// net.soak: the heap and external memory of the largest of four daemons after a forced collection, as blocks go by at
-// the fastest interval, with payments, pruning and subscribers. The growth is the slope of the line through the
-// samples. If it misses its target, a heap snapshot of each daemon is kept. For hours instead of blocks:
-// `npm run soak -- --hours 8`.
+// net.soak: the peak resident memory of four pruning daemons over one day's work. An hour's work is 3,600 blocks, 36,000
+// payments, a backup of the first daemon and a crash of the last. The other three are never restarted. The benchmark
+// compresses the day: it does that work as fast as the machine allows. `npm run soak -- --hours 24` takes real hours.
 
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { parseArgs } from "node:util";
+import { opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { parseOptions, reportFailure, usageFailure } from "../tools/command-line.ts";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import { INSPECT_FLAGS, retainedMiB } from "../tools/processes/inspected-heap.ts";
-import { allReach, type LocalNetwork, withNetwork } from "../tools/processes/local-network.ts";
-import { Payments } from "../tools/processes/payments.ts";
+import { INSPECT_FLAGS, plantLeak, retainedMiB } from "../tools/processes/inspected-heap.ts";
+import { type LocalNetwork, withNetwork } from "../tools/processes/local-network.ts";
+import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
 import { Subscribers } from "../tools/processes/subscribers.ts";
+import { Progress } from "../tools/progress.ts";
+import { run } from "../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "./benchmark.ts";
-import { total } from "./comparison/total.ts";
-import { atLeast, below, describeFigure, type Figure, figure, timed } from "./figure.ts";
+import { observerOf } from "./comparison/json-post.ts";
+import { type Offer, OfferedLoad } from "./comparison/offered-load.ts";
+import { accountAt, wholeCoinPaymentMaker } from "./comparison/signed-payments.ts";
+import { paymentsOn } from "./comparison/timecoin-api.ts";
+import type { Transactions } from "./comparison/transactions.ts";
+import { atLeast, describeFigure, exactly, type Figure, figure, timed } from "./figure.ts";
+import { finalIn, largest, residentFigure } from "./memory-benchmarks.ts";
 
 /** The evidence age is short, so that headers are pruned too. */
 const PLAN = {
   validators: 4,
-  emptyBlockIntervalMs: 10,
-  minBlockMs: 10,
   maxEvidenceAgeBlocks: 4_000,
   maxEvidenceAgeMs: 60_000,
   nodeFlags: INSPECT_FLAGS,
 };
-const BLOCKS = 300_000;
-/** The first samples do not count, because code is compiled and caches fill. */
-const WARM_SAMPLES = 5;
-const PAYMENT_PAUSE_MS = 500;
+const COMPRESSED_PACE = { emptyBlockIntervalMs: 10, minBlockMs: 10 };
+/** The positions of the daemons that have a special part. */
+const [BACKED_UP, SUBSCRIBED, INSPECTED, CRASHING] = [0, 1, 2, 3];
+const TX_PER_SEC = 10;
+const COINS = 2_000;
+/** Pending payments in a compressed run. Large batches and rare polls leave the cores to the daemons. */
+const WINDOW = 300;
+const BUCKET = "soak";
 const WAIT_MS = 600_000;
+const POLL_MS = 250;
+const USAGE = "npm run soak -- [--hours 1]";
 
-interface Run {
-  readonly sampleBlocks: number;
+interface Work {
+  readonly periods: number;
+  /** The time that a period stands for. Each second has one block and TX_PER_SEC payments. */
+  readonly periodSeconds: number;
   readonly retainBlocks: number;
-  readonly isOver: (height: number) => boolean;
+  readonly isCompressed: boolean;
 }
 
-const WHOLE = { sampleBlocks: 2_000, retainBlocks: 3_000 };
-
-interface Sample {
-  readonly height: number;
-  readonly mib: number;
+function workOf(hours: number, isCompressed: boolean): Work {
+  const periods = Math.ceil(hours);
+  const periodSeconds = Math.ceil((3_600 * hours) / periods);
+  return { periods, periodSeconds, retainBlocks: 3_000, isCompressed };
 }
 
-/** By least squares. It is not measured with fewer than two samples. */
-function growthFigure(samples: readonly Sample[]): Figure {
-  const mean = total(samples.map(({ height }) => height)) / samples.length;
-  const spread = total(samples.map(({ height }) => (height - mean) ** 2));
-  const slope = total(samples.map(({ height, mib }) => (height - mean) * mib)) / spread;
-  return timed("growth in 10,000 blocks", 10_000 * slope, below(0.03), "MiB");
+/** Sends the payments of one period to the daemons that stay. Returns how many became final. */
+async function pay(network: LocalNetwork, payments: Transactions, work: Work): Promise<number> {
+  const { periodSeconds, isCompressed } = work;
+  const offer: Offer = isCompressed
+    ? { mode: "window", size: WINDOW, seconds: 3_600 }
+    : { mode: "even", txPerSec: TX_PER_SEC, inBatch: TX_PER_SEC, seconds: periodSeconds };
+  const load = new OfferedLoad(network.rpcUrls.slice(0, CRASHING), payments.continued());
+  load.prepare(TX_PER_SEC * periodSeconds);
+  return finalIn(await load.send({ ...offer, drainMs: WAIT_MS, pollMs: POLL_MS, turnMs: 50 }));
 }
 
-/** @param expression runs in each daemon first. */
-async function sampleAt(
-  network: LocalNetwork,
-  height: number,
-  expression?: string,
-): Promise<Sample> {
-  await network.node(0).waitForHeight(height, WAIT_MS);
-  const sizes = await Promise.all(network.nodes.map((node) => retainedMiB(node, expression)));
-  return { height, mib: Math.max(...sizes) };
+/** Returns whether the backup was written and verified. */
+async function backUp(network: LocalNetwork, store: Seaweed, say: Say): Promise<boolean> {
+  const source = network.node(BACKED_UP);
+  const flags = [
+    `--from=${opsUrlOf(source.plan)}`,
+    `--node-key-file=${network.paths.nodeKey(source.plan.name)}`,
+    `--genesis-hash=${(await source.answer()).genesisHash}`,
+    `--bucket=s3://${BUCKET}`,
+    `--endpoint=${store.url}`,
+    "--keep=2",
+  ];
+  const options = { env: store.credentials, timeoutMs: WAIT_MS, allowFailure: true };
+  const args = [compiledDaemon(), "backup", "create", ...flags];
+  const { exitCode, stderr } = await run(process.execPath, args, options);
+  if (exitCode !== 0) say(stderr);
+  return exitCode === 0;
 }
 
-/** Returns their directory. Chrome's DevTools show what holds the memory. */
-async function keepHeapSnapshots({ nodes }: LocalNetwork): Promise<string> {
-  const directory = mkdtempSync(join(tmpdir(), "timecoin-soak-"));
-  for (const node of nodes) {
-    const path = JSON.stringify(join(directory, `${node.plan.name}.heapsnapshot`));
-    await retainedMiB(node, `process.getBuiltinModule("v8").writeHeapSnapshot(${path})`);
-  }
-  return directory;
+/** Kills the last daemon and starts it again. Returns its new links. */
+async function reconnect(network: LocalNetwork): Promise<number> {
+  const node = network.node(CRASHING);
+  await node.end("SIGKILL");
+  node.start();
+  await node.waitForSignature((await network.node(0).height()) + 1, WAIT_MS);
+  return (await node.answer()).peers.connected;
 }
 
-async function soak(network: LocalNetwork, say: Say, { sampleBlocks, retainBlocks, isOver }: Run) {
+/** Starts the daemons, and returns payments that are funded on their chain. */
+async function start(network: LocalNetwork, { retainBlocks }: Work): Promise<Transactions> {
   for (const node of network.nodes)
-    node.start(
-      `--store-retain-blocks=${retainBlocks}`,
-      `--store-snapshot-every-blocks=${retainBlocks / 3}`,
+    node.editConfig("store", () => ({ retainBlocks, snapshotEveryBlocks: retainBlocks / 3 }));
+  await network.startAndReach(1, WAIT_MS);
+  const { genesisText, payerKeyText, rpcUrls } = network;
+  const observer = { rpc: observerOf(rpcUrlOf(network.node(0).plan)) };
+  const paying = { genesisText, payerKeyText, node: () => observer };
+  return await paymentsOn(paying, rpcUrls, COINS, wholeCoinPaymentMaker);
+}
+
+const peakFigure = (mib: number): Figure => residentFigure("peak resident memory", mib);
+
+async function soak(network: LocalNetwork, work: Work, say: Say): Promise<Figure[]> {
+  const { periods, periodSeconds } = work;
+  await using store = await Seaweed.start({ weed: await ensureSeaweed(new Progress()) });
+  await store.createBucket(BUCKET);
+  const payments = await start(network, work);
+  const address = addressOf(accountAt(1).key.publicKey, "testnet");
+  await using subscribers = new Subscribers(network.node(SUBSCRIBED), address);
+  const startMs = performance.now();
+  let [final, backups, links, peakMiB, halfwayHeapMiB] = [0, 0, 0, 0, Number.NaN];
+  for (let period = 1; period <= periods; period++) {
+    const [paid, isSaved] = await Promise.all([
+      pay(network, payments, work),
+      backUp(network, store, say),
+    ]);
+    final += paid;
+    backups += Number(isSaved);
+    // The next payments would spend coins that do not exist.
+    if (paid < TX_PER_SEC * periodSeconds) break;
+    peakMiB = Math.max(peakMiB, largest(network, "peakResidentMiB"));
+    links += await reconnect(network);
+    await network.node(0).waitForHeight(period * periodSeconds, WAIT_MS, 4 * POLL_MS);
+    if (period === Math.ceil(periods / 2))
+      halfwayHeapMiB = await retainedMiB(network.node(INSPECTED));
+    const sizes = network.nodes.map((node) => Math.round(node.residentMiB())).join(", ");
+    say(
+      `${period} of ${periods}: height ${await network.node(0).height()}, resident MiB: ${sizes}`,
     );
-  await allReach(network.nodes, 1, WAIT_MS);
-  await using payments = new Payments(network, () => network.nodes, PAYMENT_PAUSE_MS);
-  await using subscribers = new Subscribers(network);
-  const samples: Sample[] = [];
-  for (let height = sampleBlocks; !isOver(height - sampleBlocks); height += sampleBlocks) {
-    const sample = await sampleAt(network, height);
-    samples.push(sample);
-    say(`height ${height}: ${sample.mib.toFixed(2)} MiB`);
   }
-  await payments.stop();
   await subscribers.stop();
+  const height = await network.settle(WAIT_MS);
   const statuses = await Promise.all(network.nodes.map((node) => node.answer()));
-  const pruned = Math.min(...statuses.map(({ store }) => (store?.baseHeight ?? 1) - 1));
-  const counts = [
-    figure("payments final", payments.final, atLeast(1)),
+  const pruned = Math.min(...statuses.map((status) => (status.store?.baseHeight ?? 1) - 1));
+  const heapMiB = await retainedMiB(network.node(INSPECTED));
+  return [
+    timed("duration", (performance.now() - startMs) / 60_000, undefined, "minutes"),
+    figure("blocks", height, atLeast(periods * periodSeconds)),
+    figure("payments final", final, exactly(TX_PER_SEC * periods * periodSeconds)),
+    figure("backups", backups, exactly(periods)),
+    figure("reconnections", links, atLeast(periods)),
     timed("blocks pruned", pruned, atLeast(1)),
     figure("events received", subscribers.blocks + subscribers.payments, atLeast(1)),
+    peakFigure(Math.max(peakMiB, largest(network, "peakResidentMiB"))),
+    timed("growth of a heap in the second half", heapMiB - halfwayHeapMiB, undefined, "MiB"),
   ];
-  return { counts, growth: growthFigure(samples.slice(WARM_SAMPLES)) };
 }
 
-const withDaemons = <T>(use: (network: LocalNetwork) => Promise<T>): Promise<T> =>
-  withNetwork({ ...PLAN, entry: compiledDaemon() }, use);
+const withDaemons = <T>(work: Work, use: (network: LocalNetwork) => Promise<T>): Promise<T> =>
+  withNetwork(
+    { ...PLAN, ...(work.isCompressed ? COMPRESSED_PACE : {}), entry: compiledDaemon() },
+    use,
+  );
 
-const measure = (say: Say, isOver: Run["isOver"]): Promise<Measurement> =>
-  withDaemons(async (network) => {
-    const { counts, growth } = await soak(network, say, { ...WHOLE, isOver });
-    const figures = [...counts, growth];
-    if (growth.isMet) return { figures };
-    return { figures, detail: `heap snapshots are in ${await keepHeapSnapshots(network)}` };
-  });
+const measure = (work: Work, say: Say): Promise<Measurement> =>
+  withDaemons(work, async (network) => ({ figures: await soak(network, work, say) }));
+
+const SMALL: Work = { periods: 2, periodSeconds: 30, retainBlocks: 300, isCompressed: true };
 
 export const SOAK_BENCHMARK: Benchmark = {
   name: "net.soak",
-  target:
-    "heap and external memory grow by under 0.03 MiB in 10,000 blocks, or a heap snapshot shows which bounded cache is still filling",
-  what: "four daemons over 300,000 blocks, with payments, pruning and subscribers",
-  measure: (say, scale) => measure(say, (height) => height >= BLOCKS * scale),
+  target: "peak resident memory under 500 MB",
+  what: "one day's work for four daemons, compressed in time: 86,400 blocks, 864,000 payments, 24 backups, pruning and reconnections",
+  measure: (say, scale) => measure(workOf(24 * scale, true), say),
   small: (say) =>
-    withDaemons(async (network) => {
-      const isOver = (height: number): boolean => height >= 5 * (WARM_SAMPLES + 2);
-      const { counts, growth } = await soak(network, say, {
-        sampleBlocks: 5,
-        retainBlocks: 9,
-        isOver,
-      });
-      const before = await sampleAt(network, await network.node(0).height());
-      const { mib } = await sampleAt(
-        network,
-        before.height,
-        "globalThis.leak = Buffer.alloc(32 << 20)",
-      );
-      // Spread over a whole run. Over a few blocks, mere warming up would miss the target too.
-      const leaking = growthFigure([before, { height: before.height + BLOCKS, mib }]);
-      return {
-        figures: [...counts, growth],
-        control: { fault: "a leak of 32 MiB", figure: leaking },
-      };
+    withDaemons(SMALL, async (network) => {
+      const figures = await soak(network, SMALL, say);
+      await plantLeak(network.node(0), 500);
+      const leaking = peakFigure(largest(network, "peakResidentMiB"));
+      return { figures, control: { fault: "a leak of 500 MiB", figure: leaking } };
     }),
 };
 
-if (import.meta.main) {
-  const { values } = parseArgs({ options: { hours: { type: "string", default: "1" } } });
-  const endMs = performance.now() + Number(values.hours) * 3_600_000;
-  const { figures, detail = "" } = await measure(console.log, () => performance.now() >= endMs);
-  console.log(figures.map(describeFigure).join("; "), detail);
+async function main(): Promise<number> {
+  const { values } = parseOptions({ options: { hours: { type: "string", default: "1" } } }, USAGE);
+  const hours = Number(values.hours);
+  if (!(hours > 0 && Number.isFinite(hours)))
+    throw usageFailure(`--hours takes a number above 0, not "${values.hours}"`, USAGE);
+  const { figures } = await measure(workOf(hours, false), console.log);
+  console.log(figures.map(describeFigure).join("; "));
+  return 0;
 }
+
+if (import.meta.main) process.exitCode = await main().catch(reportFailure);

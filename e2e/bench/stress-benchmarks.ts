@@ -1,22 +1,34 @@
-// stress.fifty: what `npm run stress` measures, with 50 validators. `--validators 100`, or the name stress.hundred,
-// adds 50 full nodes. stress.hundred-validators: the start and the load with 100 validators.
+// stress.fifty: what `npm run stress` measures, with 50 validators, in three runs. `--validators 100`, or the name
+// stress.hundred, adds 50 full nodes and runs once. stress.hundred-validators: one run with 100 validators.
 
-import type { Benchmark } from "./benchmark.ts";
-import type { Figure } from "./figure.ts";
-import { stress } from "./stress/stress-run.ts";
+import type { Benchmark, Say } from "./benchmark.ts";
+import { describeFigure, type Figure, worstOf } from "./figure.ts";
+import { HIGHER_IS_BETTER, type StressRequest, stress } from "./stress/stress-run.ts";
 import { txPerSecOf } from "./stress/targets.ts";
 
 const VALIDATORS = 50;
 const LARGE_VALIDATORS = 100;
 const MINUTES = 5;
+const RUNS = 3;
+
+/** Each run has a new network. */
+async function worstOfRuns(request: StressRequest, runs: number, say: Say): Promise<Figure[]> {
+  const all: Figure[] = [];
+  for (let run = 1; run <= runs; run++) {
+    const { figures, detail } = await stress(request, say);
+    say(`run ${run} of ${runs}: ${figures.map(describeFigure).join("; ")}; ${detail}`);
+    all.push(...figures);
+  }
+  return worstOf(all, HIGHER_IS_BETTER);
+}
 
 export const STRESS_BENCHMARK: Benchmark = {
   name: "stress.fifty",
   aliases: ["stress.hundred"],
   target:
-    "Quorate within 60 s; blocks of 2 s under 50 payments a second for 5 minutes; 16 killed at once: no gap above 10 s, all back within 90 s",
-  what: "50 validators on one cluster",
-  async measure(say, scale, { name, validators: sizes } = {}) {
+    "Quorate within 60 s; blocks of 2 s under 50 payments a second for 5 minutes; 16 killed at once are back within 90 s; no gap above 10 s, also after the kills",
+  what: "50 validators on one cluster; each figure is the worst of three runs",
+  async measure(say, scale, { name, validators: sizes, repeats } = {}) {
     const figures: Figure[] = [];
     for (const members of sizes ?? [name === "stress.hundred" ? 100 : VALIDATORS]) {
       const request = {
@@ -25,10 +37,10 @@ export const STRESS_BENCHMARK: Benchmark = {
         minutes: Math.max(1, Math.round(MINUTES * scale)),
         txPerSec: txPerSecOf(VALIDATORS),
       };
-      const { figures: measured, detail = "" } = await stress(request, say);
+      const runs = repeats ?? (members === VALIDATORS ? Math.ceil(RUNS * scale) : 1);
+      const measured = await worstOfRuns(request, runs, say);
       const prefix = members === VALIDATORS ? "" : `${members} members: `;
       figures.push(...measured.map((one) => ({ ...one, name: prefix + one.name })));
-      say(detail);
     }
     return { figures };
   },
@@ -38,7 +50,7 @@ export const STRESS_BENCHMARK: Benchmark = {
 export const LARGE_STRESS_BENCHMARK: Benchmark = {
   name: "stress.hundred-validators",
   target:
-    "Quorate within 200 s; 20 payments a second for 5 minutes at the pace of the genesis, with no gap above 10 s",
+    "Quorate within 200 s; 20 payments a second for 5 minutes at the pace of the genesis; no gap above 10 s, also after 33 are killed at once",
   what: "100 validators on one cluster",
   measure(say, scale) {
     const request = {
@@ -46,10 +58,8 @@ export const LARGE_STRESS_BENCHMARK: Benchmark = {
       fullNodes: 0,
       minutes: Math.max(1, Math.round(MINUTES * scale)),
       txPerSec: txPerSecOf(LARGE_VALIDATORS),
-      isLoadOnly: true,
     };
     return stress(request, say);
   },
-  // The kill is its control.
   small: (say) => stress({ validators: 4, fullNodes: 0, minutes: 0.2, txPerSec: 5 }, say),
 };

@@ -14,8 +14,8 @@ spec:
       create: { blockInterval: 2s, emptyBlockInterval: 2s }
   validators:
     replicas: 50
-  # What each member says costs as much as what it does.
-  logLevel: warn
+  # This level logs blocks, failed rounds and links, which explain a long gap. The level warn takes less CPU time.
+  logLevel: info
   template:
     resources:
       # Little is promised, so that all find a place; what is free belongs to whoever needs it.

@@ -178,6 +178,10 @@ export const TOOLING_ERRORS = {
     "The record of figures cannot be read, for example after a merge conflict.",
     "Resolve the conflict in docs/benchmarks/figures.json or restore that file with git, then run `npm run gen`.",
   ),
+  BENCHMARK_NAMESPACES: entry(
+    "This machine cannot create the network namespaces and the NAT that `net.discovery` needs.",
+    "Use Linux with the packages util-linux, iproute2 and iptables, and a kernel with veth and NAT. If the system restricts user namespaces, as Ubuntu 24.04 and most containers do, run the benchmark as root outside a container.",
+  ),
   STRESS_MACHINE: entry(
     "The machine or the cluster lacks resources for this many members. The error names the resource.",
     "Choose fewer members with --validators and --full-nodes, or add resources.",

@@ -6,13 +6,14 @@ import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { SMALL_TEMPLATE, smallNetwork } from "../../tools/network/small-network.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
+import type { PaymentMaker } from "../comparison/signed-payments.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { Payer, payingNetwork } from "../stress/stress-network.ts";
 
 export const READY_MS = 600_000;
 /** Sent one by one, so that each starts a block. */
 const TX_PER_SEC = 40;
-/** The most payments that are pending at once. Each spends the change of an earlier one, and adds an unspent output. */
+/** The most payments that are pending at once. */
 const CHAINS = 2_000;
 
 export interface PayingNetworkOptions {
@@ -20,6 +21,8 @@ export interface PayingNetworkOptions {
   readonly retainBlocks: number;
   readonly storage: object;
   readonly spec?: object;
+  /** By default, each payment adds an unspent output. */
+  readonly maker?: PaymentMaker;
 }
 
 export class PayingNetwork implements Disposable {
@@ -36,7 +39,7 @@ export class PayingNetwork implements Disposable {
   static async start(
     kube: KubeAccess,
     product: InstalledProduct,
-    { retainBlocks, storage, spec }: PayingNetworkOptions,
+    { retainBlocks, storage, spec, maker }: PayingNetworkOptions,
   ): Promise<PayingNetwork> {
     const payer = new Payer();
     const create = {
@@ -58,7 +61,7 @@ export class PayingNetwork implements Disposable {
     const gateway = await KubeGateway.open(handle);
     try {
       const [paying, urls] = [await payingNetwork(handle, gateway, payer), [gateway.rpcUrl]];
-      const load = new OfferedLoad(urls, await paymentsOn(paying, urls, CHAINS));
+      const load = new OfferedLoad(urls, await paymentsOn(paying, urls, CHAINS, maker));
       return new PayingNetwork(handle, gateway, load);
     } catch (error) {
       gateway.close();

@@ -115,7 +115,7 @@ async function chainOf({ path, application }: Program, plan: CometbftPlan): Prom
     transactions: async (chains) =>
       genesis === undefined
         ? new Transactions(api, chains, keyToSet)
-        : await fundedPayments({ ...genesis, api, rpcUrls }, chains, SPLIT_BLOCKS),
+        : await fundedPayments({ ...genesis, api, rpcUrls }, chains, { splitBlocks: SPLIT_BLOCKS }),
     sentBytes: async () => total(await Promise.all(network.nodes.map(sentBy))),
     remove: () => network.remove(),
   };

@@ -14,6 +14,8 @@ import { type ChainApi, type Encoded, Transactions } from "./transactions.ts";
 const ADDRESSES = 1_000;
 /** What a payment's second output holds, in satoshi. The first holds the rest, and is spent next. */
 const PAID = 1_000n;
+/** Twice the default minimum of rules version 2. */
+const FLAT_FEE = 2_000n;
 /** Outputs of a transaction that splits a coin. */
 const SPLIT = 250;
 /** The splits are spread over this many blocks: hashing all their outputs in one would outlast a round. */
@@ -35,6 +37,11 @@ export interface Funds {
   readonly rpcUrls: readonly string[];
   readonly genesisHash: Uint8Array;
   readonly coin: OwnedCoin;
+}
+
+export interface FundingOptions {
+  readonly splitBlocks?: number;
+  readonly maker?: PaymentMaker | undefined;
 }
 
 export function accountOf(seed: Uint8Array): Account {
@@ -126,6 +133,28 @@ export function paymentMaker(
   };
 }
 
+export type PaymentMaker = typeof paymentMaker;
+
+/**
+ * Like `paymentMaker`, but each receiver passes its whole coin on, so the number of unspent outputs is constant. The
+ * fee suits rules version 2, and is so small that a coin lasts for millions of payments.
+ */
+export const wholeCoinPaymentMaker: PaymentMaker = (coins, genesisHash) => {
+  const heads = [...coins];
+  return (index) => {
+    const chain = index % heads.length;
+    const coin = heads[chain];
+    if (coin === undefined) throw new Error("there are no coins to pay with");
+    // The second term gives the coin another receiver each time.
+    const owner = accountAt(7 * index + Math.floor(index / heads.length) + 1);
+    const value = coin.value - FLAT_FEE;
+    const outputs = [{ value, address: owner.address }];
+    const payment = encoded(payCoin(coin, outputs, coin.owner.key, genesisHash));
+    heads[chain] = { value, owner, outPoint: { txid: payment.txid, index: 0 } };
+    return payment;
+  };
+};
+
 /**
  * Splits the coin into `chains` final coins, at most 128,000, and returns the payments that spend them, none signed
  * yet. At most `chains` payments can be under way at once.
@@ -133,7 +162,7 @@ export function paymentMaker(
 export async function fundedPayments(
   funds: Funds,
   chains: number,
-  splitBlocks = SPLIT_BLOCKS,
+  { splitBlocks = SPLIT_BLOCKS, maker = paymentMaker }: FundingOptions = {},
 ): Promise<Transactions> {
   const { api, genesisHash, coin } = funds;
   const root = split(coin, Math.ceil(chains / SPLIT), 0, genesisHash);
@@ -145,5 +174,5 @@ export async function fundedPayments(
     splitBlocks,
   );
   const coins = leaves.flatMap((leaf) => leaf.coins).slice(0, chains);
-  return new Transactions(api, chains, paymentMaker(coins, genesisHash));
+  return new Transactions(api, chains, maker(coins, genesisHash));
 }

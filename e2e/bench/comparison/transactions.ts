@@ -56,6 +56,11 @@ export class Transactions {
     return this;
   }
 
+  /** The next transactions, numbered from 0 again, so that a long load can forget these. All made ones must be final. */
+  continued(): Transactions {
+    return new Transactions(this.api, this.chains, this.#make);
+  }
+
   call(index: number): string {
     const call = this.#calls[index];
     if (call === undefined) throw new RangeError(`transaction ${index} was not made`);

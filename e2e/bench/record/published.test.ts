@@ -37,7 +37,7 @@ describe("the record", () => {
   });
 });
 
-/** The README's figures. `{name}` stands for the value of that figure of the benchmark. */
+/** The README's figures, if their benchmarks are on record. `{name}` stands for the value of that figure of the benchmark. */
 const HEADLINES = {
   "signer.cost":
     "**Finality:** a payment is final after a median of {median finality with local keys}, with four validators at half of their capacity. Keys in Vault add {finality that Vault adds}",
@@ -46,7 +46,7 @@ const HEADLINES = {
   "stress.hundred-validators":
     "**Network size:** {validators} validators on one cluster are Ready after {apply to Ready}, and make a block every {mean time between blocks}",
   "stress.fifty":
-    "**Recovery from crashes:** if {validators killed at once} of {validators} validators are killed at once, the chain pauses for at most {longest time without a block meanwhile}, and all sign again after {until all of them sign again}",
+    "**Recovery from crashes:** if {validators killed at once} of {validators} validators are killed at once, the chain pauses for at most {longest gap after the kills}, and all sign again after {until all of them sign again}",
   "ops.backup":
     "**Recovery from a backup:** a small chain that has lost its namespace makes a payment final {from keys and bucket to a final payment} after the restore begins",
   safety:
@@ -71,7 +71,8 @@ describe("the README", () => {
       .replaceAll(/\d+\.\d+\.\d+/g, "")
       .split("\n")
       .filter((line) => /\d/.test(withoutCodeAndLinks(line)));
-    expect(lines).toEqual(Object.entries(HEADLINES).map(headline));
+    const recorded = Object.entries(HEADLINES).filter(([name]) => figuresOf(name).length > 0);
+    expect(lines).toEqual(recorded.map(headline));
   });
 
   it("names the versions on which its figures were measured", () => {

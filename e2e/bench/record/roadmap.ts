@@ -9,25 +9,39 @@ export interface CitedTest {
   readonly title: string;
 }
 
+/** A number that the roadmap sets. */
+export interface Limit {
+  readonly below: number;
+  readonly unit: "s" | "MB" | "MB/s";
+}
+
 export interface CitedFigures {
   readonly benchmark: string;
-  /** All of its figures, if none is named. */
   readonly names: readonly string[];
+  /** Without it, the benchmark's own targets judge the figures. */
+  readonly limit?: Limit;
 }
 
 export interface Goal {
   readonly goal: string;
   readonly tests?: readonly CitedTest[];
   readonly figures?: readonly CitedFigures[];
-  /** What the evidence covers. Links start from docs/. */
-  readonly note?: string;
-  /** What is missing, whatever the record has. */
-  readonly lacks?: string;
+  /** What the evidence covers, and what it leaves out. Links start from docs/. */
+  readonly conditions?: string;
+  /** The goal is a matter of degree, and the roadmap gives no number. */
+  readonly isOnlyReported?: boolean;
 }
 
 const test = (label: string, file: string, title: string): CitedTest => ({ label, file, title });
 const of = (benchmark: string, ...names: readonly string[]): CitedFigures => ({ benchmark, names });
+const under = (
+  below: number,
+  unit: Limit["unit"],
+  ...cited: readonly CitedFigures[]
+): CitedFigures[] => cited.map((one) => ({ ...one, limit: { below, unit } }));
 
+const STRESS_GAPS = ["longest gap under load", "longest gap after the kills"];
+const AFTER_PARTITION = "all are linked and sign after the partition";
 const SIMULATION = "node/sim/modes/simulation.test.ts";
 const DAEMONS = "e2e/process/four-daemons.test.ts";
 const ADMIN = "e2e/process/admin.test.ts";
@@ -38,57 +52,93 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
   Performance: [
     {
       goal: "Less than 10 s between blocks, also with 50 nodes or more",
-      figures: [
-        of("stress.fifty", "mean time between blocks", "longest time without a block meanwhile"),
-        of("stress.hundred-validators", "longest gap under load"),
+      figures: under(
+        10,
+        "s",
+        of("stress.fifty", ...STRESS_GAPS),
+        of("stress.hundred-validators", ...STRESS_GAPS),
         of("devnet.hundred", "longest gap"),
-      ],
+      ),
+      conditions:
+        "The longest gap counts, not the mean. 50 validators get 50 payments a second, and the worst of three runs counts. 100 validators get 20 payments a second. On Kubernetes, 16 of the 50 and 33 of the 100 are then killed at once",
     },
     {
       goal: "A new node syncs 1,000 blocks within 5 minutes",
-      figures: [of("sync.thousand", "blocks of 50 payments")],
+      figures: under(300, "s", of("sync.thousand", "blocks of 50 payments")),
+      conditions:
+        "Three peers serve the blocks over loopback. The time includes the start of the process",
     },
     {
       goal: "A Byzantine leader is replaced within 1 s",
-      figures: [
-        of("consensus.processes", "slowest view change", "50 validators: median view change"),
+      figures: under(
+        1,
+        "s",
+        of(
+          "consensus.processes",
+          "median view change, frozen leader",
+          "median view change, withholding leader",
+        ),
         of(
           "sim.view-change",
-          "longest, silent leader, 100 ms links",
-          "p99, equivocating leader, 100 ms links",
+          "longest, silent leader",
+          "longest, equivocating leader",
+          "longest, withholding leader",
         ),
-      ],
-      lacks:
-        "It [takes longer](limitations.md#performance) on slow links, and if a leader announces a large block and withholds it. The figures are for frozen, silent and equivocating leaders",
+      ),
+      conditions:
+        "One-way delays are at most 100 ms, and the time counts from the leader's last progress. Sets have up to 50 validators. In the simulator the longest time counts, and among real processes the median, because they wait for shared cores. Replacing a leader [takes longer](limitations.md#performance) on slower links",
     },
     {
       goal: "Less than 1 MB/s of traffic for each peer",
-      figures: [of("net.overhead")],
-      note: "It counts all links of a node together, at a moderate load",
+      figures: under(
+        1,
+        "MB/s",
+        of(
+          "net.overhead",
+          "4 validators, 200 payments a second",
+          "16 validators, 200 payments a second",
+          "50 validators, 50 payments a second",
+        ),
+      ),
+      conditions:
+        "The figures count all links of the busiest node together, in both directions. Traffic grows with the load",
     },
     {
       goal: "Less than 500 MB of memory after 1,000 blocks",
-      figures: [of("net.memory", "after 1,000 blocks")],
-      note: "The blocks are empty",
+      figures: under(500, "MB", of("net.memory", "after 1,000 blocks")),
+      conditions:
+        "The figure is the resident memory of the largest of four validators. The blocks are empty",
     },
     {
       goal: "Less than 500 MB of memory throughout 24 hours",
-      figures: [of("net.soak")],
-      lacks:
-        "No run has lasted a day. The benchmark measures the heap's growth over fast blocks instead",
+      figures: [
+        ...under(500, "MB", of("net.soak", "peak resident memory")),
+        of("net.soak", "blocks", "payments final", "backups", "reconnections", "blocks pruned"),
+      ],
+      conditions:
+        "**The day is [compressed](benchmarks/method.md#a-compressed-day):** four validators do its work as fast as they can. They keep 3,000 blocks. A larger database [adds resident memory](reference/resource-use.md#resident-memory)",
     },
     {
-      goal: "Moderate CPU use",
-      figures: [of("perf.cpu"), of("perf.throughput")],
-      note: "The roadmap gives no number, so the targets compare with CometBFT",
+      goal: "Reasonable CPU use",
+      figures: [
+        of("daemon.cpu", "between blocks"),
+        of("perf.throughput", "4 validators: final payments a second"),
+      ],
+      isOnlyReported: true,
+      conditions:
+        "The figures are the CPU time of a node at rest, and the rate at which four validators saturate the machine. TimeCoin [misses its own targets](benchmarks/missed-targets.md#node) for CPU time, which compare it with CometBFT",
     },
   ],
   "Consensus and security": [
     {
       goal: "Consensus holds among 3, 7, 15 and 31 nodes",
       tests: [test("two Byzantine of seven", SIMULATION, "two of seven with the behaviour %s")],
-      figures: [of("safety"), of("consensus.processes", "forks", "final payments lost")],
-      note: "The first benchmark simulates 3, 7 and 31 with up to f Byzantine validators. The second kills and freezes processes among 7, 15 and 31",
+      figures: [
+        of("safety", "runs", "unsafe runs", "stuck runs"),
+        of("consensus.processes", "forks", "final payments lost"),
+      ],
+      conditions:
+        "The simulated sets include 3, 7 and 31 validators, of which less than a third are Byzantine. Real processes are killed and frozen among 7, 15 and 31",
     },
     {
       goal: "Byzantine nodes cannot exploit the handling of forks",
@@ -100,7 +150,7 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
           "that does not verify costs its sender the link",
         ),
       ],
-      note: "Blocks are final, so a node halts at a proven fork, and never chooses a branch",
+      conditions: "Blocks are final, so a node halts at a proven fork, and never chooses a branch",
     },
     {
       goal: "Ed25519 signatures are verified",
@@ -139,6 +189,8 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
         test("blocks during floods", FLOODS, "heights keep their pace"),
       ],
       figures: [of("net.strangers", "bans of attackers", "failed checks")],
+      conditions:
+        "A node bans a peer for provable misbehaviour. A peer that only causes load is limited, but not banned",
     },
   ],
   "Network and sync": [
@@ -150,9 +202,10 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
       ],
       figures: [
         of("safety", "unsafe runs", "stuck runs"),
-        of("net.faults", "forks", "failed checks"),
+        of("consensus.processes", "forks", "failed checks"),
       ],
-      note: "This needs a connected quorum, and that less than a third of the validators are Byzantine",
+      conditions:
+        "This needs a connected quorum, and that less than a third of the validators are Byzantine. Faults of links and disks are simulated, and real processes are killed and frozen",
     },
     {
       goal: "Nodes discover peers in other networks",
@@ -168,13 +221,35 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
           "links every two validators through a node port",
         ),
       ],
-      figures: [of("cluster.consortium")],
-      lacks: "Between clusters, only configured addresses are tested, and all on one machine",
+      figures: [
+        of(
+          "net.discovery",
+          "all are linked and sign after the start",
+          "all are linked and sign after the loss of the bootstrap node",
+          AFTER_PARTITION,
+          "links through NAT",
+        ),
+      ],
+      conditions:
+        "Five validators in three IPv4 subnets know one bootstrap address, and one of them is behind NAT. The subnets are network namespaces without added delay. Two nodes that are both behind NAT cannot link unless a port is forwarded",
     },
     {
       goal: "Syncing leaks no memory",
-      lacks:
-        "Its requests are bounded, but nothing measures the growth of memory over a long or repeated sync",
+      figures: [
+        ...under(
+          500,
+          "MB",
+          of("sync.memory", "syncing node: peak memory", "serving node: peak memory"),
+        ),
+        of(
+          "sync.memory",
+          "interrupted syncs",
+          "syncing node: growth of the peak in the second half",
+          "serving node: growth of the peak in the second half",
+        ),
+      ],
+      conditions:
+        "One process fetches 400,000 payments from one peer, and their link is cut ten times. The peak resident memory of both must stay under 500 MB, and grow by under 10 % in the second half. A larger database [adds resident memory](reference/resource-use.md#resident-memory)",
     },
     {
       goal: "The chain survives partitions",
@@ -186,8 +261,11 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
         ),
       ],
       figures: [
-        of("net.faults", "forks", "final payments lost", "slowest block after a partition"),
+        of("net.discovery", AFTER_PARTITION, "forks"),
+        of("safety", "unsafe runs", "stuck runs"),
       ],
+      conditions:
+        "A side without a quorum makes no blocks until the partition ends. Real nodes are split three ways until their links time out, and the simulator draws other partitions",
     },
     {
       goal: "A node shuts down cleanly",
@@ -223,7 +301,7 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
         test("the filter", "node/src/adapters/log.test.ts", "keeps to its level"),
         test("a change at run time", ADMIN, "changes its log level"),
       ],
-      note: "These do not judge which level a message has",
+      conditions: "The tests do not judge which level a message has",
     },
     {
       goal: "There are [example configurations](examples/README.md)",

@@ -3,6 +3,7 @@
 import { quantile } from "@timecoin/runtime/pure/quantile";
 
 export interface BlockFacts {
+  readonly height: number;
   readonly timeMs: number;
   readonly nTx: number;
   readonly certificate: { readonly round: number };
@@ -36,4 +37,21 @@ export function blockFigures(blocks: readonly BlockFacts[]): BlockFigures {
       blocks.filter(({ certificate }) => certificate.round === 0).length / blocks.length,
     txPerSec: txs / (allMs / 1_000),
   };
+}
+
+/** The time from the block before `height` to that block. */
+export interface Gap {
+  readonly height: number;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** The gaps above a limit, the longest first. If there is none, only the longest gap. */
+export function longGaps(blocks: readonly BlockFacts[], limitMs: number): readonly Gap[] {
+  const lengthOf = ({ fromMs, toMs }: Gap): number => toMs - fromMs;
+  return blocks
+    .slice(1)
+    .map(({ height, timeMs }, i) => ({ height, fromMs: blocks[i]?.timeMs ?? 0, toMs: timeMs }))
+    .toSorted((a, b) => lengthOf(b) - lengthOf(a))
+    .filter((gap, rank) => rank === 0 || lengthOf(gap) > limitMs);
 }

@@ -15,13 +15,14 @@ import { type Say, type SmallRun, seconds } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
-import { atLeast, exactly, type Figure, figure, type Target, timed } from "../figure.ts";
+import { atLeast, atMost, exactly, type Figure, figure, type Target, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
-import { type BlockFacts, type BlockFigures, blockFigures } from "./blocks.ts";
+import { type BlockFacts, type BlockFigures, blockFigures, type Gap, longGaps } from "./blocks.ts";
 import { podMemoryMiB } from "./pod-memory.ts";
 import { capacityOf, requireCapacity, warningOf } from "./preflight.ts";
+import { saveLogs } from "./saved-logs.ts";
 import { NAME, Payer, payingNetwork, stressNetwork } from "./stress-network.ts";
-import { type Members, targetsOf } from "./targets.ts";
+import { MAX_GAP_SECONDS, type Members, targetsOf } from "./targets.ts";
 
 const START_MS = 1_200_000;
 const BACK_MS = 600_000;
@@ -32,12 +33,15 @@ const CHAINS = 2_000;
 const POLL_MS = 1_000;
 /** A batch costs the API server no more than one call. */
 const IN_BATCH = 10;
+const GAP = atMost(MAX_GAP_SECONDS);
+const FIRST_ROUNDS = "heights decided in their first round";
+const RATE = "payments final each second";
+
+export const HIGHER_IS_BETTER: readonly string[] = [FIRST_ROUNDS, RATE];
 
 export interface StressRequest extends Members {
   readonly minutes: number;
   readonly txPerSec: number;
-  /** Ends after the load, and kills no validator. */
-  readonly isLoadOnly?: boolean;
 }
 
 interface Trial {
@@ -67,12 +71,15 @@ async function measure(
   product: InstalledProduct,
   { request, say }: Pick<Trial, "request" | "say">,
 ): Promise<SmallRun> {
-  const { validators, fullNodes, minutes, txPerSec, isLoadOnly = false } = request;
+  const { validators, fullNodes, minutes, txPerSec } = request;
   const payer = new Payer();
   const network = new NetworkHandle(kube, NAME);
   const object = stressNetwork(request, payer, { product, isPrepared: kube.cluster.isKind });
   const ofStart = await start(network, object, say, targetsOf(request).quorate);
   const gateway = await KubeGateway.open(network);
+  // A failure to save the logs must not hide the result.
+  const reportLogs = async (gaps: readonly Gap[]) =>
+    say(await saveLogs(network, gaps).catch(String));
   try {
     const trial = { network, gateway, request, say };
     const urls = [gateway.rpcUrl];
@@ -83,17 +90,27 @@ async function measure(
     const sending = load.send({ mode: "even", ...offer });
     using running = new DisposableStack();
     running.defer(() => load.stop());
-    const blocks = await watchBlocks(trial);
+    const underLoad = await watchBlocks(trial);
+    const blocks = blockFigures(underLoad);
     const { minBlockMs } = orThrow(parseGenesis(paying.genesisText)).parameters;
     const ofLoad = await loadFigures(trial, blocks, minBlockMs);
-    const ofKill = isLoadOnly ? [] : await killTolerated(trial);
+    const ofKill = await killTolerated(trial);
+    // From the last block above, so that no gap falls between the two measurements.
+    const later = await blocksSince(trial, underLoad.at(-1)?.height ?? 0);
+    const gapSeconds = blockFigures(later).longestMs / 1_000;
+    ofKill.push(timed("longest gap after the kills", gapSeconds, GAP, "s"));
     running.dispose();
     await sending;
+    const gaps = longGaps([...underLoad, ...later.slice(1)], 1_000 * MAX_GAP_SECONDS);
+    await reportLogs(gaps);
     return {
       figures: [...ofStart, ...ofLoad, ...ofKill],
       detail: `${validators} validators, ${fullNodes} full nodes; ${blocks.count} blocks in ${minutes} minutes with ${txPerSec} payments a second; interval p99 ${seconds(blocks.p99Ms)}`,
       control: { fault: "killed validators", figure: await restarts(network) },
     };
+  } catch (error) {
+    await reportLogs([]);
+    throw error;
   } finally {
     gateway.close();
   }
@@ -123,24 +140,26 @@ async function start(
   return await Promise.all(figures).finally(() => clearInterval(reporting));
 }
 
-const blocksSince = async ({ gateway }: Trial, from: number): Promise<BlockFigures> =>
-  blockFigures(await gateway.blocksFrom<BlockFacts>(from));
-
-/** The blocks of the requested minutes, and the next one, so that a halt at the end counts as a gap. */
-async function watchBlocks(trial: Trial): Promise<BlockFigures> {
+/** The blocks of the requested minutes. */
+async function watchBlocks(trial: Trial): Promise<readonly BlockFacts[]> {
   const { gateway, request, say } = trial;
   const from = await gateway.rpc<number>("getblockcount");
   for (let left = request.minutes; left > 0; left--) {
     say(`${request.txPerSec} payments a second; minutes left: ${left}`);
     await delay(60_000 * Math.min(1, left));
   }
+  return await blocksSince(trial, from);
+}
+
+/** Includes the next block, so that a halt at the end counts as a gap. */
+async function blocksSince({ gateway }: Trial, from: number): Promise<readonly BlockFacts[]> {
   const last = await gateway.rpc<number>("getblockcount");
   const poll = async () =>
     (await gateway.rpc<number>("getblockcount")) > last
       ? { done: undefined }
       : { waiting: `height ${last}` };
   await waitFor("one more block", BACK_MS, poll, POLL_MS);
-  return await blocksSince(trial, from);
+  return await gateway.blocksFrom<BlockFacts>(from);
 }
 
 async function restarts(network: NetworkHandle): Promise<Figure> {
@@ -153,15 +172,15 @@ async function loadFigures(
   blocks: BlockFigures,
   minBlockMs: number,
 ): Promise<Figure[]> {
-  const { interval, gapUnderLoad } = targetsOf(request);
+  const { interval } = targetsOf(request);
   const { validators } = await gateway.rpc<{ validators: unknown[] }>("getconsensusinfo");
   const memory = await podMemoryMiB(network.kube, await network.pods());
   return [
     figure("validators", validators.length, exactly(request.validators)),
     timed("mean time between blocks", blocks.meanMs / 1_000, interval(minBlockMs), "s"),
-    timed("longest gap under load", blocks.longestMs / 1_000, gapUnderLoad, "s"),
-    timed("heights decided in their first round", 100 * blocks.inFirstRound, undefined, "%"),
-    timed("payments final each second", blocks.txPerSec, atLeast(0.95 * request.txPerSec)),
+    timed("longest gap under load", blocks.longestMs / 1_000, GAP, "s"),
+    timed(FIRST_ROUNDS, 100 * blocks.inFirstRound, undefined, "%"),
+    timed(RATE, blocks.txPerSec, atLeast(0.95 * request.txPerSec)),
     await restarts(network),
     timed("mean memory of a pod", total(memory) / memory.length, undefined, "MiB"),
     timed("largest memory of a pod", Math.max(...memory), undefined, "MiB"),
@@ -171,15 +190,16 @@ async function loadFigures(
 /** Kills as many validators at once as the chain tolerates. */
 async function killTolerated(trial: Trial): Promise<Figure[]> {
   const { network, gateway, request, say } = trial;
-  const { recovery, gapInRecovery } = targetsOf(request);
+  const { recovery } = targetsOf(request);
   const tolerated = Math.floor((request.validators - 1) / 3);
   const validators = (await network.pods()).filter(
     ({ metadata }) => metadata.labels?.["timecoin.dev/role"] === "Validator",
   );
   const victims = validators.slice(0, tolerated);
-  const height = await gateway.rpc<number>("getblockcount");
   const killedMs = performance.now();
   await killAllProcesses(network.kube, victims);
+  // Read afterwards, because the victims still sign while their processes are searched for.
+  const height = await gateway.rpc<number>("getblockcount");
   say(`${victims.length} validators killed at height ${height}`);
   let away = victims.map(({ metadata }) => metadata.name);
   await waitFor(
@@ -193,10 +213,8 @@ async function killTolerated(trial: Trial): Promise<Figure[]> {
     1_000,
   );
   const backMs = performance.now() - killedMs;
-  const { longestMs } = await blocksSince(trial, height);
   return [
     figure("validators killed at once", victims.length, exactly(tolerated)),
     timed("until all of them sign again", backMs / 1_000, recovery, "s"),
-    timed("longest time without a block meanwhile", longestMs / 1_000, gapInRecovery, "s"),
   ];
 }

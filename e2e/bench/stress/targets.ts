@@ -10,25 +10,24 @@ export interface Members {
 /** Larger sets have a slower pace and a lighter load, so they need no more cores. */
 export const FULL_PACE_VALIDATORS = 50;
 
+/** Between two blocks, at every size: under load, and after the kills. */
+export const MAX_GAP_SECONDS = 10;
+
 /** In seconds. A figure without a target is only reported. */
 export interface StressTargets {
   readonly quorate?: Target;
   /** Of the mean time between blocks, given the least that the genesis sets. */
   readonly interval: (minBlockMs: number) => Target;
-  readonly gapUnderLoad?: Target;
   readonly recovery?: Target;
-  readonly gapInRecovery?: Target;
 }
 
 const FULL_PACE: StressTargets = {
   interval: () => atMost(2.2),
   recovery: atMost(90),
-  gapInRecovery: atMost(10),
 };
 
 const LARGE: StressTargets = {
   interval: (minBlockMs) => atMost((minBlockMs + minBlockMs / 10) / 1_000),
-  gapUnderLoad: atMost(10),
 };
 
 export function targetsOf({ validators, fullNodes }: Members): StressTargets {

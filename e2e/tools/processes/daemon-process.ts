@@ -43,6 +43,11 @@ export class DaemonProcess {
     return Number(/VmRSS:\s+(\d+)/.exec(this.#proc("status"))?.[1] ?? 0) / 1024;
   }
 
+  /** The resident size without mapped files, such as LevelDB's tables. */
+  anonymousMiB(): number {
+    return Number(/RssAnon:\s+(\d+)/.exec(this.#proc("status"))?.[1] ?? 0) / 1024;
+  }
+
   peakResidentMiB(): number {
     return Number(/VmHWM:\s+(\d+)/.exec(this.#proc("status"))?.[1] ?? 0) / 1024;
   }

@@ -39,3 +39,8 @@ export async function retainedMiB(node: LocalNode, expression = ""): Promise<num
     socket.close();
   }
 }
+
+/** Makes the node keep this much more resident memory. */
+export async function plantLeak(node: LocalNode, mib: number): Promise<void> {
+  await retainedMiB(node, `void (globalThis.leak = Buffer.alloc(${mib * MIB}, 1))`);
+}

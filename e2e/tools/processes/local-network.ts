@@ -45,6 +45,7 @@ export class LocalNode extends DaemonProcess {
   readonly #directory: string;
   readonly #entry: string;
   readonly #nodeFlags: string[];
+  #launcher: readonly string[] = [];
 
   constructor(
     plan: NodePlan,
@@ -74,11 +75,17 @@ export class LocalNode extends DaemonProcess {
     this.#nodeFlags.push(...flags);
   }
 
+  /** A command that replaces itself with Node.js, such as `nsenter` with its options, from the next start on. */
+  launchWith(launcher: readonly string[]): void {
+    this.#launcher = launcher;
+  }
+
   /** @param options extra options for `timed run`. */
   start(...options: readonly string[]): void {
     const program = { timedEntry: this.#entry, env: process.env };
     const { args, env } = nodeCommand(this.#directory, this.plan.name, program);
-    this.run(process.execPath, [...this.#nodeFlags, ...args, ...options], env);
+    const [command = "", ...rest] = [...this.#launcher, process.execPath];
+    this.run(command, [...rest, ...this.#nodeFlags, ...args, ...options], env);
   }
 
   /** Undefined if the node does not respond. */
@@ -156,8 +163,9 @@ export async function withNetwork<T>(
   plan: NetworkPlan,
   use: (network: LocalNetwork) => Promise<T>,
 ): Promise<T> {
-  const { validators, logLevel = "info", entry, nodeFlags = [], ...parameters } = plan;
-  const network = await LocalNetwork.create(validators, parameters, { logLevel, entry, nodeFlags });
+  const { validators, logLevel = "info", entry, nodeFlags = [], hosts, ...parameters } = plan;
+  const options = { logLevel, entry, nodeFlags, hosts };
+  const network = await LocalNetwork.create(validators, parameters, options);
   try {
     return await use(network);
   } finally {
@@ -171,6 +179,8 @@ export interface LocalNetworkOptions {
   readonly entry?: string | undefined;
   /** Extra flags for Node.js itself. */
   readonly nodeFlags?: readonly string[];
+  /** The address of each node, instead of a loopback address. */
+  readonly hosts?: readonly string[] | undefined;
 }
 
 export class LocalNetwork {
@@ -201,7 +211,7 @@ export class LocalNetwork {
     const { nodes, claim } = await choosePorts(validators, undefined);
     const plan = writeDevnet({
       directory,
-      nodes,
+      nodes: nodes.map((node, index) => ({ ...node, host: options.hosts?.[index] ?? node.host })),
       accounts: 2,
       amount: "1000000",
       logLevel: options.logLevel ?? "info",

@@ -1,9 +1,9 @@
-// Background subscribers on a local network. Each node has two that stay, for its blocks and for the payments of an
-// account, and one that keeps connecting and leaving.
+// Background subscribers of a local node. Two stay, for its blocks and for the payments of an address, and one keeps
+// connecting and leaving.
 
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { connect, type Network } from "@timecoin/sdk";
-import type { LocalNetwork } from "./local-network.ts";
+import type { LocalNode } from "./local-network.ts";
 
 /** The one that leaves does so after this many blocks. */
 const VISIT_BLOCKS = 200;
@@ -15,9 +15,8 @@ export class Subscribers {
   readonly #stop = new AbortController();
   readonly #following: Promise<unknown>;
 
-  constructor(network: LocalNetwork) {
+  constructor({ plan }: LocalNode, address: string) {
     const { signal } = this.#stop;
-    const address = network.plan.accounts[0]?.address ?? "";
     const follow = async (client: Network): Promise<void> => {
       await Promise.all([
         this.#count("blocks", client.blocks({ signal })),
@@ -29,12 +28,12 @@ export class Subscribers {
       ]);
     };
     // stop() reports the first failure.
-    this.#following = Promise.all(
-      network.nodes.map(async ({ plan }) => follow(await connect(rpcUrlOf(plan)))),
-    ).then(
-      () => undefined,
-      (error: unknown) => (signal.aborted ? undefined : error),
-    );
+    this.#following = connect(rpcUrlOf(plan))
+      .then(follow)
+      .then(
+        () => undefined,
+        (error: unknown) => (signal.aborted ? undefined : error),
+      );
   }
 
   /** @throws the error that ended a subscription. */
