@@ -13,7 +13,7 @@ import { RecentSigners } from "../../src/daemon/status/recent-signers.ts";
 import { SyncState } from "../../src/daemon/status/sync-state.ts";
 import { ChainUpkeep } from "../../src/daemon/sync/chain-upkeep.ts";
 import { refuseCommit } from "../../src/driver/chain/block-run.ts";
-import { PRUNED_WAIT_MS } from "../../src/driver/sync/pruned-peers.ts";
+import { MAX_SEARCH_MS, PRUNED_WAIT_MS } from "../../src/driver/sync/pruned-peers.ts";
 import { refuseFirstBlock } from "../../src/driver/sync/snapshots/first-block.ts";
 import type { SnapshotSink, StateSyncOutcome } from "../../src/driver/sync/snapshots/phase.ts";
 import { StateSync } from "../../src/driver/sync/snapshots/state-sync.ts";
@@ -91,6 +91,7 @@ export class DaemonParts {
         refuseCommit(certified, { ...context, validators: validatorsAt(head, trust.height) }),
       keepBlocks: JOINED_BLOCKS,
       maxWaitMs: PRUNED_WAIT_MS,
+      maxSearchMs: MAX_SEARCH_MS,
       sink: this.#sink(),
       done: (outcome) => void time.startTimer(0, () => done(outcome)),
       failed: rethrow,

@@ -161,6 +161,21 @@ it.each([
   expect(await call(api, "getattestationstats", 3)).toMatchObject({ truncated: false });
 });
 
+it("counts a late precommit as a heartbeat of the height that it signs", async () => {
+  const node = new FakeNode();
+  for (let height = 1; height <= 5; height++) node.commit([]);
+  const late = { height: 2, round: 0, validatorIndex: 0, signature: new Uint8Array(64) };
+  const block: NodeApi["store"]["block"] = (height) => {
+    const own = node.blocks[height - 1];
+    const lastCommit = own && { ...own.certificate, height: height - 1, signers: [false] };
+    const latePrecommits = height === 5 ? [late] : [];
+    return own && { ...own, block: { ...own.block, lastCommit, latePrecommits } };
+  };
+  const api = { ...node.api, store: { ...node.api.store, block } };
+  expect(await call(api, "getattestationstats", 2)).toMatchObject({ verified_heartbeats: 0 });
+  expect(await call(api, "getattestationstats", 3)).toMatchObject({ verified_heartbeats: 1 });
+});
+
 it("names the fee that passes a closed admission window", async () => {
   const node = new FakeNode();
   expect(await call(node.api, "estimatefee", "0.001")).not.toHaveProperty("priorityFee");

@@ -10,7 +10,7 @@ import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { RestoredDatabase, swapInRestored } from "../../adapters/level-store/restored-database.ts";
 import { refuseCommit } from "../../driver/chain/block-run.ts";
-import { PRUNED_WAIT_MS } from "../../driver/sync/pruned-peers.ts";
+import { MAX_SEARCH_MS, PRUNED_WAIT_MS } from "../../driver/sync/pruned-peers.ts";
 import { refuseFirstBlock } from "../../driver/sync/snapshots/first-block.ts";
 import type { SnapshotSink, StateSyncOutcome } from "../../driver/sync/snapshots/phase.ts";
 import { StateSync } from "../../driver/sync/snapshots/state-sync.ts";
@@ -109,6 +109,7 @@ function runSync(
       },
       keepBlocks,
       maxWaitMs: PRUNED_WAIT_MS,
+      maxSearchMs: MAX_SEARCH_MS,
       sink,
       done: resolve,
       failed: reject,

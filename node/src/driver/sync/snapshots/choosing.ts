@@ -10,7 +10,6 @@
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { violation } from "../../peers/penalties.ts";
-import { MAX_SEARCH_MS } from "../pruned-peers.ts";
 import type { JoinedPeer } from "./joined-peers.ts";
 import type { JoinTools, Phase } from "./phase.ts";
 import { ProvingBlock } from "./proving.ts";
@@ -103,13 +102,13 @@ export class ChoosingSnapshot implements Phase {
 
   /** No peer offers a snapshot. */
   #nobody(waitedMs: number): void {
-    const { clock, peers, maxWaitMs = Infinity } = this.#tools;
+    const { clock, peers, maxWaitMs = Infinity, maxSearchMs = 0 } = this.#tools;
     const nowMs = clock.monotonicMs();
     if (waitedMs >= NO_SNAPSHOT_MS) {
       this.#askForFirst();
       this.#search(nowMs);
     }
-    if (waitedMs >= Math.max(maxWaitMs, this.#isSearching ? MAX_SEARCH_MS : 0))
+    if (waitedMs >= Math.max(maxWaitMs, this.#isSearching ? maxSearchMs : 0))
       this.#refuseOutdated();
     if (nowMs - this.#askedAtMs < ASK_AGAIN_MS) return;
     this.#hasAskedAgain = true;

@@ -36,6 +36,8 @@ export interface JoinTools {
   readonly keepBlocks: number;
   /** The join fails with TRUST_OLD once no peer has been able to serve it for this long. Default: it waits. */
   readonly maxWaitMs?: number | undefined;
+  /** A longer limit, which applies while some known addresses are untried. */
+  readonly maxSearchMs?: number | undefined;
   readonly sink: SnapshotSink;
   readonly peers: JoinedPeers;
   readonly penalize: Penalize;

@@ -38,6 +38,7 @@ export interface StateSyncOptions
     | "refuseTrusted"
     | "keepBlocks"
     | "maxWaitMs"
+    | "maxSearchMs"
     | "sink"
   > {
   readonly transport: Transport;
