@@ -77,16 +77,18 @@ describe("a validator whose precommits are all late", () => {
   });
 
   it.each([
-    { nowMs: 0, backAt: 29 },
-    { nowMs: 1_250, backAt: 33 },
+    { nowMs: 0, claimed: 0, backAt: 29 },
+    { nowMs: 1_250, claimed: 0, backAt: 33 },
+    { nowMs: 0, claimed: 1_020, backAt: 32 },
   ])(
-    "stops counting when its link closes at $nowMs ms, until it signs a later block",
-    ({ nowMs, backAt }) => {
+    "stops counting when its link closes at $nowMs ms and claimed height $claimed, until it signs a later block",
+    ({ nowMs, claimed, backAt }) => {
       const peers = new PeerBook(validators);
       const peer = { id: "distant", nodeKey: validators[3]?.nodeKey } as Peer;
       peers.connected(peer);
       const countsAt = distantChain(signersOf(0, { peers, clock: { nowMs: () => nowMs } }), 50);
       expect(countsAt(20)).toBe(true);
+      for (const link of peers.validators()) link.height = claimed;
       peers.disconnected(peer.id);
       peers.connected(peer);
       expect([20, backAt - 1, backAt].map((top) => countsAt(top))).toEqual([false, false, true]);

@@ -129,7 +129,9 @@ export class RecentSigners {
       const validator = chain.validators.find((one) => this.#hexOf(one.nodeKey) === nodeKey);
       if (validator === undefined) continue;
       const known = this.#signaturesOf(validator.publicKey);
-      known.unlinkedHeight = Math.max(this.#head.height, link.height) + 1;
+      // The peer's height is only its claim.
+      const claimed = Math.min(link.height, this.#head.height + RECENT);
+      known.unlinkedHeight = Math.max(this.#head.height, claimed) + 1;
       known.unlinkedAtMs = clock.nowMs();
     }
     this.#links = peers.validators();
