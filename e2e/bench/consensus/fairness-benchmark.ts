@@ -96,7 +96,7 @@ export const FAIRNESS_BENCHMARK: Benchmark = {
     return runAll(say, SIZES.slice(0, Math.ceil(scale * SIZES.length)), adversaries);
   },
   async small(say) {
-    const bug = "a leader that announces a large block always gets its time";
+    const bug = "a leader gets extra time without delivering its block";
     const adversary: FairChoice = { tactic: "stall", announces: true, layout: LAYOUTS[0] };
     // A bug must be planted before the simulator is loaded.
     const script = `import { run } from "${import.meta.url}"; console.log(JSON.stringify(run(1, 4, ${JSON.stringify(adversary)})));`;

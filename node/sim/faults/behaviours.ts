@@ -82,7 +82,7 @@ const hider: Behaviour = (culprit) => (message, to) => {
 
 /**
  * Stays connected and votes, but never proposes. So nobody can predict that its rounds will fail. In its first turn it
- * announces a large block to about half of the others, who then wait longer.
+ * announces a large block to about half of the others, which must earn it no time.
  */
 const idler: Behaviour = (culprit) => {
   const reached = new Set<string>();

@@ -51,7 +51,8 @@ function misquoted({ rng, seen, index }: CulpritAdapter): Vote | undefined {
 /** Replaces the body of forwarded proposals, and of responses with a block's transactions. */
 export const swapper: Behaviour = (culprit) => (message) => {
   const { rng, seen } = culprit;
-  if (message.type === "blockTxs" && message.transactions.length > 0 && rng.chance(0.5)) {
+  const isBody = message.type === "blockTxs" || message.type === "blockPart";
+  if (isBody && message.transactions.length > 0 && rng.chance(0.5)) {
     return sent({ ...message, transactions: message.transactions.map(() => alienPayment()) });
   }
   if (message.type === "proposal" && message.proposal.proposal.proposerIndex !== culprit.index) {

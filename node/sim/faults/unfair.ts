@@ -2,10 +2,13 @@
 // when, to take pay or turns from an honest validator or time from the chain. They need the insight of a fair run.
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import type { Message } from "@timecoin/protocol/codec/frames";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
+import { partsOf } from "../../src/driver/gossip/block-parts.ts";
 import { heightOf, isOfVoters } from "../../src/driver/peers/voter-links.ts";
+import { MIN_BYTES_PER_MS } from "../../src/driver/timing/earned-time.ts";
 import { indexOfKey, payment } from "../world/chain.ts";
 import { type Behaviour, type CulpritAdapter, later, sent } from "./culprit.ts";
 import type { Insight } from "./insight.ts";
@@ -98,7 +101,8 @@ interface Turn {
 
 /**
  * Leads as slowly as it can: its proposal and its certificates reach each validator just before that one's timeout. If
- * it announces, it takes seconds in every second turn, so that no two of its rounds fail in a row.
+ * it announces, it takes seconds in every second turn, so that no two of its rounds fail in a row. It delivers the
+ * parts of a large block at the minimum rate.
  */
 export const staller: Behaviour = (culprit) => {
   const insight = insightOf(culprit);
@@ -109,7 +113,10 @@ export const staller: Behaviour = (culprit) => {
     if (message.type === "forwardedTxs" || message.type === "txIds") return [];
     const own = culprit.ownProposal(message)?.proposal;
     if (own !== undefined && own.height > Math.max(fromHeight, turn?.height ?? 0)) {
-      const longMs = announces && turns++ % 2 === 0 ? culprit.rng.pick(LONG_WAITS_MS) : 0;
+      const longMs =
+        announces && message.type === "proposal" && turns++ % 2 === 0
+          ? culprit.rng.pick(LONG_WAITS_MS)
+          : 0;
       turn = { height: own.height, round: own.round, longMs, held: new Map() };
     }
     if (turn === undefined || !isOfVoters(message) || heightOf(message) !== turn.height)
@@ -135,7 +142,11 @@ function holdProposal(culprit: CulpritAdapter, turn: Turn, to: number, proposal:
   if (longMs > 0) culprit.sendTo(to, { type: "proposing", height, round });
   const release = (): void => {
     held.set(to, null);
-    for (const message of messages) culprit.sendTo(to, message);
+    trickle(
+      culprit,
+      to,
+      messages.flatMap((message) => withParts(culprit, message)),
+    );
   };
   const poll = (): void => {
     const entered = insight.roundOf(to);
@@ -149,6 +160,26 @@ function holdProposal(culprit: CulpritAdapter, turn: Turn, to: number, proposal:
     time.startTimer(isThere ? Math.max(0, dueAtMs - time.monotonicMs()) : 0, release);
   };
   poll();
+}
+
+/** The node takes its payments for known, because it has announced them. The staller has dropped those announcements. */
+function withParts(culprit: CulpritAdapter, message: Message): readonly Message[] {
+  if (message.type !== "compactProposal" || message.partsFollow) return [message];
+  const core = insightOf(culprit).coreOf(culprit.index);
+  const block = core?.blockOf(message.proposal.proposal.blockHash);
+  return block === undefined ? [message] : [{ ...message, partsFollow: true }, ...partsOf(block)];
+}
+
+/** Sends the messages in order, and pauses after each part for the time that the part earns. */
+function trickle(culprit: CulpritAdapter, to: number, messages: readonly Message[]): void {
+  for (const [index, message] of messages.entries()) {
+    culprit.sendTo(to, message);
+    if (message.type !== "blockPart") continue;
+    const sizeBytes = message.transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
+    const rest = messages.slice(index + 1);
+    culprit.world.time.startTimer(sizeBytes / MIN_BYTES_PER_MS, () => trickle(culprit, to, rest));
+    return;
+  }
 }
 
 /** How long a certificate can wait before its receiver gives up on the relay. */

@@ -54,6 +54,7 @@ const ROWS: Readonly<Record<Exclude<MessageType, Unsimulated> | TaskType, true>>
   compactProposal: true,
   getBlockTxs: true,
   blockTxs: true,
+  blockPart: true,
   proposing: true,
   ruleSupport: true,
   getProposal: true,
@@ -112,6 +113,7 @@ export function transactionsOf(message: Message): number {
     case "txs":
     case "forwardedTxs":
     case "blockTxs":
+    case "blockPart":
       return message.transactions.length;
     default:
       return 0;

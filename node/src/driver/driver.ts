@@ -262,11 +262,11 @@ export class Driver implements DriverCallbacks {
   // From one height to the next.
 
   #onCommitted({ certified, applied }: DecidedBlock): void {
-    const { pool, log, flow, transactions, gossip, timing, slowLeaders, onCommit } = this.#parts;
+    const { pool, log, flow, transactions, gossip, timing, onCommit } = this.#parts;
     const { height, round } = certified.certificate;
     log.info({ height, round, txs: applied.txids.length }, "block committed");
     this.#meter.committed(certified.block);
-    timing.committed(certified.block, this.core.context.validators, slowLeaders.usualMs);
+    timing.committed();
     pool.committed(applied, certified.block);
     flow.committed(certified);
     transactions.committed(applied);

@@ -126,10 +126,11 @@ export class Effects {
   }
 
   #startTimeout(effect: StartTimeout): void {
-    const { timers, hold, timing, chain, flow, waits } = this.#options;
+    const { timers, hold, timing, chain, flow, waits, gossip } = this.#options;
     if (effect.step === "propose") {
       timing.entered(effect, chain.otherLeader(effect.round));
       flow.entered(effect.height, effect.round);
+      gossip.ownProposals.announce(effect);
     }
     const timeout = waits.started(effect);
     // Height 1 waits until other validators have reported that they are not ahead (safety/sign-hold.ts).
@@ -160,7 +161,7 @@ export class Effects {
     if (message === undefined) return;
     // Most validators hold a block that is proposed again.
     const isKnown = message.proposal.validRound >= 0 || this.#options.flow.isSpread;
-    this.#options.gossip.sendProposal(message, isKnown);
+    this.#options.gossip.ownProposals.send(message, isKnown);
     this.#options.loop.feed({ type: "proposal", message, valid: true });
   }
 

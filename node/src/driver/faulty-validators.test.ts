@@ -154,10 +154,11 @@ it("one validator with a faster link cannot get an honest one removed for silenc
   expect(remote.node.chain.selfIndex).toBeDefined();
 });
 
-it("a leader that announces a large block, waits 4.8 s and sends a small one loses turns", () => {
+it("a leader of version 6 that announces a large block, waits 4.8 s and sends a small one loses turns", () => {
   const parameters = { rulesVersion: 2, emptyBlockIntervalMs: 1_000, messageDelayMs: 5_000 };
   const network = new DriverNetwork({ parameters });
   const [first, faulty] = [network.at(0), network.at(3)];
+  faulty.peerVersion = 6;
   const dueAtMs = new Map<number, number>();
   intercept(faulty, (message, _to, send) => {
     const [height, nowMs] = [heightOf(message) ?? 0, network.clock.monotonicMs()];
@@ -175,7 +176,7 @@ it("a leader that announces a large block, waits 4.8 s and sends a small one los
   const startMs = network.clock.monotonicMs();
   reach(network, 63);
   // 3 s with an honest leader, 4.5 s with a silent one.
-  expect(network.clock.monotonicMs() - startMs).toBeLessThan(12_000);
+  expect(network.clock.monotonicMs() - startMs).toBeLessThan(6_000);
 });
 
 it("a relaying leader cannot get the honest leader after it skipped", () => {

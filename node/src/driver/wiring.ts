@@ -55,13 +55,13 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
   const leaders = new LiveLeaders({ ...shared, roundTrips });
   const slowLeaders = new SlowLeaders(shared);
   const gossip = new Gossip({ ...shared, forks, timing, pace, leaders, slowLeaders });
-  const waits = new RoundWaits({ ...shared, pace, leaders, slowLeaders, gossip });
+  const flow = new TxFlow({ ...shared, leaders, onAdmitted: () => pace.hurry() });
+  const waits = new RoundWaits({ ...shared, pace, leaders, slowLeaders, gossip, flow });
   const sync = new Sync({
     ...shared,
     safety,
     written: (error, next) => driver.onWritten(error, next),
   });
-  const flow = new TxFlow({ ...shared, leaders, onAdmitted: () => pace.hurry() });
   const transactions: TxRelay = new TxRelay({
     ...shared,
     flow,
@@ -83,7 +83,7 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
     leaders,
     decide: (certified, blockHash) => driver.onDecided(certified, blockHash),
   });
-  return { ...shared, ...features, timing, pace, leaders, slowLeaders, scheduler, effects };
+  return { ...shared, ...features, timing, pace, leaders, scheduler, effects };
 }
 
 /** The ports, the core and the peer links, which all features use. */

@@ -237,6 +237,23 @@ export const MESSAGES = {
     proposal: { proposal: PROPOSAL, block: { ...BLOCK, transactions: [] }, polc: POLC },
     witnessIds: [bytes(32, 0x63), bytes(32, 0x64)],
   },
+  compactProposalWithParts: {
+    type: "compactProposal",
+    proposal: {
+      proposal: { ...PROPOSAL, height: 1, round: 0, validRound: -1 },
+      block: { ...FIRST_BLOCK, transactions: [] },
+      polc: undefined,
+    },
+    witnessIds: [bytes(32, 0x63)],
+    partsFollow: true,
+  },
+  blockPart: {
+    type: "blockPart",
+    height: 1843,
+    txRoot: bytes(32, 0x51),
+    indices: [4_999],
+    transactions: [TRANSACTION],
+  },
   getBlockTxs: {
     type: "getBlockTxs",
     request: { requestId: 9, height: 1843, blockHash: bytes(32, 0x50), indices: [0, 3, 4_999] },

@@ -79,7 +79,8 @@ export function measureHandling(sendUs: number, say: (line: string) => void): Ha
     }),
   ) as Costs["handle"];
   return {
-    handle,
+    // A part carries transactions for a compact proposal, as a response does.
+    handle: { ...handle, blockPart: handle.blockTxs },
     ownVote,
     ownProposal: { ...ownProposal, perTxUs: perTx("timer", "several") },
     decide: {

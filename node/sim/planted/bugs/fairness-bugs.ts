@@ -22,9 +22,12 @@ export const FAIRNESS_BUGS: readonly PlantedBug[] = [
     edit("driver/driver.ts", "gossip.decidedPrecommits.committed(certified.certificate);", ""),
   ),
   bug(
-    "a leader that announces a large block always gets its time",
-    edit(SLOW, "const ALLOWANCE_MS = 3_000;", "const ALLOWANCE_MS = 1e9;"),
-    edit(SLOW, "const DEEP_DEBT_MS = 1_000;", "const DEEP_DEBT_MS = 1e9;"),
+    "a leader gets extra time without delivering its block",
+    edit(
+      "driver/timing/round-waits.ts",
+      "if (progress === undefined) return dueAtMs;",
+      "if (progress === undefined) return dueAtMs + 5_000;",
+    ),
   ),
   bug(
     "a first approval that cannot be proposed begins each height early",

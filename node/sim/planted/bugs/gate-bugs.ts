@@ -71,9 +71,9 @@ export const GATE_BUGS: readonly PlantedBug[] = [
   bug(
     "a compact proposal takes any transactions",
     edit(
-      "driver/gossip/compact-proposals.ts",
-      "expected !== undefined && equalBytes(witnessIdOf(tx), expected)",
-      "expected !== undefined",
+      "driver/gossip/partial-block.ts",
+      "id !== undefined && equalBytes(witnessIdOf(tx), id)",
+      "id !== undefined",
     ),
   ),
   bug(

@@ -1,5 +1,5 @@
 // Serves the transactions that a validator lacks for a compact proposal, from a block of the current height or from
-// the last committed one.
+// the last committed one. A large response goes in parts, if the peer can read them.
 //
 // Bound: the validator's budget (response-quota.ts). Other peers get no compact proposals, and so no response.
 
@@ -10,6 +10,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer, Store } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
+import { PARTS_VERSION, partsOf } from "./block-parts.ts";
 import type { ResponseQuota } from "./response-quota.ts";
 
 export interface BlockBodiesOptions {
@@ -44,7 +45,10 @@ export class BlockBodies {
       }
       transactions.push(tx);
     }
-    quota.respond(peer, { type: "blockTxs", requestId: request.requestId, transactions });
+    const readsParts = block !== undefined && peer.version >= PARTS_VERSION;
+    const parts = readsParts ? partsOf(block, request.indices) : [];
+    if (parts.length > 1) quota.respond(peer, ...parts);
+    else quota.respond(peer, { type: "blockTxs", requestId: request.requestId, transactions });
   }
 
   #blockOf({ height, blockHash }: BlockTxsRequest): Block | undefined {

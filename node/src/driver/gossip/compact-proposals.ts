@@ -1,53 +1,56 @@
-// Rebuilds blocks from compact proposals. Transactions come from the pool. Missing ones are requested from a peer
-// that sent the proposal. After a deadline the node asks the other senders, and validators that voted for the block.
+// Rebuilds blocks from compact proposals. Transactions come from the pool, and from the parts that follow a proposal
+// (block-parts.ts). If no parts follow, or they stop, the missing transactions are requested from a peer that sent the
+// proposal. After a deadline the node asks the other senders, and validators that voted for the block.
 // A link may work in one direction only, so a peer that cannot hear the request is asked last.
 //
 // A block is complete when every id has its transaction. The ids match the header's txRoot, so it is the leader's
 // block. It is then handled like a whole proposal. An incomplete block is never handed on or voted for, and no peer
-// is penalized for it. A peer that sends other transactions than those requested loses its link.
+// is penalized for it. A peer that sends other transactions than the block's loses its link.
 //
 // Bounds:
 // - Two proposals per round, for rounds near the current one. Two are enough to convict a leader that signs more. The
 //   bound is per round, so one leader cannot use up the places of another.
 // - MAX_REQUESTS requests per proposal, and MAX_BLOCK_BYTES of transactions per block.
 // - A response counts once, and only from the peer that was asked, with the id of the request. It may be late.
+// - A part counts as progress only if BLOCK_PART_BYTES of it are new, so at most 64 times for a block.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
-import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
-import { toHex } from "@timecoin/protocol/codec/hex";
-import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import type { Round, Transaction } from "@timecoin/protocol/types/chain";
 import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
-import { MAX_BLOCK_BYTES } from "@timecoin/protocol/types/limits";
+import { BLOCK_PART_BYTES, MAX_BLOCK_BYTES } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Metrics, Peer, Timer } from "../../ports.ts";
+import type { MessageOf } from "../feature.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import type { Warnings } from "../peers/warnings.ts";
+import type { Progress } from "../timing/earned-time.ts";
 import type { TxPool } from "../transactions/waiting-transactions.ts";
 import { RECENT_ROUNDS } from "./known-messages.ts";
+import { PartialBlock } from "./partial-block.ts";
 
 const MAX_PER_ROUND = 2;
 const MAX_REQUESTS = 10;
 /** The share of T_propose that a peer has to respond before another one is asked. */
 const RESPONSE_SHARE = 1 / 3;
 
+/** What completed a block. */
+type Source = "pool" | "parts" | "asked";
+
 interface Pending {
   /** Its block has no transactions yet. */
   readonly message: ProposalMessage;
-  readonly witnessIds: readonly Uint8Array[];
-  readonly found: (Transaction | undefined)[];
-  /** The positions in `found` that the pool could not fill. */
-  readonly missing: readonly number[];
+  readonly body: PartialBlock;
+  progressAtMs: number;
   /** The peers that sent it, in order. They are asked first. */
   readonly senders: Set<string>;
-  /** The peers asked in this turn. */
+  /** The peers asked in this turn. One that sends parts by itself counts as asked. */
   readonly asked: Set<string>;
   asks: number;
-  /** The peer that may respond, by request id. */
-  readonly open: Map<number, string>;
+  /** By request id: the peer that may respond, and the requested positions. */
+  readonly open: Map<number, { readonly peerId: string; readonly indices: readonly number[] }>;
   timer: Timer | undefined;
 }
 
@@ -86,49 +89,63 @@ export class CompactProposals {
   }
 
   /** Starts on a verified compact proposal from the round's leader. The caller has checked hasCapacity(). */
-  received(peer: Peer, message: ProposalMessage, witnessIds: readonly Uint8Array[]): void {
-    const { pool, core } = this.#options;
+  received(peer: Peer, compact: MessageOf<"compactProposal">): void {
+    const { proposal: message, witnessIds, partsFollow = false } = compact;
+    const { clock, pool, core } = this.#options;
     for (const old of this.#pending) {
       if (old.message.proposal.round < core.round - RECENT_ROUNDS) this.#drop(old, "late");
     }
-    const found = witnessIds.map((id) => pool.get(toHex(id))?.tx);
-    const missing = [...found.keys()].filter((index) => found[index] === undefined);
     const pending: Pending = {
       message,
-      witnessIds,
-      found,
-      missing,
+      body: new PartialBlock(witnessIds, pool),
+      progressAtMs: clock.monotonicMs(),
       senders: new Set([peer.id]),
-      asked: new Set(),
+      asked: new Set(partsFollow ? [peer.id] : []),
       asks: 0,
       open: new Map(),
       timer: undefined,
     };
     this.#pending.add(pending);
-    if (this.#isHeld(pending, peer)) return;
-    if (missing.length === 0) this.#finish(pending, "pool", peer);
+    if (this.#isHeld(pending, peer) || this.#settle(pending, "pool", peer)) return;
+    if (partsFollow) this.#awaitPart(pending);
     else this.#ask(pending, peer);
   }
 
-  /** Whether a proposal of this round waits for its transactions. */
-  hasRound(round: number): boolean {
-    return [...this.#pending].some(({ message }) => message.proposal.round === round);
+  /** Of the first proposal of this round that waits for its transactions. */
+  progressIn(round: Round): Progress | undefined {
+    const [first] = this.#ofRound(round);
+    return first && { heldBytes: first.body.heldBytes, atMs: first.progressAtMs };
+  }
+
+  /** A part of the current height. It is ignored if no proposal waits for it, as when the pool has completed the block. */
+  onPart(peer: Peer, { txRoot, indices, transactions }: MessageOf<"blockPart">): void {
+    for (const pending of this.#pending) {
+      if (!equalBytes(pending.message.block.header.txRoot, txRoot)) continue;
+      const newBytes = pending.body.add(indices, transactions);
+      if (newBytes === undefined) {
+        this.#options.penalize(
+          peer,
+          violation("a part with transactions that are not its block's"),
+        );
+        return;
+      }
+      const isSettled = this.#settle(pending, pending.asks > 0 ? "asked" : "parts", peer);
+      if (!isSettled && newBytes >= BLOCK_PART_BYTES) this.#awaitPart(pending);
+    }
   }
 
   /** A response counts only if its request is open. */
   onTransactions(peer: Peer, requestId: number, transactions: readonly Transaction[]): void {
     const { metrics, penalize } = this.#options;
-    const pending = [...this.#pending].find(({ open }) => open.get(requestId) === peer.id);
+    const pending = [...this.#pending].find(({ open }) => open.get(requestId)?.peerId === peer.id);
     if (pending === undefined) {
       metrics.count("p2p_dropped_total", { reason: "unsolicited" });
       return;
     }
+    const indices = pending.open.get(requestId)?.indices ?? [];
     pending.open.delete(requestId);
-    const { missing, found } = pending;
-    const isWhole = transactions.length === missing.length;
-    if (isWhole && transactions.every((tx, i) => isThatOf(pending, missing[i], tx))) {
-      for (const [i, index] of missing.entries()) found[index] = transactions[i];
-      this.#finish(pending, "asked", peer);
+    if (pending.body.add(indices, transactions) !== undefined) {
+      this.#settle(pending, "asked", peer);
       return;
     }
     // An empty response is honest: the peer does not hold the block.
@@ -139,9 +156,10 @@ export class CompactProposals {
 
   disconnected(peerId: string): void {
     for (const pending of this.#pending) {
-      const lost = [...pending.open].filter(([, asked]) => asked === peerId);
+      const lost = [...pending.open].filter(([, asked]) => asked.peerId === peerId);
       for (const [requestId] of lost) pending.open.delete(requestId);
-      if (lost.length > 0) this.#ask(pending);
+      const wasSendingParts = pending.asks === 0 && pending.asked.has(peerId);
+      if (lost.length > 0 || wasSendingParts) this.#ask(pending);
     }
   }
 
@@ -174,6 +192,14 @@ export class CompactProposals {
     return isWanted && this.#ofRound(round).length < MAX_PER_ROUND;
   }
 
+  /** Notes progress. A request would only duplicate the parts that are on their way, so it waits until they stop. */
+  #awaitPart(pending: Pending): void {
+    const { clock, core } = this.#options;
+    pending.progressAtMs = clock.monotonicMs();
+    pending.timer?.cancel();
+    pending.timer = clock.startTimer(core.proposeMs, () => this.#ask(pending));
+  }
+
   /** Asks the next peer, and another one later if it does not respond. */
   #ask(pending: Pending, sender?: Peer): void {
     const { clock, outbound, core } = this.#options;
@@ -189,8 +215,8 @@ export class CompactProposals {
       const requestId = (this.#requestId + 1) % 2 ** 32;
       this.#requestId = requestId;
       const { height, blockHash } = pending.message.proposal;
-      const request = { requestId, height, blockHash, indices: pending.missing };
-      pending.open.set(requestId, peerId);
+      const request = { requestId, height, blockHash, indices: pending.body.missing() };
+      pending.open.set(requestId, { peerId, indices: request.indices });
       outbound.to(peerId, { type: "getBlockTxs", request });
     }
     pending.timer = clock.startTimer(core.proposeMs * RESPONSE_SHARE, () => this.#ask(pending));
@@ -234,32 +260,32 @@ export class CompactProposals {
     return linked.map(({ peer }) => peer.id);
   }
 
-  #finish(pending: Pending, result: "pool" | "asked", sender: Peer): void {
-    const { warnings } = this.#options;
-    const [senderId = ""] = pending.senders;
-    const transactions = pending.found.filter((tx) => tx !== undefined);
-    const sizeBytes = transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
-    const { height, round } = pending.message.proposal;
-    if (sizeBytes > MAX_BLOCK_BYTES) {
-      const fields = { height, round, sizeBytes };
-      warnings.warn(senderId, fields, "compact proposal of more than a block's bytes");
+  /** Hands on a complete block, and drops one that is too large. False if the block still lacks transactions. */
+  #settle(pending: Pending, result: Source, sender: Peer): boolean {
+    const { message, body } = pending;
+    if (body.heldBytes > MAX_BLOCK_BYTES) {
+      const [senderId = ""] = pending.senders;
+      const { height, round } = message.proposal;
+      const fields = { height, round, sizeBytes: body.heldBytes };
+      this.#options.warnings.warn(
+        senderId,
+        fields,
+        "compact proposal of more than a block's bytes",
+      );
       this.#drop(pending, "incomplete");
-      return;
+      return true;
     }
+    if (!body.isComplete) return false;
     this.#drop(pending, result);
-    const { message } = pending;
-    this.#sink.complete({ ...message, block: { ...message.block, transactions } }, sender);
+    const block = { ...message.block, transactions: body.transactions() };
+    this.#sink.complete({ ...message, block }, sender);
+    return true;
   }
 
-  #drop(pending: Pending, result: "pool" | "asked" | "held" | "late" | "incomplete"): void {
+  #drop(pending: Pending, result: Source | "held" | "late" | "incomplete"): void {
     pending.timer?.cancel();
     if (result === "late" || result === "incomplete") this.#sink.gaveUp(pending.message.proposal);
     this.#pending.delete(pending);
     this.#options.metrics.count("consensus_compact_proposals_total", { result });
   }
 }
-
-const isThatOf = ({ witnessIds }: Pending, index: number | undefined, tx: Transaction): boolean => {
-  const expected = index === undefined ? undefined : witnessIds[index];
-  return expected !== undefined && equalBytes(witnessIdOf(tx), expected);
-};

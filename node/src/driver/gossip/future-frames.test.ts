@@ -46,6 +46,22 @@ describe("FutureFrames", () => {
     expect(future.hold(5, 7, a, frame(1, MIB))).toBe(true);
   });
 
+  it("keeps the largest block in parts with the votes behind it, and no further part", () => {
+    const future = new FutureFrames();
+    const part = frame(0x1d, 17 * 1024);
+    const frames = [frame(0x14, 200 * 1024), ...Array<Uint8Array>(64).fill(part), frame(0x11)];
+    expect(frames.every((one) => future.hold(5, 6, a, one))).toBe(true);
+    expect(future.hold(5, 6, a, frame(0x1d))).toBe(false);
+    expect(future.take(6)).toHaveLength(frames.length);
+  });
+
+  it("keeps 128 KiB of parts from a link that finds no slot for a large proposal", () => {
+    const future = new FutureFrames();
+    for (const id of ["c", "d", "e", "f"]) future.hold(5, 6, id, frame(1, MIB));
+    const held = [1, 2, 3].map(() => future.hold(5, 6, a, frame(0x1d, 64 * 1024)));
+    expect(held).toEqual([true, true, false]);
+  });
+
   it("keeps every vote of the others, whatever one validator floods it with", () => {
     const flood = fc.array(
       fc.record({
@@ -72,7 +88,7 @@ describe("FutureFrames", () => {
           const ofFlood = frames.filter(({ peerId }) => peerId === "a");
           expect(ofFlood.length).toBeLessThanOrEqual(8);
           const sizeBytes = ofFlood.reduce((sum, held) => sum + held.frame.length, 0);
-          expect(sizeBytes).toBeLessThanOrEqual(MIB + 128 * 1024);
+          expect(sizeBytes).toBeLessThanOrEqual(1.5 * MIB);
         }
       }),
       { numRuns: 100 },

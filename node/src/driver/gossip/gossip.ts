@@ -9,7 +9,6 @@
 
 import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import type { CertifiedBlock, Round } from "@timecoin/protocol/types/chain";
-import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Effect, Input } from "../../consensus/api.ts";
@@ -20,6 +19,7 @@ import { allToAllMs, isLargeSet } from "../peers/all-to-all.ts";
 import { isRefused } from "../peers/penalties.ts";
 import { heightOf, type OfVoters, type VoterLinks } from "../peers/voter-links.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
+import type { Progress } from "../timing/earned-time.ts";
 import { BlockBodies, type BlockBodiesOptions } from "./block-bodies.ts";
 import { CertificateIntake, type CertificateIntakeOptions } from "./certificate-intake.ts";
 import { CommitFetch, type CommitFetchOptions } from "./commit-fetch.ts";
@@ -29,6 +29,7 @@ import { Forwarding, type ForwardingOptions } from "./forwarding.ts";
 import { FutureFrames } from "./future-frames.ts";
 import { KnownMessages } from "./known-messages.ts";
 import { OwnMessageReturn, type OwnMessageReturnOptions } from "./own-message-return.ts";
+import { OwnProposals, type OwnProposalsOptions } from "./own-proposals.ts";
 import { ProposalFetch, type ProposalFetchOptions } from "./proposal-fetch.ts";
 import { isSmall, proposalFrame } from "./proposal-frame.ts";
 import { ProposalIntake, type ProposalIntakeOptions } from "./proposal-intake.ts";
@@ -56,6 +57,7 @@ export type GossipOptions = Omit<
     ResponseQuotaOptions &
     ForwardingOptions &
     OwnMessageReturnOptions &
+    OwnProposalsOptions &
     UncountedPrecommitsOptions &
     DecidedPrecommitsOptions &
     CommitFetchOptions &
@@ -71,6 +73,7 @@ export type GossipOptions = Omit<
 export class Gossip implements Feature<GossipType> {
   readonly relay: VoteRelay;
   readonly evidence: EvidenceExchange;
+  readonly ownProposals: OwnProposals;
   readonly proposalFetch: ProposalFetch;
   readonly uncounted: UncountedPrecommits;
   readonly decidedPrecommits: DecidedPrecommits;
@@ -94,6 +97,7 @@ export class Gossip implements Feature<GossipType> {
     const quota = new ResponseQuota(options);
     this.relay = new VoteRelay(options);
     this.evidence = new EvidenceExchange(options);
+    this.ownProposals = new OwnProposals(options);
     this.proposalFetch = new ProposalFetch({ ...options, quota });
     this.uncounted = new UncountedPrecommits(options);
     this.decidedPrecommits = new DecidedPrecommits({ ...options, uncounted: this.uncounted });
@@ -185,20 +189,14 @@ export class Gossip implements Feature<GossipType> {
     this.#commitFetch.needBlock(blockHash);
   }
 
-  /** Whether a proposal of this round has arrived without its transactions, which are being requested. */
-  isCompleting(round: Round): boolean {
-    return this.#proposals.pending.hasRound(round);
+  /** Undefined unless a proposal of this round waits for its transactions. */
+  progressIn(round: Round): Progress | undefined {
+    return this.#proposals.pending.progressIn(round);
   }
 
   /** Removes and returns the frames that were buffered for the current height. */
   takeFuture(): ReturnType<FutureFrames["take"]> {
     return this.#future.take(this.#options.chain.head.height + 1);
-  }
-
-  /** @param isKnown whether validators have most of its transactions. If not, it is sent whole. */
-  sendProposal(message: ProposalMessage, isKnown: boolean): void {
-    const { outbound, chain, compactFromBytes } = this.#options;
-    outbound.toValidators(proposalFrame(message, chain, isKnown ? compactFromBytes : Infinity));
   }
 
   /** After a round has failed: sends its proposal to a validator that prevoted another block. */
@@ -219,7 +217,7 @@ export class Gossip implements Feature<GossipType> {
     const { outbound, metrics, reach } = this.#options;
     metrics.count("consensus_rebroadcasts_total");
     this.relay.fallBack();
-    if (proposal !== undefined) this.sendProposal(proposal, true);
+    if (proposal !== undefined) this.ownProposals.send(proposal, true);
     for (const vote of votes) outbound.toValidators({ type: "vote", vote });
     if (certificate !== undefined) outbound.toValidators({ type: "certificate", certificate });
     if (roundCertificate !== undefined) {
@@ -269,6 +267,8 @@ export class Gossip implements Feature<GossipType> {
         return this.#proposals.whole(sender, message.proposal);
       case "compactProposal":
         return this.#proposals.compact(sender, message);
+      case "blockPart":
+        return this.#proposals.pending.onPart(sender, message);
       case "certificate":
         this.#commitFetch.received(sender, message.certificate);
         return this.#certificates.current(sender, message.certificate);

@@ -87,7 +87,8 @@ export class ProposalIntake implements ProposalSink {
   }
 
   /** A proposal of the current height, without its transactions. */
-  compact(peer: Peer, { proposal: message, witnessIds }: CompactProposal): void {
+  compact(peer: Peer, compact: CompactProposal): void {
+    const { proposal: message, witnessIds } = compact;
     const { chain, penalize } = this.#options;
     const { proposal } = message;
     if (!this.#isWanted(peer, proposal)) {
@@ -101,7 +102,7 @@ export class ProposalIntake implements ProposalSink {
     const refusal = refuseCompactProposal(chain.verifyContext, message, witnessIds);
     if (isRefused(penalize, peer, refusal)) return;
     this.#noteParent(peer, message);
-    this.pending.received(peer, message, witnessIds);
+    this.pending.received(peer, compact);
   }
 
   /** Validates the block of a verified proposal, and feeds both to the core. */

@@ -55,11 +55,12 @@ export class ResponseQuota {
     return nowMs >= pausedUntilMs && bucket.take(0, nowMs) === 0;
   }
 
-  /** Sends a response to a peer that was admitted. */
-  respond({ id }: Peer, message: Message): void {
+  /** Sends the frames of one response to a peer that was admitted. */
+  respond({ id }: Peer, ...messages: readonly Message[]): void {
     const nowMs = this.#options.clock.monotonicMs();
     const budget = this.#budgetOf(id, nowMs);
-    const sentBytes = this.#options.outbound.measured(id, message);
+    let sentBytes = 0;
+    for (const message of messages) sentBytes += this.#options.outbound.measured(id, message);
     if (sentBytes === 0) budget.pausedUntilMs = nowMs + PAUSE_MS;
     else budget.bucket.take(Math.max(LEAST_BYTES, sentBytes), nowMs);
   }

@@ -13,7 +13,6 @@ import { heightOf, isOfVoters } from "../peers/voter-links.ts";
 import type { Safety } from "../safety/safety.ts";
 import type { Sync } from "../sync/sync.ts";
 import type { RoundTrips } from "../timing/round-trips.ts";
-import type { RoundWaits } from "../timing/round-waits.ts";
 import type { TxRelay } from "../transactions/tx-relay.ts";
 
 export interface InboundOptions {
@@ -26,7 +25,6 @@ export interface InboundOptions {
   readonly transactions: TxRelay;
   readonly sync: Sync;
   readonly roundTrips: RoundTrips;
-  readonly waits: RoundWaits;
   readonly heartbeat: Heartbeat;
   readonly support: RuleSupport;
 }
@@ -59,6 +57,7 @@ export class Inbound {
       case "vote":
       case "proposal":
       case "compactProposal":
+      case "blockPart":
       case "certificate":
       case "roundCertificate":
       case "evidence":
@@ -85,7 +84,8 @@ export class Inbound {
       case "heightReports":
         return safety.onMessage(sender, message);
       case "proposing":
-        return this.#options.waits.onMessage(sender, message);
+        // Peers of versions 4 to 6 send it. An announcement proves nothing, so it earns no time.
+        return undefined;
       case "ruleSupport":
         return this.#options.support.onMessage(sender, message);
       case "ping":

@@ -13,7 +13,6 @@ const MS_PER_LINK = 2;
 const TEST_MACHINE_CORES = 2;
 /** The exchange of 100 validators on two cores. */
 const MAX_MS = 10_000;
-const MAX_LARGE_BLOCK_MS = 12_000;
 
 interface Sized {
   readonly length: number;
@@ -31,6 +30,9 @@ export const coreSharingOf = (profile: GenesisProfile, configured: CoreSharing):
 
 export const isLargeSet = ({ length }: Sized): boolean => length > FAST_VALIDATORS;
 
+export const isLargeOnSharedCores = (set: Sized, { validatorsPerCore }: CoreSharing): boolean =>
+  isLargeSet(set) && validatorsPerCore !== 1;
+
 /** The time that is granted to one exchange. For 50 validators it is 100 ms with a core each, and 2.5 s on two cores. */
 export function allToAllMs({ length }: Sized, sharing: CoreSharing): number {
   const { validatorsPerCore = length / TEST_MACHINE_CORES } = sharing;
@@ -39,7 +41,3 @@ export function allToAllMs({ length }: Sized, sharing: CoreSharing): number {
 
 /** After this long without a frame a link counts as silent, and no further link is expected. */
 export const quietMs = (set: Sized, sharing: CoreSharing): number => 4 * allToAllMs(set, sharing);
-
-/** The extra time that a large block may need. Its cap is lower, because any leader can claim it. */
-export const largeBlockMs = (set: Sized, sharing: CoreSharing): number =>
-  Math.min(MAX_LARGE_BLOCK_MS, quietMs(set, sharing));

@@ -53,6 +53,7 @@ export class Outbound {
   }
 
   toEach(peers: readonly PeerState[], message: Message): void {
+    if (peers.length === 0) return;
     const frame = encodeFrame(message);
     for (const { peer } of peers) this.#send(peer.id, frame, message);
   }

@@ -1,4 +1,5 @@
 import type { Message } from "@timecoin/protocol/codec/frames";
+import { MESSAGES } from "@timecoin/protocol/test/sample-messages";
 import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import { expect, it } from "vitest";
 import { QueuedProposals } from "./queued-proposals.ts";
@@ -25,6 +26,14 @@ it("has a proposal until its last byte has left, though later frames still wait"
   expect(queued.has("a", proposalOf(1))).toBe(true);
   link.queuedBytes = 500;
   expect(queued.has("a", proposalOf(1))).toBe(false);
+});
+
+it("has a proposal until its parts have left", () => {
+  const { link, queued } = bench();
+  queued.sent("a", proposalOf(2), 100);
+  queued.sent("a", MESSAGES.blockPart, 2_000);
+  link.queuedBytes = 1_000;
+  expect([1, 2].map((one) => queued.has("a", proposalOf(one)))).toEqual([false, true]);
 });
 
 it("holds back no other proposal, no other message, and nothing on another link", () => {

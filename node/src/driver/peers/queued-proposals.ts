@@ -45,7 +45,9 @@ export class QueuedProposals {
   /** The link has taken this message. */
   sent(peerId: string, message: Message, sizeBytes: number): void {
     const known = this.#byPeer.get(peerId) ?? [];
-    for (const each of known) each.laterBytes += sizeBytes;
+    // A compact proposal counts as queued until its parts have left too.
+    const earlier = message.type === "blockPart" ? known.slice(0, -1) : known;
+    for (const each of earlier) each.laterBytes += sizeBytes;
     const key = keyOf(message);
     if (key === undefined) return;
     this.#byPeer.set(peerId, [...known.slice(1 - MAX_PROPOSALS), { key, laterBytes: 0 }]);

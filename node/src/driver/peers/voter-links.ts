@@ -13,6 +13,7 @@ const OF_VOTERS = [
   "vote",
   "proposal",
   "compactProposal",
+  "blockPart",
   "certificate",
   "roundCertificate",
 ] as const satisfies readonly MessageType[];
@@ -31,6 +32,8 @@ export function heightOf(message: MessageOf<OfVoters>): Height {
     case "proposal":
     case "compactProposal":
       return message.proposal.proposal.height;
+    case "blockPart":
+      return message.height;
     case "certificate":
     case "roundCertificate":
       return message.certificate.height;

@@ -119,6 +119,7 @@ function lead(
   const timing = new Timing({
     clock,
     adaptive: true,
+    chain: { blockWorkMs: 0 },
     floor: FLOOR,
     metrics: new RecordedMetrics(),
   });

@@ -1,123 +1,221 @@
-// A busy leader keeps its round, and a faulty one cannot keep it for long. Production drivers on the memory network.
+// The exact time at which each timeout of a round reaches the core, and what the round's leader is charged.
 
-import { frameTypeOf, type MessageType } from "@timecoin/protocol/codec/frames";
-import { leaderOf } from "@timecoin/protocol/ledger/proposer";
-import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
-import { DriverNetwork } from "../../../test/driver-network.ts";
-import type { TestNode } from "../../../test/driver-node.ts";
-import { allocation, spend } from "../../../test/faulty-validators.ts";
+import type { Step } from "../../consensus/api.ts";
+import type { Progress } from "./earned-time.ts";
+import { RoundWaits, type RoundWaitsOptions } from "./round-waits.ts";
+import type { EndedRound } from "./slow-leaders.ts";
 
-/** With ten validators they make a large block. */
-const PAYMENTS = 80;
+const KIB = 1024;
+const POSITION = { height: 1, round: 0 };
+const ASKED_MS = { newHeight: 0, propose: 300, prevote: 100, precommit: 100, rebroadcast: 500 };
+/** When the round begins. All other times count from then. */
+const START_MS = 70_000;
 
-/** Ten validators that wait for height 3. `delaysMs` slows frames by their type, and undefined drops them. */
-function waiting(emptyBlockIntervalMs = 2_000, timeoutVoteMs = 100, writeMs = 1) {
-  const delaysMs = new Map<MessageType | undefined, number | undefined>();
-  const network = new DriverNetwork({
-    validators: 10,
-    coins: PAYMENTS,
-    writeMs,
-    consensus: { compactFromBytes: 10_000_000, timeoutVoteMs },
-    parameters: { emptyBlockIntervalMs },
-    delayMs: (_from, _to, frame) => {
-      const type = frame === undefined ? undefined : frameTypeOf(frame);
-      return delaysMs.has(type) ? delaysMs.get(type) : 2;
-    },
-  });
-  network.start();
-  network.untilHeight(2);
-  const index = leaderOf(network.at(0).node.driver.core.context, 0);
-  const leader = network.nodes.find((_, i) => network.setIndexOf(i) === index);
-  invariant(leader !== undefined, "every round has a leader");
-  const others = network.nodes.filter((node) => node !== leader);
-  return { network, delaysMs, leader, others };
+/** What a node knows. By default it has a payment, links to nobody, and a quick disk. */
+const USUAL = {
+  adaptive: true,
+  validators: 4,
+  validatorsPerCore: 1,
+  blockWorkMs: 0,
+  hasPayments: true,
+  othersPower: 0,
+  isRelayed: false,
+  isAbsent: false,
+  limitMs: Infinity,
+  hasBlockPrevote: true,
+  nilPower: 2,
+  waitsForVoters: true,
+  /** Round trips to the validators whose votes are missing. */
+  missingMs: [] as readonly number[],
+  /** When the parts of a block arrive. */
+  partsAtMs: [] as readonly number[],
+  partBytes: 16 * KIB,
+  /** How late each timer fires. */
+  lateMs: 0,
+};
+type Facts = typeof USUAL;
+
+const every = (ms: number, count: number): readonly number[] =>
+  Array.from({ length: count }, (_, i) => ms * (i + 1));
+
+class TestRound {
+  readonly ended: EndedRound[] = [];
+  readonly waits: RoundWaits;
+  nowMs = 0;
+  readonly #facts: Facts;
+  readonly #core;
+  #delayMs: number;
+
+  constructor(change: Partial<Facts>) {
+    const facts = { ...USUAL, ...change };
+    const validators = Array.from({ length: facts.validators });
+    this.#facts = facts;
+    this.#core = {
+      context: { height: 1, validators, leaderOrder: [1], self: 0 },
+      round: 0,
+      step: "propose",
+      proposeMs: ASKED_MS.propose,
+      voteMs: ASKED_MS.prevote,
+      faultyPower: 1,
+      othersPower: facts.othersPower,
+      hasVoted: () => false,
+      hasBlockPrevote: () => facts.hasBlockPrevote,
+      nilPower: () => facts.nilPower,
+      polkaOf: () => undefined,
+    };
+    this.waits = new RoundWaits(this.#options() as RoundWaitsOptions);
+    this.#start("newHeight");
+    this.#delayMs = this.#start("propose");
+  }
+
+  vote(): void {
+    this.#core.step = "prevote";
+    this.waits.voted();
+  }
+
+  /** Runs a timer until the core would see it, and returns that time. */
+  fire(step: Step): number {
+    if (step !== "propose") this.#delayMs = this.#start(step);
+    do this.nowMs += this.#delayMs + this.#facts.lateMs;
+    while (this.waits.postpones({ ...POSITION, step }));
+    return this.nowMs;
+  }
+
+  fail(): void {
+    this.#start("propose", 1);
+  }
+
+  #start(step: Step, round = 0): number {
+    const timeout = { ...POSITION, round, step, delayMs: ASKED_MS[step] };
+    return this.waits.started({ type: "startTimeout", ...timeout }).delayMs;
+  }
+
+  #progress(): Progress | undefined {
+    const arrived = this.#facts.partsAtMs.filter((atMs) => atMs <= this.nowMs);
+    const heldBytes = arrived.length * this.#facts.partBytes;
+    return heldBytes === 0 ? undefined : { heldBytes, atMs: START_MS + Math.max(...arrived) };
+  }
+
+  #options(): unknown {
+    const facts = this.#facts;
+    const nothing = (): void => undefined;
+    return {
+      adaptive: facts.adaptive,
+      validatorsPerCore: facts.validatorsPerCore,
+      clock: { monotonicMs: () => START_MS + this.nowMs },
+      core: this.#core,
+      chain: facts,
+      peers: { validators: () => facts.missingMs.map((rttMs) => ({ rttMs })) },
+      pool: { isUrgent: facts.hasPayments },
+      flow: { expectsTransactions: facts.hasPayments },
+      pace: { delayMs: (hasPayments: boolean) => (hasPayments ? 0 : 1_000) },
+      timers: {
+        start: ({ delayMs }: { readonly delayMs: number }) => {
+          this.#delayMs = delayMs;
+        },
+      },
+      leaders: { isAbsent: () => facts.isAbsent, review: nothing, probe: nothing },
+      slowLeaders: {
+        usualMs: 400,
+        proposeLimitMs: () => facts.limitMs,
+        waitsForVoters: () => facts.waitsForVoters,
+        ended: (round: EndedRound) => this.ended.push(round),
+      },
+      gossip: {
+        relay: { isRelayed: () => facts.isRelayed, reroute: nothing },
+        progressIn: () => this.#progress(),
+      },
+    };
+  }
 }
 
-/** Gives every node the same payments, so that all begin the height. */
-function pay(network: DriverNetwork, count: number): void {
-  const payments = Array.from({ length: count }, (_, i) =>
-    spend(network, i, [allocation(network, i)], { fee: 20_000n, outputs: 2 }),
-  );
-  for (const { node } of network.nodes) for (const tx of payments) node.driver.submit(tx);
-}
+const SHARING = { validators: 50, validatorsPerCore: 25 };
 
-const rebroadcasts = (nodes: readonly TestNode[]): number =>
-  nodes.reduce((sum, { metrics }) => sum + metrics.value("consensus_rebroadcasts_total"), 0);
-
-/** The virtual time until these nodes have left round 0. */
-function leaveMs(network: DriverNetwork, nodes: readonly TestNode[]): number {
-  const startedAtMs = network.clock.monotonicMs();
-  network.until("round 1", () => nodes.every(({ node }) => node.driver.core.round > 0));
-  return network.clock.monotonicMs() - startedAtMs;
-}
-
-describe("a large block on an idle network", () => {
-  it("is decided in round 0 by relayed votes, although its steps take seconds", () => {
-    const { network, delaysMs, leader } = waiting();
-    delaysMs.set("proposal", 1_500).set("vote", 800);
-    pay(network, PAYMENTS);
-    network.untilHeight(3);
-    expect(leader.commits[2]?.block.transactions).toHaveLength(PAYMENTS);
-    expect(leader.commits[2]?.certificate.round).toBe(0);
-    expect(rebroadcasts(network.nodes)).toBe(0);
-  });
-
-  it("raises the next T_propose by its work, which falls again with empty blocks", () => {
-    const { network, leader } = waiting(4_000, 100, 1_000);
-    const proposeMs = () => leader.node.driver.core.context.timeouts?.proposeMs;
-    pay(network, PAYMENTS);
-    network.untilHeight(3);
-    expect(proposeMs()).toBeGreaterThan(2 * 1_000);
-    network.untilHeight(7);
-    expect(proposeMs()).toBe(300);
-  });
-
-  it("does not raise it by the time for which its certificates are held back", () => {
-    const { network, delaysMs, others } = waiting();
-    delaysMs.set("certificate", 1_000);
-    pay(network, PAYMENTS);
-    network.untilHeight(3);
-    for (const { node } of others) expect(node.driver.core.context.timeouts?.proposeMs).toBe(300);
-  });
-
-  it("costs its allowance if it is announced and never sent", () => {
-    const { network, delaysMs, others } = waiting();
-    delaysMs.set("proposal", undefined);
-    pay(network, PAYMENTS);
-    expect(leaveMs(network, others)).toBeCloseTo(3_300, -2);
-  });
-
-  it("is not waited for once its leader has died", () => {
-    const { network, delaysMs, leader, others } = waiting();
-    delaysMs.set("proposal", undefined);
-    pay(network, PAYMENTS);
-    network.run(1_000);
-    leader.crash();
-    expect(leaveMs(network, others)).toBeLessThan(50);
-  });
+it.each<[string, number, Partial<Facts>]>([
+  ["a silent leader", 300, {}],
+  ["parts at the minimum rate", 1_300, { partsAtMs: every(125, 8) }],
+  ["parts at half of that rate", 425, { partsAtMs: every(250, 8) }],
+  ["quick parts that stop", 380, { partsAtMs: every(10, 8) }],
+  ["parts without an end", 3_300, { partsAtMs: every(100, 64) }],
+  ["parts that came before the round", 300, { partsAtMs: [-100] }],
+  ["parts from others for an absent leader", 425, { partsAtMs: [0, 125], isAbsent: true }],
+  ["a leader deep in debt", 50, { limitMs: 50, blockWorkMs: 200 }],
+  ["parts of a leader deep in debt", 400, { limitMs: 400, partsAtMs: every(100, 8) }],
+  ["a leader after slow work here", 600, { blockWorkMs: 200 }],
+  ["a leader after very slow work here", 5_000, { blockWorkMs: 9_000 }],
+  ["a leader of 50 on shared cores", 2_500, SHARING],
+  ["the same without payments", 300, { ...SHARING, hasPayments: false, othersPower: 2 }],
+  ["a leader of 31 on shared cores", 300, { ...SHARING, validators: 31 }],
+  ["a leader of 200 with a core each", 300, { validators: 200 }],
+  ["a leader that has no reason to begin", 1_300, { hasPayments: false, othersPower: 1 }],
+  ["a leader while timers are 20 ms late", 320, { lateMs: 20 }],
+  ["a leader while timers are 50 ms late", 450, { lateMs: 50 }],
+  [
+    "anything with fixed timeouts",
+    350,
+    { adaptive: false, limitMs: 50, blockWorkMs: 200, partsAtMs: every(100, 8), lateMs: 50 },
+  ],
+])("the wait for %s ends after %i ms", (_, expectedMs, facts) => {
+  expect(new TestRound(facts).fire("propose")).toBe(expectedMs);
 });
 
-it("a small block that never comes costs one T_propose", () => {
-  const { network, delaysMs, others } = waiting();
-  delaysMs.set("proposal", undefined);
-  pay(network, 1);
-  expect(leaveMs(network, others)).toBeLessThan(400);
+it.each<[Step, number, Partial<Facts>]>([
+  ["prevote", 100, {}],
+  ["prevote", 0, { isAbsent: true }],
+  ["prevote", 600, { blockWorkMs: 200 }],
+  ["precommit", 100, { blockWorkMs: 200 }],
+  ["prevote", 310, { missingMs: [40, 200] }],
+  ["precommit", 500, { missingMs: [900] }],
+  ["prevote", 100, { missingMs: [200], waitsForVoters: false }],
+  ["prevote", 100, { missingMs: [200], hasBlockPrevote: false }],
+  ["prevote", 100, { missingMs: [200], adaptive: false }],
+  ["rebroadcast", 500, {}],
+  ["rebroadcast", 600, { blockWorkMs: 200 }],
+  ["rebroadcast", 300, { isRelayed: true }],
+  ["rebroadcast", 500, { isRelayed: true, adaptive: false }],
+  ["rebroadcast", 1_250, { ...SHARING, isRelayed: true, hasPayments: false }],
+  ["rebroadcast", 2_500, { ...SHARING, isRelayed: true }],
+])("the %s timeout fires %i ms after a vote, with %j", (step, expectedMs, facts) => {
+  const round = new TestRound(facts);
+  round.vote();
+  expect(round.fire(step)).toBe(expectedMs);
 });
 
-it("relayed votes wait 5 s for their certificate, however long T_vote is", () => {
-  const { network, delaysMs, others } = waiting(2_000, 8_000);
-  delaysMs.set("certificate", undefined);
-  pay(network, 1);
-  const startedAtMs = network.clock.monotonicMs();
-  network.untilHeight(3, ...others);
-  expect(network.clock.monotonicMs() - startedAtMs).toBeCloseTo(5_000, -3);
+it("a node that still receives parts rebroadcasts 2 T_vote after their deadline", () => {
+  expect(new TestRound({ partsAtMs: every(125, 8) }).fire("rebroadcast")).toBe(1_500);
 });
 
-it("validators that begin early without transactions wait for the leader's empty block", () => {
-  const { network, leader, others } = waiting(8_000);
-  for (const { node } of others) node.driver.onTimeout({ height: 3, round: 0, step: "newHeight" });
-  network.untilHeight(3);
-  expect(leader.commits[2]?.certificate.round).toBe(0);
-  expect(rebroadcasts(network.nodes)).toBe(0);
+describe("a leader is charged", () => {
+  const NOTHING = { leader: 1, extraMs: 0, relayedMs: 0, failedMs: 0, hasFailedLate: false };
+
+  it.each([
+    { partsAtMs: every(125, 8), tookMs: 1_300, extraMs: 900, failedMs: 500 },
+    { partsAtMs: [], tookMs: 300, extraMs: 0, failedMs: 300 },
+  ])("$extraMs ms for parts and $failedMs ms for a failed round", ({ partsAtMs, ...charged }) => {
+    const round = new TestRound({ partsAtMs });
+    round.fire("propose");
+    round.fail();
+    expect(round.ended).toEqual([{ ...NOTHING, ...charged }]);
+  });
+
+  it("the time for which it alone had the votes", () => {
+    const round = new TestRound({ isRelayed: true });
+    round.nowMs = 40;
+    round.vote();
+    round.nowMs = 90;
+    round.vote();
+    round.fire("rebroadcast");
+    round.nowMs = 1_000;
+    round.waits.decided();
+    expect(round.ended).toEqual([{ ...NOTHING, tookMs: 1_000, relayedMs: 350 }]);
+  });
+
+  it("no time for a round that failed for lack of voters", () => {
+    const round = new TestRound({ isRelayed: true, nilPower: 1, missingMs: [200] });
+    round.vote();
+    round.fire("prevote");
+    round.fail();
+    expect(round.ended).toEqual([{ ...NOTHING, tookMs: 310, hasFailedLate: true }]);
+  });
 });

@@ -4,33 +4,31 @@
 // T_propose fires at once if the leader is absent (live-leaders.ts), and early if it has been slow (slow-leaders.ts).
 // T_vote fires at once if only absent validators have not prevoted.
 // Relayed votes wait at most 5 s for their certificate, or 10 s in the largest sets. A timeout is postponed:
-// - while a large block is on its way or being verified. Its leader announces it with `proposing`. This lasts only as
-//   long as the leader's allowance (slow-leaders.ts);
+// - while the parts of the block arrive at a minimum rate (earned-time.ts);
+// - while others may still be executing a block, judged by this node's own time for it;
 // - while a distant validator's vote for the block may be on its way. Byzantine validators that vote nil at once must
 //   not make an honest leader's round fail;
 // - while this node began early with nothing to propose, so that the leader may not have begun;
 // - while this node's last vote has had too little time to return in a quorum;
 // - once if its timer fired late, because the frames that arrived meanwhile have not been read.
 //
-// Each postponement ends a fixed time after an event that occurs once per round. So a Byzantine leader can prolong only
-// its own round, and by a bounded time. Bound: one announcement per connected validator.
+// Each postponement has a fixed limit per round. So a Byzantine leader can prolong its round only by a bounded time.
 
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { PRECOMMIT, PREVOTE, type Round } from "@timecoin/protocol/types/chain";
 import type { Effect, Step } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
-import type { Clock, Peer } from "../../ports.ts";
+import type { Clock } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
 import type { ConsensusTimers, FiredTimeout } from "../core/timers.ts";
-import type { Feature, MessageOf } from "../feature.ts";
-import { allToAllMs, type CoreSharing, largeBlockMs } from "../peers/all-to-all.ts";
-import type { Outbound } from "../peers/outbound.ts";
+import { allToAllMs, type CoreSharing, isLargeOnSharedCores } from "../peers/all-to-all.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import { isLarge, isLargeSize, PROPOSING_VERSION } from "./large-blocks.ts";
+import { earnedUntilMs, type Progress } from "./earned-time.ts";
 import type { LiveLeaders } from "./live-leaders.ts";
 import type { Pace } from "./pacing.ts";
 import { isSame, type Position } from "./position.ts";
 import type { SlowLeaders } from "./slow-leaders.ts";
-import { MAX_PROPOSE_MS } from "./timing.ts";
+import { MAX_PROPOSE_MS, WORK_FACTOR } from "./timing.ts";
 
 type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 
@@ -47,22 +45,22 @@ export interface RoundWaitsOptions extends CoreSharing {
   /** False: no timeout is postponed for large blocks, large sets or late timers. */
   readonly adaptive: boolean;
   readonly core: CoreView;
-  readonly peers: Pick<PeerBook, "get" | "validators">;
-  readonly outbound: Pick<Outbound, "toEach">;
-  readonly pool: { readonly isUrgent: boolean; readonly sizeBytes: number };
+  readonly peers: Pick<PeerBook, "validators">;
+  readonly chain: Pick<ChainState, "blockWorkMs">;
+  readonly pool: { readonly isUrgent: boolean };
+  readonly flow: { readonly expectsTransactions: boolean };
   readonly timers: Pick<ConsensusTimers, "start">;
   readonly pace: Pick<Pace, "delayMs">;
   readonly leaders: LiveLeaders;
   readonly slowLeaders: SlowLeaders;
   readonly gossip: {
     readonly relay: { isRelayed(round: Round): boolean; reroute(): void };
-    isCompleting(round: Round): boolean;
+    progressIn(round: Round): Progress | undefined;
   };
 }
 
 /** A running timeout. Times are monotonic. */
 interface Wait {
-  readonly startedAtMs: number;
   /** When its timer should fire; Infinity once it was postponed for firing late. */
   dueAtMs: number;
 }
@@ -71,6 +69,8 @@ interface CurrentRound extends Position {
   readonly enteredAtMs: number;
   /** Its T_propose. */
   readonly proposeMs: number;
+  /** The most that its proposal is waited for; Infinity unless its leader is deep in debt. */
+  readonly limitMs: number;
   /** Its T_propose and both T_vote. */
   readonly ordinaryMs: number;
   readonly waits: Map<Step, Wait>;
@@ -81,15 +81,13 @@ interface CurrentRound extends Position {
   timedOutAtMs: number;
   /** When this node's first vote went to the leader alone. */
   relayedAtMs: number;
-  /** When an ordinary timeout was first postponed for a large block. */
+  /** When T_propose was first postponed for block parts. */
   overdueAtMs: number;
   hasWaitedForVoters: boolean;
 }
 
-export class RoundWaits implements Feature<"proposing"> {
+export class RoundWaits {
   readonly #options: RoundWaitsOptions;
-  /** By peer id: the last round for which it has announced a large block. */
-  readonly #announced = new Map<string, Position>();
   #current: CurrentRound | undefined;
   /** When the current height begins if no transaction is pending. */
   #emptyBlockAtMs = 0;
@@ -98,13 +96,7 @@ export class RoundWaits implements Feature<"proposing"> {
     this.#options = options;
   }
 
-  onMessage(sender: Peer, { height, round }: MessageOf<"proposing">): undefined {
-    if (this.#options.peers.get(sender.id)?.isVoter === true)
-      this.#announced.set(sender.id, { height, round });
-  }
-
   onDisconnect(peerId: string): void {
-    this.#announced.delete(peerId);
     this.#options.leaders.disconnected(peerId);
     this.#review();
   }
@@ -133,7 +125,7 @@ export class RoundWaits implements Feature<"proposing"> {
     const askedMs =
       step === "propose" ? Math.min(timeout.delayMs, this.#current.proposeMs) : timeout.delayMs;
     const delayMs = isSooner ? Math.min(core.proposeMs, MAX_PROPOSE_MS) : askedMs;
-    this.#current.waits.set(step, { startedAtMs: nowMs, dueAtMs: nowMs + delayMs });
+    this.#current.waits.set(step, { dueAtMs: nowMs + delayMs });
     return { ...timeout, delayMs };
   }
 
@@ -164,7 +156,7 @@ export class RoundWaits implements Feature<"proposing"> {
     if (step === "propose" && this.#skipsLeader()) return false;
     if ((step === "propose" || step === "prevote") && core.step !== step) return false;
     const nowMs = this.#nowMs();
-    const leftMs = Math.max(this.#deadlineMs(current, step, wait) - nowMs, this.#lateMs(wait));
+    const leftMs = Math.max(this.#deadlineMs(current, step) - nowMs, this.#lateMs(wait));
     if (leftMs < 1) {
       current.timedOutAtMs = Math.min(current.timedOutAtMs, nowMs);
       return false;
@@ -188,6 +180,7 @@ export class RoundWaits implements Feature<"proposing"> {
       round,
       enteredAtMs: this.#nowMs(),
       proposeMs: Math.min(core.proposeMs, limitMs),
+      limitMs,
       ordinaryMs: core.proposeMs + 2 * core.voteMs,
       waits: new Map(),
       votedAtMs: -Infinity,
@@ -200,7 +193,6 @@ export class RoundWaits implements Feature<"proposing"> {
     this.#review();
     if (last !== undefined && last.timedOutAtMs !== Infinity)
       this.#options.leaders.probe(last.enteredAtMs, last.height === height ? last.round : Infinity);
-    this.#announce({ height, round });
   }
 
   /** Charges the leader of the round that ends now. */
@@ -250,55 +242,46 @@ export class RoundWaits implements Feature<"proposing"> {
     timers.start({ type: "startTimeout", height, round: core.round, step: "propose", delayMs: 0 });
   }
 
-  /** The leader announces a large block before it builds, logs and sends it. */
-  #announce({ height, round }: Position): void {
-    const { core, peers, pool, outbound } = this.#options;
-    const { validators, self } = core.context;
-    if (leaderOf(core.context, round) !== self) return;
-    const { validBlock } = core;
-    const isDue =
-      validBlock === undefined
-        ? isLargeSize(pool.sizeBytes, validators)
-        : isLarge(validBlock, validators);
-    if (!isDue) return;
-    const receivers = peers.validators().filter(({ peer }) => peer.version >= PROPOSING_VERSION);
-    outbound.toEach(receivers, { type: "proposing", height, round });
-  }
-
   /** The time before which this timeout must not fire. */
-  #deadlineMs(current: CurrentRound, step: Step, wait: Wait): number {
-    const { core, adaptive, slowLeaders } = this.#options;
-    const ordinaryMs = this.#limitMs(current, step, wait, false);
-    const nowMs = this.#nowMs();
-    if (ordinaryMs >= nowMs + 1 || !adaptive || !this.#hasLargeBlock(current)) return ordinaryMs;
-    current.overdueAtMs = Math.min(current.overdueAtMs, nowMs);
-    const allowanceMs = slowLeaders.allowanceMs(leaderOf(core.context, current.round));
-    return Math.min(
-      this.#limitMs(current, step, wait, true),
-      this.#extraFromMs(current) + allowanceMs,
-    );
+  #deadlineMs(current: CurrentRound, step: Step): number {
+    const workAtMs = current.votedAtMs + this.#othersWorkMs();
+    if (step === "precommit") return this.#votersAtMs(current, step);
+    if (step === "prevote") return Math.max(this.#votersAtMs(current, step), workAtMs);
+    if (step === "propose") return this.#proposalAtMs(current);
+    const votesMs = this.#votesMs(current.round);
+    if (this.#options.core.step === "propose") return this.#proposalAtMs(current) + votesMs;
+    return Math.max(current.votedAtMs + votesMs, workAtMs);
   }
 
-  /** From when on the round draws on its leader's allowance; Infinity if it has not been prolonged. */
+  /** Until when the round's block is waited for. */
+  #proposalAtMs(current: CurrentRound): number {
+    const { adaptive, gossip } = this.#options;
+    const { enteredAtMs, proposeMs, limitMs, round } = current;
+    const waitMs = Math.min(Math.max(proposeMs, this.#othersWorkMs()), limitMs);
+    const dueAtMs = Math.max(enteredAtMs + waitMs, this.#idleUntilMs(current));
+    const progress = adaptive ? gossip.progressIn(round) : undefined;
+    if (progress === undefined) return dueAtMs;
+    const earnedAtMs = Math.min(earnedUntilMs(dueAtMs, waitMs, progress), enteredAtMs + limitMs);
+    if (earnedAtMs <= dueAtMs) return dueAtMs;
+    if (this.#nowMs() + 1 > dueAtMs) current.overdueAtMs = Math.min(current.overdueAtMs, dueAtMs);
+    return earnedAtMs;
+  }
+
+  /** How long other validators may need for a block. It changes within a height, once this node has executed one. */
+  #othersWorkMs(): number {
+    const { adaptive, chain, core, flow } = this.#options;
+    if (!adaptive) return 0;
+    const { validators } = core.context;
+    // A node that gets a shared core first sees nothing of the queue behind it.
+    const hasQueue = flow.expectsTransactions && isLargeOnSharedCores(validators, this.#options);
+    const queueMs = hasQueue ? allToAllMs(validators, this.#options) : 0;
+    return Math.min(Math.max(WORK_FACTOR * chain.blockWorkMs, queueMs), MAX_PROPOSE_MS);
+  }
+
+  /** From when on the round adds to its leader's debt; Infinity if it has not been prolonged. */
   #extraFromMs({ overdueAtMs, enteredAtMs }: CurrentRound): number {
     if (overdueAtMs === Infinity) return Infinity;
     return Math.max(overdueAtMs, enteredAtMs + this.#options.slowLeaders.usualMs);
-  }
-
-  /** The deadline of a timeout in a round with a large block, or in an ordinary one. */
-  #limitMs(current: CurrentRound, step: Step, wait: Wait, isBusy: boolean): number {
-    const { core } = this.#options;
-    // A large set that gives up on a slow round goes back to the mesh, which makes the next round slower still.
-    const busyMs = isBusy
-      ? Math.max(MAX_PROPOSE_MS, largeBlockMs(core.context.validators, this.#options))
-      : 0;
-    if (step === "prevote" || step === "precommit") return this.#votersAtMs(current, step);
-    if (core.step === "propose") {
-      const proposeMs = Math.max(current.proposeMs, busyMs);
-      const proposalAtMs = Math.max(current.enteredAtMs + proposeMs, this.#idleUntilMs(current));
-      return step === "propose" ? proposalAtMs : proposalAtMs + this.#votesMs(current.round);
-    }
-    return current.votedAtMs + Math.max(this.#votesMs(current.round), busyMs);
   }
 
   /** When the missing votes of this step can be here, if their validators got the block when this node did. */
@@ -329,18 +312,6 @@ export class RoundWaits implements Feature<"proposing"> {
     return this.#options.adaptive && this.#options.gossip.relay.isRelayed(round);
   }
 
-  /** Whether this round's block is large: by its proposal, or else by its leader's announcement. */
-  #hasLargeBlock(current: Position): boolean {
-    const { core, peers } = this.#options;
-    const proposal = core.proposalIn(current.round);
-    if (proposal !== undefined) return isLarge(proposal.block, core.context.validators);
-    if (core.step !== "propose") return false;
-    const leader = leaderOf(core.context, current.round);
-    const link = peers.validators().find(({ validatorIndex }) => validatorIndex === leader);
-    const announced = link && this.#announced.get(link.peer.id);
-    return announced !== undefined && isSame(announced, current);
-  }
-
   /**
    * A leader without transactions begins at the empty-block time. Once this node has one, or more than f power has
    * voted, the leader has the same reason to begin, and gets at least one T_propose more.
@@ -365,7 +336,10 @@ export class RoundWaits implements Feature<"proposing"> {
   /** The transactions of a compact proposal can come from others, even if its leader is gone. */
   #skipsLeader(): boolean {
     const { core, leaders, gossip } = this.#options;
-    return leaders.isAbsent(leaderOf(core.context, core.round)) && !gossip.isCompleting(core.round);
+    return (
+      leaders.isAbsent(leaderOf(core.context, core.round)) &&
+      gossip.progressIn(core.round) === undefined
+    );
   }
 
   #nowMs(): number {

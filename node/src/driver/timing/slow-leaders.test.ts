@@ -35,21 +35,37 @@ it("raises the usual time for f + 1 slow leaders and for its own work, but not f
   expect(leaders.usualMs).toBe(3_300);
 });
 
-it("gives f leaders one allowance together, which comes back sooner for the others", () => {
+it("charges slow parts to their leader alone, and forgives 3 ms a second", () => {
   const { leaders, lead, world } = started();
-  lead(1, { extraMs: 2_500 });
-  expect([1, 2].map((leader) => leaders.allowanceMs(leader))).toEqual([0, 500]);
+  world.nowMs = 50_000;
+  lead(1, { extraMs: 1_030 });
+  expect([leaders.proposeLimitMs(1, 0), world.warnings]).toEqual([Infinity, []]);
+  lead(1, { extraMs: 300 });
   expect(world.warnings).toEqual(["validator 1"]);
-  world.nowMs = 150_000;
-  expect([1, 2].map((leader) => leaders.allowanceMs(leader))).toEqual([0, 3_000]);
-  world.nowMs = 900_000;
-  expect(leaders.allowanceMs(1)).toBe(3_000);
+  world.nowMs += 99_000;
+  expect([1, 2].map((leader) => leaders.proposeLimitMs(leader, 0))).toEqual([50, Infinity]);
+  world.nowMs += 2_000;
+  expect(leaders.proposeLimitMs(1, 0)).toBe(Infinity);
 });
 
-it("shares no allowance in a large set", () => {
-  const { leaders, lead } = started(50);
-  lead(1, { extraMs: 10_000 });
-  expect([1, 2].map((leader) => leaders.allowanceMs(leader))).toEqual([0, 10_000]);
+it("caps a debt at 3 s above the usual time, so that it has an effect on a slow chain too", () => {
+  const { leaders, lead, world } = started();
+  world.blockWorkMs = 990;
+  lead(1, { extraMs: 60_000 });
+  world.nowMs = 660_000;
+  expect(leaders.proposeLimitMs(1, 0)).toBe(3_000);
+  world.nowMs = 670_000;
+  expect(leaders.proposeLimitMs(1, 0)).toBe(Infinity);
+});
+
+it("gives no credit for a long time without a debt", () => {
+  const { leaders, lead, world } = started();
+  lead(1, { extraMs: 1 });
+  world.nowMs = 1e9;
+  lead(1, { extraMs: 180 });
+  expect(leaders.isSlow(1)).toBe(false);
+  lead(1, { extraMs: 1 });
+  expect(leaders.isSlow(1)).toBe(true);
 });
 
 it("blames no leader of a large set for the first height after a start", () => {

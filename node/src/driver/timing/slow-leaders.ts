@@ -1,10 +1,9 @@
-// Limits the time that slow leaders can take (docs/reference/protocol.md#slow-leaders). A leader can prolong its round for
-// a large block, while it collects votes, or by letting the round fail. Up to the usual time that is free: a multiple of what
-// the rounds of a quorum of leaders take, and of this node's own work for a block. Byzantine leaders can raise neither
-// by waiting. Time beyond that is a debt, which shrinks slowly.
-// - A leader gets no more extra time than its own allowance holds, and the one that all leaders share.
+// Limits the time that slow leaders can take (docs/reference/protocol.md#slow-leaders). A leader can prolong its round by
+// delivering its block slowly, while it collects votes, or by letting the round fail. Up to the usual time that is free:
+// a multiple of what the rounds of a quorum of leaders take, and of this node's own work for a block. Byzantine leaders
+// can raise neither by waiting. Time beyond that is a debt, which shrinks slowly.
 // - Votes are not relayed through a leader in debt.
-// - A leader deep in debt must propose within the usual time.
+// - A leader deep in debt must propose within the usual time, and its block parts earn no more.
 // A wrong verdict costs one round or more frames, and never safety.
 //
 // Bound: one debt per validator of the current set.
@@ -14,16 +13,15 @@ import type { HashHex, Height, Round } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, type CoreSharing, isLargeSet, largeBlockMs } from "../peers/all-to-all.ts";
+import { allToAllMs, type CoreSharing, isLargeSet } from "../peers/all-to-all.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import { LeaderSamples } from "./leader-samples.ts";
 
 const USUAL_FACTOR = 3;
-/** What a full allowance holds, or largeBlockMs in a large set. */
-const ALLOWANCE_MS = 3_000;
-/** The share of the time by which a leader's debt shrinks, and the shared one. */
-const OWN_REFILL = 0.003;
-const SHARED_REFILL = 0.02;
+/** A debt is at most this and the usual time. */
+const MAX_DEBT_MS = 3_000;
+/** The share of the time by which a debt shrinks: 1 s in about 6 minutes. */
+const REPAID_SHARE = 0.003;
 /** A debt up to this and the usual time may be chance. */
 const TOLERATED_MS = 150;
 /** A debt beyond this and the usual time shortens T_propose, to no less than MIN_PROPOSE_MS. */
@@ -43,7 +41,7 @@ export interface SlowLeadersOptions extends CoreSharing {
 export interface EndedRound {
   readonly leader: number;
   readonly tookMs: number;
-  /** How long it was prolonged for a large block, beyond the usual time. */
+  /** How long it was prolonged for block parts, beyond the usual time. */
   readonly extraMs: number;
   /** How long this node's votes were with the leader alone. */
   readonly relayedMs: number;
@@ -53,34 +51,16 @@ export interface EndedRound {
   readonly hasFailedLate: boolean;
 }
 
-class Debt {
-  readonly #refill: number;
-  #ms = 0;
-  #atMs = 0;
-
-  constructor(refill: number) {
-    this.#refill = refill;
-  }
-
-  at(nowMs: number): number {
-    return Math.max(0, this.#ms - (nowMs - this.#atMs) * this.#refill);
-  }
-
-  add(ms: number, nowMs: number, mostMs: number): void {
-    this.#ms = Math.min(mostMs, this.at(nowMs) + ms);
-    this.#atMs = nowMs;
-  }
-}
-
 interface LeaderRecord {
-  readonly debt: Debt;
+  /** The debt at the time `chargedAtMs`. */
+  debtMs: number;
+  chargedAtMs: number;
   failedLateAt: Height;
 }
 
 export class SlowLeaders {
   readonly #options: SlowLeadersOptions;
   readonly #rounds = new LeaderSamples();
-  readonly #shared = new Debt(SHARED_REFILL);
   /** By public key. */
   readonly #records = new Map<HashHex, LeaderRecord>();
   /** The time of a quorum's rounds, as of this height. */
@@ -100,17 +80,6 @@ export class SlowLeaders {
     // It is 0 until f + 1 validators have led, which takes minutes in a large set.
     const assumedMs = isLargeSet(validators) ? allToAllMs(validators, this.#options) / 4 : 0;
     return USUAL_FACTOR * ((this.#quorum.ms || assumedMs) + chain.blockWorkMs);
-  }
-
-  /**
-   * The extra time that this leader's round may take. A large set shares no allowance, because a jump in its load takes
-   * more rounds to show in the usual time than one allowance lasts.
-   */
-  allowanceMs(leader: number): number {
-    if (this.#owes(leader, DEEP_DEBT_MS)) return 0;
-    const isShared = !isLargeSet(this.#options.core.context.validators);
-    const sharedMs = isShared ? this.#shared.at(this.#nowMs()) : 0;
-    return Math.max(0, this.#fullMs() - Math.max(sharedMs, this.#debtMs(leader)));
   }
 
   /** Whether this leader has been so slow that votes should not go through it. */
@@ -143,8 +112,8 @@ export class SlowLeaders {
     if (debtMs <= 0 && !hasFailedLate) return;
     const record = this.#records.get(key) ?? this.#newRecord(key);
     if (hasFailedLate) record.failedLateAt = height;
-    record.debt.add(debtMs, this.#nowMs(), this.#fullMs());
-    this.#shared.add(extraMs, this.#nowMs(), this.#fullMs());
+    record.debtMs = Math.min(this.#debtMs(leader) + debtMs, MAX_DEBT_MS + this.usualMs);
+    record.chargedAtMs = this.#nowMs();
     if (debtMs <= 0 || !this.#owes(leader, DEEP_DEBT_MS)) return;
     const fields = { height, proposerIndex: leader, tookMs: Math.round(tookMs) };
     warnings.warn(`validator ${leader}`, fields, "a leader is much slower than the others");
@@ -155,7 +124,7 @@ export class SlowLeaders {
     const { validators } = this.#options.core.context;
     const members = new Set(validators.map(({ publicKey }) => toHex(publicKey)));
     for (const known of this.#records.keys()) if (!members.has(known)) this.#records.delete(known);
-    const record = { debt: new Debt(OWN_REFILL), failedLateAt: -Infinity };
+    const record = { debtMs: 0, chargedAtMs: 0, failedLateAt: -Infinity };
     this.#records.set(key, record);
     return record;
   }
@@ -167,7 +136,9 @@ export class SlowLeaders {
   }
 
   #debtMs(leader: number): number {
-    return this.#recordOf(leader)?.debt.at(this.#nowMs()) ?? 0;
+    const record = this.#recordOf(leader);
+    if (record === undefined) return 0;
+    return Math.max(0, record.debtMs - (this.#nowMs() - record.chargedAtMs) * REPAID_SHARE);
   }
 
   #recordOf(leader: number): LeaderRecord | undefined {
@@ -176,13 +147,6 @@ export class SlowLeaders {
 
   #keyOf(leader: number): HashHex {
     return toHex(this.#options.core.context.validators[leader]?.publicKey ?? new Uint8Array());
-  }
-
-  #fullMs(): number {
-    return Math.max(
-      ALLOWANCE_MS,
-      largeBlockMs(this.#options.core.context.validators, this.#options),
-    );
   }
 
   #nowMs(): number {

@@ -38,11 +38,10 @@ function spendAll(network: DriverNetwork, i: number): readonly Transaction[] {
   return transactions;
 }
 
-describe("whole blocks of up to 256 KiB over links of 0.64 Mbit/s", () => {
+describe("blocks of up to 256 KiB over links of 0.64 Mbit/s", () => {
   it("shrink to what the links carry, and are then decided in round 0", () => {
     const network = new DriverNetwork({
       coins: TRANSACTIONS * INPUTS,
-      consensus: { compactFromBytes: 10_000_000 },
       parameters: { maxBlockBytes: 256 * 1024, ...parametersFor(4) },
       bytesPerMs: 80,
       delayMs: () => 20,

@@ -49,16 +49,18 @@ describe("quorumDelayMs", () => {
 });
 
 describe("timeoutsFor", () => {
-  const IDLE = { delayMs: 0, busyMs: 0, proposalMs: 0, voteHops: 1 };
+  const IDLE = { delayMs: 0, workMs: 0, proposalMs: 0, voteHops: 1 };
 
-  it("gives a proposal twice the delay and the last block's time, and votes 1.5 delays per hop", () => {
-    const measured = { ...IDLE, delayMs: 200, busyMs: 50 };
-    expect(timeoutsFor(FLOOR, measured)).toEqual({ proposeMs: 500, voteMs: 300 });
+  it("gives a proposal the longest of 2 D, 3 W and 1.25 X, and votes 1.5 delays per hop", () => {
+    const measured = { ...IDLE, delayMs: 200, workMs: 50 };
+    expect(timeoutsFor(FLOOR, measured)).toEqual({ proposeMs: 400, voteMs: 300 });
+    expect(timeoutsFor(FLOOR, { ...measured, workMs: 150 }).proposeMs).toBe(450);
+    expect(timeoutsFor(FLOOR, { ...measured, proposalMs: 400 }).proposeMs).toBe(500);
     expect(timeoutsFor(FLOOR, { ...measured, voteHops: 2 }).voteMs).toBe(600);
   });
 
   it("stays between the configured values and 5 s and 3 s", () => {
-    expect(timeoutsFor(FLOOR, { ...IDLE, delayMs: 2, busyMs: 1, voteHops: 2 })).toEqual(FLOOR);
+    expect(timeoutsFor(FLOOR, { ...IDLE, delayMs: 2, workMs: 1, voteHops: 2 })).toEqual(FLOOR);
     const far = { ...IDLE, delayMs: 60_000 };
     expect(timeoutsFor(FLOOR, far)).toEqual({ proposeMs: 5_000, voteMs: 3_000 });
     const long = { proposeMs: 8_000, voteMs: 4_000 };

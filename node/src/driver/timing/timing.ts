@@ -1,7 +1,7 @@
 // Adaptive timeouts (docs/reference/protocol.md#timeouts). They affect only liveness, so each node may have its own,
 // and a replay may run with different ones.
 //
-// T_propose = max(2 D + 2 B, 1.25 X) and T_vote = 1.5 D for each hop of a vote, but at least the configured timeouts.
+// T_propose = max(2 D, 3 W, 1.25 X) and T_vote = 1.5 D for each hop of a vote, but at least the configured timeouts.
 // A height begins with these. round-waits.ts adjusts them within a round.
 // - D is the shortest one-way delay within which a quorum of the power is reached, with this node at 0. For a link it
 //   is half of (round trip + 4 deviations), as in RFC 6298. For a validator without a link it is the lateness of its
@@ -9,20 +9,25 @@
 //   (peers/all-to-all.ts). A large set on shared cores has a minimum. If this node has a signer, the time of a
 //   signature is added.
 // - X is the time that proposals take (proposal-times.ts). A 20-byte ping does not predict a block of a megabyte.
-// - B is the time that the last large block took here, from its arrival until it was stored. The next leader may
-//   still be busy with it. B halves with each height, so an idle network does not wait for it.
+// - W is the time that this node took to execute and store the last block. The leader may still be busy with that
+//   block, and must then build its own.
 // Up to f Byzantine validators can neither raise D or X above the slowest honest validator's, nor starve them. They
-// can raise B only with a large block that is decided, and only up to the usual time of a round (slow-leaders.ts).
+// can raise W only with a block that takes this long to execute.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
-import type { Block, HashHex, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { HashHex, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightTimeouts } from "../../consensus/api.ts";
 import type { Clock, Metrics } from "../../ports.ts";
-import { allToAllMs, type CoreSharing, isLargeSet } from "../peers/all-to-all.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import {
+  allToAllMs,
+  type CoreSharing,
+  isLargeOnSharedCores,
+  isLargeSet,
+} from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
-import { isLarge } from "./large-blocks.ts";
 import type { Position } from "./position.ts";
 import { ProposalTimes } from "./proposal-times.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
@@ -33,6 +38,8 @@ export const MAX_PROPOSE_MS = 5_000;
 export const MAX_VOTE_MS = 3_000;
 /** A block that is a little larger, or comes a little later, than the last ones is still waited for. */
 const PROPOSAL_MARGIN = 1.25;
+/** Another validator may need this many times as long for a block as this node. */
+export const WORK_FACTOR = 3;
 /** With fewer round trips than this, a link counts no more than if its fastest were its only one. */
 const FEW_SAMPLES = 5;
 /** A process takes several times longer for its first blocks, because it compiles their code. */
@@ -44,8 +51,8 @@ export interface Measured {
   readonly delayMs: number;
   /** D for T_propose, if that is another. */
   readonly proposeDelayMs?: number;
-  /** B. */
-  readonly busyMs: number;
+  /** W. */
+  readonly workMs: number;
   /** X. */
   readonly proposalMs: number;
   /** 2 if votes go by way of the leader. */
@@ -54,10 +61,14 @@ export interface Measured {
 
 /** T_propose and T_vote, between the configured values and the upper bounds. */
 export function timeoutsFor(floor: HeightTimeouts, measured: Measured): HeightTimeouts {
-  const { delayMs, proposeDelayMs = delayMs, busyMs, proposalMs, voteHops } = measured;
+  const { delayMs, proposeDelayMs = delayMs, workMs, proposalMs, voteHops } = measured;
   const within = (ms: number, least: number, most: number): number =>
     Math.max(least, Math.round(Math.min(ms, most)));
-  const proposeMs = Math.max(2 * (proposeDelayMs + busyMs), PROPOSAL_MARGIN * proposalMs);
+  const proposeMs = Math.max(
+    2 * proposeDelayMs,
+    WORK_FACTOR * workMs,
+    PROPOSAL_MARGIN * proposalMs,
+  );
   return {
     proposeMs: within(proposeMs, floor.proposeMs, MAX_PROPOSE_MS),
     voteMs: within(1.5 * delayMs * voteHops, floor.voteMs, MAX_VOTE_MS * voteHops),
@@ -77,6 +88,7 @@ export interface TimingOptions extends CoreSharing {
   readonly clock: Pick<Clock, "monotonicMs">;
   /** False: the configured timeouts, plus a signer's time. */
   readonly adaptive: boolean;
+  readonly chain: Pick<ChainState, "blockWorkMs">;
   readonly floor: HeightTimeouts;
   readonly remote?: { readonly delayMs: number } | undefined;
   readonly metrics: Metrics;
@@ -86,9 +98,6 @@ export class Timing {
   readonly #options: TimingOptions;
   readonly #proposals = new ProposalTimes();
   readonly #votes = new VoteTimes();
-  /** When the last proposal arrived, or this node began to build its own. */
-  #lastProposal: { readonly height: Height; readonly atMs: number } | undefined;
-  #busyMs = 0;
   /** Stored since the start. */
   #blocks = 0;
 
@@ -96,23 +105,15 @@ export class Timing {
     this.#options = options;
   }
 
-  /**
-   * A block of this set has been stored.
-   * @param usualMs the most that counts as work. A leader may have added the rest by holding votes back.
-   */
-  committed(block: Block, validators: ValidatorSet, usualMs = Infinity): void {
+  /** A block has been stored. */
+  committed(): void {
     this.#blocks++;
-    const last = this.#lastProposal;
-    const isSample = last?.height === block.header.height && isLarge(block, validators);
-    const tookMs = isSample ? Math.min(this.#nowMs() - last.atMs, usualMs, MAX_PROPOSE_MS) : 0;
-    this.#busyMs = Math.max(tookMs, this.#busyMs / 2);
   }
 
   /** A round has begun, and this leader's proposal is awaited. Undefined if this node leads. */
   entered(position: Position, leader: Uint8Array | undefined): void {
     const key = leader === undefined ? undefined : toHex(leader);
     this.#proposals.entered(position, key, this.#nowMs());
-    if (leader === undefined) this.#noteProposal(position);
   }
 
   /** Whether the round was entered and this leader's proposal has not come. */
@@ -123,7 +124,6 @@ export class Timing {
   /** The proposal of the round's leader is here, whole; or it is given up. */
   proposalArrived(position: Position, leader: Uint8Array): void {
     this.#proposals.arrived(position, toHex(leader), this.#nowMs());
-    this.#noteProposal(position);
   }
 
   /** An own vote. */
@@ -161,7 +161,7 @@ export class Timing {
     const measured = {
       delayMs: assumed(delayMs),
       proposeDelayMs: assumed(idleMs),
-      busyMs: this.#busyMs,
+      workMs: this.#options.chain.blockWorkMs,
       proposalMs,
       voteHops,
     };
@@ -175,13 +175,8 @@ export class Timing {
 
   /** Pings on an idle machine do not show how long a large set takes if all its nodes need the same cores. */
   #leastDelayMs(validators: ValidatorSet): number {
-    if (!isLargeSet(validators) || this.#options.validatorsPerCore === 1) return 0;
+    if (!isLargeOnSharedCores(validators, this.#options)) return 0;
     return allToAllMs(validators, this.#options) / (this.#blocks < COLD_BLOCKS ? 2 : 16);
-  }
-
-  #noteProposal({ height }: Position): void {
-    if (height >= (this.#lastProposal?.height ?? 0))
-      this.#lastProposal = { height, atMs: this.#nowMs() };
   }
 
   #nowMs(): number {

@@ -86,15 +86,15 @@ describe("under a flood", () => {
     expect(entry.height - before).toBeLessThanOrEqual(2);
   });
 
-  it("a leader that is slow to store the previous block keeps its round", () => {
-    const world = scene();
+  it("a leader that stores the previous block three times slower than the others keeps its round", () => {
+    const world = scene({ writeMs: 250 });
     const { network } = world;
     const { store } = network.at(3);
     const commit = store.commit.bind(store);
     store.commit = (blocks, done) => {
       const { context } = network.at(3).node.driver.core;
       const leadsNext = leaderOf({ ...context, height: context.height + 1 }, 0) === context.self;
-      network.clock.startTimer(leadsNext ? 800 : 0, () => commit(blocks, done));
+      network.clock.startTimer(leadsNext ? 500 : 0, () => commit(blocks, done));
     };
     const before = network.at(0).commits.length;
     flood(world, network.nodes);

@@ -22,7 +22,6 @@ import { allToAllMs } from "../peers/all-to-all.ts";
 import { AdmissionWindow } from "./admission.ts";
 import { Backlog, type Pending, type Source } from "./backlog.ts";
 import { BlockTarget, type BlockTargetOptions, PAYMENT_BYTES } from "./block-target.ts";
-import { BusyNotice, type BusyNoticeOptions } from "./busy-notice.ts";
 import { LeaderForwarding, type LeaderForwardingOptions } from "./leader-forwarding.ts";
 import { RecentIds } from "./recent-ids.ts";
 import { TxAnnouncements, type TxAnnouncementsOptions } from "./tx-announcements.ts";
@@ -48,7 +47,6 @@ export type Arrival =
 
 export type TxFlowOptions = Omit<BlockTargetOptions, "params"> &
   Omit<LeaderForwardingOptions, "admission" | "backlog" | "target"> &
-  Omit<BusyNoticeOptions, "admission"> &
   TxAnnouncementsOptions & {
     readonly chain: ChainState;
     readonly pool: DriverPool;
@@ -64,7 +62,6 @@ export class TxFlow {
   readonly #backlog = new Backlog();
   readonly #announcements: TxAnnouncements;
   readonly #forwarding: LeaderForwarding;
-  readonly #notice: BusyNotice;
   readonly #expired = new RecentIds(EXPIRED_IDS);
   /** By peer, until the next commit. */
   readonly #urgentBytesLeft = new Map<string, number>();
@@ -89,7 +86,6 @@ export class TxFlow {
     this.admission = new AdmissionWindow(parts);
     this.#announcements = new TxAnnouncements(options);
     this.#forwarding = new LeaderForwarding({ ...parts, admission: this.admission });
-    this.#notice = new BusyNotice({ ...options, admission: this.admission });
     this.#measure();
   }
 
@@ -160,14 +156,12 @@ export class TxFlow {
     if (isValidator && source !== "validators") this.#forwarding.schedule();
     if (!isValidator || (arrival.by !== "forwarding" && this.#isIdle()))
       this.#announceOnce(pending);
-    if (isValidator) this.#notice.review();
     if (pool.isUrgent) onAdmitted();
   }
 
   /** A round has begun. After a busy block the leader begins early by itself. */
   entered(height: Height, round: Round): void {
     this.target.entered(height, round);
-    this.#notice.entered({ height, round });
     if (round === 0 && !this.#isBusy && this.#options.pool.isUrgent && this.#isValidator())
       this.#forwarding.began(height);
   }
@@ -181,7 +175,6 @@ export class TxFlow {
   /** The next leader builds as soon as it has stored the decided block, so this is the last moment to reach it. */
   onDecided(): void {
     if (this.#isValidator()) this.#forwarding.flush();
-    this.#notice.review();
   }
 
   /** A block is final, and the mempool has removed its transactions. */

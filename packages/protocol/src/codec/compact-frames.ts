@@ -1,8 +1,14 @@
 // Frames for full and compact proposals (docs/reference/protocol.md#compact-proposals). A compact proposal carries
-// witness ids instead of transactions. A node requests the transactions that it lacks by index. A leader announces a large
-// block before it builds it.
+// witness ids instead of transactions. The transactions follow in parts, or a node requests those that it lacks by
+// index.
 
-import { ContainerType, ListBasicType, ListCompositeType, type ValueOf } from "@chainsafe/ssz";
+import {
+  BooleanType,
+  ContainerType,
+  ListBasicType,
+  ListCompositeType,
+  type ValueOf,
+} from "@chainsafe/ssz";
 import type { Transaction } from "../types/chain.ts";
 import type { ProposalMessage } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
@@ -10,6 +16,7 @@ import { MAX_BLOCK_TXS } from "../types/limits.ts";
 import { certificateFromWire, certificateToWire } from "./certificate.ts";
 import { blockFromWire, blockToWire } from "./chain.ts";
 import { safeInteger } from "./decode.ts";
+import { ExtendedContainerType } from "./extended-container.ts";
 import { type FrameCodecs, frameCodec, LARGE_BYTES, SMALL_BYTES } from "./frame-codec.ts";
 import {
   bytes32,
@@ -36,8 +43,18 @@ export type ProposalFrames =
       readonly type: "compactProposal";
       readonly proposal: ProposalMessage;
       readonly witnessIds: readonly Uint8Array[];
+      /** The sender delivers all transactions next, without a request. From peer protocol 7 on. */
+      readonly partsFollow?: true;
     }
-  /** The sender leads this round, and is about to propose a large block. From peer protocol 4 on. */
+  /** The transactions at `indices`, ascending, of a proposed block with this `txRoot`. From peer protocol 7 on. */
+  | {
+      readonly type: "blockPart";
+      readonly height: number;
+      readonly txRoot: Uint8Array;
+      readonly indices: readonly number[];
+      readonly transactions: readonly Transaction[];
+    }
+  /** The sender leads this round, and is about to propose a large block. Only peer protocols 4 to 6 use it. */
   | { readonly type: "proposing"; readonly height: number; readonly round: number }
   /**
    * Requests a proposal of this block, or with the zero hash the commit certificate of the height. A peer that lacks it
@@ -52,9 +69,17 @@ export type ProposalFrames =
       readonly transactions: readonly Transaction[];
     };
 
-const CompactProposalSchema = new ContainerType({
-  proposal: ProposalMessageSchema,
-  witnessIds: new ListCompositeType(bytes32, MAX_BLOCK_TXS),
+const CompactProposalSchema = new ExtendedContainerType(
+  { proposal: ProposalMessageSchema, witnessIds: new ListCompositeType(bytes32, MAX_BLOCK_TXS) },
+  "partsFollow",
+  new BooleanType(),
+);
+const BlockPartSchema = new ContainerType({
+  height: uint64,
+  txRoot: bytes32,
+  indices: new ListBasicType(uint16, MAX_BLOCK_TXS),
+  // A receiver may keep a single transaction of a part, which must not keep the whole frame in memory.
+  transactions: new TransactionListType(MAX_BLOCK_TXS, "separate"),
 });
 const ProposingSchema = new ContainerType({ height: uint64, round: uint32 });
 const GetProposalSchema = new ContainerType({ height: uint64, blockHash: bytes32 });
@@ -69,6 +94,9 @@ const BlockTxsSchema = new ContainerType({
   transactions: new TransactionListType(MAX_BLOCK_TXS, "shared"),
 });
 type ProposalWire = ValueOf<typeof ProposalMessageSchema>;
+type CompactProposalWire = ValueOf<typeof CompactProposalSchema> & {
+  partsFollow?: boolean | undefined;
+};
 type BlockTxsWire = ValueOf<typeof BlockTxsSchema>;
 
 export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
@@ -81,16 +109,43 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
   compactProposal: frameCodec(
     { byte: 0x14, name: "compact proposal", maxBytes: 320 * 1024 },
     CompactProposalSchema,
-    ({ proposal, witnessIds }) => ({
+    ({ proposal, witnessIds, partsFollow }) => ({
       proposal: proposalToWire(proposal),
       witnessIds: [...witnessIds],
+      partsFollow,
     }),
-    (wire) => {
+    (wire: CompactProposalWire) => {
       const proposal = proposalFromWire(wire.proposal);
       if (proposal.block.transactions.length > 0) {
         throw new CodedError("CODEC_MALFORMED", "compact proposal: transactions beside their ids");
       }
-      return { type: "compactProposal", proposal, witnessIds: wire.witnessIds };
+      const { witnessIds, partsFollow } = wire;
+      if (partsFollow === false) {
+        throw new CodedError(
+          "CODEC_MALFORMED",
+          "compact proposal: partsFollow must be true or absent",
+        );
+      }
+      return { type: "compactProposal", proposal, witnessIds, ...(partsFollow && { partsFollow }) };
+    },
+  ),
+  blockPart: frameCodec(
+    { byte: 0x1d, name: "block part", maxBytes: 96 * 1024 },
+    BlockPartSchema,
+    (part) => ({
+      ...part,
+      indices: [...part.indices],
+      transactions: part.transactions as BlockTxsWire["transactions"],
+    }),
+    (part) => {
+      safeInteger(part.height, "height of a block part");
+      if (part.indices.length !== part.transactions.length || !isAscending(part.indices)) {
+        throw new CodedError(
+          "CODEC_MALFORMED",
+          "block part: needs one ascending index for each transaction",
+        );
+      }
+      return { type: "blockPart", ...part };
     },
   ),
   getBlockTxs: frameCodec(
@@ -99,7 +154,7 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
     ({ request }) => ({ ...request, indices: [...request.indices] }),
     (request) => {
       safeInteger(request.height, "requested height");
-      if (!request.indices.every((index, i) => i === 0 || index > (request.indices[i - 1] ?? 0))) {
+      if (!isAscending(request.indices)) {
         throw new CodedError("CODEC_MALFORMED", "request of block transactions: not ascending");
       }
       return { type: "getBlockTxs", request };
@@ -133,6 +188,9 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
     },
   ),
 };
+
+const isAscending = (indices: readonly number[]): boolean =>
+  indices.every((index, i) => index > (indices[i - 1] ?? -1));
 
 function proposalToWire({ proposal, block, polc }: ProposalMessage): ProposalWire {
   const { validRound, ...rest } = proposal;

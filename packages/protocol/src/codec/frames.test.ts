@@ -193,11 +193,23 @@ const message: fc.Arbitrary<Message> = fc.oneof(
     type: is("proposal"),
     proposal: proposal(block),
   }),
-  fc.record({
-    type: is("compactProposal"),
-    proposal: proposal(block.map((whole) => ({ ...whole, transactions: [] }))),
-    witnessIds: ids,
-  }),
+  fc.record(
+    {
+      type: is("compactProposal"),
+      proposal: proposal(block.map((whole) => ({ ...whole, transactions: [] }))),
+      witnessIds: ids,
+      partsFollow: fc.constant(true as const),
+    },
+    { requiredKeys: ["type", "proposal", "witnessIds"] },
+  ),
+  fc
+    .record({
+      type: is("blockPart"),
+      height: safe,
+      txRoot: hash,
+      transactions: fc.array(transaction, { maxLength: 3 }),
+    })
+    .map((part) => ({ ...part, indices: part.transactions.map((_, i) => 2_000 * i) })),
   fc.record({
     type: is("getBlockTxs"),
     request: fc.record({
@@ -401,6 +413,13 @@ describe("frames", () => {
       expect(codeOf(changed)).toBe("CODEC_MALFORMED");
     }
   });
+});
+
+it("refuses a block part without one ascending index for each transaction", () => {
+  const { blockPart } = MESSAGES;
+  const transactions = [...blockPart.transactions, ...blockPart.transactions];
+  for (const indices of [[0], [0, 1, 2], [1, 1], [1, 0]])
+    expect(codeOf(encodeFrame({ ...blockPart, indices, transactions }))).toBe("CODEC_MALFORMED");
 });
 
 it("reads and writes a height report by the deprecated names of its nonces", () => {

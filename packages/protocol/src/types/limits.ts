@@ -38,6 +38,8 @@ export const HORIZON_CHECKPOINTS = 8;
 export const MAX_BLOCK_TXS = 5_000;
 /** Block body limit of the ledger rule; genesis may lower it. */
 export const MAX_BLOCK_BYTES = 1024 * 1024;
+/** A part of a proposed block ends with the transaction that brings it to this size. */
+export const BLOCK_PART_BYTES = 16 * 1024;
 /** One WebSocket message. A block, a PoLC and a proposal fit easily. */
 export const MAX_FRAME_BYTES = 2 * 1024 * 1024;
 export const MAX_SYNC_BLOCKS = 64;

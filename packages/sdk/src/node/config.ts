@@ -315,7 +315,7 @@ const Consensus = z.strictObject({
     .max(16 * MIB)
     .default(16 * 1024)
     .describe(
-      "Proposals with at least this many bytes of transactions carry transaction ids instead, if gossip has spread the transactions",
+      "Proposals with at least this many bytes of transactions carry transaction ids instead. The transactions follow in parts, unless gossip has spread them",
     ),
   doubleSignCheckHeight: z
     .int()

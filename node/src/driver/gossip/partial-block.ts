@@ -1,0 +1,74 @@
+// The transactions of a compact proposal that this node holds so far. The witness ids match the signed header, so each
+// transaction can be verified as soon as it arrives.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import type { TxPool } from "../transactions/waiting-transactions.ts";
+
+export class PartialBlock {
+  readonly #witnessIds: readonly Uint8Array[];
+  readonly #held: (Transaction | undefined)[];
+  /** The positions that a peer has delivered, even if the pool had filled them. */
+  readonly #delivered = new Set<number>();
+  #heldCount = 0;
+  #heldBytes = 0;
+
+  constructor(witnessIds: readonly Uint8Array[], pool: Pick<TxPool, "get">) {
+    this.#witnessIds = witnessIds;
+    this.#held = witnessIds.map(() => undefined);
+    for (const [index, id] of witnessIds.entries()) {
+      const entry = pool.get(toHex(id));
+      if (entry !== undefined) this.#hold(index, entry.tx);
+    }
+  }
+
+  get isComplete(): boolean {
+    return this.#heldCount === this.#held.length;
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes;
+  }
+
+  /** The positions without a transaction, ascending. */
+  missing(): readonly number[] {
+    return [...this.#held.keys()].filter((index) => this.#held[index] === undefined);
+  }
+
+  transactions(): readonly Transaction[] {
+    return this.#held.filter((tx) => tx !== undefined);
+  }
+
+  /**
+   * Adds the transactions for these positions, and returns how many bytes of them no peer had delivered before. Returns
+   * undefined, and adds nothing, if they are not the block's. A position that was delivered before is not checked again.
+   */
+  add(indices: readonly number[], transactions: readonly Transaction[]): number | undefined {
+    if (indices.length !== transactions.length) return undefined;
+    const fresh = transactions
+      .map((tx, i) => ({ tx, index: indices[i] ?? -1 }))
+      .filter(({ index }) => !this.#delivered.has(index));
+    if (!fresh.every(({ tx, index }) => this.#belongsAt(index, tx))) return undefined;
+    let newBytes = 0;
+    for (const { tx, index } of fresh) {
+      this.#delivered.add(index);
+      newBytes += transactionSizeBytes(tx);
+      if (this.#held[index] === undefined) this.#hold(index, tx);
+    }
+    return newBytes;
+  }
+
+  #belongsAt(index: number, tx: Transaction): boolean {
+    const id = this.#witnessIds[index];
+    return id !== undefined && equalBytes(witnessIdOf(tx), id);
+  }
+
+  #hold(index: number, tx: Transaction): void {
+    this.#held[index] = tx;
+    this.#heldCount++;
+    this.#heldBytes += transactionSizeBytes(tx);
+  }
+}
