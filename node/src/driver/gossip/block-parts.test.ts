@@ -171,11 +171,16 @@ describe("a leader", () => {
     expect(others.map(isLinked)).toEqual([false, true, true]);
   });
 
-  it("that leaves out a part is asked for only that part", () => {
-    const { sentOf, replaceMs } = scene({
+  it("that leaves out a part is asked for only that part, after a pause of 2 s", () => {
+    const { network, leader, sentOf } = scene({
       onPart: (part, send, { nth }) => (nth === 1 ? undefined : send(part)),
     });
-    replaceMs();
+    network.until("the parts are sent", () => sentOf("blockPart").length > 0);
+    // Without a quorum, the height lasts.
+    for (const round of [1, 2]) leaderAt(network, leader, 3, round).crash();
+    network.run(1_900);
+    expect(sentOf("getBlockTxs")).toEqual([]);
+    network.run(200);
     expect(sentOf("getBlockTxs")[0]?.message).toMatchObject({
       request: { indices: [5, 6, 7, 8, 9] },
     });

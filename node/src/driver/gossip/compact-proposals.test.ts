@@ -1,7 +1,7 @@
 // Compact proposals through whole nodes: with all, some and none of the transactions in the pools, with
 // senders that die or lie, and with bodies that nobody shows.
 
-import type { Message } from "@timecoin/protocol/codec/frames";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
@@ -259,6 +259,16 @@ describe("a leader that", () => {
 });
 
 describe("responses and requests", () => {
+  it("do not wait for parts that another validator than the leader promises", () => {
+    const world = scene();
+    const [a, b] = world.others;
+    const { message } = puppet(world);
+    invariant(message.type === "compactProposal", "it is one");
+    b.node.transport.send(a.options.id, encodeFrame({ ...message, partsFollow: true }));
+    world.network.run(3);
+    expect(sent(a, "getBlockTxs")).toBe(1);
+  });
+
   it("that nobody asked for are dropped", () => {
     const world = scene();
     const [a] = world.others;

@@ -35,6 +35,8 @@ const MAX_PER_ROUND = 2;
 const MAX_REQUESTS = 10;
 /** The share of T_propose that a peer has to respond before another one is asked. */
 const RESPONSE_SHARE = 1 / 3;
+/** The leader's parts count as lost after this pause. On a slow link, an earlier request would queue a second copy. */
+const LOST_PARTS_MS = 2_000;
 
 /** What completed a block. */
 type Source = "pool" | "parts" | "asked";
@@ -90,7 +92,8 @@ export class CompactProposals {
 
   /** Starts on a verified compact proposal from the round's leader. The caller has checked hasCapacity(). */
   received(peer: Peer, compact: MessageOf<"compactProposal">): void {
-    const { proposal: message, witnessIds, partsFollow = false } = compact;
+    const { proposal: message, witnessIds } = compact;
+    const partsFollow = compact.partsFollow === true && this.#isLeader(peer, message);
     const { clock, pool, core } = this.#options;
     for (const old of this.#pending) {
       if (old.message.proposal.round < core.round - RECENT_ROUNDS) this.#drop(old, "late");
@@ -130,7 +133,9 @@ export class CompactProposals {
         return;
       }
       const isSettled = this.#settle(pending, pending.asks > 0 ? "asked" : "parts", peer);
-      if (!isSettled && newBytes >= BLOCK_PART_BYTES) this.#awaitPart(pending);
+      if (isSettled || newBytes < BLOCK_PART_BYTES) continue;
+      pending.progressAtMs = this.#options.clock.monotonicMs();
+      if (this.#isLeader(peer, pending.message)) this.#awaitPart(pending);
     }
   }
 
@@ -192,12 +197,16 @@ export class CompactProposals {
     return isWanted && this.#ofRound(round).length < MAX_PER_ROUND;
   }
 
-  /** Notes progress. A request would only duplicate the parts that are on their way, so it waits until they stop. */
+  /** Only the leader can postpone requests. Any other validator could use that to fail an honest leader's round. */
+  #isLeader({ id }: Peer, { proposal }: ProposalMessage): boolean {
+    return this.#options.peers.get(id)?.validatorIndex === proposal.proposerIndex;
+  }
+
   #awaitPart(pending: Pending): void {
     const { clock, core } = this.#options;
-    pending.progressAtMs = clock.monotonicMs();
+    const pauseMs = Math.max(core.proposeMs, LOST_PARTS_MS);
     pending.timer?.cancel();
-    pending.timer = clock.startTimer(core.proposeMs, () => this.#ask(pending));
+    pending.timer = clock.startTimer(pauseMs, () => this.#ask(pending));
   }
 
   /** Asks the next peer, and another one later if it does not respond. */

@@ -1,6 +1,7 @@
 // Sends this leader's proposals, in the form that each validator's protocol version can read
 // (docs/reference/protocol.md#block-parts).
 
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { CoreView } from "../../consensus/core-view.ts";
@@ -17,7 +18,7 @@ const PROPOSING_VERSION = 4;
 const ANNOUNCED_BYTES = 128 * 1024;
 
 export interface OwnProposalsOptions {
-  readonly core: Pick<CoreView, "context">;
+  readonly core: Pick<CoreView, "context" | "validBlock">;
   readonly chain: Pick<ChainState, "witnessIdsOf">;
   readonly peers: Pick<PeerBook, "all" | "validators">;
   readonly outbound: Pick<Outbound, "toEach" | "toValidators">;
@@ -37,7 +38,10 @@ export class OwnProposals {
     const { core, peers, pool, outbound } = this.#options;
     const { validators, self } = core.context;
     if (leaderOf(core.context, round) !== self) return;
-    if (pool.sizeBytes * validators.length < ANNOUNCED_BYTES) return;
+    const again = core.validBlock?.transactions;
+    const sizeBytes =
+      again?.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0) ?? pool.sizeBytes;
+    if (sizeBytes * validators.length < ANNOUNCED_BYTES) return;
     const older = peers
       .validators()
       .filter(({ peer }) => peer.version >= PROPOSING_VERSION && peer.version < PARTS_VERSION);
