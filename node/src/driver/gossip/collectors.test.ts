@@ -1,7 +1,7 @@
 // When votes are relayed, and to whom, with peers of both protocol versions.
 
 import { describe, expect, it } from "vitest";
-import { PeerBook } from "../peers/peer-book.ts";
+import { linkedSet } from "../../../test/linked-set.ts";
 import { Collectors, type VoteRelayMode } from "./collectors.ts";
 
 interface Setting {
@@ -14,34 +14,26 @@ interface Setting {
   readonly version?: number;
   readonly absent?: readonly number[];
   readonly self?: number;
+  readonly slow?: number;
+  readonly hasBlockPrevote?: boolean;
 }
 
 /** Validator r leads round r, and has the peer id "vr". By default this node is the last. */
 function collectorsOf(setting: Setting): Collectors {
   const { count, voteRelay = "auto", roundTripMs = 1, version = 4, absent = [] } = setting;
   const { self = count - 1, firstRoundTripMs = roundTripMs, blockWorkMs = 0 } = setting;
-  const leaderOrder = Array.from({ length: count }, (_, index) => index);
-  const validators = leaderOrder.map((index) => {
-    const key = new Uint8Array(32).fill(index + 1);
-    return { publicKey: key, nodeKey: key, power: 1 };
-  });
-  const peers = new PeerBook(validators);
-  for (const [index, { nodeKey }] of validators.entries()) {
-    if (index === self || absent.includes(index)) continue;
-    const id = `v${index}`;
-    const link = { address: id, outbound: true, connectedAtMs: 0, version };
-    peers.connected({ id, nodeKey, role: "validator", ...link });
-    for (let nonce = 0; nonce < 30; nonce++) {
-      peers.pinged(id, nonce, 0);
-      peers.ponged(id, nonce, nonce === 0 ? firstRoundTripMs : roundTripMs);
-    }
-  }
-  const context = { height: count, validators, leaderOrder, self, parentTimestampMs: 0 };
+  const roundTripsMs = [firstRoundTripMs, ...Array<number>(9).fill(roundTripMs)];
+  const { context, peers } = linkedSet({ count, self, version, roundTripsMs, unlinked: absent });
+  const { leaderOrder } = context;
   const collectors = new Collectors({
     voteRelay,
     chain: { blockWorkMs },
-    slowLeaders: { isSlow: () => false },
-    core: { context, proposalIn: () => undefined, hasBlockPrevote: () => false },
+    slowLeaders: { isSlow: (index) => index === setting.slow },
+    core: {
+      context,
+      proposalIn: () => undefined,
+      hasBlockPrevote: () => setting.hasBlockPrevote === true,
+    },
     peers,
     leaders: {
       isAbsent: (index) => absent.includes(index),
@@ -56,7 +48,8 @@ function collectorsOf(setting: Setting): Collectors {
 describe("Collectors", () => {
   it.each<[Setting, boolean]>([
     [{ count: 9 }, false],
-    [{ count: 10 }, true],
+    [{ count: 10, roundTripMs: 20, absent: [0, 1, 2] }, true],
+    [{ count: 10, absent: [0, 1, 2, 3] }, false],
     [{ count: 31, roundTripMs: 100 }, false],
     [{ count: 32, roundTripMs: 100 }, true],
     [{ count: 16, roundTripMs: 100, firstRoundTripMs: 1, blockWorkMs: 50 }, true],
@@ -72,6 +65,23 @@ describe("Collectors", () => {
     const collectors = collectorsOf({ count: 16, absent: [1, 2, 4] });
     const links = [0, 1, 2, 3].map((round) => collectors.linksFor(round));
     expect(links).toEqual([["v0"], ["v3", "v5"], ["v3", "v5"], ["v3"]]);
+  });
+
+  it("avoids a slow collector, and needs no link to itself", () => {
+    expect(collectorsOf({ count: 16, slow: 0 }).linksFor(0)).toBeUndefined();
+    expect(collectorsOf({ count: 16, self: 0 }).linksFor(0)).toEqual([]);
+  });
+
+  it.each<[Setting, boolean]>([
+    [{ count: 32 }, true],
+    [{ count: 31 }, false],
+    [{ count: 32, hasBlockPrevote: true }, false],
+  ])("skips the leader of one round after a nil prevote, with %j: %s", (setting, isSkipped) => {
+    const collectors = collectorsOf(setting);
+    collectors.prevotedNil(0);
+    expect([collectors.isSkipped(0), collectors.isSkipped(1)]).toEqual([isSkipped, false]);
+    collectors.entered(linkedSet({ count: setting.count, self: 1 }).context);
+    expect(collectors.isSkipped(0)).toBe(false);
   });
 
   it("gives a peer of version 3 only the votes that it relays itself", () => {
