@@ -47,7 +47,7 @@ export const FAIRNESS_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "a round does not wait for distant voters",
-    edit(SLOW, "return height - failedAt > HASTY_TURNS * validators.length;", "return false;"),
+    edit("driver/timing/round-waits.ts", "const MAX_VOTER_MS = 500;", "const MAX_VOTER_MS = 0;"),
   ),
   bug(
     "a leader is not shown the payment for which the others have begun",

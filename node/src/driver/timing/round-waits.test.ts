@@ -25,7 +25,6 @@ const USUAL = {
   limitMs: Infinity,
   hasBlockPrevote: true,
   nilPower: 2,
-  waitsForVoters: true,
   /** Round trips to the validators whose votes are missing. */
   missingMs: [] as readonly number[],
   /** When the parts of a block arrive. */
@@ -119,7 +118,6 @@ class TestRound {
       slowLeaders: {
         usualMs: 400,
         proposeLimitMs: () => facts.limitMs,
-        waitsForVoters: () => facts.waitsForVoters,
         ended: (round: EndedRound) => this.ended.push(round),
       },
       gossip: {
@@ -167,7 +165,6 @@ it.each<[Step, number, Partial<Facts>]>([
   ["precommit", 100, { blockWorkMs: 200 }],
   ["prevote", 310, { missingMs: [40, 200] }],
   ["precommit", 500, { missingMs: [900] }],
-  ["prevote", 100, { missingMs: [200], waitsForVoters: false }],
   ["prevote", 100, { missingMs: [200], hasBlockPrevote: false }],
   ["prevote", 100, { missingMs: [200], adaptive: false }],
   ["rebroadcast", 500, {}],
@@ -187,7 +184,7 @@ it("a node that still receives parts rebroadcasts 2 T_vote after their deadline"
 });
 
 describe("a leader is charged", () => {
-  const NOTHING = { leader: 1, extraMs: 0, relayedMs: 0, failedMs: 0, hasFailedLate: false };
+  const NOTHING = { leader: 1, extraMs: 0, relayedMs: 0, failedMs: 0 };
 
   it.each([
     { partsAtMs: every(125, 8), tookMs: 1_300, extraMs: 900, failedMs: 500 },
@@ -216,6 +213,6 @@ describe("a leader is charged", () => {
     round.vote();
     round.fire("prevote");
     round.fail();
-    expect(round.ended).toEqual([{ ...NOTHING, tookMs: 310, hasFailedLate: true }]);
+    expect(round.ended).toEqual([{ ...NOTHING, tookMs: 310 }]);
   });
 });

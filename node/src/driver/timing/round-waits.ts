@@ -83,7 +83,6 @@ interface CurrentRound extends Position {
   relayedAtMs: number;
   /** When T_propose was first postponed for block parts. */
   overdueAtMs: number;
-  hasWaitedForVoters: boolean;
 }
 
 export class RoundWaits {
@@ -188,7 +187,6 @@ export class RoundWaits {
       timedOutAtMs: Infinity,
       relayedAtMs: Infinity,
       overdueAtMs: Infinity,
-      hasWaitedForVoters: false,
     };
     this.#review();
     if (last !== undefined && last.timedOutAtMs !== Infinity)
@@ -212,7 +210,6 @@ export class RoundWaits {
       relayedMs: isExcused ? 0 : Math.max(0, relayedMs),
       failedMs:
         isDecided || isExcused ? 0 : Math.min(nowMs - current.enteredAtMs, current.ordinaryMs),
-      hasFailedLate: current.hasWaitedForVoters && !isDecided,
     });
   }
 
@@ -286,18 +283,15 @@ export class RoundWaits {
 
   /** When the missing votes of this step can be here, if their validators got the block when this node did. */
   #votersAtMs(current: CurrentRound, step: "prevote" | "precommit"): number {
-    const { core, peers, adaptive, slowLeaders } = this.#options;
+    const { core, peers, adaptive } = this.#options;
     if (!adaptive || !core.hasBlockPrevote(current.round)) return -Infinity;
-    if (!slowLeaders.waitsForVoters(leaderOf(core.context, current.round))) return -Infinity;
     const type = step === "prevote" ? PREVOTE : PRECOMMIT;
     const missing = peers
       .validators()
       .filter(({ validatorIndex = -1 }) => !core.hasVoted(validatorIndex, type));
     const rttMs = Math.max(0, ...missing.map((link) => link.rttMs ?? 0));
     const signerMs = missing.length > 0 ? VOTER_SIGNER_MS : 0;
-    const atMs = current.votedAtMs + Math.min(VOTER_ROUND_TRIPS * rttMs + signerMs, MAX_VOTER_MS);
-    if (atMs >= this.#nowMs() + 1) current.hasWaitedForVoters = true;
-    return atMs;
+    return current.votedAtMs + Math.min(VOTER_ROUND_TRIPS * rttMs + signerMs, MAX_VOTER_MS);
   }
 
   /** How long after its last vote this node waits for a quorum before it rebroadcasts. */

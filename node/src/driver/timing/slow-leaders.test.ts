@@ -17,7 +17,7 @@ function started(count = 7, rounds = count - 1) {
     warnings: { warn: (who) => void world.warnings.push(who) },
   });
   const lead = (leader: number, round: Partial<EndedRound> = {}): void => {
-    const usual = { tookMs: 10, extraMs: 0, relayedMs: 0, failedMs: 0, hasFailedLate: false };
+    const usual = { tookMs: 10, extraMs: 0, relayedMs: 0, failedMs: 0 };
     leaders.ended({ leader, ...usual, ...round });
     context.height++;
   };
@@ -94,12 +94,4 @@ it("shortens T_propose for a leader that lets every second round fail, less so i
     lead(1, { tookMs: 300 });
   }
   expect(limitsMs()).toEqual([50, 400]);
-});
-
-it("waits for distant voters only in the rounds of leaders whose last such round succeeded", () => {
-  const { leaders, lead, context } = started();
-  lead(1, { hasFailedLate: true });
-  expect([leaders.waitsForVoters(1), leaders.waitsForVoters(2)]).toEqual([false, true]);
-  context.height += 64 * 7;
-  expect(leaders.waitsForVoters(1)).toBe(true);
 });

@@ -27,8 +27,6 @@ const TOLERATED_MS = 150;
 /** A debt beyond this and the usual time shortens T_propose, to no less than MIN_PROPOSE_MS. */
 const DEEP_DEBT_MS = 1_000;
 const MIN_PROPOSE_MS = 50;
-/** For this many turns after a round that failed although late voters were waited for, they are not. */
-const HASTY_TURNS = 64;
 
 export interface SlowLeadersOptions extends CoreSharing {
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -47,15 +45,12 @@ export interface EndedRound {
   readonly relayedMs: number;
   /** How long it was waited for, if it failed; at most its ordinary timeouts. */
   readonly failedMs: number;
-  /** It failed although this node waited for distant voters. */
-  readonly hasFailedLate: boolean;
 }
 
 interface LeaderRecord {
   /** The debt at the time `chargedAtMs`. */
   debtMs: number;
   chargedAtMs: number;
-  failedLateAt: Height;
 }
 
 export class SlowLeaders {
@@ -93,14 +88,7 @@ export class SlowLeaders {
     return Math.ceil(Math.max(MIN_PROPOSE_MS, this.usualMs) * 2 ** round);
   }
 
-  /** Whether a round of this leader waits for distant voters. That never fails an honest leader's round. */
-  waitsForVoters(leader: number): boolean {
-    const { height, validators } = this.#options.core.context;
-    const failedAt = this.#recordOf(leader)?.failedLateAt ?? -Infinity;
-    return height - failedAt > HASTY_TURNS * validators.length;
-  }
-
-  ended({ leader, tookMs, extraMs, relayedMs, failedMs, hasFailedLate }: EndedRound): void {
+  ended({ leader, tookMs, extraMs, relayedMs, failedMs }: EndedRound): void {
     const { core, warnings } = this.#options;
     const { height, validators } = core.context;
     const key = this.#keyOf(leader);
@@ -109,12 +97,11 @@ export class SlowLeaders {
     this.#firstHeight ??= height;
     // A large set that restarts needs seconds to connect, and its first leader would bear that debt for many minutes.
     if (height === this.#firstHeight && isLargeSet(validators)) return;
-    if (debtMs <= 0 && !hasFailedLate) return;
+    if (debtMs <= 0) return;
     const record = this.#records.get(key) ?? this.#newRecord(key);
-    if (hasFailedLate) record.failedLateAt = height;
     record.debtMs = Math.min(this.#debtMs(leader) + debtMs, MAX_DEBT_MS + this.usualMs);
     record.chargedAtMs = this.#nowMs();
-    if (debtMs <= 0 || !this.#owes(leader, DEEP_DEBT_MS)) return;
+    if (!this.#owes(leader, DEEP_DEBT_MS)) return;
     const fields = { height, proposerIndex: leader, tookMs: Math.round(tookMs) };
     warnings.warn(`validator ${leader}`, fields, "a leader is much slower than the others");
   }
@@ -124,7 +111,7 @@ export class SlowLeaders {
     const { validators } = this.#options.core.context;
     const members = new Set(validators.map(({ publicKey }) => toHex(publicKey)));
     for (const known of this.#records.keys()) if (!members.has(known)) this.#records.delete(known);
-    const record = { debtMs: 0, chargedAtMs: 0, failedLateAt: -Infinity };
+    const record = { debtMs: 0, chargedAtMs: 0 };
     this.#records.set(key, record);
     return record;
   }
