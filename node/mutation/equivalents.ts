@@ -26,6 +26,7 @@ const FETCH = "node/src/consensus/fetch-polka.ts";
 const LEDGER_EVIDENCE = "packages/protocol/src/ledger/evidence.ts";
 const SLOTS = "packages/protocol/src/ledger/failed-slots.ts";
 const SIGN_HOLD = "node/src/driver/safety/sign-hold.ts";
+const DRIVER = "node/src/driver";
 const CERTIFICATE = "packages/protocol/src/crypto/certificate.ts";
 const ROUND_CERTIFICATE = "packages/protocol/src/crypto/round-certificate.ts";
 const AHEAD =
@@ -168,4 +169,28 @@ export const EQUIVALENTS: readonly Equivalent[] = [
     id: "packages/protocol/src/ledger/snapshot.ts partOfSnapshot: error instanceof CodedError -> true",
     reason: "decodeSsz turns every error into a CodedError",
   },
+  {
+    id: `${DRIVER}/gossip/vote-relay.ts module: this.#relayed = this.#relayed.filter((earlier) => earlier.vote.round === vote.round); -> ;`,
+    reason: "saves memory only: the votes of earlier rounds are never sent again",
+  },
+  {
+    id: `${DRIVER}/gossip/collectors.ts power: self === undefined -> false`,
+    reason: "for the type only: a node outside the set finds no validator, and counts 0",
+  },
+  {
+    id: `${DRIVER}/timing/round-waits.ts module: return timeout; -> ;`,
+    reason: "no round is in progress before a height, so the next guard returns the same",
+  },
+  ...[
+    "timing/vote-times.ts module: this.#latenessMs.size === 0 -> false",
+    "timing/vote-times.ts module: return; -> ; #2",
+    "timing/slow-leaders.ts module: this.#records.size === 0 -> false",
+    "timing/slow-leaders.ts module: debtMs > ms -> debtMs >= ms",
+    "timing/leader-samples.ts module: validators === this.#set -> false",
+    "timing/leader-samples.ts module: return; -> ;",
+    "timing/leader-samples.ts module: this.#set = validators; -> ;",
+  ].map((id) => ({
+    id: `${DRIVER}/${id}`,
+    reason: "spares work only: the code after this shortcut has the same result",
+  })),
 ];

@@ -1,5 +1,5 @@
 // The modules in which a test must notice the removal of any guard: the consensus rules, certificate verification,
-// and whatever keeps a validator from double signing or the chain from forking.
+// whatever keeps a validator from double signing or the chain from forking, and the rules for timing and the vote relay.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,6 +28,10 @@ const outside = (file: string, ...tests: readonly string[]): Target => ({
   tests,
   isSimulated: false,
 });
+
+/** A module of the driver and its tests, by their names below node/src/driver. */
+const inDriver = (name: string, ...tests: readonly string[]): Target =>
+  outside(`node/src/driver/${name}.ts`, ...tests.map((test) => `node/src/driver/${test}.test.ts`));
 
 export const TARGETS: readonly Target[] = [
   ...[
@@ -87,6 +91,24 @@ export const TARGETS: readonly Target[] = [
     "node/src/driver/gossip/decided-votes.ts",
     "node/src/driver/gossip/decided-votes.test.ts",
   ),
+  inDriver("gossip/vote-relay", "gossip/relay-rules"),
+  inDriver("gossip/collectors", "gossip/collectors", "gossip/relay-rules"),
+  inDriver("timing/pacing", "timing/pacing-rules"),
+  inDriver("timing/live-leaders", "timing/absence-rules"),
+  inDriver("timing/round-waits", "timing/round-waits"),
+  inDriver("timing/earned-time", "timing/round-waits"),
+  inDriver("timing/slow-leaders", "timing/slow-leaders"),
+  inDriver("timing/vote-times", "timing/vote-times"),
+  inDriver("timing/proposal-times", "timing/proposal-times"),
+  inDriver("timing/leader-samples", "timing/proposal-times"),
+  inDriver(
+    "timing/position",
+    "timing/proposal-times",
+    "timing/absence-rules",
+    "gossip/relay-rules",
+  ),
+  inDriver("timing/quorum-delay", "timing/timing"),
+  inDriver("timing/timing", "timing/timing", "timing/proposal-times"),
 ];
 
 /** All mutants of all targets. */

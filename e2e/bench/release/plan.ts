@@ -65,7 +65,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "cluster.platforms", minutes: 60 },
   { name: "start.paths", minutes: 60 },
   { name: "net.faults", minutes: 90 },
-  { name: "consensus.mutation", minutes: 90 },
+  { name: "consensus.mutation", minutes: 130 },
 ];
 
 const MEASUREMENTS: readonly Omit<ReleaseCheck, "kind">[] = [

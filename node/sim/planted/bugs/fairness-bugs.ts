@@ -4,7 +4,6 @@
 import { bug, edit, ofFairness, type PlantedBug } from "../planted-bug.ts";
 
 const SUPPORT = "driver/peers/rule-support.ts";
-const SLOW = "driver/timing/slow-leaders.ts";
 
 export const FAIRNESS_BUGS: readonly PlantedBug[] = [
   bug(

@@ -99,6 +99,25 @@ describe("ProposalTimes", () => {
     expect(times.quorumMs(setOf(2), 0)).toBe(0);
   });
 
+  it("forgets a slow proposal after two early ones, but not after two of past rounds", () => {
+    const times = new ProposalTimes();
+    const at = (height: number) => ({ height, round: 0 });
+    times.entered(at(5), nameOf(1), 0);
+    for (const height of [5, 3, 4]) times.arrived(at(height), nameOf(1), 700);
+    expect(times.quorumMs(setOf(2), 0)).toBe(700);
+    for (const height of [6, 7]) times.arrived(at(height), nameOf(1), 800);
+    expect(times.quorumMs(setOf(2), 0)).toBe(0);
+    times.entered(at(6), nameOf(1), 900);
+    expect(times.isOpen(at(6), nameOf(1))).toBe(false);
+  });
+
+  it("forgets a leader that has left the set", () => {
+    const times = new ProposalTimes();
+    times.entered({ height: 1, round: 0 }, nameOf(1), 0);
+    times.arrived({ height: 1, round: 0 }, nameOf(1), 700);
+    expect([2, 1, 2].map((count) => times.quorumMs(setOf(count), 0))).toEqual([700, 0, 0]);
+  });
+
   it("takes of a height the slowest proposal of its leader", () => {
     const times = new ProposalTimes();
     for (const [round, ms] of [4_000, 500, 900].entries()) {

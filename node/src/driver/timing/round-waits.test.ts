@@ -1,5 +1,6 @@
 // The exact time at which each timeout of a round reaches the core, and what the round's leader is charged.
 
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import type { Step } from "../../consensus/api.ts";
 import type { Progress } from "./earned-time.ts";
@@ -25,6 +26,11 @@ const USUAL = {
   limitMs: Infinity,
   hasBlockPrevote: true,
   nilPower: 2,
+  hasPolka: false,
+  self: 0,
+  voteMs: ASKED_MS.prevote,
+  /** The type of vote that the validators of `missingMs` have cast after all. */
+  castType: -1,
   /** Round trips to the validators whose votes are missing. */
   missingMs: [] as readonly number[],
   /** When the parts of a block arrive. */
@@ -40,6 +46,8 @@ const every = (ms: number, count: number): readonly number[] =>
 
 class TestRound {
   readonly ended: EndedRound[] = [];
+  /** What the round has asked of the other parts. */
+  readonly calls: string[] = [];
   readonly waits: RoundWaits;
   nowMs = 0;
   readonly #facts: Facts;
@@ -51,17 +59,17 @@ class TestRound {
     const validators = Array.from({ length: facts.validators });
     this.#facts = facts;
     this.#core = {
-      context: { height: 1, validators, leaderOrder: [1], self: 0 },
+      context: { height: 1, validators, leaderOrder: [1], self: facts.self },
       round: 0,
       step: "propose",
       proposeMs: ASKED_MS.propose,
-      voteMs: ASKED_MS.prevote,
+      voteMs: facts.voteMs,
       faultyPower: 1,
       othersPower: facts.othersPower,
-      hasVoted: () => false,
+      hasVoted: (index: number, type: number) => index < 0 && type === facts.castType,
       hasBlockPrevote: () => facts.hasBlockPrevote,
       nilPower: () => facts.nilPower,
-      polkaOf: () => undefined,
+      polkaOf: () => (facts.hasPolka ? {} : undefined),
     };
     this.waits = new RoundWaits(this.#options() as RoundWaitsOptions);
     this.#start("newHeight");
@@ -98,7 +106,7 @@ class TestRound {
 
   #options(): unknown {
     const facts = this.#facts;
-    const nothing = (): void => undefined;
+    const noted = (name: string) => (): void => void this.calls.push(name);
     return {
       adaptive: facts.adaptive,
       validatorsPerCore: facts.validatorsPerCore,
@@ -112,16 +120,22 @@ class TestRound {
       timers: {
         start: ({ delayMs }: { readonly delayMs: number }) => {
           this.#delayMs = delayMs;
+          if (delayMs === 0) this.calls.push("skip");
         },
       },
-      leaders: { isAbsent: () => facts.isAbsent, review: nothing, probe: nothing },
+      leaders: {
+        isAbsent: () => facts.isAbsent,
+        review: noted("review"),
+        probe: noted("probe"),
+        disconnected: noted("disconnected"),
+      },
       slowLeaders: {
         usualMs: 400,
         proposeLimitMs: () => facts.limitMs,
         ended: (round: EndedRound) => this.ended.push(round),
       },
       gossip: {
-        relay: { isRelayed: () => facts.isRelayed, reroute: nothing },
+        relay: { isRelayed: () => facts.isRelayed, reroute: noted("reroute") },
         progressIn: () => this.#progress(),
       },
     };
@@ -138,6 +152,8 @@ it.each<[string, number, Partial<Facts>]>([
   ["parts without an end", 3_300, { partsAtMs: every(100, 64) }],
   ["parts that came before the round", 300, { partsAtMs: [-100] }],
   ["parts from others for an absent leader", 425, { partsAtMs: [0, 125], isAbsent: true }],
+  ["an absent leader, despite slow work here", 300, { isAbsent: true, blockWorkMs: 200 }],
+  ["a part that earns one more millisecond", 301, { partsAtMs: [1] }],
   ["a leader deep in debt", 50, { limitMs: 50, blockWorkMs: 200 }],
   ["parts of a leader deep in debt", 400, { limitMs: 400, partsAtMs: every(100, 8) }],
   ["a leader after slow work here", 600, { blockWorkMs: 200 }],
@@ -167,7 +183,14 @@ it.each<[Step, number, Partial<Facts>]>([
   ["precommit", 500, { missingMs: [900] }],
   ["prevote", 100, { missingMs: [200], hasBlockPrevote: false }],
   ["prevote", 100, { missingMs: [200], adaptive: false }],
+  ["prevote", 100, { isAbsent: true, hasPolka: true }],
+  ["prevote", 100, { isAbsent: true, adaptive: false }],
+  ["prevote", 100, { missingMs: [200], castType: PREVOTE }],
+  ["precommit", 100, { missingMs: [200], castType: PRECOMMIT }],
+  ["propose", 300, { blockWorkMs: 200 }],
   ["rebroadcast", 500, {}],
+  ["rebroadcast", 8_000, { voteMs: 4_000 }],
+  ["rebroadcast", 5_000, { voteMs: 4_000, isRelayed: true }],
   ["rebroadcast", 600, { blockWorkMs: 200 }],
   ["rebroadcast", 300, { isRelayed: true }],
   ["rebroadcast", 500, { isRelayed: true, adaptive: false }],
@@ -215,4 +238,44 @@ describe("a leader is charged", () => {
     round.fail();
     expect(round.ended).toEqual([{ ...NOTHING, tookMs: 310 }]);
   });
+});
+
+it.each<[Partial<Facts>, readonly (readonly number[])[]]>([
+  [{ self: 1 }, []],
+  [{ isRelayed: false }, [[0, 40]]],
+  [{ isRelayed: true, isAbsent: true }, [[0, 40]]],
+  [{ isRelayed: true, nilPower: 1, hasPolka: true }, [[40, 40]]],
+  [{ isRelayed: true, nilPower: 1, hasBlockPrevote: false }, [[40, 40]]],
+])(
+  "with %j, a failed round costs %j ms for relayed votes and for the failure",
+  (facts, charged) => {
+    const round = new TestRound(facts);
+    round.vote();
+    round.nowMs = 40;
+    round.fail();
+    expect(round.ended.map(({ relayedMs, failedMs }) => [relayedMs, failedMs])).toEqual(charged);
+  },
+);
+
+it("reviews who is absent at each event of a round, and skips an absent leader until it has voted", () => {
+  const round = new TestRound({ isAbsent: true });
+  const { waits, calls } = round;
+  expect(calls.splice(0)).toEqual(["review", "review", "reroute", "skip"]);
+  waits.onDisconnect("peer");
+  expect(calls.splice(0)).toEqual(["disconnected", "review", "reroute", "skip"]);
+  round.vote();
+  waits.onTick();
+  expect(calls.splice(0)).toEqual(["review", "reroute"]);
+  waits.decided();
+  waits.onTick();
+  round.vote();
+  expect([round.fire("prevote"), calls]).toEqual([100, ["review"]]);
+});
+
+it.each([true, false])("probes the links only if the failed round timed out: %s", (hasTimedOut) => {
+  const round = new TestRound({});
+  if (hasTimedOut) round.fire("propose");
+  round.fail();
+  expect(round.calls.includes("probe")).toBe(hasTimedOut);
+  expect(round.calls).not.toContain("skip");
 });

@@ -190,7 +190,7 @@ export class RoundWaits {
     };
     this.#review();
     if (last !== undefined && last.timedOutAtMs !== Infinity)
-      this.#options.leaders.probe(last.enteredAtMs, last.height === height ? last.round : Infinity);
+      this.#options.leaders.probe(last.enteredAtMs, last.round);
   }
 
   /** Charges the leader of the round that ends now. */
@@ -277,7 +277,6 @@ export class RoundWaits {
 
   /** From when on the round adds to its leader's debt; Infinity if it has not been prolonged. */
   #extraFromMs({ overdueAtMs, enteredAtMs }: CurrentRound): number {
-    if (overdueAtMs === Infinity) return Infinity;
     return Math.max(overdueAtMs, enteredAtMs + this.#options.slowLeaders.usualMs);
   }
 

@@ -95,3 +95,23 @@ it("shortens T_propose for a leader that lets every second round fail, less so i
   }
   expect(limitsMs()).toEqual([50, 400]);
 });
+
+it("assumes a usual time only in a large set, and renews it once a height", () => {
+  expect([7, 40].map((count) => started(count, 0).leaders.usualMs)).toEqual([0, 1_200]);
+  const { leaders, lead, context } = started(4, 1);
+  lead(2);
+  context.height--;
+  expect(leaders.usualMs).toBe(0);
+});
+
+it("warns only of a new debt, and forgets the debt of a validator that has left", () => {
+  const { leaders, lead, world, context } = started();
+  const { validators } = context;
+  for (const leader of [1, 6]) lead(leader, { extraMs: 2_000 });
+  lead(1);
+  expect(world.warnings).toEqual(["validator 1", "validator 6"]);
+  context.validators = validators.slice(0, 6);
+  lead(2, { extraMs: 1 });
+  context.validators = validators;
+  expect([leaders.isSlow(1), leaders.isSlow(6)]).toEqual([true, false]);
+});

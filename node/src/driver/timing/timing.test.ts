@@ -2,12 +2,16 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
+import { type LinkedSetOptions, linkedSet } from "../../../test/linked-set.ts";
+import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
+import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
-import { delayTo, timeoutsFor } from "./timing.ts";
+import { delayTo, Timing, type TimingOptions, timeoutsFor } from "./timing.ts";
 
 const FLOOR = { proposeMs: 300, voteMs: 100 };
 
@@ -164,18 +168,57 @@ describe("on slow links", () => {
   });
 });
 
-it("keeps T_propose of a large set short although most pings meet busy nodes, but not T_vote", () => {
-  let pongs = 0;
-  const network = new DriverNetwork({ validators: 32 });
-  network.start();
-  network.untilHeight(3);
-  const { peers, core } = network.at(0).node.driver;
-  for (const { peer } of peers.validators())
-    for (const roundTripMs of [4, 600, 700, 800, 900, 1_000]) {
-      peers.pinged(peer.id, ++pongs, 0);
-      peers.ponged(peer.id, pongs, roundTripMs);
+describe("Timing", () => {
+  /** Validator 0, without a minimum for its timeouts. */
+  function timingOf(links: Omit<LinkedSetOptions, "self">, options: Partial<TimingOptions> = {}) {
+    const { context, peers } = linkedSet({ ...links, self: 0 });
+    const [clock, metrics] = [new VirtualClock(), new RecordedMetrics()];
+    const usual = { adaptive: true, chain: { blockWorkMs: 0 }, floor: { proposeMs: 0, voteMs: 0 } };
+    const timing = new Timing({ ...usual, clock, metrics, ...options });
+    const { validators } = context;
+    const timeouts = (set = validators) => timing.timeouts(set, 0, peers.all(), 2);
+    return { timing, clock, metrics, validators, timeouts };
+  }
+  const ONE_IDLE_PING = [4, 2_400, 2_400, 2_400, 2_400];
+
+  it.each<[Omit<LinkedSetOptions, "self">, Partial<TimingOptions>, number, number]>([
+    [{ count: 31, roundTripsMs: ONE_IDLE_PING }, {}, 2_400, 3_600],
+    [{ count: 32, roundTripsMs: ONE_IDLE_PING }, { validatorsPerCore: 1 }, 12, 3_600],
+    [{ count: 10, roundTripsMs: [] }, {}, 100, 150],
+    [{ count: 4, roundTripsMs: [2] }, { remote: { delayMs: 10 } }, 26, 39],
+    [{ count: 4 }, { remote: { delayMs: 10 }, adaptive: false }, 20, 15],
+  ])("with %j and %j waits %i ms and %i ms", (links, options, proposeMs, voteMs) => {
+    expect(timingOf(links, options).timeouts()).toEqual({ proposeMs, voteMs });
+  });
+
+  it("waits longer for the first three blocks of a large set on shared cores", () => {
+    const { timing, timeouts } = timingOf({ count: 40 });
+    for (const proposeMs of [1_600, 1_600, 1_600, 200]) {
+      expect(timeouts().proposeMs).toBe(proposeMs);
+      timing.committed();
     }
-  network.untilHeight(4);
-  expect(core.context.timeouts?.proposeMs).toBe(300);
-  expect(core.context.timeouts?.voteMs).toBeGreaterThan(1_000);
+  });
+
+  it("measures a validator without a link by its votes and proposals, until it leaves", () => {
+    const { timing, clock, metrics, validators, timeouts } = timingOf({ count: 2, unlinked: [1] });
+    const key = new Uint8Array(32).fill(2);
+    const position = { height: 1, round: 0 };
+    const vote = {
+      ...position,
+      type: PREVOTE,
+      blockHash: key,
+      validatorIndex: 1,
+      signature: key,
+    } as const;
+    timing.entered(position, key);
+    timing.voted(vote);
+    clock.advance(100);
+    timing.heardVote(vote, key);
+    timing.proposalArrived(position, key);
+    timeouts();
+    expect(metrics.value("consensus_proposal_seconds")).toBe(0.1);
+    expect(metrics.value("consensus_timeout_seconds", { step: "vote" })).toBe(0.6);
+    timeouts(validators.slice(0, 1));
+    expect(timeouts().voteMs).toBe(6);
+  });
 });

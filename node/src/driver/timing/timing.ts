@@ -205,7 +205,7 @@ export function delayTo(
   votesDelayMs: (publicKey: HashHex) => number | undefined = () => undefined,
 ): number | undefined {
   const total = totalPowerOf(validators);
-  const linksMs = linkDelaysMs(self, peers);
+  const linksMs = linkDelaysMs(peers);
   const samples = validators.map(({ power, publicKey }, index) => {
     if (index === self) return { power, delayMs: 0 };
     return { power, delayMs: linksMs.get(index) ?? votesDelayMs(toHex(publicKey)) ?? Infinity };
@@ -215,13 +215,10 @@ export function delayTo(
 }
 
 /** By validator index, of those whose links were measured. */
-function linkDelaysMs(
-  self: number | undefined,
-  peers: readonly Link[],
-): ReadonlyMap<number, number> {
+function linkDelaysMs(peers: readonly Link[]): ReadonlyMap<number, number> {
   const delaysMs = new Map<number, number>();
   for (const { validatorIndex, rttMs, rttDeviationMs, rttRecentMs } of peers) {
-    if (validatorIndex === undefined || validatorIndex === self || rttMs === undefined) continue;
+    if (validatorIndex === undefined || rttMs === undefined) continue;
     // A link's first round trips fall into the handshakes of a start, and a large set pings each link seldom.
     const mostMs = rttRecentMs.length < FEW_SAMPLES ? 3 * Math.min(...rttRecentMs) : Infinity;
     delaysMs.set(validatorIndex, Math.min(rttMs + 4 * rttDeviationMs, mostMs) / 2);

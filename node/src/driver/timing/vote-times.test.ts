@@ -48,16 +48,29 @@ describe("VoteTimes", () => {
     );
   });
 
-  it("takes a vote that comes before its own as not waited for", () => {
+  it("measures a vote for an earlier step, and keeps that while its validator stays", () => {
     const times = new VoteTimes();
-    times.voted(voteOf(1), 1_000);
-    times.heard(voteOf(1, { type: PRECOMMIT }), "v", 5_000);
-    expect(times.delayMs("v")).toBe(0);
+    for (const height of [1, 2]) times.voted(voteOf(height), 1_000);
+    times.heard(voteOf(1), "07", 1_100);
+    times.follow([{ publicKey: Uint8Array.of(7), nodeKey: Uint8Array.of(7), power: 1 }]);
+    expect(times.delayMs("07")).toBe(100);
   });
+
+  it.each<Partial<Vote>>([{ type: PRECOMMIT }, { round: 1 }, { height: 2 }])(
+    "takes a vote before its own as not waited for: %j",
+    (later) => {
+      const times = new VoteTimes();
+      times.voted(voteOf(1), 1_000);
+      times.heard(voteOf(1, later), "v", 5_000);
+      expect(times.delayMs("v")).toBe(0);
+    },
+  );
 
   it.each([
     ["nil", voteOf(1, { blockHash: NIL }), voteOf(1, { blockHash: NIL })],
     ["for another block", voteOf(1), voteOf(1, { blockHash: OTHER })],
+    ["of an earlier round", voteOf(1, { round: 1 }), voteOf(1)],
+    ["of an earlier step", voteOf(1, { type: PRECOMMIT }), voteOf(1)],
     ["of a place before the own ones", voteOf(2), voteOf(1)],
   ])("learns nothing of a vote %s", (_, own, vote) => {
     const times = new VoteTimes();

@@ -66,6 +66,5 @@ const isSameSlot = (a: VoteSlot, b: VoteSlot): boolean =>
   a.height === b.height && a.round === b.round && a.type === b.type;
 
 function isAfter(a: VoteSlot, b: VoteSlot): boolean {
-  if (a.height !== b.height) return a.height > b.height;
-  return a.round === b.round ? a.type > b.type : a.round > b.round;
+  return (a.height - b.height || a.round - b.round || a.type - b.type) > 0;
 }
