@@ -413,13 +413,13 @@ describe("frames", () => {
       expect(codeOf(changed)).toBe("CODEC_MALFORMED");
     }
   });
-});
 
-it("refuses a block part without one ascending index for each transaction", () => {
-  const { blockPart } = MESSAGES;
-  const transactions = [...blockPart.transactions, ...blockPart.transactions];
-  for (const indices of [[0], [0, 1, 2], [1, 1], [1, 0]])
-    expect(codeOf(encodeFrame({ ...blockPart, indices, transactions }))).toBe("CODEC_MALFORMED");
+  it("of a block part are refused without one ascending index for each transaction", () => {
+    const { blockPart } = MESSAGES;
+    const transactions = [...blockPart.transactions, ...blockPart.transactions];
+    for (const indices of [[0], [0, 1, 2], [1, 1], [1, 0]])
+      expect(codeOf(encodeFrame({ ...blockPart, indices, transactions }))).toBe("CODEC_MALFORMED");
+  });
 });
 
 it("reads and writes a height report by the deprecated names of its nonces", () => {
