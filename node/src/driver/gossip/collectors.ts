@@ -1,7 +1,7 @@
 // Decides whether this node relays its votes, and who collects those of a round
 // (docs/reference/protocol.md#vote-relay). The collector is the round's leader. If that is absent, the next two leaders
-// that are not absent collect, so that one of them may be frozen or still catching up. In a large set they also collect
-// if the leader is connected but silent. A round with a slow collector uses the mesh.
+// that are not absent collect, so that one of them may be frozen or still catching up. In a large set on shared cores,
+// they also collect if the leader is connected but silent. A round with a slow collector uses the mesh.
 //
 // Nodes may disagree on all of this: each has its own configuration, links and measurements. So a leader serves as the
 // collector in every set in which others may relay, even if it does not relay itself.
@@ -13,7 +13,12 @@ import type { HeightContext } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { isLargeSet, RELAY_VALIDATORS } from "../peers/all-to-all.ts";
+import {
+  type CoreSharing,
+  isLargeOnSharedCores,
+  isLargeSet,
+  RELAY_VALIDATORS,
+} from "../peers/all-to-all.ts";
 import type { PeerBook, PeerState } from "../peers/peer-book.ts";
 import type { LiveLeaders } from "../timing/live-leaders.ts";
 import type { SlowLeaders } from "../timing/slow-leaders.ts";
@@ -26,7 +31,7 @@ const SUBSTITUTES = 2;
 /** An older peer collects only in round 0 as its leader, and under `auto` only in a large set. */
 const COLLECTOR_VERSION = 4;
 
-export interface CollectorsOptions {
+export interface CollectorsOptions extends CoreSharing {
   readonly voteRelay: VoteRelayMode;
   readonly core: Pick<CoreView, "context" | "proposalIn" | "hasBlockPrevote">;
   readonly chain: Pick<ChainState, "blockWorkMs">;
@@ -76,7 +81,8 @@ export class Collectors {
   /** Whether this node of a large set has given up on a leader that is connected, and has seen no sign of its block. */
   #isSilent(round: Round): boolean {
     const { core } = this.#options;
-    if (round !== this.#nilRound || !isLargeSet(core.context.validators)) return false;
+    if (round !== this.#nilRound || !isLargeOnSharedCores(core.context.validators, this.#options))
+      return false;
     return core.proposalIn(round) === undefined && !core.hasBlockPrevote(round);
   }
 

@@ -4,17 +4,17 @@
 import type { Clock, Metrics, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { isLargeSet } from "../peers/all-to-all.ts";
+import { type CoreSharing, isLargeOnSharedCores } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { ClockGuard } from "../safety/clock-guard.ts";
 
 /** Pings in a row on a new link, so that its delay is known soon. */
 const FIRST_PINGS = 8;
-/** A large set measures the delay over many links. More pings would only measure the load of the other handshakes. */
+/** In a large set on shared cores, more pings would only measure the load of the other handshakes. */
 const FEW_FIRST_PINGS = 1;
 
-export interface RoundTripsOptions {
+export interface RoundTripsOptions extends CoreSharing {
   readonly clock: Clock;
   readonly metrics: Metrics;
   readonly chain: Pick<ChainState, "validators">;
@@ -51,7 +51,9 @@ export class RoundTrips implements Feature<"ping" | "pong"> {
     if (roundTripMs === undefined) return;
     metrics.observe("p2p_rtt_seconds", roundTripMs / 1_000);
     clocks.heard(peer.id, roundTripMs, nowMs);
-    const wanted = isLargeSet(chain.validators) ? FEW_FIRST_PINGS : FIRST_PINGS;
+    const wanted = isLargeOnSharedCores(chain.validators, this.#options)
+      ? FEW_FIRST_PINGS
+      : FIRST_PINGS;
     if ((peers.get(peer.id)?.rttSamples ?? wanted) < wanted) this.ping(peer);
   }
 }
