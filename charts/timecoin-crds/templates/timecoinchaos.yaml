@@ -506,6 +506,7 @@ spec:
                                     - Nil
                                     - InvalidProposal
                                     - FalseHeight
+                                    - Withhold
                                   description: Equivocate and DoubleVote get the target ejected permanently; Nil and InvalidProposal
                                     may
                               required:

@@ -9,10 +9,11 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
-import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
+import type { Proposal, ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 import type { Clock } from "../ports.ts";
 import type { Hits } from "./hits.ts";
+import { withheldBlock } from "./withheld-block.ts";
 
 type Behaviour = SpecOf<"byzantine">["behaviour"];
 
@@ -113,6 +114,10 @@ export class Byzantine {
         return this.#isOwnVote(message.vote) ? this.#vote(message.vote, half) : undefined;
       case "proposal":
       case "compactProposal": {
+        if (this.#does("Withhold") && this.#isOwnProposal(message.proposal)) {
+          const messages = withheldBlock(message.proposal, (one) => this.#signProposal(one));
+          return { by: "Withhold", messages };
+        }
         const by = this.#showsAnother(half);
         if (by === undefined || !this.#isOwnProposal(message.proposal)) return undefined;
         const proposal = this.#another(message.proposal, half, by);
@@ -156,13 +161,17 @@ export class Byzantine {
     const blockHash = blockHashOf(header);
     this.#shown.set(toHex(proposal.blockHash) + half, blockHash);
     const body = { ...proposal, blockHash };
-    const signature = this.#sign(proposalSignBytes(this.#options.genesisHash, body));
+    const signature = this.#signProposal(body);
     return { proposal: { ...body, signature }, block: { ...block, header }, polc };
   }
 
   #signed(vote: Vote, blockHash: Uint8Array): Vote {
     const body = { ...vote, blockHash };
     return { ...body, signature: this.#sign(voteSignBytes(this.#options.genesisHash, body)) };
+  }
+
+  #signProposal(proposal: Proposal): Uint8Array {
+    return this.#sign(proposalSignBytes(this.#options.genesisHash, proposal));
   }
 
   #sign(message: Uint8Array): Uint8Array {
@@ -179,7 +188,7 @@ export class Byzantine {
   }
 
   #isOwnProposal({ proposal }: ProposalMessage): boolean {
-    const own = this.#sign(proposalSignBytes(this.#options.genesisHash, proposal));
+    const own = this.#signProposal(proposal);
     return equalBytes(own, proposal.signature);
   }
 }

@@ -87,6 +87,14 @@ it("a silent validator is missed and not penalized", () => {
   network.checkSafety();
 });
 
+it("a leader that withholds a part of its block loses its round, but not its vote", () => {
+  begin(60_000, { byzantine: { behaviour: "Withhold" } });
+  goOn(6);
+  expect(faults.notes.entered().rounds.map(({ round }) => round)).toContain(1);
+  expect([ejected(), honest.node.driver.peers.validators().length]).toEqual([0, 3]);
+  network.checkSafety();
+});
+
 it.each(["Delay", "Nil", "InvalidProposal", "FalseHeight"])(
   "the others go on beside a validator that does this: %s",
   (behaviour) => {

@@ -126,6 +126,7 @@ const Byzantine = z.strictObject({
     "Nil",
     "InvalidProposal",
     "FalseHeight",
+    "Withhold",
   ]),
 });
 
