@@ -7,6 +7,8 @@ const MAX_TRANSFER_MS = 3_000;
 /** The most T_vote, and the most link delays, that follow each other in one round. */
 const VOTE_WAITS = 5;
 const DELAYS = 4;
+/** Lower settings do not lower the bound, because some waits are fixed, such as the 200 ms before a commit is sent. */
+const DEFAULTS = { proposeMs: 300, voteMs: 100 };
 
 /** T_propose and T_vote of round 0: P and V in the formula. */
 export interface Timeouts {
@@ -20,6 +22,7 @@ export interface Settings {
   readonly timeoutVoteMs: number;
   readonly timeoutGrowth: number;
   readonly maxTimeoutMs: number;
+  readonly validatorsPerCore?: number | undefined;
 }
 
 export interface BoundInputs extends Timeouts {
@@ -36,18 +39,23 @@ export interface BoundInputs extends Timeouts {
   readonly firstRound?: number;
 }
 
+/** A: the time for one exchange of frames between all validators. By default, those of a test chain share two cores. */
+export const exchangeMs = (settings: Settings, validators: number): number =>
+  Math.min(10_000, 2 * validators * (settings.validatorsPerCore ?? validators / 2));
+
 /** The most that nodes choose on links with a constant delay. */
-export function steadyTimeouts(settings: Settings, delayMs: number): Timeouts {
+export function steadyTimeouts(settings: Settings, validators: number, delayMs: number): Timeouts {
+  const sharingMs = exchangeMs(settings, validators);
   const measuredMs = settings.adaptive ? 3 * delayMs : 0;
   return {
-    proposeMs: Math.max(settings.timeoutProposeMs, measuredMs),
-    voteMs: Math.max(settings.timeoutVoteMs, measuredMs),
+    proposeMs: Math.max(DEFAULTS.proposeMs, settings.timeoutProposeMs, measuredMs, sharingMs),
+    voteMs: Math.max(DEFAULTS.voteMs, settings.timeoutVoteMs, measuredMs, sharingMs / 2),
   };
 }
 
 /** A timeout of round 0, as it is in `round`. */
 export const inRoundMs = (settings: Settings, timeoutMs: number, round: number): number =>
-  Math.min(settings.maxTimeoutMs, timeoutMs * settings.timeoutGrowth ** round);
+  Math.min(Math.max(settings.maxTimeoutMs, timeoutMs), timeoutMs * settings.timeoutGrowth ** round);
 
 export function heightBoundMs(inputs: BoundInputs): number {
   const { settings, proposeMs, voteMs, delayMs, blockBytes, firstRound = 0 } = inputs;

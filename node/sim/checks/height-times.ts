@@ -13,6 +13,7 @@ import type { Machine, MachineOptions } from "../world/machine.ts";
 import type { Decisions } from "./decisions.ts";
 import {
   type BoundInputs,
+  exchangeMs,
   heightBoundMs,
   inRoundMs,
   steadyTimeouts,
@@ -57,7 +58,7 @@ interface OpenHeight {
   /** The highest round that a fault may have spoiled although its leader is correct; -1 for none. */
   spoiledRound: Round;
   measured: Timeouts;
-  /** The largest mempool, which no block of a correct leader exceeds. */
+  /** The largest mempool, which no valid block exceeds. */
   pendingBytes: number;
   /** By index: correct validators that may not sign this height, for example after the loss of a disk. */
   readonly held: Set<number>;
@@ -103,10 +104,10 @@ export class HeightTimes {
   enters(machine: Machine, height: Height, round: Round): void {
     const { node, options } = machine;
     const open = this.#open;
-    if (node === undefined || height !== open.parent.height + 1 || !this.#isCorrect(machine))
-      return;
-    if (this.#options.nowMs() < this.#recoveredAtMs) this.spoils(round);
+    if (node === undefined || height !== open.parent.height + 1) return;
     open.pendingBytes = Math.max(open.pendingBytes, node.mempool.sizeBytes);
+    if (!this.#isCorrect(machine)) return;
+    if (this.#options.nowMs() < this.#recoveredAtMs) this.spoils(round);
     if (node.driver.signing.fromHeight > height) open.held.add(options.index);
     const { timeouts } = node.driver.core.context;
     if (timeouts !== undefined && this.#options.isSteady !== true)
@@ -169,10 +170,11 @@ export class HeightTimes {
     }
   }
 
-  /** A lost status is sent again, and a lost request for blocks times out. */
+  /** A new process makes its links, a lost status is sent again, and a lost request for blocks times out. */
   get #recoveryMs(): number {
     const { chain, config } = this.#options;
-    return statusIntervalMs(chain.set.length) + config.sync.requestTimeoutMs;
+    const linkingMs = 8 * exchangeMs(config.consensus, chain.set.length);
+    return linkingMs + statusIntervalMs(chain.set.length) + config.sync.requestTimeoutMs;
   }
 
   get #recoveredAtMs(): number {
@@ -198,7 +200,7 @@ export class HeightTimes {
     const { beganAtMs, spoiledRound, measured, pendingBytes } = this.#open;
     const { emptyBlockIntervalMs, maxBlockBytes } = chain.genesis.parameters;
     const delayMs = this.#options.delayMs();
-    const timeouts = longer(measured, steadyTimeouts(config.consensus, delayMs));
+    const timeouts = longer(measured, steadyTimeouts(config.consensus, chain.set.length, delayMs));
     const firstRound = this.#recoveredAtMs > beganAtMs ? Math.max(0, spoiledRound) : 0;
     return {
       ...timeouts,
@@ -206,13 +208,13 @@ export class HeightTimes {
       intervalMs: emptyBlockIntervalMs,
       delayMs,
       blockBytes: Math.min(pendingBytes, maxBlockBytes),
-      faultyLeaders: this.#decidingRound(timeouts, delayMs) - firstRound,
+      faultyLeaders: this.#decidingRound(delayMs) - firstRound,
       firstRound,
     };
   }
 
   /** The first round that must decide the open height. */
-  #decidingRound({ proposeMs }: Timeouts, delayMs: number): Round {
+  #decidingRound(delayMs: number): Round {
     const { chain, config, culprits, decisions } = this.#options;
     const { parent, spoiledRound, held } = this.#open;
     const height = parent.height + 1;
@@ -227,7 +229,7 @@ export class HeightTimes {
       held.has(leaderIn(round)) ||
       // A Byzantine leader can leave some validators locked on a block that the next leader does not know.
       (round > 0 && culprits.has(leaderIn(round - 1))) ||
-      inRoundMs(config.consensus, proposeMs, round) < 2 * delayMs ||
+      inRoundMs(config.consensus, config.consensus.timeoutProposeMs, round) < 2 * delayMs ||
       inRoundMs(config.consensus, messageDelayMs, round) < delayMs;
     let round = spoiledRound + 1;
     while (round <= spoiledRound + MAX_FAULTY_LEADERS && mayFail(round)) round++;

@@ -178,6 +178,7 @@ describe("simCli", () => {
     [["--rules", "--members"], "--rules is a fixed set"],
     [["--plan", '{"rulesVersion":3}'], "is 1 or 2"],
     [["--twins", "--mode", "whole"], "--twins is four fast nodes"],
+    [["--pauses", "--signers"], "--pauses draws its own"],
     [["--dance"], "dance"],
   ])("returns 2 to %j", async (args, message) => {
     const { code, logged, errors } = await call(...args);

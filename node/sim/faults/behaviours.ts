@@ -3,9 +3,11 @@
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { proposalSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { isNil } from "../../src/consensus/tally.ts";
+import { withheldBlock } from "../../src/faults/withheld-block.ts";
 import { roundPositionOf } from "../world/round-cuts.ts";
 import { certifier, forger } from "./bad-certificates.ts";
 import { badBlock, stale, unjustified, usurper } from "./bad-proposals.ts";
@@ -23,6 +25,8 @@ const NOTHING: readonly Outgoing[] = [];
 const JUST_BEFORE_MS = 2;
 /** The most votes that a quitter sends. */
 const QUITS_WITHIN = 20;
+/** The time between two parts of a block, at about the minimum rate. */
+const PART_MS = 125;
 const ONES_HASH = new Uint8Array(32).fill(1);
 
 /** Message types outside consensus. */
@@ -109,6 +113,21 @@ const splitter: Behaviour = (culprit) => (message, to) => {
   // At 2, no index matches.
   const favored = (position.height + 2 * position.round) % 3;
   return to.index % 2 === favored ? undefined : NOTHING;
+};
+
+/** Votes honestly. As a leader, it delivers a large block slowly, and never sends the last part. */
+const truncator: Behaviour = (culprit) => {
+  const { genesisHash } = culprit.world.chain;
+  const framesOf = (own: ProposalMessage): readonly Outgoing[] =>
+    withheldBlock(own, (one) => culprit.sign(proposalSignBytes(genesisHash, one))).map(
+      (message, i) => ({ frame: encodeFrame(message), delayMs: i * PART_MS }),
+    );
+  const made = new WeakMap<ProposalMessage, readonly Outgoing[]>();
+  return (message) => {
+    const own = culprit.ownProposal(message);
+    if (own !== undefined && !made.has(own)) made.set(own, framesOf(own));
+    return own && made.get(own);
+  };
 };
 
 /** Goes silent permanently at one of its first votes. */
@@ -228,6 +247,7 @@ export const BEHAVIOURS: Readonly<Record<CulpritKind, Behaviour>> = {
   censor,
   flooder,
   idler,
+  truncator,
   splitter,
   starver,
   hurrier,

@@ -51,12 +51,14 @@ export const SIDELINES = [
 
 /**
  * A plotter is an equivocator whose two blocks all plotters vote for, each for its side. Colluders equivocate
- * together to make rounds fail; no seed draws them. The last five act only in fair runs (unfair.ts).
+ * together to make rounds fail, and a truncator withholds the end of its block. No seed draws these two. The last five
+ * act only in fair runs (unfair.ts).
  */
 export type CulpritKind =
   | (typeof CULPRIT_KINDS)[number]
   | "plotter"
   | "colluder"
+  | "truncator"
   | "starver"
   | "hurrier"
   | "lurer"

@@ -244,6 +244,14 @@ export const isSlow = (plan: FaultPlan): boolean =>
   plan.deadLinks.length + plan.slowWays.length + plan.farMs + plan.bandwidth + plan.lineMegabits >
     0 || plan.signers.some(({ delayMs }) => delayMs >= SLOW_SIGNER_MS);
 
+/** Whether frames, clocks or signers are unreliable until the plan heals. */
+export function hasOutage(plan: FaultPlan): boolean {
+  const { partitions, roundCuts, stalls, storms, cuts, lateStarts, jumps, clocks, signers } = plan;
+  const lists = [partitions, roundCuts, stalls, storms, cuts, lateStarts, jumps, clocks, signers];
+  const shares = [plan.loss, plan.prevoteLoss, plan.precommitLoss, plan.straggle];
+  return lists.some(({ length }) => length > 0) || shares.some((share) => share > 0);
+}
+
 /** Whether the partition blocks frames from `from` to `to`. */
 export function isApart(partition: Partition, from: number, to: number): boolean {
   const { groups, bridge, isOneWay, isRing } = partition;

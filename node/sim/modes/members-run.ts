@@ -19,7 +19,7 @@ import { type Machine, newTransport } from "../world/machine.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import { CheckedRun, type CheckedRunOptions, type End, OK } from "./checked-run.ts";
 import { memberAt, type Step, signingKeyAt } from "./member-steps.ts";
-import { type DisksMode, newDisksFor } from "./node-config.ts";
+import { type DisksMode, NODE_CONFIG, newDisksFor } from "./node-config.ts";
 
 /** The blocks that the last set must decide. */
 const LAST_BLOCKS = 3;
@@ -40,7 +40,7 @@ export interface MembersRunOptions extends Omit<CheckedRunOptions, "culprits"> {
   readonly isKeyUnseen?: boolean;
   /** A frame takes between this and twice as long. */
   readonly delayMs: number;
-  /** Virtual time after which the run is stuck. */
+  /** Virtual time by which all steps must be done. */
   readonly deadlineMs: number;
 }
 
@@ -76,6 +76,14 @@ export abstract class MembersRun extends CheckedRun {
       if (index >= chain.founders) machine.disks.wipe();
       else if (index !== silent) this.live.add(machine);
     }
+    const signerMs = Math.max(0, ...signers.map(({ delayMs }) => delayMs));
+    const delayMs = () => this.longestDelayMs + signerMs;
+    this.timeHeights({ config: NODE_CONFIG, correct: () => [...this.live], delayMs });
+    if (signers.length > 0) this.heightTimes?.outageUntil(SIGNERS_HEAL_AT_MS);
+  }
+
+  protected get longestDelayMs(): number {
+    return 2 * this.#options.delayMs;
   }
 
   run(): RunReport {

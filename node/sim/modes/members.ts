@@ -122,6 +122,10 @@ class SeededRun extends MembersRun {
     this.#payment = paymentAfter(chain, PAYER);
   }
 
+  protected override get longestDelayMs(): number {
+    return super.longestDelayMs + Math.max(0, ...this.#distancesMs.values());
+  }
+
   protected override delayMs(from: string, to: string): number {
     const distanceMs = Math.max(this.#distancesMs.get(from) ?? 0, this.#distancesMs.get(to) ?? 0);
     return super.delayMs(from, to) + distanceMs;

@@ -1,6 +1,7 @@
 // The nodes' configuration: production's, with shorter waits. Every second seed uses compact proposals, every third a
 // shorter block request timeout, and every fourth the leader's vote relay. Every fifth has fixed timeouts, or every
-// second if all frames are slow. A run with a storm has tiny, fixed timeouts.
+// second if all frames are slow. A run with a storm has tiny, fixed timeouts. Five seeds in eleven have the setting for
+// validators with cores of their own.
 
 import type { NodeOptions } from "../../src/daemon/consensus-node.ts";
 import type { FaultPlan } from "../faults/plan.ts";
@@ -43,10 +44,11 @@ export function nodeConfigFor(seed: number, { storms, farMs }: FaultPlan): NodeO
   const waits = storms.length > 0 ? STORMY : { adaptive };
   // Before a run heals, some requests of those who catch up can fail, too.
   const requestTimeoutMs = seed % 3 === 1 ? QUICK_REQUEST_MS : NODE_CONFIG.sync.requestTimeoutMs;
+  const validatorsPerCore = seed % 11 >= 6 ? 1 : undefined;
   const sync = { ...NODE_CONFIG.sync, requestTimeoutMs };
   return {
     ...NODE_CONFIG,
     sync,
-    consensus: { ...consensus, ...waits, compactFromBytes, voteRelay },
+    consensus: { ...consensus, ...waits, compactFromBytes, voteRelay, validatorsPerCore },
   };
 }

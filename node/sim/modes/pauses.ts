@@ -14,7 +14,7 @@ import { CheckedRun, type End, OK, type SeedOptions } from "./checked-run.ts";
 import { NODE_CONFIG } from "./node-config.ts";
 
 /** down: the process ends and its links close. frozen: its links stay open and carry nothing. late: they are slow. */
-export const PAUSE_FAULTS = ["down", "frozen", "late"] as const;
+const PAUSE_FAULTS = ["down", "frozen", "late"] as const;
 type PauseFault = (typeof PAUSE_FAULTS)[number];
 
 /** The faults begin after this block. The third proposal after it is late. */
@@ -23,6 +23,7 @@ const LATE_HEIGHT = WARM_UP + 3;
 const LATE_PROPOSAL_MS = 1_000;
 /** Clients pay this long before a height begins. */
 const PAY_AHEAD_MS = 100;
+const MAX_AWAITED_DELAY_MS = 125;
 const PRODUCTION = {
   maxBlockBytes: 1024 * 1024,
   maxBlockTxs: 5_000,
@@ -44,6 +45,8 @@ export interface PauseScene {
   readonly lateMs: number;
   /** How many correct validators get one proposal LATE_PROPOSAL_MS late. */
   readonly lateReceivers: number;
+  /** Whether the nodes have the settings for two shared cores. Their work takes no time in either case. */
+  readonly sharesCores: boolean;
 }
 
 export interface PausesOptions extends SeedOptions {
@@ -68,11 +71,12 @@ function drawScene(nodes: number, rng: Rng): PauseScene {
     lateMs: rng.pick([150, 250, 1_000, 3_000]),
     // Just enough that the leader gets no polka, or any number.
     lateReceivers: rng.pick([most + 1 - length, rng.int(nodes - length)]),
+    sharesCores: rng.chance(0.25),
   };
 }
 
 /** f validators are down, and one proposal reaches one more validator 1 s late. */
-export const oneLateProposal = (nodes: number): PauseScene => ({
+const oneLateProposal = (nodes: number): PauseScene => ({
   delayMs: 2,
   intervalMs: 2_000,
   payments: 20,
@@ -80,6 +84,7 @@ export const oneLateProposal = (nodes: number): PauseScene => ({
   placement: "last",
   lateMs: 1_000,
   lateReceivers: 1,
+  sharesCores: false,
 });
 
 /** Seed 0 is the scene `oneLateProposal`. */
@@ -105,16 +110,28 @@ class PausesRun extends CheckedRun {
   #held: { from: string; to: ReadonlySet<string>; untilMs: number } | undefined;
 
   constructor({ seed, trace, nodes, heights }: PausesOptions, scene: PauseScene) {
-    const { intervalMs, payments, delayMs } = scene;
+    const { intervalMs, payments } = scene;
     const parameters = { ...PRODUCTION, minBlockMs: intervalMs, emptyBlockIntervalMs: intervalMs };
     const chain = chainOf(nodes, { wallets: payments, parameters });
     super({ seed, trace, chain, culprits: new Set(), judges: "blocks" });
     this.#scene = scene;
     this.#rng = newRng(seed, "pauses run");
     this.#target = WARM_UP + heights;
-    for (const index of chain.set.keys()) this.addMachine(index);
+    const validatorsPerCore = scene.sharesCores ? undefined : 1;
+    const config = { ...NODE_CONFIG, consensus: { ...NODE_CONFIG.consensus, validatorsPerCore } };
+    for (const index of chain.set.keys()) this.addMachine(index, { config });
     const correct = () => this.#correct;
-    this.timeHeights({ config: NODE_CONFIG, correct, delayMs: () => delayMs, isSteady: true });
+    // On shared cores, a large set begins with longer timeouts.
+    const isSteady = !scene.sharesCores;
+    this.timeHeights({ config, correct, delayMs: () => this.#longestDelayMs(), isSteady });
+  }
+
+  /** Nodes wait a little for the vote of a late validator, once their pings show its delay. */
+  #longestDelayMs(): number {
+    const links = this.#correct.flatMap(({ node }) => node?.driver.peers.validators() ?? []);
+    const late = links.filter(({ peer }) => this.#faults.get(peer.id) === "late");
+    const lateMs = Math.max(0, ...late.map(({ rttMs = 0 }) => rttMs / 2));
+    return Math.max(this.#scene.delayMs, Math.min(lateMs, MAX_AWAITED_DELAY_MS));
   }
 
   run(): RunReport {

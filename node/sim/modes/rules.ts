@@ -181,11 +181,11 @@ class RulesRun extends Simulation {
   #onNewHeight({ options, store }: Machine): void {
     const { laws } = this.checks.decisions;
     const next = laws.at(Infinity);
-    this.extendDeadline();
     if (this.isHealed) this.#healedBlocks++;
     if (next.minFee === RIVAL_MIN_FEE) this.checks.report("vote: the culprits' change is active");
     if (next.isNew) this.checks.coverage.count("activations");
     if (next.rulesVersion <= KNOWN_VERSION) return void this.time.startTimer(1, () => this.#vote());
+    this.limitTime();
     this.time.startTimer(UPGRADED_PEER_MS, () => {
       const behind = this.honest.filter(({ height }) => height < this.#height);
       this.checks.coverage.count("strandedNodes", behind.length);

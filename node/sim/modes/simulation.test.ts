@@ -98,6 +98,9 @@ describe("simulate", () => {
     const everybody = [0, 1, 2, 3];
     const deadLinks = everybody.flatMap((from) => everybody.map((to) => [from, to] as const));
     const [report] = runs(1, 1, { only: [], change: { deadLinks } });
-    expect(report).toMatchObject({ outcome: "stuck", reason: "not at height 8, but at 0,0,0,0" });
+    expect(report).toMatchObject({
+      outcome: "stuck",
+      reason: expect.stringMatching(/^height 1 is not decided .*, at 0,0,0,0$/),
+    });
   });
 });

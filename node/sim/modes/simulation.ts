@@ -1,7 +1,7 @@
 // One seeded run: production nodes on a virtual clock, network and disks, under the seed's fault plan. A run is unsafe
-// if a check fails. It is stuck if no event is left, or if after healing the honest nodes do not reach the target
-// within LIVENESS_BOUND_MS of virtual time (over slow links: the next height within SLOW_BOUND_MS), or a payment is
-// still waiting PAYMENT_BOUND_BLOCKS after the target. The same options give the same report.
+// if a check fails. It is stuck if no event is left, if a height takes longer than the formula allows
+// (checks/height-times.ts), or if a payment is still waiting PAYMENT_BOUND_BLOCKS after the target. The same options
+// give the same report.
 // Timed tables use such runs with their own plan (timed/run.ts).
 
 import type { CertifiedBlock, Transaction } from "@timecoin/protocol/types/chain";
@@ -20,6 +20,7 @@ import {
   describeCulprit,
   type FaultPlan,
   type Flood,
+  hasOutage,
   isBusy,
   isJudgedTwice,
   isSlow,
@@ -54,13 +55,14 @@ import { type DisksMode, newDisksFor, nodeConfigFor } from "./node-config.ts";
 import { isWitnessed } from "./old-copy.ts";
 import { schedule } from "./schedule.ts";
 
-/** Virtual time after healing within which all honest nodes must reach the target. */
-const LIVENESS_BOUND_MS = 60_000;
 /**
- * The bound per height if links are permanently slow or dead. A height then takes seconds, or a minute with dozens of
- * nodes.
+ * The formula does not apply with f + 1 faulty validators, on overloaded processors, or to a chain that must stop. Such
+ * a run ends this long after healing. With permanently slow or dead links, it gets the longer time for each height.
  */
-const SLOW_BOUND_MS = 240_000;
+const TIME_LIMIT_MS = 60_000;
+const SLOW_TIME_LIMIT_MS = 240_000;
+/** In a timed run, the most that a frame waits for its receiver's work. */
+const WORK_MS = 10;
 /** Heights that must still be decided after healing. */
 const HEIGHTS_AFTER_HEAL = 2;
 /** Heights that must be decided after a disk was lost: its key signs again after ten. */
@@ -130,8 +132,8 @@ export class Simulation extends CheckedRun {
   #moved = false;
   /** The height that all honest machines have. */
   #lowest = 0;
-  /** A node that has not reached the target then is stuck. */
-  #deadlineMs: number;
+  /** The end of a run to which the formula does not apply. */
+  #deadlineMs = Infinity;
   /** When an honest node first saw a fork. The run ends soon afterwards. */
   #forkedMs: number | undefined;
 
@@ -156,7 +158,6 @@ export class Simulation extends CheckedRun {
     this.#rng = newRng(seed);
     this.#plan = plan;
     this.#target = plan.startHeight + heights;
-    this.#deadlineMs = plan.healAtMs + (isSlow(plan) ? SLOW_BOUND_MS : LIVENESS_BOUND_MS);
     const { time, reader } = this;
     this.links = new Links(plan, this.#rng, {
       nodeIds: chain.nodeIds,
@@ -169,6 +170,20 @@ export class Simulation extends CheckedRun {
     this.#collusion = newCollusion(nodes, plan.culprits, this.#rng);
     const twins = plan.culprits.filter(({ kind }) => kind === "twins").map(({ index }) => index);
     for (const index of [...chain.nodeIds.keys(), ...twins]) this.#addMachine(index);
+    if (mayFork || judges !== "all") this.limitTime();
+    else this.#timeHeights();
+  }
+
+  #timeHeights(): void {
+    const plan = this.#plan;
+    const { seed, config = nodeConfigFor(seed, plan) } = this.#options;
+    const lacksLinks = plan.deadLinks.length > 0;
+    const hops = lacksLinks ? this.honest.length - 1 : 1;
+    const signerMs = Math.max(0, ...plan.signers.map(({ delayMs }) => delayMs));
+    const workMs = signerMs + (this.timed === undefined ? 0 : WORK_MS);
+    const delayMs = () => hops * this.links.longestMs + workMs;
+    this.timeHeights({ config, correct: () => this.honest, delayMs, lacksLinks });
+    if (hasOutage(plan)) this.heightTimes?.outageUntil(plan.healAtMs);
   }
 
   run(): RunReport {
@@ -209,6 +224,7 @@ export class Simulation extends CheckedRun {
 
   override stopped(machine: Machine, error: unknown): void {
     this.counts.deaths++;
+    this.heightTimes?.restarts(machine);
     this.timed?.ended(machine);
     this.checks.payments.ended(machine);
     if (error !== undefined) this.checks.fails(machine, error, this.#troubled.has(machine));
@@ -373,10 +389,10 @@ export class Simulation extends CheckedRun {
     return this.#isHealed;
   }
 
-  /** Allows as much time from now on as after healing. */
-  protected extendDeadline(): void {
-    const boundMs = isSlow(this.#plan) ? SLOW_BOUND_MS : LIVENESS_BOUND_MS;
-    this.#deadlineMs = Math.max(this.#deadlineMs, this.time.monotonicMs() + boundMs);
+  /** Ends the run a fixed time from now, or from healing if that is later. */
+  protected limitTime(): void {
+    const limitMs = isSlow(this.#plan) ? SLOW_TIME_LIMIT_MS : TIME_LIMIT_MS;
+    this.#deadlineMs = Math.max(this.#plan.healAtMs, this.time.monotonicMs()) + limitMs;
   }
 
   protected raiseTarget(heights: number): void {
@@ -414,7 +430,8 @@ export class Simulation extends CheckedRun {
     if (!this.#moved) return false;
     this.#moved = false;
     const lowest = Math.min(...this.honest.map(({ height }) => height));
-    if (lowest > this.#lowest && isSlow(this.#plan)) this.extendDeadline();
+    if (lowest > this.#lowest && this.#deadlineMs < Infinity && isSlow(this.#plan))
+      this.limitTime();
     this.#lowest = lowest;
     // A validator that starts late may catch up without signing, and the run would then test no signer.
     if (this.#options.signers === true && this.#awaitsSigner) return false;

@@ -25,6 +25,8 @@ export interface PlantedBug {
   readonly fair?: true;
   /** Shows only in the runs with pruning, an archive, distance and load. */
   readonly storage?: true;
+  /** Shows in the runs that measure pauses. */
+  readonly pauses?: true;
   /** Shows only if validators have signers. */
   readonly signers?: true;
 }
@@ -48,6 +50,9 @@ export const ofRules = (planted: PlantedBug): PlantedBug => ({ ...planted, rules
 
 /** A bug that shows only in fair runs. */
 export const ofFairness = (planted: PlantedBug): PlantedBug => ({ ...planted, fair: true });
+
+/** A bug that shows in runs with `--pauses`. */
+export const ofPauses = (planted: PlantedBug): PlantedBug => ({ ...planted, pauses: true });
 
 /** A bug that shows only in runs with signers. */
 export const ofSigners = (planted: PlantedBug): PlantedBug => ({ ...planted, signers: true });

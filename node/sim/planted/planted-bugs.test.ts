@@ -54,6 +54,7 @@ describe("a planted bug", () => {
     "a change is activated a block late",
     "a validator that decides before its precommit signs none",
     "the signer allows a conflict",
+    "a collector keeps mixed prevotes, and payments postpone the rebroadcast",
   ];
 
   it.each(found)("is found by a seed that passes without it: %s", (name) => {

@@ -7,6 +7,7 @@ import { FAIRNESS_BUGS } from "./bugs/fairness-bugs.ts";
 import { GATE_BUGS } from "./bugs/gate-bugs.ts";
 import { LEDGER_BUGS } from "./bugs/ledger-bugs.ts";
 import { MEMBER_BUGS } from "./bugs/member-bugs.ts";
+import { LATE_PROPOSAL_BUG } from "./bugs/pause-bugs.ts";
 import { PAYMENT_BUGS } from "./bugs/payment-bugs.ts";
 import { RULE_BUGS } from "./bugs/rule-bugs.ts";
 import { GUARD_BUGS, WAITING_BUGS } from "./bugs/signer-bugs.ts";
@@ -25,6 +26,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...RULE_BUGS,
   ...FAIRNESS_BUGS,
   ...STORAGE_BUGS,
+  LATE_PROPOSAL_BUG,
   ...GUARD_BUGS,
   ...WAITING_BUGS,
 ];

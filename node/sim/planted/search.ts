@@ -8,6 +8,7 @@ import type { PlantedBug } from "./planted-bug.ts";
 const SIZES = [4, 5, 7] as const;
 /** Votes are relayed from ten validators on. */
 const FAIR_SIZES = [4, 5, 7, 10] as const;
+const PAUSES_SIZE = 10;
 const HEIGHTS = 8;
 /** Fast runs hide bugs in the file formats. */
 const MODES = ["fast", "whole"] as const;
@@ -42,21 +43,22 @@ export interface TrialResult {
 /** Each run has its own seed. The same seed at another size or mode would repeat most faults. */
 export function* runsFrom(
   position: SearchPosition,
-  bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair" | "storage" | "signers">,
+  bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair" | "pauses" | "storage" | "signers">,
 ): Generator<RunRequest, never> {
   const { seed } = position;
   for (let { runs } = position; ; runs++) {
     const rng = newRng(seed + runs, "search");
-    const { members = false, fair } = bug;
+    const { members = false, fair, pauses } = bug;
     yield {
       seed: seed + runs,
-      nodes: rng.pick(fair ? FAIR_SIZES : SIZES),
+      nodes: pauses ? PAUSES_SIZE : rng.pick(fair ? FAIR_SIZES : SIZES),
       heights: HEIGHTS,
-      mode: rng.pick(members || bug.storage || fair ? (["fast"] as const) : MODES),
+      mode: rng.pick(members || bug.storage || fair || pauses ? (["fast"] as const) : MODES),
       twins: false,
       members,
       rules: bug.rules,
       fair,
+      pauses,
       storage: bug.storage,
       signers: bug.signers,
       faulty: bug.faulty ?? "f",

@@ -19,7 +19,7 @@ import type { Processors } from "./timed-processes.ts";
 import { type ViewChange, ViewChangeClock } from "./view-change-clock.ts";
 
 /** The kind of culprit behind each adversary. It controls f validators, the most that the protocol tolerates. */
-const KINDS = { silent: "silent", equivocating: "colluder" } as const;
+const KINDS = { silent: "silent", equivocating: "colluder", withholding: "truncator" } as const;
 export type Adversary = keyof typeof KINDS;
 
 /** The positions of the f culprits in the leader order: drawn by the seed, or consecutive. */
@@ -83,6 +83,7 @@ function culpritsOf(options: RunOptions): readonly Culprit[] {
 class TimedRun extends Simulation {
   readonly #warmUpHeights: number;
   readonly #clock: ViewChangeClock;
+  readonly #honestIds = new Set(this.honest.map(({ id }) => id));
   /** The context of each height. */
   readonly #contexts: (HeightContext | undefined)[] = [];
   /** The timing of each height, in ascending order. */
@@ -127,6 +128,14 @@ class TimedRun extends Simulation {
 
   protected override isDone(): boolean {
     return this.#done === this.honest.length;
+  }
+
+  protected override delayMs(from: string, to: string, frame?: Uint8Array): number | undefined {
+    const delayMs = super.delayMs(from, to, frame);
+    const isFromCulprit = !this.#honestIds.has(from) && this.#honestIds.has(to);
+    if (isFromCulprit && frame !== undefined && delayMs !== undefined)
+      this.#clock.progress.sent(from, this.reader.read(frame), this.time.monotonicMs() + delayMs);
+    return delayMs;
   }
 
   /** Records each round that an honest node enters. */

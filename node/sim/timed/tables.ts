@@ -44,7 +44,11 @@ const ROWS: readonly Row[] = [
   { adversary: "silent", placement: "drawn", runs: 40, heights: 30 },
   { adversary: "silent", placement: "row", runs: 40, heights: 30 },
   { adversary: "equivocating", placement: "drawn", runs: 120, heights: 20 },
+  { adversary: "withholding", placement: "drawn", runs: 40, heights: 30 },
 ];
+
+/** The cost of a run grows with n², so sets of more than seven get fewer runs. */
+const shareOfRuns = (nodes: number): number => Math.min(1, (7 / nodes) ** 2);
 
 /**
  * With up to four validators two late frames lose a round, at a few of 10,000 heights. A cell of 1,000 heights could
@@ -57,15 +61,16 @@ export function viewChangeTable(options: TableOptions): readonly Cell[] {
   const { scale, sizes = VIEW_CHANGE_SIZES, delaysMs = VIEW_CHANGE_DELAYS_MS } = options;
   const { costs } = measuredCosts();
   const rows = ROWS.filter(({ placement }) => placement === (options.placement ?? placement));
-  return rows.flatMap((own) => {
-    const { runs, ...row } = { ...own, runs: Math.ceil(own.runs * scale), ...options.length };
-    const seeds = Array.from({ length: runs }, (_, i) => i + 1);
-    return sizes.flatMap((nodes) =>
-      delaysMs.map((delayMs) =>
+  return rows.flatMap((own) =>
+    sizes.flatMap((nodes) => {
+      const scaled = Math.ceil(own.runs * scale * shareOfRuns(nodes));
+      const { runs, ...row } = { ...own, runs: scaled, ...options.length };
+      const seeds = Array.from({ length: runs }, (_, i) => i + 1);
+      return delaysMs.map((delayMs) =>
         reported(options, viewChangeCell({ ...row, nodes, costs, seeds, delayMs })),
-      ),
-    );
-  });
+      );
+    }),
+  );
 }
 
 /** The cells of the round-zero table, each reported as it completes. */

@@ -84,6 +84,15 @@ describe("a timed run", () => {
     }
   });
 
+  it("waits for a withholding leader while parts arrive, and then for one T_propose at most", () => {
+    const run = options({ adversary: "withholding", lateShare: 0, inOrder: true, heights: 4 });
+    const { heights, viewChanges } = runTimed(run);
+    expect(viewChanges).toMatchObject([{ round: 0, ledByCulprit: true }]);
+    expect(viewChanges[0]?.tookMs).toBeLessThan(300 + 2 * 1.2 * 50);
+    // The parts take 250 ms. The nil votes and the next round take four delays.
+    expect(Math.max(...heights.map(({ tookMs }) => tookMs))).toBeGreaterThan(300 + 250 + 4 * 40);
+  });
+
   it("ends once the equivocators are convicted, and their rounds fail without a timeout", () => {
     const run = options({ adversary: "equivocating", nodes: 10, heights: 40, delayMs: 2 });
     const { heights, viewChanges } = runTimed(run);
@@ -206,10 +215,10 @@ describe("the tables", () => {
           "heights": 15,
           "honestLedMaxMs": 0,
           "honestLedViewChanges": 0,
-          "maxMs": 174,
+          "maxMs": 121,
           "nodes": 4,
-          "p50Ms": 162,
-          "p99Ms": 174,
+          "p50Ms": 111,
+          "p99Ms": 121,
           "placement": "drawn",
           "viewChanges": 3,
           "worstHeightMs": 336,

@@ -1,7 +1,9 @@
-// Measures view changes: from the first honest node entering a round that fails until honest nodes with a quorum of
-// power are in the next one. A round that decides before a quorum has left it does not count.
+// Measures view changes: from the leader's last progress in a round that fails, until honest nodes with a quorum of
+// power are in the next one. Without progress, the time counts from when the first honest node entered the round. A
+// round that decides before a quorum has left it does not count.
 
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
+import { LeaderProgress } from "./leader-progress.ts";
 
 export interface ViewChange {
   readonly height: number;
@@ -17,6 +19,7 @@ interface RoundEntries {
 }
 
 export class ViewChangeClock {
+  readonly progress = new LeaderProgress();
   private readonly quorum: number;
   /** By height and round, of power 1 per node. */
   private readonly entries = new Map<number, RoundEntries[]>();
@@ -49,7 +52,8 @@ export class ViewChangeClock {
         const endMs = rounds[round + 1]?.quorumMs;
         const startMs = rounds[round]?.firstMs;
         if (endMs === undefined || startMs === undefined) continue;
-        changes.push({ height, round, tookMs: endMs - startMs });
+        const progressMs = this.progress.timesMs({ height, round }).filter((ms) => ms < endMs);
+        changes.push({ height, round, tookMs: endMs - Math.max(startMs, ...progressMs) });
       }
     }
     return changes;

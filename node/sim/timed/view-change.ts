@@ -1,5 +1,5 @@
-// The view-change table: f = 1, 3, 7 faulty validators, one-way delays from 2 to 500 ms, silent and equivocating
-// leaders, on production nodes with production's timeouts. Deterministic by the seeds.
+// The view-change table: f faulty validators of 4 to 50, one-way delays from 2 to 500 ms, and silent, equivocating or
+// withholding leaders, on production nodes with production's timeouts. Deterministic by the seeds.
 
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { Costs } from "./costs.ts";
@@ -14,14 +14,14 @@ import {
 
 export const VIEW_CHANGE_DELAYS_MS = [2, 50, 100, 250, 500] as const;
 
-/** n = 3f + 1 for f = 1, 3, 7. */
-export const VIEW_CHANGE_SIZES = [4, 10, 22] as const;
+export const VIEW_CHANGE_SIZES = [4, 7, 15, 31, 50] as const;
 
 /** What all cells of both tables share: a core and a gigabit for each node, and heights that follow at once. */
 export const TABLE_RUN = {
   lateShare: 0.01,
   inOrder: false,
   cores: "own",
+  consensus: { validatorsPerCore: 1 },
   minBlockMs: 5,
   emptyBlockIntervalMs: 5,
   warmUpHeights: 10,
@@ -63,7 +63,8 @@ export function viewChangeCell(options: CellOptions): Cell {
   const changes: LedViewChange[] = [];
   const timed: HeightTiming[] = [];
   for (const seed of seeds) {
-    const who = { nodes, adversary, placement, delayMs };
+    // The parts of a block must not overtake its proposal.
+    const who = { nodes, adversary, placement, delayMs, inOrder: adversary === "withholding" };
     const report = runTimed({ ...TABLE_RUN, ...who, costs, seed, heights });
     changes.push(...report.viewChanges);
     timed.push(...report.heights);

@@ -29,6 +29,8 @@ interface World {
 export class Links {
   /** By validator: the bytes that have left through its line, with all that the line adds. */
   readonly sentBytes: number[];
+  /** The longest delay so far, without the faults that heal. */
+  longestMs = 0;
   readonly #plan: FaultPlan;
   readonly #rng: Rng;
   readonly #nodes: number;
@@ -90,6 +92,7 @@ export class Links {
       (this.#plan.slowWays[way] ?? 0) +
       this.#queuedMs(way, frame) +
       this.#leavesMs(from, frame, this.#nowMs() + aheadMs);
+    if (frame !== undefined && usualMs > this.longestMs) this.longestMs = usualMs;
     if (this.#healed) return usualMs;
     if (this.#isLost(from, to, frame)) return undefined;
     const heldMs = this.#heldMs(from);

@@ -39,11 +39,11 @@ export function newRng(seed: number, stream = ""): Rng {
   };
 }
 
-export function shuffled(list: readonly number[], rng: Rng): readonly number[] {
+export function shuffled<T>(list: readonly T[], rng: Rng): readonly T[] {
   const mixed = [...list];
   for (let i = mixed.length - 1; i > 0; i--) {
     const other = rng.int(i + 1);
-    const [a = 0, b = 0] = [mixed[i], mixed[other]];
+    const [a, b] = [mixed[i], mixed[other]] as [T, T];
     mixed[i] = b;
     mixed[other] = a;
   }
