@@ -17,6 +17,7 @@ import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { YEAR_BENCHMARK } from "./clusters/year.ts";
 import { FAIRNESS_BENCHMARK } from "./consensus/fairness-benchmark.ts";
 import { MUTATION_BENCHMARK } from "./consensus/mutation-benchmark.ts";
+import { PAUSES_BENCHMARK } from "./consensus/pauses-benchmark.ts";
 import { PLANTS_BENCHMARK } from "./consensus/plants-benchmark.ts";
 import { SAFETY_BENCHMARK } from "./consensus/seed-benchmarks.ts";
 import { VIEW_CHANGE_BENCHMARK } from "./consensus/view-change-benchmark.ts";
@@ -68,6 +69,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   SIGNER_CLUSTER_BENCHMARK,
   RULES_UPGRADE_BENCHMARK,
   FAIRNESS_BENCHMARK,
+  PAUSES_BENCHMARK,
   CLUSTER_PLATFORMS,
   RELEASE_REHEARSAL,
   ...MODEL_BENCHMARKS,

@@ -98,10 +98,12 @@ async function membershipBugs({ say, isSmall }: SeedRun): Promise<readonly Figur
   return [missedBugsFigure(await searchBugs(say, bugs, ["--seed", "1"]))];
 }
 
-async function signerFigures({ say, totals, isSmall }: SeedRun): Promise<readonly Figure[]> {
+async function safetyFigures({ say, cut, totals, isSmall }: SeedRun): Promise<readonly Figure[]> {
   const bugs = GUARD_BUGS.slice(0, isSmall ? 1 : undefined);
   say(SIGNER_COUNTERS.map((name) => `${name} ${totals(name)}`).join(", "));
+  const large = cut(SAFETY_PLAN).filter(({ nodes }) => nodes > 31);
   return [
+    figure("runs with more than 31 validators", total(large.map(({ runs }) => runs)), undefined),
     figure("runs that used a signer", totals("signerRuns"), atLeast(1)),
     figure("planted bugs", bugs.length, atLeast(1)),
     missedBugsFigure(await searchBugs(say, bugs, ["--seed", "1"])),
@@ -139,6 +141,6 @@ export const SAFETY_BENCHMARK: Benchmark = {
   target:
     "10,000 runs with faulty signers: 0 unsafe, 0 stuck, 0 unfair; planted bugs in the guard are found",
   what: "simulated networks of whole nodes, across rules versions",
-  ...ofSeeds({ plan: SAFETY_PLAN, flags: ["--signers"], more: signerFigures }),
+  ...ofSeeds({ plan: SAFETY_PLAN, flags: ["--signers"], more: safetyFigures }),
   longForms: LONG_FORMS,
 };

@@ -7,6 +7,10 @@ const seedsOf = (plan: readonly SeedRange[]): readonly string[] =>
     Array.from({ length: runs }, (_, run) => `${mode} ${nodes} ${firstSeed + run}`),
   );
 
+it("gives `safety` at least 200 runs with more than 31 validators", () => {
+  expect(seedsOf(SAFETY_PLAN.filter(({ nodes }) => nodes > 31)).length).toBeGreaterThanOrEqual(200);
+});
+
 it.each([
   [330_000, SEED_PLAN],
   [10_000, SAFETY_PLAN],

@@ -49,12 +49,30 @@ export const SAFETY_PLAN: readonly SeedRange[] = [
   { nodes: 4, firstSeed: 1, runs: 100, mode: "storage" },
   { nodes: 3, firstSeed: 10_000_000, runs: 300, mode: "whole" },
   { nodes: 4, firstSeed: 10_000_000, runs: 5_950, mode: "whole" },
-  { nodes: 5, firstSeed: 10_000_000, runs: 700, mode: "whole" },
-  { nodes: 7, firstSeed: 10_000_000, runs: 700, mode: "whole" },
+  { nodes: 5, firstSeed: 10_000_000, runs: 600, mode: "whole" },
+  { nodes: 7, firstSeed: 10_000_000, runs: 600, mode: "whole" },
   { nodes: 10, firstSeed: 10_000_000, runs: 80, mode: "whole" },
   { nodes: 13, firstSeed: 10_000_000, runs: 15, mode: "whole" },
   { nodes: 22, firstSeed: 10_000_000, runs: 3, mode: "whole" },
   { nodes: 31, firstSeed: 10_000_000, runs: 2, mode: "whole" },
+  // The rules for large sets begin at 32 validators.
+  { nodes: 32, firstSeed: 1, runs: 100 },
+  { nodes: 34, firstSeed: 101, runs: 85 },
+  { nodes: 40, firstSeed: 186, runs: 10 },
+  { nodes: 50, firstSeed: 196, runs: 3 },
+  { nodes: 64, firstSeed: 199, runs: 2 },
+];
+
+/** The benchmark `chain.pauses`. */
+export const PAUSES_PLAN: readonly SeedRange[] = [
+  { nodes: 4, firstSeed: 1, runs: 100, mode: "pauses" },
+  { nodes: 7, firstSeed: 101, runs: 60, mode: "pauses" },
+  { nodes: 10, firstSeed: 161, runs: 60, mode: "pauses" },
+  { nodes: 16, firstSeed: 221, runs: 30, mode: "pauses" },
+  { nodes: 31, firstSeed: 251, runs: 10, mode: "pauses" },
+  { nodes: 34, firstSeed: 261, runs: 24, mode: "pauses" },
+  { nodes: 50, firstSeed: 285, runs: 10, mode: "pauses" },
+  { nodes: 64, firstSeed: 295, runs: 6, mode: "pauses" },
 ];
 
 /** Runs with f + 1 faulty validators, one more than the protocol tolerates. */

@@ -14,7 +14,7 @@ export interface SeedRange {
   readonly firstSeed: number;
   readonly runs: number;
   /** Default fast. All but the first two are the simulator's flags of those names. `members` sets the number of nodes itself. */
-  readonly mode?: "fast" | "whole" | "members" | "rules" | "fair" | "storage";
+  readonly mode?: "fast" | "whole" | "members" | "rules" | "fair" | "storage" | "pauses";
 }
 
 /** The last line of the simulator's output. */
@@ -27,6 +27,10 @@ export interface SimulationSummary {
   readonly forked: number;
   readonly virtualMs: number;
   readonly heights: number;
+  /** Heights outside outages: their number, the longest time, and the highest ratio of time to bound. */
+  readonly timedHeights: number;
+  readonly longestHeightMs: number;
+  readonly boundShare: number;
   readonly coverage: Readonly<Record<string, number>>;
 }
 
@@ -36,7 +40,15 @@ export type Totals = (count: Exclude<keyof SimulationSummary, "coverage"> | Coun
 /** About this much work in one process: n² events a run, and n = 4 is 1. */
 const JOB_WEIGHT = 2_000;
 /** Runs with a scene of their own are longer. */
-const WEIGHTS = { fast: 1, whole: 1, rules: 2, members: 8, fair: 8, storage: 16 } as const;
+const WEIGHTS = {
+  fast: 1,
+  whole: 1,
+  rules: 2,
+  members: 8,
+  fair: 8,
+  storage: 16,
+  pauses: 2,
+} as const;
 
 /** Cuts ranges into jobs of about equal work. */
 function jobsOf(ranges: readonly SeedRange[]): readonly SeedRange[] {
@@ -52,14 +64,14 @@ function jobsOf(ranges: readonly SeedRange[]): readonly SeedRange[] {
 }
 
 /** Runs every seed of the ranges, with further flags. Each failure is logged with the command that replays it. */
-export async function runSimulations(
+export async function simulationSummaries(
   ranges: readonly SeedRange[],
   say: Say,
   flags: readonly string[] = [],
-): Promise<Totals> {
+): Promise<readonly SimulationSummary[]> {
   const jobs = jobsOf(ranges);
   let done = 0;
-  const summaries = await inParallel(jobs, availableParallelism(), async (job) => {
+  return await inParallel(jobs, availableParallelism(), async (job) => {
     const { nodes, firstSeed, runs, mode = "fast" } = job;
     const size = mode === "members" ? [] : ["--nodes", `${nodes}`];
     const kind = mode === "fast" || mode === "whole" ? ["--mode", mode] : [`--${mode}`];
@@ -68,6 +80,15 @@ export async function runSimulations(
     if (++done % 10 === 0) say(`${done} of ${jobs.length} jobs`);
     return summaryOf(stdout);
   });
+}
+
+/** The same runs, with their counts added up. */
+export async function runSimulations(
+  ranges: readonly SeedRange[],
+  say: Say,
+  flags: readonly string[] = [],
+): Promise<Totals> {
+  const summaries = await simulationSummaries(ranges, say, flags);
   const counts = summaries.map(
     ({ coverage, ...rest }): Record<string, number> => ({ ...coverage, ...rest }),
   );

@@ -14,60 +14,34 @@ interface Tables {
   readonly roundZero: readonly RoundZeroCell[];
 }
 
-async function tablesOf(say: Say, flags: readonly string[]): Promise<Tables> {
+const MAX_DELAY_MS = 100;
+const ADVERSARIES = ["silent", "equivocating", "withholding"] as const;
+
+/** @param delays those of the view-change table. */
+async function tablesOf(say: Say, flags: readonly string[], delays: string): Promise<Tables> {
   const args = ["node/sim/main.ts", "--mode", "timed", ...flags, "--json", "--table"];
-  const { viewChange } = await resultOf<Tables>([...args, "view-change"], say);
+  const cells = ["--placement", "drawn", "--delays", delays];
+  const { viewChange } = await resultOf<Tables>([...args, "view-change", ...cells], say);
   const { roundZero } = await resultOf<Tables>([...args, "round-zero"], say);
   return { viewChange, roundZero };
 }
 
-/** The worst cell of one adversary, up to a one-way delay. Faulty leaders in a row have no target. */
-function worstMs(
-  cells: readonly Cell[],
-  adversary: string,
-  delayMs: number,
-  of: "p99Ms" | "maxMs",
-) {
-  const chosen = cells.filter(
-    (cell) => cell.adversary === adversary && cell.placement === "drawn" && cell.delayMs <= delayMs,
-  );
-  return quantile(
-    chosen.map((cell) => cell[of]),
-    1,
-  );
+/** The longest view change under one adversary, up to a one-way delay. */
+function longestFigure(cells: readonly Cell[], adversary: string, delayMs: number): Figure {
+  const timesMs = cells
+    .filter((cell) => cell.adversary === adversary && cell.delayMs <= delayMs)
+    .flatMap(({ viewChanges, maxMs }) => (viewChanges > 0 ? maxMs : []));
+  return figure(`longest, ${adversary} leader`, quantile(timesMs, 1), below(1_000), "ms");
 }
 
-const silentFigure = (ms: number): Figure =>
-  figure("longest, silent leader, 100 ms links", ms, below(1_000), "ms");
-
 function measurementOf({ viewChange, roundZero }: Tables): Measurement {
-  const equivocating = (delayMs: number, of: "p99Ms" | "maxMs"): number =>
-    worstMs(viewChange, "equivocating", delayMs, of);
   const failedShares = roundZero.map(
     (cell) => (100 * (cell.heights - cell.inRoundZero)) / cell.heights,
   );
   return {
     figures: [
       figure("view changes", total(viewChange.map((cell) => cell.viewChanges)), atLeast(1)),
-      silentFigure(worstMs(viewChange, "silent", 100, "maxMs")),
-      figure(
-        "longest, equivocating leader, 50 ms links",
-        equivocating(50, "maxMs"),
-        below(600),
-        "ms",
-      ),
-      figure(
-        "longest, equivocating leader, 100 ms links",
-        equivocating(100, "maxMs"),
-        below(1_300),
-        "ms",
-      ),
-      figure(
-        "p99, equivocating leader, 100 ms links",
-        equivocating(100, "p99Ms"),
-        below(1_000),
-        "ms",
-      ),
+      ...ADVERSARIES.map((adversary) => longestFigure(viewChange, adversary, MAX_DELAY_MS)),
       figure("heights with one, without faults", quantile(failedShares, 1), atMost(0.1), "%"),
     ],
     tables: { viewChange, roundZero },
@@ -77,13 +51,15 @@ function measurementOf({ viewChange, roundZero }: Tables): Measurement {
 export const VIEW_CHANGE_BENCHMARK: Benchmark = {
   name: "sim.view-change",
   aliases: ["sim.round-zero"],
-  target: "about a second on links of 100 ms; without faults, 99.9 % of heights need none",
-  what: "view changes of 3 to 31 simulated validators, with one-way delays up to 500 ms",
-  measure: async (say, scale) => measurementOf(await tablesOf(say, ["--scale", `${scale}`])),
+  target:
+    "a silent, equivocating or withholding leader is replaced within 1 s of its last progress; without faults, 99.9 % of heights need no view change",
+  what: "view changes of 4, 7, 15, 31 and 50 simulated validators, with one-way delays up to 100 ms",
+  measure: async (say, scale) =>
+    measurementOf(await tablesOf(say, ["--scale", `${scale}`], `2,50,${MAX_DELAY_MS}`)),
   async small(say) {
-    const cells = ["--nodes", "4", "--delays", "50,500", "--placement", "drawn"];
-    const tables = await tablesOf(say, ["--scale", "0.002", ...cells]);
-    const slow = silentFigure(worstMs(tables.viewChange, "silent", 500, "maxMs"));
+    const flags = ["--scale", "0.002", "--nodes", "4", "--delays", "50"];
+    const tables = await tablesOf(say, flags, "50,500");
+    const slow = longestFigure(tables.viewChange, "silent", 500);
     return { ...measurementOf(tables), control: { fault: "links of 500 ms", figure: slow } };
   },
 };

@@ -1,8 +1,11 @@
-// consensus.processes: the row of net.faults that kills and freezes up to 31 daemons, and view changes among 50. There,
-// one leader at a time is frozen as its height comes up, and is thawed once the others have decided that height. So each
-// view change is the first under its leader, which no node yet knows to be absent. `--validators 50` runs only that.
+// consensus.processes: the row of net.faults that kills and freezes up to 31 daemons, and view changes among 4 to 50
+// while payments arrive. One leader at a time freezes or withholds its block as its height comes up, and recovers once
+// the others have decided that height. `--validators` chooses the sizes.
 
+import { readFileSync } from "node:fs";
+import { adminUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { quantile } from "@timecoin/runtime/pure/quantile";
+import { callAdmin } from "@timecoin/sdk/admin-client";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import {
   type Fault,
@@ -14,17 +17,20 @@ import {
 import type { LocalNode } from "../../tools/processes/local-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
-import { atLeast, below, exactly, figure, timed } from "../figure.ts";
+import { atLeast, below, exactly, type Figure, figure, timed } from "../figure.ts";
 import { PROCESSES_ROW, SETTLED_HEIGHT, viewChangesIn } from "./fault-plans.ts";
 import { runRows } from "./faults-benchmark.ts";
 
-interface Freezes {
+const KINDS = ["frozen", "withholding"] as const;
+type Kind = (typeof KINDS)[number];
+
+interface LeaderFaults {
   readonly validators: number;
   readonly intervalMs: number;
   readonly settledHeight: number;
-  /** The view changes to time. */
+  /** The view changes to time, for each kind of fault. */
   readonly count: number;
-  /** For a control: another node is frozen instead. */
+  /** For a control: another node gets the fault instead. */
   readonly sparesLeader?: boolean;
 }
 
@@ -35,13 +41,18 @@ interface ConsensusInfo {
   readonly validators: readonly { readonly publicKey: string; readonly nodeId: string }[];
 }
 
-/** The pace is that of stress.fifty. */
-const FIFTY: Freezes = {
-  validators: 50,
-  intervalMs: 2_000,
-  settledHeight: SETTLED_HEIGHT,
-  count: 11,
-};
+/** Larger sets need more CPU time for a block. The pace of 50 is that of stress.fifty. */
+const SIZES = [
+  { validators: 4, intervalMs: 500 },
+  { validators: 7, intervalMs: 1_000 },
+  { validators: 15, intervalMs: 1_000 },
+  { validators: 31, intervalMs: 2_000 },
+  { validators: 50, intervalMs: 2_000 },
+] as const;
+const VIEW_CHANGES = 11;
+/** Each account pays in almost every block. From eight payments a block on, nodes treat the chain as busy. */
+const ACCOUNTS = 12;
+const PAYMENT_PAUSE_MS = 50;
 const POLL_MS = 50;
 
 /** Waits for the next block, and returns the height after it with the position of its first leader. */
@@ -61,15 +72,30 @@ async function nextTurn({ network }: Trial): Promise<{ height: number; leader: n
   return await waitFor("the next leader", WAIT_MS, poll, POLL_MS);
 }
 
-/** Returns the height if its first round failed. The leader may have finished that round before the signal came. */
-async function freezeForTurn(trial: Trial, { validators, sparesLeader = false }: Freezes) {
+/** Starts a fault, and returns the function that ends it. */
+async function begin(kind: Kind, { network }: Trial, node: LocalNode): Promise<() => unknown> {
+  if (kind === "frozen") {
+    node.signal("SIGSTOP");
+    return () => node.signal("SIGCONT");
+  }
+  const token = readFileSync(network.paths.adminToken(node.plan.name), "utf8").trim();
+  const access = { url: adminUrlOf(node.plan), nodeId: network.nodeIdOf(node), token };
+  const path = "/faults/withhold";
+  const body = { ttlMs: WAIT_MS, byzantine: { behaviour: "Withhold" } };
+  await callAdmin(access, { method: "PUT", path, body });
+  return () => callAdmin(access, { method: "DELETE", path });
+}
+
+/** Returns the height if its first round failed. The leader may have finished that round before the fault began. */
+async function failTurn(kind: Kind, trial: Trial, faults: LeaderFaults) {
+  const { validators, sparesLeader = false } = faults;
   const { height, leader } = await nextTurn(trial);
   const after = (offset: number): LocalNode => trial.network.node((leader + offset) % validators);
   const [victim, witness] = [after(sparesLeader ? 2 : 0), after(1)];
   await trial.without([victim], async () => {
-    victim.signal("SIGSTOP");
+    const end = await begin(kind, trial, victim);
     await witness.waitForHeight(height, WAIT_MS);
-    victim.signal("SIGCONT");
+    await end();
     await victim.waitForSignature(height, WAIT_MS);
   });
   const block = await witness.rpc<{ certificate: { round: number } }>("getblock", [height]);
@@ -77,49 +103,79 @@ async function freezeForTurn(trial: Trial, { validators, sparesLeader = false }:
   return block.certificate.round > 0 ? height : undefined;
 }
 
-function planOf(freezes: Freezes): TrialPlan {
-  const { validators, intervalMs, settledHeight, count } = freezes;
-  const pace = { minBlockMs: intervalMs, emptyBlockIntervalMs: intervalMs };
-  const heights = new Set<number>();
-  const fault: Fault = {
-    name: "frozen for one height",
+interface Replacements {
+  readonly faults: LeaderFaults;
+  readonly timesMs: Readonly<Record<Kind, readonly number[]>>;
+  readonly failedChecks: number;
+}
+
+async function replaceLeaders(faults: LeaderFaults, say: Say): Promise<Replacements> {
+  const { validators, intervalMs, settledHeight, count } = faults;
+  const chain = { minBlockMs: intervalMs, emptyBlockIntervalMs: intervalMs, faultInjection: true };
+  const heights = { frozen: new Set<number>(), withholding: new Set<number>() };
+  const timesMs: Record<Kind, number[]> = { frozen: [], withholding: [] };
+  const faultOf = (kind: Kind): Fault => ({
+    name: `${kind} for one height`,
     async inject(trial) {
-      const height = await freezeForTurn(trial, freezes);
-      if (height !== undefined) heights.add(height);
+      const height = await failTurn(kind, trial, faults);
+      if (height !== undefined) heights[kind].add(height);
     },
-  };
-  return {
-    network: { validators, ...pace, logLevel: "debug", entry: compiledDaemon() },
+  });
+  const plan: TrialPlan = {
+    network: {
+      validators,
+      ...chain,
+      accounts: ACCOUNTS,
+      logLevel: "debug",
+      entry: compiledDaemon(),
+    },
     settledHeight,
-    paymentPauseMs: intervalMs,
+    paymentPauseMs: PAYMENT_PAUSE_MS,
+    // The kinds alternate, because nodes wait less for a leader that has often been slow.
     *faults() {
-      for (let tries = 0; heights.size < count && tries < 2 * count; tries++) yield fault;
+      for (let tries = 0; tries < 2 * count; tries++)
+        yield* KINDS.filter((kind) => heights[kind].size < count).map(faultOf);
     },
     inspect(trial) {
       for (const { height, round, tookMs } of viewChangesIn(trial))
-        if (round === 0 && heights.has(height)) trial.time("viewChangeMs", tookMs);
+        for (const kind of KINDS)
+          if (round === 0 && heights[kind].has(height)) timesMs[kind].push(tookMs);
     },
   };
+  const { forks, lost, failedChecks } = await runTrial(plan, say);
+  for (const kind of KINDS) say(`${kind} leaders, in ms: ${timesMs[kind].join(", ")}`);
+  return { faults, timesMs, failedChecks: forks + lost + failedChecks.length };
 }
 
-async function frozenLeaders(freezes: Freezes, say: Say) {
-  const { timings, forks, lost, failedChecks } = await runTrial(planOf(freezes), say);
-  const timesMs = timings.map(({ value }) => value);
-  say(`view changes in ms: ${timesMs.join(", ")}`);
-  const size = `${freezes.validators} validators`;
-  return [
-    figure(`${size}: frozen leaders replaced`, timesMs.length, atLeast(freezes.count)),
-    timed(`${size}: median view change`, quantile(timesMs, 0.5), below(1_000), "ms"),
-    timed(`${size}: slowest view change`, quantile(timesMs, 1), undefined, "ms"),
-    figure(`${size}: failed checks`, forks + lost + failedChecks.length, exactly(0)),
-  ] as const;
+function replacedFigure({ faults, timesMs }: Replacements): Figure {
+  const name = `${faults.validators} validators: leaders replaced`;
+  return figure(name, Object.values(timesMs).flat().length, atLeast(KINDS.length * faults.count));
+}
+
+function figuresOf(sizes: readonly Replacements[]): readonly Figure[] {
+  const median = (name: string, kind: Kind, among: readonly Replacements[]): Figure => {
+    const worstMs = Math.max(...among.map(({ timesMs }) => quantile(timesMs[kind], 0.5)));
+    return timed(`${name}, ${kind} leader`, worstMs, below(1_000), "ms");
+  };
+  const ofSizes = sizes.flatMap((one) => {
+    const size = `${one.faults.validators} validators`;
+    const slowestMs = quantile(Object.values(one.timesMs).flat(), 1);
+    return [
+      replacedFigure(one),
+      ...KINDS.map((kind) => median(`${size}: median`, kind, [one])),
+      timed(`${size}: slowest view change`, slowestMs, undefined, "ms"),
+      figure(`${size}: failed checks`, one.failedChecks, exactly(0)),
+    ];
+  });
+  if (sizes.length < SIZES.length) return ofSizes;
+  return [...KINDS.map((kind) => median("median view change", kind, sizes)), ...ofSizes];
 }
 
 export const PROCESSES_BENCHMARK: Benchmark = {
   name: PROCESSES_ROW.name,
   target:
-    "no fork or lost payment; restarts under 10 s; view changes under 1 s, with 50 in the median",
-  what: "4 to 31 daemons that are killed and frozen, and frozen leaders among 50",
+    "no fork or lost payment; restarts under 10 s; at each size, a frozen or withholding leader is replaced in a median of under 1 s",
+  what: "4 to 31 daemons that are killed and frozen, and faulty leaders among 4 to 50 with payments in every block",
   async measure(say, scale, { validators } = {}) {
     const plans = PROCESSES_ROW.plans(scale).filter(
       ({ network }) => validators?.includes(network.validators) ?? true,
@@ -127,17 +183,21 @@ export const PROCESSES_BENCHMARK: Benchmark = {
     const row =
       plans.length > 0 ? await runRows([PROCESSES_ROW], () => plans, say) : { figures: [] };
     // A smaller scale leaves out the largest networks, unless they are named.
-    if (!(validators?.includes(FIFTY.validators) ?? scale === 1)) return row;
-    const fifty = await frozenLeaders({ ...FIFTY, count: Math.ceil(FIFTY.count * scale) }, say);
-    return { ...row, figures: [...row.figures, ...fifty] };
+    const chosen = SIZES.filter(
+      (size, i) => validators?.includes(size.validators) ?? i < scale * SIZES.length,
+    );
+    const length = { settledHeight: SETTLED_HEIGHT, count: Math.ceil(VIEW_CHANGES * scale) };
+    const sizes: Replacements[] = [];
+    for (const size of chosen) sizes.push(await replaceLeaders({ ...size, ...length }, say));
+    return { ...row, figures: [...row.figures, ...figuresOf(sizes)] };
   },
   async small(say) {
-    const four = { validators: 4, intervalMs: 500, settledHeight: 3, count: 3 };
+    const four = { validators: 4, intervalMs: 500, settledHeight: 3, count: 2 };
     const row = await runRows([PROCESSES_ROW], ({ small }) => [small], say);
-    const [replaced] = await frozenLeaders({ ...four, sparesLeader: true }, say);
+    const spared = await replaceLeaders({ ...four, sparesLeader: true }, say);
     return {
-      figures: [...row.figures, ...(await frozenLeaders(four, say))],
-      control: { fault: "frozen nodes that do not lead", figure: replaced },
+      figures: [...row.figures, ...figuresOf([await replaceLeaders(four, say)])],
+      control: { fault: "faulty nodes that do not lead", figure: replacedFigure(spared) },
     };
   },
 };

@@ -61,6 +61,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
     knownMisses: ["p99 of a scrape"],
   },
   { name: "chaos.mesh", minutes: 25 },
+  { name: "chain.pauses", minutes: 10 },
   { name: "sim.plants", minutes: 30 },
   { name: "cluster.platforms", minutes: 60 },
   { name: "start.paths", minutes: 60 },

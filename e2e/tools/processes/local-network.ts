@@ -163,8 +163,16 @@ export async function withNetwork<T>(
   plan: NetworkPlan,
   use: (network: LocalNetwork) => Promise<T>,
 ): Promise<T> {
-  const { validators, logLevel = "info", entry, nodeFlags = [], hosts, ...parameters } = plan;
-  const options = { logLevel, entry, nodeFlags, hosts };
+  const {
+    validators,
+    logLevel = "info",
+    entry,
+    nodeFlags = [],
+    hosts,
+    accounts,
+    ...parameters
+  } = plan;
+  const options = { logLevel, entry, nodeFlags, hosts, accounts };
   const network = await LocalNetwork.create(validators, parameters, options);
   try {
     return await use(network);
@@ -175,6 +183,8 @@ export async function withNetwork<T>(
 
 export interface LocalNetworkOptions {
   readonly logLevel?: "debug" | "info";
+  /** Funded accounts; 2 by default. */
+  readonly accounts?: number | undefined;
   /** The daemons' program; the sources if absent. */
   readonly entry?: string | undefined;
   /** Extra flags for Node.js itself. */
@@ -212,7 +222,7 @@ export class LocalNetwork {
     const plan = writeDevnet({
       directory,
       nodes: nodes.map((node, index) => ({ ...node, host: options.hosts?.[index] ?? node.host })),
-      accounts: 2,
+      accounts: options.accounts ?? 2,
       amount: "1000000",
       logLevel: options.logLevel ?? "info",
       parameters,
