@@ -107,7 +107,7 @@ export const METRICS = {
   ),
   consensus_compact_proposals_total: counter(
     "Compact proposals received, by the source of their transactions.",
-    { result: ["pool", "parts", "asked", "held", "late", "incomplete"] },
+    { result: ["pool", "asked", "held", "late", "incomplete", "parts"] },
   ),
   evidence_total: counter("Conflicting signatures seen, by kind.", {
     type: ["doubleProposal", "doublePrevote", "doublePrecommit"],
