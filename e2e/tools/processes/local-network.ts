@@ -84,7 +84,7 @@ export class LocalNode extends DaemonProcess {
   start(...options: readonly string[]): void {
     const program = { timedEntry: this.#entry, env: process.env };
     const { args, env } = nodeCommand(this.#directory, this.plan.name, program);
-    const [command = "", ...rest] = [...this.#launcher, process.execPath];
+    const [command, ...rest] = [...this.#launcher, process.execPath];
     this.run(command, [...rest, ...this.#nodeFlags, ...args, ...options], env);
   }
 

@@ -87,11 +87,7 @@ it.each(["suspend", "paused"])("never stalls a network with spec.%s", (field) =>
 });
 
 /** val-0 is about to join four members and this many silent external validators. */
-function joining(
-  pod: Partial<PodFacts>,
-  others = 0,
-  mode: "Manual" | undefined = undefined,
-): Facts {
+function joining(pod: Partial<PodFacts>, others = 0, mode?: "Manual"): Facts {
   const validators = { replicas: 5, ...(mode && { membership: { mode } }) };
   const facts = changed(1, pod, {}, healthyFacts({ spec: { validators } }));
   return withMembers({ ...facts, chain: { ...CHAIN, others } }, (each, i) =>

@@ -32,9 +32,12 @@ class World {
       headerBase: () => this.headerBase,
       isWriting: false,
       makeSnapshot: (_, done) => void this.making.push({ height: this.#head.height, done }),
-      prune: (height, done, headerHeight, scale = 1) => {
+      prune: (height, done, headerHeight, scale) => {
         this.pruned.push(height);
-        this.#base = Math.max(this.#base, Math.min(height, this.#base + scale * BATCH_BLOCKS));
+        this.#base = Math.max(
+          this.#base,
+          Math.min(height, this.#base + (scale ?? 1) * BATCH_BLOCKS),
+        );
         this.headerBase = Math.max(this.headerBase, Math.min(headerHeight ?? height, this.#base));
         done();
       },
