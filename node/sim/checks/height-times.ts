@@ -187,10 +187,12 @@ export class HeightTimes {
   #areInStep(): boolean {
     const correct = this.#options.correct();
     return correct.every(
-      ({ id, height, node }) =>
+      ({ id, height, node, servedAtMs }) =>
         node !== undefined &&
         height >= this.#open.parent.height &&
         node.driver.signing.refusal === undefined &&
+        // A signer's lease for a broken connection can outlast the outage.
+        servedAtMs >= this.#healedAtMs &&
         correct.every((other) => other.id === id || node.driver.peers.get(other.id) !== undefined),
     );
   }

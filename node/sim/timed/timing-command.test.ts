@@ -18,7 +18,7 @@ it("prints both tables at the given length, and names its replacement", () => {
   expect(JSON.parse(text)).toMatchObject({
     runs: 2,
     heights: 4,
-    viewChange: [cell, cell, cell],
+    viewChange: [cell, cell, cell, { ...cell, adversary: "withholding" }],
     roundZero: [{ ...cell, heights: 8 }],
   });
   expect(errors[0]).toContain("npm run sim -- --table");

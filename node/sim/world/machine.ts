@@ -225,6 +225,11 @@ export class Machine {
     this.crash();
   }
 
+  /** When the signer last served this process; Infinity if the key is local. */
+  get servedAtMs(): number {
+    return this.#connection?.servedAtMs ?? Infinity;
+  }
+
   /** The process ends. The next one has a local key if this one had the signer, and the reverse. */
   moveKey(): void {
     this.#signer = this.#signer === undefined ? this.options.signer : undefined;

@@ -15,6 +15,8 @@ type Done = (result: RemoteResult) => void;
 type Report = (request: RemoteRequest, stage: "requested" | "released") => void;
 
 export class SignerConnection implements RemoteKeys {
+  /** When the last request that got a signature was sent. */
+  servedAtMs = -Infinity;
   readonly #signer: SignerMachine;
   readonly #report: Report;
   #socket = {};
@@ -40,8 +42,10 @@ export class SignerConnection implements RemoteKeys {
     const extraMs = signer.suffers(plan.straggle) ? rng.int(this.#timeoutMs) : 0;
     const tookMs = plan.delayMs + extraMs;
     const thereMs = tookMs * rng.next();
+    const sentAtMs = time.monotonicMs();
     time.startTimer(thereMs, () => {
       const result = this.#deliver(socket, request);
+      if (result.ok) this.servedAtMs = sentAtMs;
       time.startTimer(tookMs - thereMs, () => {
         if (!this.#isClosed) done(result);
       });
