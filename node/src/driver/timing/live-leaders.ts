@@ -65,6 +65,10 @@ export class LiveLeaders {
     return this.#absent.has(index);
   }
 
+  get absentPower(): number {
+    return totalPowerOf(this.#validators.filter((_, index) => this.isAbsent(index)));
+  }
+
   /** The first `count` leaders that are not absent, from this round on. */
   from({ height, round }: Position, count: number): readonly number[] {
     const { leaderOrder } = this.#options.core.context;

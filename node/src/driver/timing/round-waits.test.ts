@@ -23,6 +23,8 @@ const USUAL = {
   othersPower: 0,
   isRelayed: false,
   isAbsent: false,
+  absentPower: 0,
+  faultyPower: 1,
   limitMs: Infinity,
   hasBlockPrevote: true,
   nilPower: 2,
@@ -64,7 +66,7 @@ class TestRound {
       step: "propose",
       proposeMs: ASKED_MS.propose,
       voteMs: facts.voteMs,
-      faultyPower: 1,
+      faultyPower: facts.faultyPower,
       othersPower: facts.othersPower,
       hasVoted: (index: number, type: number) => index < 0 && type === facts.castType,
       hasBlockPrevote: () => facts.hasBlockPrevote,
@@ -125,6 +127,7 @@ class TestRound {
       },
       leaders: {
         isAbsent: () => facts.isAbsent,
+        absentPower: facts.absentPower,
         review: noted("review"),
         probe: noted("probe"),
         disconnected: noted("disconnected"),
@@ -142,7 +145,7 @@ class TestRound {
   }
 }
 
-const SHARING = { validators: 50, validatorsPerCore: 25 };
+const SHARING = { validators: 50, validatorsPerCore: 25, faultyPower: 16, absentPower: 16 };
 
 it.each<[string, number, Partial<Facts>]>([
   ["a silent leader", 300, {}],
@@ -158,8 +161,11 @@ it.each<[string, number, Partial<Facts>]>([
   ["parts of a leader deep in debt", 400, { limitMs: 400, partsAtMs: every(100, 8) }],
   ["a leader after slow work here", 600, { blockWorkMs: 200 }],
   ["a leader after very slow work here", 5_000, { blockWorkMs: 9_000 }],
-  ["a leader of 50 on shared cores", 2_500, SHARING],
-  ["the same without payments", 300, { ...SHARING, hasPayments: false, othersPower: 2 }],
+  ["a leader of 50 on shared cores, of which 16 are absent", 2_500, SHARING],
+  ["the same without payments", 300, { ...SHARING, hasPayments: false, othersPower: 17 }],
+  ["the same with 8 absent", 1_250, { ...SHARING, absentPower: 8 }],
+  ["the same with none absent", 300, { ...SHARING, absentPower: 0 }],
+  ["a leader of a set that tolerates no fault", 300, { validators: 3, faultyPower: 0 }],
   ["a leader of 31 on shared cores", 300, { ...SHARING, validators: 31 }],
   ["a leader of 200 with a core each", 300, { validators: 200 }],
   ["a leader that has no reason to begin", 1_300, { hasPayments: false, othersPower: 1 }],
@@ -195,7 +201,8 @@ it.each<[Step, number, Partial<Facts>]>([
   ["rebroadcast", 300, { isRelayed: true }],
   ["rebroadcast", 500, { isRelayed: true, adaptive: false }],
   ["rebroadcast", 1_250, { ...SHARING, isRelayed: true, hasPayments: false }],
-  ["rebroadcast", 2_500, { ...SHARING, isRelayed: true }],
+  ["rebroadcast", 2_500, { ...SHARING, isRelayed: true, absentPower: 0 }],
+  ["rebroadcast", 10_000, { validators: 100, validatorsPerCore: 50, isRelayed: true }],
 ])("the %s timeout fires %i ms after a vote, with %j", (step, expectedMs, facts) => {
   const round = new TestRound(facts);
   round.vote();

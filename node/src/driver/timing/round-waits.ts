@@ -241,7 +241,7 @@ export class RoundWaits {
 
   /** The time before which this timeout must not fire. */
   #deadlineMs(current: CurrentRound, step: Step): number {
-    const workAtMs = current.votedAtMs + this.#othersWorkMs();
+    const workAtMs = current.votedAtMs + this.#othersWorkMs(1);
     if (step === "precommit") return this.#votersAtMs(current, step);
     if (step === "prevote") return Math.max(this.#votersAtMs(current, step), workAtMs);
     if (step === "propose") return this.#proposalAtMs(current);
@@ -252,9 +252,11 @@ export class RoundWaits {
 
   /** Until when the round's block is waited for. */
   #proposalAtMs(current: CurrentRound): number {
-    const { adaptive, gossip } = this.#options;
+    const { adaptive, core, gossip, leaders } = this.#options;
     const { enteredAtMs, proposeMs, limitMs, round } = current;
-    const waitMs = Math.min(Math.max(proposeMs, this.#othersWorkMs()), limitMs);
+    // The more validators are absent, the fewer early nil votes it takes to fail the round.
+    const workMs = this.#othersWorkMs(leaders.absentPower / Math.max(1, core.faultyPower));
+    const waitMs = Math.min(Math.max(proposeMs, workMs), limitMs);
     const dueAtMs = Math.max(enteredAtMs + waitMs, this.#idleUntilMs(current));
     const progress = adaptive ? gossip.progressIn(round) : undefined;
     if (progress === undefined) return dueAtMs;
@@ -264,15 +266,18 @@ export class RoundWaits {
     return earnedAtMs;
   }
 
-  /** How long other validators may need for a block. It changes within a height, once this node has executed one. */
-  #othersWorkMs(): number {
+  /**
+   * How long other validators may need for a block. It changes within a height, once this node has executed one.
+   * @param queueShare how much of the queue for shared cores is waited for, from 0 to 1.
+   */
+  #othersWorkMs(queueShare: number): number {
     const { adaptive, chain, core, flow } = this.#options;
     if (!adaptive) return 0;
     const { validators } = core.context;
     // A node that gets a shared core first sees nothing of the queue behind it.
     const hasQueue = flow.expectsTransactions && isLargeOnSharedCores(validators, this.#options);
     const queueMs = hasQueue ? allToAllMs(validators, this.#options) : 0;
-    return Math.min(Math.max(WORK_FACTOR * chain.blockWorkMs, queueMs), MAX_PROPOSE_MS);
+    return Math.max(Math.min(WORK_FACTOR * chain.blockWorkMs, MAX_PROPOSE_MS), queueShare * queueMs);
   }
 
   /** From when on the round adds to its leader's debt; Infinity if it has not been prolonged. */
