@@ -93,6 +93,7 @@ export class WsTransport implements Transport {
       isProtected: (peerId) => protectedPeers.isValidator(peerId),
       comingLeaders: () => protectedPeers.idsOf(this.#comingLeaders()),
       yieldsTo: (peerId) => protectedPeers.dialsFirst(peerId, options.identity.nodeId),
+      sharesLargeSet: (peerId) => protectedPeers.shareLargeSet(peerId, options.identity.nodeId),
       lacksQuorum: () => protectedPeers.lacksQuorum(options.identity.nodeId, this.peers()),
       isGroupFull: (group) => this.#isGroupFull(group),
       outboundLinks: () => this.#table?.count(true) ?? 0,

@@ -40,6 +40,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false, yiel
     outboundLinks: () => linked.size,
     isProtected,
     yieldsTo: () => yields,
+    sharesLargeSet: () => validators.size > 31,
     comingLeaders: () => leaders,
     lacksQuorum: () => apart.now,
     isGroupFull: (group) => fullGroups.has(group),
@@ -104,23 +105,48 @@ describe("dialler", () => {
     expect([...book.entries()].filter(({ failures }) => failures > 0)).toHaveLength(1);
   });
 
-  it.each([
-    { lost: 16, lacksQuorum: false, isCalm: true },
-    { lost: 16, lacksQuorum: true, isCalm: false },
-    { lost: 10, lacksQuorum: false, isCalm: false },
-  ])("dials $lost lost peers once in 5 s: $isCalm", ({ lost, lacksQuorum, isCalm }) => {
-    const { clock, book, dials, dialler, succeeds, lose, apart } = openDialler({}, true);
-    for (let number = 1; number <= lost; number++) book.configure(addressOf(number));
-    succeeds.set("all", true);
-    dialler.start();
-    clock.advance(20_000);
-    succeeds.set("all", false);
-    apart.now = lacksQuorum;
-    for (const { id } of dials.splice(0)) lose(id);
-    clock.advance(5_000);
-    expect(dials.length === lost).toBe(isCalm);
-    clock.advance(6_000);
-    expect(dials.length).toBeGreaterThanOrEqual(2 * lost);
+  describe("after a validator has lost ten others", () => {
+    function loseTen(size: number, answer: boolean | undefined) {
+      const opened = openDialler({ maxDialing: 16 }, true);
+      const { clock, book, validators, dials, succeeds, dialler, lose } = opened;
+      for (let i = 1; i <= size; i++) {
+        validators.add(idOf(i));
+        book.configure(addressOf(i));
+      }
+      succeeds.set("all", true);
+      dialler.start();
+      clock.advance(20_000);
+      if (answer === undefined) succeeds.clear();
+      else succeeds.set("all", answer);
+      dials.length = 0;
+      for (let i = 1; i <= 10; i++) lose(idOf(i));
+      return { ...opened, dialled: () => new Set(dials.map(({ id }) => id)).size };
+    }
+
+    it.each([
+      ["fail", false],
+      ["hang", undefined],
+    ])("a large set dials them in turn, one every 5 s, if the dials %s", (_, answer) => {
+      const { clock, dials, dialled } = loseTen(49, answer);
+      clock.advance(50_000);
+      expect(waits(dials).map(Math.round)).toEqual(Array.from({ length: 9 }, () => 5_000));
+      expect(dialled()).toBe(10);
+    });
+
+    it("a small set dials all at once", () => {
+      const { clock, dialled } = loseTen(30, false);
+      clock.advance(500);
+      expect(dialled()).toBe(10);
+    });
+
+    it("a large set dials all at once when it loses its quorum", () => {
+      const { clock, apart, lose, dialled } = loseTen(49, false);
+      clock.advance(1_000);
+      apart.now = true;
+      lose(idOf(11));
+      clock.advance(500);
+      expect(dialled()).toBe(11);
+    });
   });
 
   it("lets peers dial first while they keep coming, and one that reconnects delays nobody", () => {

@@ -10,8 +10,8 @@
 //   backoff, so a flapping address is rarely dialled.
 // - When a lost protected peer returns, the other lost ones are dialled at once, unless it has
 //   restarted. Then the network was not at fault, and each of the others dials when it is up.
-// - If more than MANY_LOST protected peers are lost, each gets one quick dial, and then
-//   the longest backoff. Failed dials would take the CPU time that they need to restart.
+// - A validator of a large set that still has a quorum dials one lost validator every LOST_DIAL_MS. Each of them dials
+//   when it is back, and more dials would take the CPU time that it needs to restart.
 // - While a validator cannot reach a quorum, one missing link may be halting the chain, so
 //   protected peers back off for at most a second (longer if more than five are missing).
 // - Untrusted peers are dialled at a bounded rate and at random: first a source, then one of its
@@ -62,6 +62,8 @@ export interface DiallerOptions {
   readonly comingLeaders: () => readonly string[];
   /** Whether that peer should be the one to dial, if both start together. */
   readonly yieldsTo?: (peerId: string) => boolean;
+  /** Whether this node and that peer are both validators of a large set. */
+  readonly sharesLargeSet?: (peerId: string) => boolean;
   /** Whether this node is a validator that is linked to less than a quorum. */
   readonly lacksQuorum: () => boolean;
   /** Whether this address group has reached its limit of outbound links to untrusted peers. */
@@ -82,7 +84,7 @@ const HURRY_EVERY_MS = 1_000;
  * up yet.
  */
 const NO_QUORUM_MS_PER_MISSING_PEER = 200;
-const MANY_LOST = 10;
+const LOST_DIAL_MS = 5_000;
 const SLOT_MS = 1_000;
 const YIELD_MS = 3_000;
 
@@ -104,6 +106,7 @@ export class Dialler {
   /** Keeps a flapping peer from triggering a redial of all the others each time. */
   #hurryFromMs = -Infinity;
   #yieldUntilMs = 0;
+  #nextLostDialMs = 0;
 
   constructor(options: DiallerOptions) {
     this.#options = options;
@@ -270,12 +273,16 @@ export class Dialler {
     this.#slots.releaseOverdue(nowMs);
     this.#listedSlots.releaseOverdue(nowMs);
     const { sure, untrusted, nextMs } = this.#due(nowMs);
+    let dueMs = nextMs;
     for (const entry of this.#inOrder(sure)) {
+      // The dial of one lost validator postpones the others.
+      const atMs = this.#dueAt(entry);
+      if (atMs > nowMs) dueMs = Math.min(dueMs, atMs);
       // Without capacity, the dialler wakes again when a link or dial ends.
-      if (this.#mayDial(entry)) this.#dial(entry);
+      else if (this.#mayDial(entry)) this.#dial(entry);
     }
     const untrustedMs = this.#dialUntrusted(untrusted, nowMs);
-    const wakeMs = Math.min(nextMs, untrustedMs, this.#slots.freeAtMs, this.#listedSlots.freeAtMs);
+    const wakeMs = Math.min(dueMs, untrustedMs, this.#slots.freeAtMs, this.#listedSlots.freeAtMs);
     if (wakeMs === Infinity || this.#timer !== undefined) return;
     this.#timer = clock.startTimer(wakeMs - nowMs, () => this.wake());
   }
@@ -359,7 +366,9 @@ export class Dialler {
     const { id } = entry.address;
     if (isFromFile(entry)) this.#listedDials.add(id);
     const slotMs = this.#listedLinks === undefined ? Infinity : SLOT_MS;
-    this.#slotsFor(entry).take(id, this.#options.clock.monotonicMs() + slotMs);
+    const nowMs = this.#options.clock.monotonicMs();
+    if (this.#takesTurns(entry)) this.#nextLostDialMs = nowMs + LOST_DIAL_MS;
+    this.#slotsFor(entry).take(id, nowMs + slotMs);
     this.#options.dial(entry.address);
   }
 
@@ -368,6 +377,7 @@ export class Dialler {
     return Math.max(
       entry.nextDialMs,
       yieldsUntilMs,
+      this.#takesTurns(entry) ? this.#nextLostDialMs : 0,
       this.#options.bannedUntil(entry.address.id) ?? 0,
     );
   }
@@ -398,10 +408,10 @@ export class Dialler {
     return !this.#slots.isFull && this.#outbound + this.#dialing < target;
   }
 
-  /** Those that this process has been linked to. */
-  #lostPeers(): number {
-    const entries = [...this.#options.book.entries()];
-    return entries.filter((entry) => entry.session !== undefined && this.#isLost(entry)).length;
+  /** Whether this unlinked peer shares LOST_DIAL_MS with others. It has a session if this process was linked to it. */
+  #takesTurns({ session, address }: AddressEntry): boolean {
+    const { sharesLargeSet, lacksQuorum } = this.#options;
+    return session !== undefined && sharesLargeSet?.(address.id) === true && !lacksQuorum();
   }
 
   #missingPeers(): number {
@@ -425,9 +435,7 @@ export class Dialler {
     const isUrgent = lacksQuorum() && !this.#isOnlyListed(entry);
     const sureMs = isUrgent ? this.#noQuorumBackoffMs() : limits.maxBackoffMs;
     const mostMs = this.#isProtected(entry) ? sureMs : limits.maxUntrustedBackoffMs;
-    const isOneOfMany = entry.failures > 0 && this.#isLost(entry) && this.#lostPeers() > MANY_LOST;
-    const doublings = isOneOfMany && !isUrgent ? Infinity : Math.min(entry.failures, 16);
-    const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** doublings);
+    const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** Math.min(entry.failures, 16));
     const [byte = 0] = random.bytes(1);
     entry.nextDialMs = clock.monotonicMs() + ceilingMs * (0.5 + byte / 512);
   }

@@ -73,9 +73,12 @@ export class ProtectedPeers {
 
   /** Of two validators of a large set, exactly one dials first, and each does so for about half of the others. */
   dialsFirst(id: string, otherId: string): boolean {
+    return this.shareLargeSet(id, otherId) && id < otherId === (isOdd(id) === isOdd(otherId));
+  }
+
+  shareLargeSet(id: string, otherId: string): boolean {
     const isPair = this.#validators.has(id) && this.#validators.has(otherId);
-    if (!isPair || this.#validators.size <= FAST_VALIDATORS) return false;
-    return id < otherId === (isOdd(id) === isOdd(otherId));
+    return isPair && this.#validators.size > FAST_VALIDATORS;
   }
 
   isValidator(peerId: string): boolean {
