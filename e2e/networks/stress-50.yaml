@@ -18,7 +18,8 @@ spec:
   logLevel: info
   template:
     resources:
-      # Little is promised, so that all find a place; what is free belongs to whoever needs it.
+      # This CPU request fits any cluster. `npm run stress` raises it to a share of the free cores, up to 40m,
+      # because a busy machine divides its time by the requests.
       requests: { cpu: 5m, memory: 96Mi }
       limits: { memory: 384Mi }
     storage: { size: 1Gi, deletionPolicy: Delete }

@@ -21,7 +21,10 @@ const AMOUNT = "1000000";
 interface NetworkFile {
   readonly spec: {
     readonly chain: { readonly genesis: { readonly create: object } };
-    readonly template: { readonly storage: object };
+    readonly template: {
+      readonly storage: object;
+      readonly resources: { readonly requests: object };
+    };
   };
 }
 
@@ -46,11 +49,18 @@ function paceOf(validators: number): object {
   return { blockInterval: interval, emptyBlockInterval: interval };
 }
 
-/** @param isPrepared its claims bind to volumes that were created beforehand. */
+interface PodOptions {
+  readonly product: InstalledProduct;
+  /** Whether the PVCs bind to volumes that were created beforehand. */
+  readonly isPrepared: boolean;
+  /** Replaces the CPU request of the file. */
+  readonly cpu?: string;
+}
+
 export function stressNetwork(
   { validators, fullNodes }: Members,
   payer: Payer,
-  { product, isPrepared }: { readonly product: InstalledProduct; readonly isPrepared: boolean },
+  { product, isPrepared, cpu }: PodOptions,
 ): object {
   const name = fullNodes === 0 ? "stress-50.yaml" : "stress-100.yaml";
   const text = readFileSync(fromRoot("e2e/networks", name), "utf8");
@@ -58,6 +68,7 @@ export function stressNetwork(
   const { chain, template } = spec;
   const create = { ...chain.genesis.create, ...paceOf(validators), allocations: payer.allocations };
   const storage = { ...template.storage, ...(isPrepared ? { className: PREPARED_CLASS } : {}) };
+  const requests = { ...template.resources.requests, ...(cpu === undefined ? {} : { cpu }) };
   return {
     ...object,
     spec: {
@@ -66,7 +77,7 @@ export function stressNetwork(
       chain: { ...chain, genesis: { create } },
       validators: { replicas: validators, allowNoFaultTolerance: validators < 4 },
       ...(fullNodes === 0 ? {} : { fullNodes: [{ name: "follow", replicas: fullNodes }] }),
-      template: { ...template, storage },
+      template: { ...template, storage, resources: { ...template.resources, requests } },
     },
   };
 }

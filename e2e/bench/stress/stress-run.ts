@@ -18,6 +18,7 @@ import { total } from "../comparison/total.ts";
 import { atLeast, atMost, exactly, type Figure, figure, type Target, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { type BlockFacts, type BlockFigures, blockFigures, type Gap, longGaps } from "./blocks.ts";
+import { cpuRequestOf, freeCoresOf } from "./cpu-request.ts";
 import { podMemoryMiB } from "./pod-memory.ts";
 import { capacityOf, requireCapacity, warningOf } from "./preflight.ts";
 import { saveLogs } from "./saved-logs.ts";
@@ -63,18 +64,20 @@ export const stress = (request: StressRequest, say: Say): Promise<SmallRun> =>
     await using cleanUp = new AsyncDisposableStack();
     if (kube.cluster.isKind)
       cleanUp.adopt(await PreparedVolumes.make(kube, members), (volumes) => volumes.remove());
-    return await measure(kube, product, { request, say });
+    const cpu = cpuRequestOf(await freeCoresOf(kube), members);
+    say(`each member requests ${cpu} of CPU`);
+    return await measure(kube, { product, cpu }, { request, say });
   });
 
 async function measure(
   kube: KubeAccess,
-  product: InstalledProduct,
+  pods: { readonly product: InstalledProduct; readonly cpu: string },
   { request, say }: Pick<Trial, "request" | "say">,
 ): Promise<SmallRun> {
   const { validators, fullNodes, minutes, txPerSec } = request;
   const payer = new Payer();
   const network = new NetworkHandle(kube, NAME);
-  const object = stressNetwork(request, payer, { product, isPrepared: kube.cluster.isKind });
+  const object = stressNetwork(request, payer, { ...pods, isPrepared: kube.cluster.isKind });
   const ofStart = await start(network, object, say, targetsOf(request).quorate);
   const gateway = await KubeGateway.open(network);
   // A failure to save the logs must not hide the result.
@@ -201,17 +204,14 @@ async function killTolerated(trial: Trial): Promise<Figure[]> {
   // Read afterwards, because the victims still sign while their processes are searched for.
   const height = await gateway.rpc<number>("getblockcount");
   say(`${victims.length} validators killed at height ${height}`);
-  let away = victims.map(({ metadata }) => metadata.name);
-  await waitFor(
-    "all sign again",
-    BACK_MS,
-    async () => {
-      const statuses = await Promise.all(away.map((name) => gateway.status(name)));
-      away = away.filter((_, i) => (statuses[i]?.self.lastSignedHeight ?? 0) <= height + 1);
-      return away.length === 0 ? { done: undefined } : { waiting: `${away.length} do not` };
-    },
-    1_000,
-  );
+  // One at a time, because each request takes CPU time from a node that restarts.
+  for (const { metadata } of victims) {
+    const poll = async () => {
+      const signed = (await gateway.status(metadata.name))?.self.lastSignedHeight ?? 0;
+      return signed > height + 1 ? { done: undefined } : { waiting: `height ${signed}` };
+    };
+    await waitFor(`${metadata.name} signs again`, BACK_MS, poll, POLL_MS);
+  }
   const backMs = performance.now() - killedMs;
   return [
     figure("validators killed at once", victims.length, exactly(tolerated)),

@@ -7,8 +7,9 @@ import type { KubeAccess, KubeJson } from "./kube-access.ts";
 /** Finds the pods' processes by the cgroups that the kubelet named after their UIDs, then kills all at once. */
 const KILL_BY_UID = `
 found=
-for dir in /proc/[0-9]*; do
-  if grep -qE "$1" "$dir/cgroup" 2>/dev/null && ! grep -q pause "$dir/comm" 2>/dev/null; then
+for file in $(grep -lsE "$1" /proc/[0-9]*/cgroup); do
+  dir=\${file%/cgroup}
+  if read -r name 2>/dev/null < "$dir/comm" && [ "$name" != pause ]; then
     found="$found \${dir#/proc/}"
   fi
 done
