@@ -139,7 +139,7 @@ const LONG_FORMS: readonly Benchmark[] = [
 export const SAFETY_BENCHMARK: Benchmark = {
   name: "safety",
   target:
-    "10,000 runs with faulty signers: 0 unsafe, 0 stuck, 0 unfair; planted bugs in the guard are found",
+    "10,000 runs with faulty signers, 200 of them above 31 validators: 0 unsafe, 0 stuck, 0 unfair; planted bugs in the guard are found",
   what: "simulated networks of whole nodes, across rules versions",
   ...ofSeeds({ plan: SAFETY_PLAN, flags: ["--signers"], more: safetyFigures }),
   longForms: LONG_FORMS,

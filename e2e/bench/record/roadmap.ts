@@ -179,7 +179,7 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
       ],
     },
     {
-      goal: "Malicious peers are shut out",
+      goal: "Malicious peers are banned",
       tests: [
         test(
           "scores and bans",
