@@ -46,8 +46,8 @@ function observing(unlinked: readonly number[], count = 7) {
 
 it("finds nobody absent while this node is linking, or hears less than a quorum", () => {
   expect(observing([1, 2, 3]).absent()).toEqual([]);
-  const { reach, absent } = observing([1, 2]);
-  expect(absent()).toEqual([1, 2]);
+  const { leaders, reach, absent } = observing([1, 2]);
+  expect([absent(), leaders.absentPower]).toEqual([[1, 2], 2]);
   reach.isLinking = true;
   expect(absent()).toEqual([]);
 });

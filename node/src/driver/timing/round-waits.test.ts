@@ -199,6 +199,7 @@ it.each<[Step, number, Partial<Facts>]>([
   ["rebroadcast", 5_000, { voteMs: 4_000, isRelayed: true }],
   ["rebroadcast", 600, { blockWorkMs: 200 }],
   ["rebroadcast", 300, { isRelayed: true }],
+  ["rebroadcast", 600, { voteMs: 400, isRelayed: true }],
   ["rebroadcast", 500, { isRelayed: true, adaptive: false }],
   ["rebroadcast", 1_250, { ...SHARING, isRelayed: true, hasPayments: false }],
   ["rebroadcast", 2_500, { ...SHARING, isRelayed: true, absentPower: 0 }],

@@ -303,7 +303,8 @@ export class RoundWaits {
     const { voteMs, context } = this.#options.core;
     if (!this.#isRelayed(round)) return 2 * voteMs;
     const exchangeMs = allToAllMs(context.validators, this.#options);
-    return Math.min(Math.max(2 * voteMs, exchangeMs / 2), Math.max(MAX_PROPOSE_MS, exchangeMs));
+    // As in the mesh, the wait has one hop to spare. With the relay, T_vote covers two hops.
+    return Math.min(Math.max(1.5 * voteMs, exchangeMs / 2), Math.max(MAX_PROPOSE_MS, exchangeMs));
   }
 
   #isRelayed(round: Round): boolean {
