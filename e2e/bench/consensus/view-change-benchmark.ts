@@ -1,13 +1,15 @@
 // sim.view-change: the two tables of the timed simulator (node/sim/timed/README.md). One has the duration of view
 // changes under faulty leaders, and the other the share of heights that need no view change without faults.
 
-import type { RoundZeroCell } from "@timecoin/node/sim/timed/round-zero";
-import type { Cell } from "@timecoin/node/sim/timed/view-change";
+import { availableParallelism } from "node:os";
+import { ROUND_ZERO_SIZES, type RoundZeroCell } from "@timecoin/node/sim/timed/round-zero";
+import { type Cell, VIEW_CHANGE_SIZES } from "@timecoin/node/sim/timed/view-change";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { resultOf } from "../../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
 import { atLeast, atMost, below, type Figure, figure } from "../figure.ts";
+import { inParallel } from "../in-parallel.ts";
 
 interface Tables {
   readonly viewChange: readonly Cell[];
@@ -17,13 +19,37 @@ interface Tables {
 const MAX_DELAY_MS = 100;
 const ADVERSARIES = ["silent", "equivocating", "withholding"] as const;
 
-/** @param delays those of the view-change table. */
-async function tablesOf(say: Say, flags: readonly string[], delays: string): Promise<Tables> {
-  const args = ["node/sim/main.ts", "--mode", "timed", ...flags, "--json", "--table"];
-  const cells = ["--placement", "drawn", "--delays", delays];
-  const { viewChange } = await resultOf<Tables>([...args, "view-change", ...cells], say);
-  const { roundZero } = await resultOf<Tables>([...args, "round-zero"], say);
-  return { viewChange, roundZero };
+const viewChangeRun = (nodes: number, delays: string): readonly string[] => [
+  "--table=view-change",
+  "--placement=drawn",
+  `--nodes=${nodes}`,
+  `--delays=${delays}`,
+];
+const roundZeroRun = (nodes: number): readonly string[] => [
+  "--table=round-zero",
+  `--nodes=${nodes}`,
+];
+
+/** The longest runs come first, so that all cores stay busy. */
+const RUNS = [
+  ...ROUND_ZERO_SIZES.toReversed().map(roundZeroRun),
+  ...VIEW_CHANGE_SIZES.toReversed().map((nodes) => viewChangeRun(nodes, `2,50,${MAX_DELAY_MS}`)),
+];
+
+async function tablesOf(say: Say, scale: number, runs: typeof RUNS): Promise<Tables> {
+  const args = ["node/sim/main.ts", "--mode", "timed", "--scale", `${scale}`, "--json"];
+  const parts = await inParallel(runs, availableParallelism(), (flags) =>
+    resultOf<Partial<Tables>>([...args, ...flags], say),
+  );
+  const rowOf = ({ adversary }: Cell): number => ADVERSARIES.findIndex((one) => one === adversary);
+  return {
+    viewChange: parts
+      .flatMap(({ viewChange = [] }) => viewChange)
+      .toSorted((a, b) => rowOf(a) - rowOf(b) || a.nodes - b.nodes),
+    roundZero: parts
+      .flatMap(({ roundZero = [] }) => roundZero)
+      .toSorted((a, b) => a.nodes - b.nodes),
+  };
 }
 
 /** The longest view change under one adversary, up to a one-way delay. */
@@ -54,11 +80,10 @@ export const VIEW_CHANGE_BENCHMARK: Benchmark = {
   target:
     "a silent, equivocating or withholding leader is replaced within 1 s of its last progress; without faults, 99.9 % of heights need no view change",
   what: "view changes of 4, 7, 15, 31 and 50 simulated validators, with one-way delays up to 100 ms",
-  measure: async (say, scale) =>
-    measurementOf(await tablesOf(say, ["--scale", `${scale}`], `2,50,${MAX_DELAY_MS}`)),
+  measure: async (say, scale) => measurementOf(await tablesOf(say, scale, RUNS)),
   async small(say) {
-    const flags = ["--scale", "0.002", "--nodes", "4", "--delays", "50"];
-    const tables = await tablesOf(say, flags, "50,500");
+    const runs = [viewChangeRun(4, "50,500"), [...roundZeroRun(4), "--delays=50"]];
+    const tables = await tablesOf(say, 0.002, runs);
     const slow = longestFigure(tables.viewChange, "silent", 500);
     return { ...measurementOf(tables), control: { fault: "links of 500 ms", figure: slow } };
   },

@@ -277,7 +277,10 @@ export class RoundWaits {
     // A node that gets a shared core first sees nothing of the queue behind it.
     const hasQueue = flow.expectsTransactions && isLargeOnSharedCores(validators, this.#options);
     const queueMs = hasQueue ? allToAllMs(validators, this.#options) : 0;
-    return Math.max(Math.min(WORK_FACTOR * chain.blockWorkMs, MAX_PROPOSE_MS), queueShare * queueMs);
+    return Math.max(
+      Math.min(WORK_FACTOR * chain.blockWorkMs, MAX_PROPOSE_MS),
+      queueShare * queueMs,
+    );
   }
 
   /** From when on the round adds to its leader's debt; Infinity if it has not been prolonged. */
