@@ -12,6 +12,7 @@ const POSITION = { height: 1, round: 0 };
 const ASKED_MS = { newHeight: 0, propose: 300, prevote: 100, precommit: 100, rebroadcast: 500 };
 /** When the round begins. All other times count from then. */
 const START_MS = 70_000;
+const MAX_POSTPONEMENTS = 100;
 
 /** What a node knows. By default it has a payment, links to nobody, and a quick disk. */
 const USUAL = {
@@ -86,9 +87,11 @@ class TestRound {
   /** Runs a timer until the core would see it, and returns that time. */
   fire(step: Step): number {
     if (step !== "propose") this.#delayMs = this.#start(step);
-    do this.nowMs += this.#delayMs + this.#facts.lateMs;
-    while (this.waits.postpones({ ...POSITION, step }));
-    return this.nowMs;
+    for (let fired = 0; fired < MAX_POSTPONEMENTS; fired++) {
+      this.nowMs += this.#delayMs + this.#facts.lateMs;
+      if (!this.waits.postpones({ ...POSITION, step })) return this.nowMs;
+    }
+    throw new Error(`the ${step} timeout was postponed ${MAX_POSTPONEMENTS} times`);
   }
 
   fail(): void {
@@ -96,7 +99,8 @@ class TestRound {
   }
 
   #start(step: Step, round = 0): number {
-    const timeout = { ...POSITION, round, step, delayMs: ASKED_MS[step] };
+    const delayMs = step === "prevote" ? this.#facts.voteMs : ASKED_MS[step];
+    const timeout = { ...POSITION, round, step, delayMs };
     return this.waits.started({ type: "startTimeout", ...timeout }).delayMs;
   }
 
@@ -186,6 +190,8 @@ it.each<[Step, number, Partial<Facts>]>([
   ["prevote", 600, { blockWorkMs: 200 }],
   ["precommit", 100, { blockWorkMs: 200 }],
   ["prevote", 310, { missingMs: [40, 200] }],
+  ["prevote", 20, { voteMs: 20 }],
+  ["prevote", 70, { voteMs: 20, missingMs: [8] }],
   ["precommit", 500, { missingMs: [900] }],
   ["prevote", 100, { missingMs: [200], hasBlockPrevote: false }],
   ["prevote", 100, { missingMs: [200], adaptive: false }],
@@ -225,6 +231,19 @@ describe("a leader is charged", () => {
     round.fire("propose");
     round.fail();
     expect(round.ended).toEqual([{ ...NOTHING, ...charged }]);
+  });
+
+  it.each([
+    { partAtMs: 100, firedAtMs: 300, extraMs: 600 },
+    { partAtMs: 100, firedAtMs: 299, extraMs: 0 },
+    { partAtMs: 0, firedAtMs: 300, extraMs: 0 },
+  ])("for a long round only if a part postponed a timeout that was due: %j", (row) => {
+    const round = new TestRound({ partsAtMs: [row.partAtMs] });
+    round.nowMs = row.firedAtMs;
+    round.waits.postpones({ ...POSITION, step: "propose" });
+    round.nowMs = 1_000;
+    round.waits.decided();
+    expect(round.ended).toEqual([{ ...NOTHING, tookMs: 1_000, extraMs: row.extraMs }]);
   });
 
   it("the time for which it alone had the votes", () => {
