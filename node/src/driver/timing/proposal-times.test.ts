@@ -20,6 +20,7 @@ const setOf = (count: number): Validator[] =>
 
 const keyOf = (index: number): Uint8Array => new Uint8Array(32).fill(index + 1);
 const nameOf = (index: number): string => toHex(keyOf(index));
+const at = (height: number) => ({ height, round: 0 });
 
 /** X for validator 0 after validator `i` has proposed once, in `timesMs[i]`. */
 function quorumOf(timesMs: readonly number[]): number {
@@ -101,7 +102,6 @@ describe("ProposalTimes", () => {
 
   it("forgets a slow proposal after two early ones, but not after two of past rounds", () => {
     const times = new ProposalTimes();
-    const at = (height: number) => ({ height, round: 0 });
     times.entered(at(5), nameOf(1), 0);
     for (const height of [5, 3, 4]) times.arrived(at(height), nameOf(1), 700);
     expect(times.quorumMs(setOf(2), 0)).toBe(700);
@@ -109,6 +109,29 @@ describe("ProposalTimes", () => {
     expect(times.quorumMs(setOf(2), 0)).toBe(0);
     times.entered(at(6), nameOf(1), 900);
     expect(times.isOpen(at(6), nameOf(1))).toBe(false);
+  });
+
+  it.each([
+    { rounds: 63, isOwn: false, isOpen: true },
+    { rounds: 64, isOwn: false, isOpen: false },
+    { rounds: 64, isOwn: true, isOpen: true },
+  ])("awaits the last 64 rounds of other leaders: %j", ({ rounds, isOwn, isOpen }) => {
+    const times = new ProposalTimes();
+    times.entered(at(1), nameOf(1), 0);
+    for (let round = 1; round <= rounds; round++)
+      times.entered({ height: 1, round }, isOwn ? undefined : nameOf(2), 0);
+    expect(times.isOpen(at(1), nameOf(1))).toBe(isOpen);
+  });
+
+  it("does not count past rounds towards its limit of 64 early proposals", () => {
+    const times = new ProposalTimes();
+    times.arrived(at(2), nameOf(1), 0);
+    for (let round = 0; round < 64; round++) {
+      times.arrived({ height: 1, round }, nameOf(2), 0);
+      times.entered({ height: 1, round }, nameOf(2), 0);
+    }
+    times.entered(at(2), nameOf(1), 0);
+    expect(times.isOpen(at(2), nameOf(1))).toBe(false);
   });
 
   it("forgets a leader that has left the set", () => {
