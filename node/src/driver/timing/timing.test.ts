@@ -123,6 +123,11 @@ describe("delayTo", () => {
     expect(delayAfter(4, steady)).toBe(50);
   });
 
+  it("is the lateness of the votes while the links have no round trip yet", () => {
+    const { context, peers } = linkedSet({ count: 4, self: 0, roundTripsMs: [] });
+    expect(delayTo(context.validators, 0, peers.all(), () => 70)).toBe(70);
+  });
+
   it("is unknown before a quorum has responded", () => {
     expect(delayAfter(4, [])).toBeUndefined();
   });
