@@ -181,6 +181,14 @@ export const EQUIVALENTS: readonly Equivalent[] = [
     id: `${DRIVER}/timing/round-waits.ts module: return timeout; -> ;`,
     reason: "no round is in progress before a height, so the next guard returns the same",
   },
+  {
+    id: `${DRIVER}/timing/vote-times.ts isAfter: (a.height - b.height || a.round - b.round || a.type - b.type) > 0 -> (a.height - b.height || a.round - b.round || a.type - b.type) >= 0`,
+    reason: "isAfter is called only if no own vote has the same height, round and type",
+  },
+  {
+    id: `${DRIVER}/timing/proposal-times.ts module: return; -> ; #3`,
+    reason: "rounds are entered in order, so the next guard returns for every open round",
+  },
   ...[
     "timing/vote-times.ts module: this.#latenessMs.size === 0 -> false",
     "timing/vote-times.ts module: return; -> ; #2",
