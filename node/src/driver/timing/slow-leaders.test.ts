@@ -62,7 +62,7 @@ it("gives no credit for a long time without a debt", () => {
   const { leaders, lead, world } = started();
   lead(1, { extraMs: 1 });
   world.nowMs = 1e9;
-  lead(1, { extraMs: 180 });
+  lead(1, { extraMs: 130 });
   expect(leaders.isSlow(1)).toBe(false);
   lead(1, { extraMs: 1 });
   expect(leaders.isSlow(1)).toBe(true);

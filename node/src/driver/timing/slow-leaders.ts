@@ -22,8 +22,8 @@ const USUAL_FACTOR = 3;
 const MAX_DEBT_MS = 3_000;
 /** The share of the time by which a debt shrinks: 1 s in about 6 minutes. */
 const REPAID_SHARE = 0.003;
-/** A debt up to this and the usual time may be chance. */
-const TOLERATED_MS = 150;
+/** A debt up to this and the usual time may be chance. It is below the shortest wait for a collector, 150 ms. */
+const TOLERATED_MS = 100;
 /** A debt beyond this and the usual time shortens T_propose, to no less than MIN_PROPOSE_MS. */
 const DEEP_DEBT_MS = 1_000;
 const MIN_PROPOSE_MS = 50;
