@@ -187,7 +187,7 @@ describe("Timing", () => {
   const ONE_IDLE_PING = [4, 2_400, 2_400, 2_400, 2_400];
 
   it.each<[Omit<LinkedSetOptions, "self">, Partial<TimingOptions>, number, number]>([
-    [{ count: 31, roundTripsMs: ONE_IDLE_PING }, {}, 2_400, 3_600],
+    [{ count: 31, roundTripsMs: ONE_IDLE_PING }, {}, 12, 3_600],
     [{ count: 32, roundTripsMs: ONE_IDLE_PING }, { validatorsPerCore: 1 }, 12, 3_600],
     [{ count: 10, roundTripsMs: [] }, {}, 100, 150],
     [{ count: 4, roundTripsMs: [2] }, { remote: { delayMs: 10 } }, 26, 39],

@@ -21,12 +21,7 @@ import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightTimeouts } from "../../consensus/api.ts";
 import type { Clock, Metrics } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import {
-  allToAllMs,
-  type CoreSharing,
-  isLargeOnSharedCores,
-  isLargeSet,
-} from "../peers/all-to-all.ts";
+import { allToAllMs, type CoreSharing, isLargeOnSharedCores } from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
 import type { Position } from "./position.ts";
 import { ProposalTimes } from "./proposal-times.ts";
@@ -150,10 +145,8 @@ export class Timing {
     this.#votes.follow(validators);
     const votesDelayMs = (key: HashHex) => this.#votes.delayMs(key);
     const delayMs = delayTo(validators, self, peers, votesDelayMs);
-    // Many pings of a large set meet the work for a block. That delays votes, but X shows if it delays proposals.
-    const idleMs = isLargeSet(validators)
-      ? delayTo(validators, self, peers.map(atItsBest), votesDelayMs)
-      : delayMs;
+    // Some pings meet a busy or frozen peer. Votes may meet the same, but X shows whether proposals do.
+    const idleMs = delayTo(validators, self, peers.map(atItsBest), votesDelayMs);
     const proposalMs = this.#proposals.quorumMs(validators, self);
     const signerMs = remote?.delayMs ?? 0;
     const assumed = (ms = allToAllMs(validators, this.#options) / 2): number =>
