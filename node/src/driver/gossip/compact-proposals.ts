@@ -76,7 +76,7 @@ export interface CompactProposalsOptions {
 export interface ProposalSink {
   /** `sender` is the peer whose message completed the block, if any. */
   complete(message: ProposalMessage, sender: Peer | undefined): void;
-  gaveUp(proposal: Proposal): void;
+  gaveUp(proposal: Proposal, progressAtMs: number): void;
 }
 
 export class CompactProposals {
@@ -293,7 +293,8 @@ export class CompactProposals {
 
   #drop(pending: Pending, result: Source | "held" | "late" | "incomplete"): void {
     pending.timer?.cancel();
-    if (result === "late" || result === "incomplete") this.#sink.gaveUp(pending.message.proposal);
+    if (result === "late" || result === "incomplete")
+      this.#sink.gaveUp(pending.message.proposal, pending.progressAtMs);
     this.#pending.delete(pending);
     this.#options.metrics.count("consensus_compact_proposals_total", { result });
   }

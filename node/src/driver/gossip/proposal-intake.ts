@@ -127,9 +127,9 @@ export class ProposalIntake implements ProposalSink {
     loop.feed(input, sender);
   }
 
-  /** A compact proposal was abandoned. The time so far counts as its delay. */
-  gaveUp(proposal: Proposal): void {
-    this.#arrived(proposal);
+  /** A compact proposal was abandoned. Its delay ends at its last progress, so withholding it raises no timeout. */
+  gaveUp(proposal: Proposal, progressAtMs: number): void {
+    this.#arrived(proposal, progressAtMs);
   }
 
   /**
@@ -146,10 +146,10 @@ export class ProposalIntake implements ProposalSink {
     return undefined;
   }
 
-  #arrived({ height, round, proposerIndex }: Proposal): void {
+  #arrived({ height, round, proposerIndex }: Proposal, atMs?: number): void {
     const { chain, timing } = this.#options;
     const leader = chain.validatorsAt(height)[proposerIndex];
-    if (leader !== undefined) timing.proposalArrived({ height, round }, leader.publicKey);
+    if (leader !== undefined) timing.proposalArrived({ height, round }, leader.publicKey, atMs);
   }
 
   #isWanted(peer: Peer, proposal: Proposal): boolean {

@@ -41,12 +41,12 @@ export class ProposalTimes {
   }
 
   /** The leader's proposal is here, whole; or it is given up, and took at least this long. */
-  arrived({ height, round }: Position, leader: HashHex, nowMs: number): void {
+  arrived({ height, round }: Position, leader: HashHex, atMs: number): void {
     const position = { height, round };
     const open = this.#find(position, leader);
     if (open !== undefined) {
       this.#open = this.#open.filter((waiting) => waiting !== open);
-      this.#samples.add(leader, { height, ms: nowMs - open.atMs });
+      this.#samples.add(leader, { height, ms: atMs - open.atMs });
       return;
     }
     const isKnown = this.#early.some((early) => isSame(early, position));

@@ -116,9 +116,9 @@ export class Timing {
     return this.#proposals.isOpen(position, toHex(leader));
   }
 
-  /** The proposal of the round's leader is here, whole; or it is given up. */
-  proposalArrived(position: Position, leader: Uint8Array): void {
-    this.#proposals.arrived(position, toHex(leader), this.#nowMs());
+  /** The proposal of the round's leader is here, whole. If it is given up, `atMs` is its last progress. */
+  proposalArrived(position: Position, leader: Uint8Array, atMs: number = this.#nowMs()): void {
+    this.#proposals.arrived(position, toHex(leader), atMs);
   }
 
   /** An own vote. */
