@@ -69,7 +69,8 @@ export async function simulationSummaries(
   say: Say,
   flags: readonly string[] = [],
 ): Promise<readonly SimulationSummary[]> {
-  const jobs = jobsOf(ranges);
+  // Plans end with their largest networks, which the tests cover least. Their failures should show first.
+  const jobs = jobsOf(ranges.toReversed());
   let done = 0;
   return await inParallel(jobs, availableParallelism(), async (job) => {
     const { nodes, firstSeed, runs, mode = "fast" } = job;
