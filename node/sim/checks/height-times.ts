@@ -72,6 +72,8 @@ export class HeightTimes {
   readonly #behindSinceMs = new Map<Machine, number>();
   #open: OpenHeight;
   #healedAtMs = 0;
+  /** Until then, a node may judge its clock by pongs from before the clocks were corrected. */
+  #staleClocksUntilMs = 0;
   #isRecovering = true;
   /** Nothing is overdue before this time. It saves evaluating the formula at each event. */
   #reviewAtMs = 0;
@@ -86,6 +88,10 @@ export class HeightTimes {
   outageUntil(atMs: number): void {
     this.#healedAtMs = Math.max(this.#healedAtMs, atMs);
     this.#isRecovering = true;
+  }
+
+  clocksCorrected(atMs: number): void {
+    this.#staleClocksUntilMs = atMs + statusIntervalMs(this.#options.chain.set.length);
   }
 
   /** A proposal of this round is late, so its leader counts as faulty. */
@@ -124,8 +130,8 @@ export class HeightTimes {
     const boundMs = heightBoundMs(this.#inputs());
     if (this.#recoveredAtMs <= beganAtMs) this.times.push({ height, tookMs, boundMs });
     this.#checkCatchUp(height, boundMs);
-    if (this.#isRecovering && beganAtMs >= this.#healedAtMs && this.#areInStep())
-      this.#isRecovering = false;
+    const isHealed = beganAtMs >= Math.max(this.#healedAtMs, this.#staleClocksUntilMs);
+    if (this.#isRecovering && isHealed && this.#areInStep()) this.#isRecovering = false;
     this.#open = this.#begin(head);
     this.#reviewAtMs = 0;
   }

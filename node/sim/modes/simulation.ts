@@ -184,6 +184,7 @@ export class Simulation extends CheckedRun {
     const delayMs = () => hops * this.links.longestMs + workMs;
     this.timeHeights({ config, correct: () => this.honest, delayMs, lacksLinks });
     if (hasOutage(plan)) this.heightTimes?.outageUntil(plan.healAtMs);
+    if (plan.jumps.length > 0) this.heightTimes?.clocksCorrected(plan.healAtMs);
   }
 
   run(): RunReport {
