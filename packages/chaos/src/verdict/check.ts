@@ -1,5 +1,7 @@
 // One check of the verdict. A check without samples does not pass: it makes the run Inconclusive. Pure.
 
+import { firstFew } from "./first-few.ts";
+
 export type CheckResult = "Pass" | "Fail" | "NotMeasured";
 
 export interface Check {
@@ -19,7 +21,7 @@ export interface Check {
 export const noneOf = (name: string, faults: readonly string[], samples: number): Check => ({
   name,
   result: faults.length > 0 ? "Fail" : samples === 0 ? "NotMeasured" : "Pass",
-  observed: faults.length === 0 ? "0" : `${faults.length}: ${faults.slice(0, 3).join("; ")}`,
+  observed: faults.length === 0 ? "0" : `${faults.length}: ${firstFew(faults)}`,
   limit: "0",
   samples,
 });

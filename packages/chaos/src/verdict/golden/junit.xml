@@ -13,9 +13,9 @@ run it again: again</failure>
     <system-out>observed 3: node-1 and node-2 have different blocks 7; node-1 and node-3 have different blocks 7; node-1 and node-4 have different blocks 7, allowed 0; samples: 120</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="NoDoubleSign" time="0.000">
-    <failure message="4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7, allowed 0">4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7, allowed 0
+    <failure message="4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7 and 1 more, allowed 0">4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7 and 1 more, allowed 0
 run it again: again</failure>
-    <system-out>observed 4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7, allowed 0; samples: 120</system-out>
+    <system-out>observed 4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7 and 1 more, allowed 0; samples: 120</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="MonotonicHeight" time="0.000">
     <system-out>observed 0, allowed 0; samples: 100</system-out>
