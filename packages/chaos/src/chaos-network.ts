@@ -71,7 +71,9 @@ export interface ChaosNetwork {
   startLoad(plan: LoadPlan): Promise<RunningLoad>;
   /** Members that exited without a fault causing it, and how they exited. */
   crashes(): readonly string[];
-  /** Every member's blocks above a height. */
+  /** Reads the new blocks above a height from one member, and keeps them for `chain`. The member may be down. */
+  followChain?(member: Member, aboveHeight: number): Promise<void>;
+  /** The blocks above a height that each member holds, and those that were followed. */
   chain(aboveHeight: number): Promise<ChainFacts>;
 }
 

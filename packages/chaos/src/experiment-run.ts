@@ -31,6 +31,7 @@ import type {
 } from "./verdict/observations.ts";
 import { injectionOf, unprovedInjection } from "./verdict/proof.ts";
 import type { Reading } from "./verdict/reading.ts";
+import { unreadBlocksOf } from "./verdict/unread-blocks.ts";
 import { Watcher } from "./watcher.ts";
 
 const POLL_MS = 50;
@@ -121,14 +122,14 @@ class ExperimentRun {
     }
     const endedAtMs = watcher.nowMs();
     say("reading the blocks of all members");
-    return {
+    const seen: Observations = {
       members: network.members,
       head: watcher.head,
       heights: watcher.heights,
       steps: this.#steps,
       byzantineMembers: this.#byzantineMembers.map(({ name }) => name),
       crashes: network.crashes(),
-      chain: await network.chain((watcher.head[0]?.height ?? 1) - 1),
+      chain: await network.chain(watcher.aboveHeight),
       load,
       alerts,
       endedAtMs,
@@ -136,6 +137,7 @@ class ExperimentRun {
       isStopped: stop.aborted,
       hasBrokenOff: this.#openStep !== undefined,
     };
+    return { ...seen, unreadBlocks: unreadBlocksOf(seen) };
   }
 
   #seenSoFar(): SeenSoFar {

@@ -1,5 +1,5 @@
 // Polls all members during an experiment and records their heights. Polls are staggered, so that a new block is seen
-// quickly in a network of any size.
+// quickly in a network of any size. It also has the new blocks read from one member, before the members prune them.
 
 import type { ChaosNetwork, MemberStatus, RunClock } from "./chaos-network.ts";
 import type { Member } from "./plan/member.ts";
@@ -13,6 +13,9 @@ const periodMsOf = (members: number): number => Math.max(100, 20 * members, memb
 
 /** `/status` lists the signers of the last three blocks. It lists a late signer for longer, so the member's own report must agree. */
 const RECENT_BLOCKS = 3;
+
+/** The fastest chain makes about 20 blocks in this time, far fewer than a usual retention. */
+const FOLLOW_CHAIN_MS = 1_000;
 
 interface Sample extends MemberStatus {
   readonly atMs: number;
@@ -31,12 +34,15 @@ export class Watcher {
   /** By validator key: another member has its signature for this height or a later one. */
   readonly #signedAt = new Map<string, number>();
   readonly #following: Promise<void>[] = [];
+  /** The member that last reported the highest height, unless it has been read since. */
+  #source: Member | undefined;
 
   constructor(network: ChaosNetwork, clock: RunClock) {
     this.#network = network;
     this.#clock = clock;
     this.#startMs = clock.nowMs();
     this.followNew();
+    this.#following.push(this.#followChain());
   }
 
   /** Starts polling the members that have joined. */
@@ -56,6 +62,11 @@ export class Watcher {
   /** The highest height that any member has reported. */
   get headHeight(): number {
     return this.head.at(-1)?.height ?? 0;
+  }
+
+  /** The blocks of the run are those above this height. */
+  get aboveHeight(): number {
+    return Math.max(0, (this.head[0]?.height ?? 0) - 1);
   }
 
   /** The member has the latest block, the chain has advanced since `sinceMs`, and another member has seen it sign. */
@@ -101,7 +112,18 @@ export class Watcher {
     while (!signal.aborted) {
       const status = await this.#network.status(member);
       if (status !== undefined) this.#record(member, status);
+      if (status?.height === this.headHeight) this.#source = member;
       await this.#clock.sleep(periodMs, signal);
+    }
+  }
+
+  async #followChain(): Promise<void> {
+    const { signal } = this.#over;
+    while (!signal.aborted) {
+      const source = this.#source;
+      this.#source = undefined;
+      if (source !== undefined) await this.#network.followChain?.(source, this.aboveHeight);
+      await this.#clock.sleep(FOLLOW_CHAIN_MS, signal);
     }
   }
 

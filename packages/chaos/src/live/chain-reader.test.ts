@@ -7,9 +7,12 @@ import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { sampleGenesis } from "@timecoin/protocol/test/ledger-fixtures";
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
-import { afterEach, expect, it } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import { twinMembers } from "../../test/chaos-twin.ts";
-import { ChainReader } from "./chain-reader.ts";
+import { invariantsOf } from "../verdict/invariants.ts";
+import type { Observations } from "../verdict/observations.ts";
+import { unreadBlocksOf } from "../verdict/unread-blocks.ts";
+import { ChainReader, type MemberUrl } from "./chain-reader.ts";
 
 interface Question {
   readonly id: number;
@@ -17,6 +20,7 @@ interface Question {
   readonly params: readonly number[];
 }
 
+const NOT_FOUND = { data: { code: "RPC_NOT_FOUND", action: "" } };
 const CONVICTED_AT = 4;
 const REWARDED_AT = 7;
 const parameters = { ...sampleGenesis().parameters, slotReward: 700n };
@@ -69,7 +73,7 @@ async function rpcAt(
       (questions) => {
         const answers = (questions as readonly Question[]).map((question) => {
           const result = answer(question, head, reward);
-          return { id: question.id, ...(result === undefined ? { error: {} } : { result }) };
+          return { id: question.id, ...(result === undefined ? { error: NOT_FOUND } : { result }) };
         });
         response.end(JSON.stringify(answers));
       },
@@ -164,9 +168,9 @@ const VALIDATORS = twinMembers(5).map((member, position) => ({
 
 /** The fifth validator votes at heights 2 and 3. The member always claims a set of four. */
 const signedBy =
-  (positions: readonly number[]): typeof answerTo =>
+  (positions: readonly number[], unsigned = answerTo): typeof answerTo =>
   (question, head, reward) => {
-    const answer = answerTo(question, head, reward);
+    const answer = unsigned(question, head, reward);
     if (question.method === "getvalidators") {
       const members = VALIDATORS.map(({ publicKey }, position) => ({
         publicKey,
@@ -220,4 +224,118 @@ it.each([
   }));
   const { members } = await new ChainReader(genesis, twinMembers(2)).read(positions, 1);
   expect(members.map(({ member }) => member.name)).toEqual(["node-2"]);
+});
+
+describe("on a network that prunes", () => {
+  const honest = signedBy([0, 1, 2, 3]);
+  const forked = signedBy(
+    [0, 1, 2, 3],
+    (...request) =>
+      JSON.parse(JSON.stringify(answerTo(...request)).replace('"0000', '"ffff')) as unknown,
+  );
+
+  /** A member with the blocks from `base` to `head`. */
+  async function holding(
+    name: string,
+    base: number,
+    head: number,
+    answer = honest,
+  ): Promise<MemberUrl> {
+    const url = await rpcAt(head, parameters.slotReward, (request, ...rest) => {
+      if ((request.params[0] ?? base) < base) return undefined;
+      const result = answer(request, ...rest) as object;
+      if (request.method !== "getblockchaininfo") return result;
+      return { baseHeight: base, ...result };
+    });
+    return { member: { name, publicKey: name, nodeId: name, power: 1 }, url };
+  }
+
+  /** A run from block 6 on, which follows some members in turn and reads others at its end. */
+  async function runWith(
+    followed: readonly Promise<MemberUrl>[],
+    atEnd: readonly Promise<MemberUrl>[],
+  ) {
+    const reader = new ChainReader(genesis, VALIDATORS);
+    await reader.startFrom((await holding("a", 1, 5)).url);
+    for (const source of followed) await reader.follow(await source, 5, 5_000);
+    const urls = await Promise.all(atEnd);
+    const chain = await reader.read(urls, 5);
+    const members = urls.map(({ member }) => member);
+    const head = [{ atMs: 0, height: 6 }];
+    const seen = { chain, members, head, heights: { a: head } } as unknown as Observations;
+    const open = invariantsOf(seen).filter(({ result }) => result !== "Pass");
+    return {
+      responding: chain.members.length,
+      blocks: chain.contents.length,
+      unread: unreadBlocksOf(seen),
+      open: open.map(({ name, result }) => `${name} ${result}`),
+    };
+  }
+  const COMPLETE = { responding: 2, blocks: 25, unread: [], open: [] };
+
+  it("has the blocks that all members have pruned, or skipped by a snapshot", async () => {
+    const followed = [holding("a", 1, 12), holding("b", 10, 22)];
+    expect(await runWith(followed, [holding("a", 20, 30), holding("b", 29, 30)])).toEqual(COMPLETE);
+  });
+
+  it("fills a gap from an archive, even from one that lags", async () => {
+    expect(await runWith([], [holding("a", 20, 30), holding("b", 1, 25)])).toEqual(COMPLETE);
+  });
+
+  it("reads a member that prunes meanwhile, but not one that lacks a block it should hold", async () => {
+    const withBases = (...reported: number[]) => {
+      const outdated: typeof answerTo = (request, ...rest) =>
+        request.method === "getblockchaininfo"
+          ? { ...(honest(request, ...rest) as object), baseHeight: reported.shift() ?? 20 }
+          : honest(request, ...rest);
+      return runWith([], [holding("a", 20, 30, outdated), holding("b", 1, 30)]);
+    };
+    expect(await withBases(8)).toEqual(COMPLETE);
+    expect(await withBases(8, 8)).toMatchObject({ responding: 1, unread: [] });
+  });
+
+  it("requests each block once during the run, and goes on after a failure", async () => {
+    const requested: unknown[] = [];
+    const counting: typeof answerTo = (request, ...rest) => {
+      if (request.method === "getblock") requested.push(request.params[0]);
+      return honest(request, ...rest);
+    };
+    await runWith(
+      [holding("a", 1, 7, counting), holding("b", 1, 8, () => null), holding("c", 1, 9, counting)],
+      [],
+    );
+    expect(requested).toEqual([5, 6, 7, 8, 9]);
+  });
+
+  it("names the blocks that nobody has, and does not take their reward for a violation", async () => {
+    const run = await runWith([holding("a", 1, 6)], [holding("a", 20, 30), holding("b", 22, 30)]);
+    expect(run).toMatchObject({
+      unread: [{ from: 7, to: 19 }],
+      open: ["CoinsConserved NotMeasured"],
+    });
+  });
+
+  it.each([
+    ["that both members hold", 25, 30],
+    ["that the other member has pruned", 8, 12],
+  ])("finds a fork at heights %s", async (_where, base, head) => {
+    const run = await runWith(
+      [holding("a", 1, 22)],
+      [holding("a", 20, 30), holding("b", base, head, forked)],
+    );
+    expect(run.open).toContain("NoFork Fail");
+  });
+
+  it("verifies the certificates of pruned blocks", async () => {
+    const run = await runWith(
+      [holding("a", 1, 12, signedBy([0]))],
+      [holding("a", 13, 30), holding("b", 13, 30)],
+    );
+    expect(run.open).toEqual(["NoFork Fail"]);
+  });
+
+  it("does not count followed blocks that all members have lost", async () => {
+    const run = await runWith([holding("a", 1, 35)], [holding("a", 20, 30), holding("b", 20, 30)]);
+    expect(run).toEqual(COMPLETE);
+  });
 });

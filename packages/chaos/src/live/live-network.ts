@@ -315,6 +315,12 @@ export class LiveNetwork implements ChaosNetwork {
     return this.#host.crashes;
   }
 
+  async followChain(member: Member, aboveHeight: number): Promise<void> {
+    const url = this.#urlOf(member.name, "rpc");
+    if (url === undefined) return;
+    await this.#reader.follow({ member, url }, aboveHeight, this.#bySize(LOAD_TIMEOUT_MS));
+  }
+
   async chain(aboveHeight: number): Promise<ChainFacts> {
     return await this.#reader.read(this.#rpcUrls(), aboveHeight);
   }

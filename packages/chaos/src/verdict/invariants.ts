@@ -2,12 +2,15 @@
 
 import type { Check } from "./check.ts";
 import { noneOf } from "./check.ts";
+import { firstFew } from "./first-few.ts";
 import type { BlockFact, ChainFacts, MemberFacts, Observations } from "./observations.ts";
 
 type Located = BlockFact & { readonly at: string };
 
-const blocksOf = ({ members }: ChainFacts): readonly Located[] =>
-  members.flatMap(({ member, blocks }) => blocks.map((block) => ({ ...block, at: member.name })));
+const blocksOf = ({ members, earlier = [] }: ChainFacts): readonly Located[] =>
+  [...members, ...earlier].flatMap(({ member, blocks }) =>
+    blocks.map((block) => ({ ...block, at: member.name })),
+  );
 
 /** Fails if two members have different blocks at one height, or if a block has no valid certificate. */
 function noFork({ chain }: Observations): Check {
@@ -21,7 +24,12 @@ function noFork({ chain }: Observations): Check {
     return [`${other.at} and ${block.at} have different blocks ${block.height}`];
   });
   // One member alone cannot disagree.
-  return noneOf("NoFork", faults, chain.members.length > 1 ? blocks.length : 0);
+  const check = noneOf("NoFork", faults, chain.members.length > 1 ? blocks.length : 0);
+  const partial = chain.members.flatMap(({ member, heldFrom }) =>
+    heldFrom === undefined ? [] : [`${member.name} from ${heldFrom}`],
+  );
+  if (partial.length === 0) return check;
+  return { ...check, note: `compared on the blocks that they hold: ${firstFew(partial)}` };
 }
 
 /** Validator keys of the members that a fault made Byzantine in a way that can eject them. */
@@ -78,10 +86,13 @@ function equalStateRoot({ chain }: Observations): Check {
 }
 
 function coinsConserved({ chain: { members, startCoins } }: Observations): Check {
-  const faults = members
+  const counted = members.filter(({ state }) => state.hasUnknownCoins !== true);
+  const faults = counted
     .filter(({ state }: MemberFacts) => state.coins !== startCoins)
     .map(({ member, state }) => `${member.name} has ${state.coins - startCoins} satoshi more`);
-  return noneOf("CoinsConserved", faults, members.length);
+  const check = noneOf("CoinsConserved", faults, counted.length);
+  if (check.result === "Fail" || counted.length === members.length) return check;
+  return { ...check, result: "NotMeasured", note: "unread blocks may have minted or burned coins" };
 }
 
 export const invariantsOf = (seen: Observations): readonly Check[] =>

@@ -9,6 +9,7 @@ import type { BlockFact, LoadFacts, MemberFacts, Observations, Payment } from ".
 import { refusedPayments } from "./payments.ts";
 import { loadSummary, seriesOf } from "./report.ts";
 import { reportFilesOf } from "./report-files.ts";
+import { unreadBlocksOf } from "./unread-blocks.ts";
 
 const INPUT: ExperimentInput = {
   baseline: "5s",
@@ -299,5 +300,40 @@ describe("the report", () => {
       withheld: 0,
     });
     expect(seriesOf(good).finality.length).toBeGreaterThan(5);
+  });
+});
+
+describe("blocks that could not be read", () => {
+  function without(from: number, to: number, seen = good): Observations {
+    const contents = seen.chain.contents.filter(({ height }) => height < from || height > to);
+    const rest = { ...seen, chain: { ...seen.chain, contents } };
+    return { ...rest, unreadBlocks: unreadBlocksOf(rest) };
+  }
+
+  it("make the run Inconclusive, and their payments unknown", () => {
+    const seen = without(6, 8);
+    const { outcome, reasons, checks } = judge(SPEC, seen);
+    expect([outcome, reasons[0]]).toEqual([
+      "Inconclusive",
+      "blocks could not be read from any member: 6 to 8",
+    ]);
+    for (const name of ["NoFork", "LostTransactions", "FinalityP99"])
+      expect(checks.find((check) => check.name === name)?.result).toBe("NotMeasured");
+    expect(loadSummary(seen, payments())).toMatchObject({ final: 8, unknown: 3, pending: 0 });
+  });
+
+  it("excuse neither a fork nor the loss of a later payment", () => {
+    const firstReason = (seen: Observations) => judge(SPEC, without(6, 8, seen)).reasons[0];
+    expect(firstReason(withBlock({ hash: "another" }))).toMatch(/^NoFork: 3/);
+    expect(firstReason(withPayment("tx 14", { txid: "lost" }))).toBe(
+      "LostTransactions: 1, allowed 0",
+    );
+  });
+
+  it("are no loss if no member responds, and the verdict counts the members that it does not name", () => {
+    const seen = without(1, Infinity, { ...good, chain: { ...good.chain, members: [] } });
+    expect(judge(SPEC, seen).checks.filter(({ result }) => result === "Fail")).toMatchObject([
+      { name: "AllMembersAnswer", observed: "4: node-1; node-2; node-3 and 1 more" },
+    ]);
   });
 });

@@ -8,6 +8,7 @@ import { invariantsOf } from "./invariants.ts";
 import type { Observations } from "./observations.ts";
 import { lostPayments, paymentSafety, refusedPayments } from "./payments.ts";
 import { serviceChecks } from "./service-levels.ts";
+import { unreadReasons } from "./unread-blocks.ts";
 
 export type Outcome = "Passed" | "Failed" | "Inconclusive";
 
@@ -96,6 +97,22 @@ const excused = (check: Check): Check =>
 /** These checks cover the whole run minus the halts that its steps allow, so they need every step's record. */
 const NEED_ALL_STEPS = new Set(["NoProgress", "BlockIntervalP99", "FinalityP50", "FinalityP99"]);
 
+/** These checks can fail on the blocks that were read, but pass only on all blocks. */
+const NEED_ALL_BLOCKS = new Set([
+  "NoFork",
+  "NoDoubleSign",
+  "EqualStateRoot",
+  "OneWinner",
+  "InvalidRefused",
+  "LostTransactions",
+  "ValidAccepted",
+]);
+
+const withUnreadBlocks = (check: Check): Check =>
+  check.result === "Pass" && NEED_ALL_BLOCKS.has(check.name)
+    ? { ...check, result: "NotMeasured" }
+    : check;
+
 /** A leftover fault or a stopped run excuses a missed service level, but never a safety violation or a crash. */
 export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
   const safety = [...invariantsOf(seen), ...paymentSafety(seen, spec)];
@@ -114,16 +131,18 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
   );
   const isExcused = ({ name }: Check): boolean =>
     hasLeftovers || seen.isStopped || (seen.hasBrokenOff === true && NEED_ALL_STEPS.has(name));
+  const unread = unreadReasons(seen);
   const checks = [
     ...safety,
     ...service.map((one) => (isExcused(one) ? excused(one) : one)),
     noCrash,
-  ];
+  ].map((check) => (unread.length === 0 ? check : withUnreadBlocks(check)));
   const failed = checks.filter(({ result }) => result === "Fail");
   const unmeasured = checks.filter(({ result }) => result === "NotMeasured");
   const reasons = [
     ...failed.map((check) => `${check.name}: ${figureOf(check)}, allowed ${check.limit}`),
     ...doubtsOf(seen, spec),
+    ...unread,
     ...tooLittleLoad(seen),
     ...unmeasured.map((check) => `${check.name}: ${whyUnmeasured(check)}`),
   ];

@@ -32,6 +32,8 @@ export interface StateFact {
   readonly stateRoot: string;
   /** Satoshi of all unspent outputs, fees and bonds, as if the run had burned no bond and minted no reward. */
   readonly coins: bigint;
+  /** `coins` proves nothing, because a block that may have minted or burned some could not be read. */
+  readonly hasUnknownCoins?: boolean;
 }
 
 /** What one member reported at the end. */
@@ -39,9 +41,11 @@ export interface MemberFacts {
   readonly member: Member;
   readonly blocks: readonly BlockFact[];
   readonly state: StateFact;
+  /** Its lowest block, if it lacks the run's first one: it prunes, or has joined by snapshot. */
+  readonly heldFrom?: number;
 }
 
-/** A block's contents, read from a member at the highest height. */
+/** A block's contents, read from one member. */
 export interface BlockContent {
   readonly height: number;
   readonly stateRoot: string;
@@ -50,10 +54,19 @@ export interface BlockContent {
   readonly convicted: readonly string[];
 }
 
+/** Includes both ends. */
+export interface HeightRange {
+  readonly from: number;
+  readonly to: number;
+}
+
 export interface ChainFacts {
+  /** In ascending order. */
   readonly contents: readonly BlockContent[];
   /** Members that did not respond are omitted. */
   readonly members: readonly MemberFacts[];
+  /** Blocks that a member reported during the run, and not at its end. */
+  readonly earlier?: readonly Pick<MemberFacts, "member" | "blocks">[];
   /** Total satoshi at the start of the run. */
   readonly startCoins: bigint;
 }
@@ -192,6 +205,8 @@ export interface Observations {
   /** Members that exited unexpectedly, and how. */
   readonly crashes: readonly string[];
   readonly chain: ChainFacts;
+  /** The blocks of the run that `chain` lacks, in ascending order. */
+  readonly unreadBlocks?: readonly HeightRange[];
   readonly load: LoadFacts | undefined;
   /** Only if the experiment names alerts. */
   readonly alerts?: AlertFacts | undefined;

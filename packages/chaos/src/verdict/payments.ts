@@ -26,11 +26,20 @@ export interface PaymentFate {
   readonly superseded: readonly Payment[];
   /** Invalid payments that are in no block. */
   readonly invalid: readonly Payment[];
+  /** Valid payments that may be in a block that could not be read. They do not count as waiting. */
+  readonly unknown: readonly Payment[];
 }
 
 /** When blocks were seen, and what they hold. */
-export interface BlocksSeen extends Pick<Observations, "head" | "endedAtMs"> {
+export interface BlocksSeen extends Pick<Observations, "head" | "endedAtMs" | "unreadBlocks"> {
   readonly chain: Pick<ChainFacts, "contents">;
+}
+
+/** A payment that was due after this time is in no unread block. */
+function unreadUntilMs({ head, unreadBlocks }: BlocksSeen): number {
+  const last = unreadBlocks?.at(-1);
+  if (last === undefined) return -Infinity;
+  return head.find(({ height }) => height >= last.to)?.atMs ?? Infinity;
 }
 
 export function fateOf(seen: BlocksSeen, load: LoadFacts): PaymentFate {
@@ -47,20 +56,24 @@ export function fateOf(seen: BlocksSeen, load: LoadFacts): PaymentFate {
   });
   const isSettled = ({ txid, rival }: Payment): boolean =>
     finalAtMs.has(txid) || (rival !== undefined && finalAtMs.has(rival));
-  const waiting = load.payments.filter(
+  const missing = load.payments.filter(
     (payment) => payment.kind !== "Invalid" && !isSettled(payment),
   );
+  const untilMs = unreadUntilMs(seen);
+  const unknown = missing.filter(({ dueAtMs }) => dueAtMs <= untilMs);
+  const waiting = missing.filter(({ dueAtMs }) => dueAtMs > untilMs);
   const lost = waiting.filter(({ isAccepted }) => isAccepted);
   const taken = new Set(lost.flatMap(({ txid, rival }) => [txid, rival]));
   const untaken = waiting.filter(({ txid }) => !taken.has(txid));
   const refused = untaken.filter((payment) => !isOnlyBusy(payment));
-  const open = new Set([...lost, ...untaken]);
+  const open = new Set([...lost, ...untaken, ...unknown]);
   const rest = load.payments.filter((one) => !finalAtMs.has(one.txid) && !open.has(one));
   const [superseded, invalid] = [
     rest.filter(isKind("Conflicting")),
     rest.filter(isKind("Invalid")),
   ];
-  return { final, waiting, lost, busy: untaken.filter(isOnlyBusy), refused, superseded, invalid };
+  const busy = untaken.filter(isOnlyBusy);
+  return { final, waiting, lost, busy, refused, superseded, invalid, unknown };
 }
 
 const isOnlyBusy = ({ isBusy, refusal }: Payment): boolean =>

@@ -70,10 +70,10 @@ const BOUNDS_MS = [
   Number.POSITIVE_INFINITY,
 ];
 
-/** How the payments fared. `offered` is the sum of withheld, final, superseded, invalid, pending, refused and busy. */
+/** How the payments fared. `offered` is the sum of withheld, final, superseded, invalid, pending, refused, busy and unknown. */
 export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
   const { payments, withheld, busyResponses = 0 } = load;
-  const { final, lost, refused, busy, superseded, invalid } = fateOf(seen, load);
+  const { final, lost, refused, busy, superseded, invalid, unknown } = fateOf(seen, load);
   const waits = final.map(({ dueAtMs, finalAtMs }) => finalAtMs - dueAtMs);
   const at = (share: number): number | null =>
     waits.length === 0 ? null : round(quantile(waits, share));
@@ -88,6 +88,7 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
     pending: lost.length,
     refused: refused.length,
     busy: busy.length,
+    ...(unknown.length === 0 ? {} : { unknown: unknown.length }),
     busyResponses,
     finalityMs: { p50: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) },
     histogram: BOUNDS_MS.map((upToMs, position) => ({
@@ -99,6 +100,7 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
 
 /** The object of report.json. */
 export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations, verdict: Verdict) {
+  const { unreadBlocks = [] } = seen;
   return {
     ...run,
     ...verdict,
@@ -110,6 +112,7 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
       endedAtMs: round(step.endedAtMs),
     })),
     load: seen.load === undefined ? null : loadSummary(seen, seen.load),
+    ...(unreadBlocks.length === 0 ? {} : { unreadBlocks }),
     halts: haltsOf(seen, spec),
     alerts: seen.alerts ?? null,
     series: seriesOf(seen),

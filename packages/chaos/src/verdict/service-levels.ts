@@ -149,7 +149,7 @@ function viewChange({ steps }: Observations, limitMs: number | undefined): reado
 function finality(seen: Observations, halts: readonly Span[], spec: ExperimentSpec) {
   const { load } = seen;
   if (load === undefined) return [];
-  const { final, waiting } = fateOf(seen, load);
+  const { final, waiting, unknown } = fateOf(seen, load);
   // Include pending payments, or a network that rejects most payments would look fast.
   const all = [...final, ...waiting.map((one) => ({ ...one, finalAtMs: seen.endedAtMs }))];
   const waits = all.map(({ dueAtMs, finalAtMs }) => ({ fromMs: dueAtMs, toMs: finalAtMs }));
@@ -158,7 +158,10 @@ function finality(seen: Observations, halts: readonly Span[], spec: ExperimentSp
       ? undefined
       : `payments that never became final count until the end: ${waiting.length}`;
   const check = (name: string, share: number, limitMs: number | undefined): readonly Check[] =>
-    levelOf({ name, share, limitMs, remark }, waits, halts);
+    levelOf({ name, share, limitMs, remark }, waits, halts).map((level) =>
+      // Payments in unread blocks could move a quantile either way.
+      unknown.length === 0 ? level : { ...level, result: "NotMeasured" },
+    );
   return [
     ...check("FinalityP50", 0.5, spec.slo.finalityP50),
     ...check("FinalityP99", 0.99, spec.slo.finalityP99),

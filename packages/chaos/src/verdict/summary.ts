@@ -18,6 +18,7 @@ const LoadCounts = z.object({
   pending: z.number(),
   refused: z.number(),
   busy: z.number().default(0),
+  unknown: z.number().optional(),
   withheld: z.number(),
   finalityMs: z.object({
     p50: z.number().nullable(),
@@ -65,6 +66,7 @@ export const PAYMENT_OUTCOMES = {
   pending: "accepted, but in no block at the end",
   refused: "valid, but accepted by no member",
   busy: "still waiting for a busy network",
+  unknown: "may be in a block that could not be read",
   withheld: "not sent, for lack of a free coin",
 } as const;
 
@@ -72,7 +74,7 @@ export const PAYMENT_OUTCOMES = {
 export const outcomesOf = (load: LoadCounts) =>
   (Object.keys(PAYMENT_OUTCOMES) as (keyof typeof PAYMENT_OUTCOMES)[]).map((outcome) => ({
     outcome,
-    count: load[outcome],
+    count: load[outcome] ?? 0,
   }));
 
 export function loadLines(load: LoadCounts | null): readonly string[] {
