@@ -49,7 +49,11 @@ function prometheusFor(out: string) {
 interface Report {
   readonly outcome: string;
   readonly reasons: readonly string[];
-  readonly checks: readonly { readonly name: string; readonly result: string }[];
+  readonly checks: readonly {
+    readonly name: string;
+    readonly result: string;
+    readonly note?: string;
+  }[];
   readonly load: { readonly final: number };
   readonly steps: readonly { readonly injections: readonly { readonly hasBitten: boolean }[] }[];
 }
@@ -73,10 +77,19 @@ const run = (command: string, out: string) => shell(`${command} --out '${join(di
 
 const CLI = `'${process.execPath}' '${TIME_CLI}'`;
 
-function chaos(text: string, out: string) {
+/** A devnet removes TIMECOIN_* from the environment of its nodes, so each process sets these itself. */
+const PRUNING = `NODE_OPTIONS="\${NODE_OPTIONS:-} --import=data:text/javascript,${encodeURIComponent(
+  `if (process.argv.includes("--config")) Object.assign(process.env, {
+    TIMECOIN_STORE_RETAIN_BLOCKS: "18",
+    TIMECOIN_STORE_SNAPSHOT_EVERY_BLOCKS: "6",
+    TIMECOIN_STORE_KEEP_HEADERS: "false",
+  })`,
+)}"`;
+
+function chaos(text: string, out: string, environment = "") {
   const file = join(directory, `${out}.yaml`);
   writeFileSync(file, text);
-  return run(`${CLI} chaos run '${file}' --devnet`, out);
+  return run(`${environment} ${CLI} chaos run '${file}' --devnet`, out);
 }
 
 const reportIn = (out: string): Report =>
@@ -209,15 +222,17 @@ steps:
   ]);
 });
 
-it.concurrent("restarts all members under a delay, which applies again to each restarted member", async () => {
+it.concurrent("restarts all members under a delay, which applies again to each, and outlasts their retention", async () => {
   const text = `
 baseline: 1s
 load: {ratePerSecond: 20}
 steps:
 - {name: roll, for: 3m, change: Rollout, faults: [{target: {all: true}, network: {delay: 50ms}}]}
 `;
-  const { status, stderr } = await chaos(text, "roll");
+  const { status, stderr } = await chaos(text, "roll", PRUNING);
   const report = reportIn("roll");
   expect([report.reasons, status], stderr).toEqual([[], 0]);
   expect(report.steps).toMatchObject([{ change: { made: 4, isFinished: true } }]);
+  // A member prunes down to its retention when it starts.
+  expect(report.checks.find(({ name }) => name === "NoFork")?.note).toMatch(/node-\d from \d+/);
 });
