@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { ChaosTwin, type Mischief } from "../test/chaos-twin.ts";
 import { runExperiment } from "./experiment-run.ts";
 import type { Change } from "./plan/changes.ts";
@@ -46,6 +46,28 @@ it("makes a change only while all faults are in, and ends the step with it", asy
 it("keeps the view changes that the members forget when they restart", async () => {
   const { seen } = await run(4, [step("Rollout")], { restartsAtMs: 2_500 });
   expect(seen.steps[0]?.viewChangesMs).toEqual([5_000]);
+});
+
+it("reads the new blocks and the counters once a second, however many members there are", async () => {
+  const [followChain, keepCounters] = [
+    vi.fn(() => Promise.resolve()),
+    vi.fn(() => Promise.resolve()),
+  ];
+  const network = Object.assign(new ChaosTwin(16, { changeStopsAt: 1 }), {
+    followChain,
+    keepCounters,
+  });
+  const spec = ExperimentSpec.parse({ baseline: "2s", steps: [step("Rollout")] });
+  const stop = new AbortController().signal;
+  const seen = await runExperiment({
+    spec,
+    network,
+    clock: network.clock,
+    stop,
+    say: () => undefined,
+  });
+  expect(followChain.mock.calls.length).toBeCloseTo(seen.endedAtMs / 1_000, -1);
+  expect(keepCounters.mock.calls.length).toBeCloseTo(60, -1);
 });
 
 it("tells the change how much of its step is left", async () => {

@@ -65,6 +65,8 @@ export interface ChaosNetwork {
   beginChange(change: Change, hits: readonly Hit[]): Promise<RunningChange>;
   /** Measures the fault's current effect. */
   measure(hit: Hit): Promise<Reading>;
+  /** Keeps the targets' counters of a fault for `measure`, because a restart resets them. A target may be down. */
+  keepCounters?(hit: Hit): Promise<void>;
   /** The rounds that a member has entered since it started; undefined if it does not respond. */
   rounds(member: Member): Promise<EnteredRounds | undefined>;
   /** Resolves once the first payment is about to be offered. */

@@ -246,6 +246,7 @@ class ExperimentRun {
       else
         change = await rounds.during(
           runChange(step.change, { ...this.#options, watcher, hits, forMs: step.for }),
+          hits,
         );
       const [during, ofRounds] = await Promise.all([
         this.#measure(hits),

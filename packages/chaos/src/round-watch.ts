@@ -1,9 +1,10 @@
 // Measures the view changes of one step from the validators' round history. A restart erases that history, so it is
-// collected repeatedly during a change.
+// collected repeatedly during a change. So are the counters of the step's faults.
 
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import type { ChaosNetwork, RunClock } from "./chaos-network.ts";
 import { type Member, powerOf } from "./plan/member.ts";
+import type { Hit } from "./plan/prediction.ts";
 import type { StepFacts } from "./verdict/observations.ts";
 import { openSinceMs, type RoundEntry, viewChangesOf } from "./verdict/view-changes.ts";
 import type { Watcher } from "./watcher.ts";
@@ -33,12 +34,16 @@ export class RoundWatch {
   }
 
   /** Collects until `work` settles, and returns its result. */
-  async during<T>(work: Promise<T>): Promise<T> {
+  async during<T>(work: Promise<T>, hits: readonly Hit[] = []): Promise<T> {
+    const { network, clock } = this.#options;
     const over = new AbortController();
     const follow = async (): Promise<void> => {
       while (!over.signal.aborted) {
-        await this.#collect();
-        await this.#options.clock.sleep(COLLECT_MS, over.signal);
+        await Promise.all([
+          this.#collect(),
+          ...hits.map(async (hit) => await network.keepCounters?.(hit)),
+        ]);
+        await clock.sleep(COLLECT_MS, over.signal);
       }
     };
     const [result] = await Promise.all([work.finally(() => over.abort()), follow()]);

@@ -27,7 +27,7 @@ import { cutOff, downBy, type Hit } from "../plan/prediction.ts";
 import { FAULT_PREFIX, isOfExperiment } from "../plan/runner-protocol.ts";
 import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { ChainFacts } from "../verdict/observations.ts";
-import type { Reading, RoundTrip } from "../verdict/reading.ts";
+import type { Reading, RoundTrip, Tally } from "../verdict/reading.ts";
 import type { ChainReader, MemberUrl } from "./chain-reader.ts";
 import {
   type HostedChange,
@@ -61,6 +61,15 @@ export interface LiveOptions {
   readonly outside?: OutsideFaults;
 }
 
+interface HitTally extends Tally {
+  readonly hits: number;
+}
+
+const totalOf = (tallies: readonly HitTally[]): number =>
+  tallies
+    .flatMap(({ hits, counts }) => [hits, ...Object.values(counts)])
+    .reduce((sum, count) => sum + count, 0);
+
 async function fromResponding<T>(
   members: readonly Member[],
   request: (name: string) => Promise<T>,
@@ -80,6 +89,8 @@ export class LiveNetwork implements ChaosNetwork {
   readonly #outside: OutsideFaults | undefined;
   /** The id under which the nodes know each fault. */
   readonly #ids = new Map<Hit, string>();
+  /** The highest counters that each target of an active fault has reported. */
+  readonly #counters = new Map<Hit, Map<Member, readonly HitTally[]>>();
   #funds: LoadFunds | undefined;
 
   constructor({ members, reader, urlOf, host, keys, faults, outside }: LiveOptions) {
@@ -122,6 +133,7 @@ export class LiveNetwork implements ChaosNetwork {
   async inject(hit: Hit, forMs: number): Promise<void> {
     if (hit.fault.via !== undefined) return await this.#outside?.begin(hit);
     this.#ids.set(hit, `${FAULT_PREFIX}${this.#ids.size + 1}`);
+    this.#counters.set(hit, new Map());
     const action = absenceOf(hit.fault);
     const sendFaults = (member: Member): Promise<void> => this.#sendFaults(hit, member, forMs);
     const begin = async (member: Member): Promise<void> => {
@@ -197,6 +209,7 @@ export class LiveNetwork implements ChaosNetwork {
 
   async clear(hit: Hit): Promise<void> {
     if (hit.fault.via !== undefined) return await this.#outside?.end(hit);
+    this.#counters.delete(hit);
     const end = async (member: Member): Promise<void> => {
       if (absenceOf(hit.fault) !== undefined) return await this.#host.bringBack(member.name);
       await this.#end(hit, member);
@@ -254,15 +267,24 @@ export class LiveNetwork implements ChaosNetwork {
     return (await Promise.all(requests)).find((status) => status !== undefined)?.validators;
   }
 
-  /** A target's counters for those faults of this hit that it still has. */
-  async #tallies(hit: Hit, member: Member) {
+  async keepCounters(hit: Hit): Promise<void> {
+    if (absenceOf(hit.fault) !== undefined) return;
+    await Promise.allSettled(hit.members.map((member) => this.#tallies(hit, member)));
+  }
+
+  /** A target's counters for this hit. If a restart has reset them, the earlier ones count until it exceeds them. */
+  async #tallies(hit: Hit, member: Member): Promise<readonly HitTally[]> {
     const nodeFaults = this.#nodeFaults(hit, member);
     const listed = nodeFaults.length === 0 ? [] : await this.#faults.list(member.name);
-    return nodeFaults.flatMap(({ id, fault }) =>
+    const now = nodeFaults.flatMap(({ id, fault }) =>
       listed
         .filter((one) => one.id === id)
         .map(({ hits, counts }) => ({ hits, counts, lossPermille: fault.network?.lossPermille })),
     );
+    const kept = this.#counters.get(hit)?.get(member) ?? [];
+    if (totalOf(kept) > totalOf(now)) return kept;
+    this.#counters.get(hit)?.set(member, now);
+    return now;
   }
 
   /** Round trips of the affected links that respond to a ping. */
