@@ -66,7 +66,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "cluster.platforms", minutes: 60 },
   { name: "start.paths", minutes: 60 },
   { name: "net.faults", minutes: 90 },
-  { name: "safety", minutes: 100 },
+  { name: "safety", minutes: 50 },
   { name: "consensus.mutation", minutes: 130 },
 ];
 
