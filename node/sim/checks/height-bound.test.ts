@@ -6,7 +6,7 @@ import { heightBoundMs, steadyTimeouts } from "./height-bound.ts";
 it("gives the results of the manual's examples", () => {
   const page = readFileSync(new URL("../../../docs/reference/pauses.md", import.meta.url), "utf8");
   const rows = page.match(/(?<=\| )(?:[\d,]+ \| ){6}[\d.]+(?= s \|)/g) ?? [];
-  expect(rows).toHaveLength(6);
+  expect(rows).toHaveLength(7);
   for (const row of rows) {
     const cells = row.replaceAll(",", "").split("|").map(Number);
     const [validators = 0, validatorsPerCore, intervalMs = 0, delayMs = 0] = cells;
