@@ -52,6 +52,9 @@ export async function cachedFolder(
   try {
     await make(scratch);
     renameSync(scratch, path);
+  } catch (error) {
+    // Another process may have filled the folder meanwhile, with the same content.
+    if (!existsSync(path)) throw error;
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
