@@ -133,8 +133,12 @@ export interface Draft extends Pick<Transfer, "changeOutputs" | "isDistinct"> {
   readonly locked: Satoshi;
 }
 
-/** A block can commit a pending payment between the node's reads of its coins and of its change. */
-const PENDING_LOOKS = 2;
+/**
+ * If a block commits a pending payment while the node reads the coins, the list shows that payment's coins as spent,
+ * and lacks its change. The next list then differs. So a list counts as complete only if the next one agrees with it.
+ * This limit ends the search if other processes keep paying from the same address.
+ */
+const MAX_PENDING_LOOKS = 8;
 
 export const keyHashIn = (address: string, network: AddressNetwork): Uint8Array =>
   orThrow(decodeAddress(address, network), `address ${address} `);
@@ -252,14 +256,16 @@ async function choose(
   const build = builderOf(request, network);
   const first = keyHashIn(addresses[0], network);
   const rules = await feeRulesOf(client);
+  let previousState: string | undefined;
   for (let look = 0; ; look++) {
     const list = await listCoins({ client, addresses, limit, pendingChange: look > 0, reserved });
     const built = build(list.coins, rules, first);
-    const wantsMore = built.ok
-      ? spending.kind === "all" && look === 0
+    const needsAll = built.ok
+      ? spending.kind === "all"
       : built.code === "FUNDS_INSUFFICIENT" || built.code === "FUNDS_FRAGMENTED";
-    if (wantsMore && spendsPendingChange && list.isAnyHeld && look < PENDING_LOOKS) continue;
-    const needsAll = built.ok ? spending.kind === "all" : wantsMore;
+    const isComplete = !list.isAnyHeld || (look > 1 && list.pendingState === previousState);
+    previousState = list.pendingState;
+    if (needsAll && spendsPendingChange && !isComplete && look < MAX_PENDING_LOOKS) continue;
     if (needsAll && list.lacksOpenPayment) {
       const reason = `${client.url} lacks an earlier payment from ${addresses[0]}, whose change this one needs`;
       throw new CodedError("NODE_BEHIND", reason);

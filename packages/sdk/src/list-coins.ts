@@ -46,6 +46,8 @@ export interface CoinList {
   readonly isAnyHeld: boolean;
   /** True if the node offers a reserved coin: it lacks an open payment, and so that payment's change. */
   readonly lacksOpenPayment: boolean;
+  /** Names the coins that the node shows as spent or created by pending payments, so that two lists can be compared. */
+  readonly pendingState?: string;
   /** What an error about funds should add; "" if the list is all that the addresses own. */
   readonly note: string;
 }
@@ -66,6 +68,7 @@ export async function listCoins(query: CoinQuery): Promise<CoinList> {
   const { limit = MAX_UNSPENT } = query;
   const coins: OwnedCoin[] = [];
   const notes = new Set<string>();
+  const pending: string[] = [];
   let held = 0n;
   let lacksOpenPayment = false;
   for (const address of query.addresses) {
@@ -75,6 +78,7 @@ export async function listCoins(query: CoinQuery): Promise<CoinList> {
     for (const { txid, vout: index, satoshi: value, height, spentByPending } of unspent) {
       const outPoint = { txid: fromHex(txid, 32), index };
       const isReserved = query.reserved?.has(outPointText(outPoint)) === true;
+      if (spentByPending || height === 0) pending.push(`${txid}:${index}:${spentByPending}`);
       lacksOpenPayment ||= isReserved && !spentByPending;
       if ((spentByPending || isReserved) && query.listsHeld !== true) held += value;
       else coins.push({ outPoint, value, height, address });
@@ -85,6 +89,7 @@ export async function listCoins(query: CoinQuery): Promise<CoinList> {
     coins,
     isAnyHeld: held > 0n,
     lacksOpenPayment,
+    pendingState: pending.join(),
     note: notes.size === 0 ? "" : ` (${[...notes].join("; ")})`,
   };
 }
