@@ -52,7 +52,8 @@ export function figuresPage(benchmarks: readonly Listed[], runs: readonly Record
   const measured = sorted
     .filter((one) => runsOf(one).length > 0)
     .map(
-      (one) => `### ${one.name}\n${sentence(one.what)} ${runsOf(one).map(runText).join("\n\n")}`,
+      (one) =>
+        `### \`${one.name}\`\n${sentence(one.what)} ${runsOf(one).map(runText).join("\n\n")}`,
     );
   const unmeasured = sorted
     .filter((one) => !runsOf(one).some(({ isWhole }) => isWhole))
