@@ -1,48 +1,48 @@
-// `timed backup create|list|check|genesis|restore|prune|mark|token`, for backups in an S3 bucket.
+// `timed backup create|ship|list|check|genesis|restore|prune|mark|token`, for backups in an S3 bucket.
 
-import { getPriority, setPriority } from "node:os";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { readText } from "@timecoin/runtime/local-files";
 import { printable } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import {
   BACKUP_ID,
-  BACKUP_SERIES,
   type BackupChecked,
   type BackupGenesis,
   type BackupList,
-  backupToken,
   type ListedBackup,
-  MAX_NOTE_BYTES,
   type Pruned,
 } from "@timecoin/sdk/node/backup";
 import { type Command, Option } from "commander";
-import { originOf } from "../adapters/http/endpoint-flags.ts";
-import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import { signStateWarning } from "../daemon/backup/chain-copy.ts";
 import { addBucketOptions, type BucketFlags, hexOf, openRepository } from "./bucket-options.ts";
 import { createBackup } from "./create.ts";
-import { backupOf } from "./layout.ts";
 import { takeMark } from "./mark.ts";
 import { type Outcome, reporting } from "./reporting.ts";
 import type { Repository } from "./repository.ts";
 import { type CheckOptions, checkInBucket, restoreFromBucket } from "./restore.ts";
 import { prune } from "./retention.ts";
+import { restorePointOf } from "./shipped/restore-point.ts";
+import { addShipOptions, ship } from "./shipped/ship-command.ts";
+import {
+  collect,
+  keepOption,
+  lowerPriority,
+  MAX_KEEP,
+  nodeUrlOf,
+  noteOf,
+  type SeriesFlags,
+  seriesOf,
+  type TokenFlags,
+  tokenOf,
+  usage,
+} from "./source-options.ts";
 
-const MAX_KEEP = 10_000;
-/** The nice value of work that may share a machine with a validator. */
-const LOW_PRIORITY = 10;
 /** A last block that is this old gets a warning. */
 const STALE_MS = 3_600_000;
 
-interface Flags extends BucketFlags {
+interface Flags extends BucketFlags, TokenFlags, SeriesFlags {
   readonly from: string;
-  readonly tokenFile?: string;
-  readonly nodeKeyFile?: string;
-  readonly noteFile?: string;
-  readonly keep?: number;
-  readonly series?: string;
   readonly id?: string;
+  readonly untilHeight?: number;
   readonly lastHash?: string;
   readonly signer?: readonly string[];
   readonly dataDir: string;
@@ -58,22 +58,17 @@ interface Flags extends BucketFlags {
   readonly scope?: string;
 }
 
-type Action = (repository: Repository, flags: Flags, signal: AbortSignal) => Promise<Outcome>;
+type Action<F> = (repository: Repository, flags: F, signal: AbortSignal) => Promise<Outcome>;
 
 /** Adds `backup`; errors are CodedErrors for the caller to print. */
 export function addBackupCommands(program: Command): void {
   const backup = program
     .command("backup")
     .description("back up a running node to an S3 bucket, and restore from it");
-  const add = (name: string, description: string, action: Action): Command =>
-    addBucketOptions(backup.command(name).description(description)).action((flags: Flags) =>
+  const add = <F extends BucketFlags>(name: string, description: string, action: Action<F>): Command =>
+    addBucketOptions(backup.command(name).description(description)).action((flags: F) =>
       reporting(flags, (signal) => action(openRepository(flags, signal), flags, signal)),
     );
-  const keep = () =>
-    new Option(
-      "--keep <count>",
-      "delete all but this many verified backups of the series, and its leftovers",
-    ).argParser(wholeNumber(1, MAX_KEEP));
   const creating = add(
     "create",
     "copy a running node's chain to the bucket, and verify the copy",
@@ -83,7 +78,10 @@ export function addBackupCommands(program: Command): void {
     .option("--node-key-file <file>", "the node's node key, from which the token is derived")
     .option("--token-file <file>", "the node's backup token. Also read from TIMED_BACKUP_TOKEN")
     .option("--note-file <file>", "a text of up to 32 KiB to store with the backup; never a key")
-    .addOption(keep());
+    .addOption(keepOption());
+  const shipping = addShipOptions(
+    add("ship", "copy a running node's new blocks to the bucket every few seconds, until stopped", ship),
+  );
   add("list", "list the backups of a chain, the newest first", list);
   const checking = add("check", "read and verify a whole backup, without changing anything", check);
   const printing = add(
@@ -98,15 +96,21 @@ export function addBackupCommands(program: Command): void {
     add("mark", "record in the bucket that a one-time permission is used, and by whom", mark),
   );
   const pruning = add("prune", "delete old backups and leftovers", pruneOld).addOption(
-    keep().makeOptionMandatory(),
+    keepOption().makeOptionMandatory(),
   );
-  for (const command of [creating, pruning])
+  for (const command of [creating, shipping, pruning])
     command.option(
       "--series <name>",
       "the group of backups within which --keep counts and deletes",
     );
   for (const command of [checking, printing, restoring])
-    command.option("--id <id>", "the backup (default: the newest verified one)");
+    command
+      .option("--id <id>", "the full backup (default: the newest verified one)")
+      .option(
+        "--until-height <height>",
+        "leave out the shipped blocks above this height",
+        wholeNumber(1, Number.MAX_SAFE_INTEGER),
+      );
   for (const command of [checking, restoring]) addTrustOptions(command);
   backup
     .command("token")
@@ -114,8 +118,6 @@ export function addBackupCommands(program: Command): void {
     .requiredOption("--node-key-file <file>", "the node's node key")
     .action((flags: Flags) => void process.stdout.write(`${tokenOf(flags)}\n`));
 }
-
-const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
 const addMarkOptions = (command: Command): Command =>
   command
@@ -155,7 +157,7 @@ const addRestoreOptions = (command: Command): Command =>
 function addTrustOptions(command: Command): void {
   const lastHash = new Option(
     "--last-hash <hex>",
-    "the hash of the backup's last block, from a source that you trust. Also read from TIMED_LAST_HASH",
+    "the hash of the last block to restore, from a source that you trust. Also read from TIMED_LAST_HASH",
   );
   command
     .addOption(lastHash.env("TIMED_LAST_HASH"))
@@ -166,44 +168,13 @@ function addTrustOptions(command: Command): void {
     );
 }
 
-const usage = (reason: string): CodedError => new CodedError("CLI_USAGE", reason);
-
-function tokenOf({ nodeKeyFile, tokenFile }: Flags): string {
-  if (nodeKeyFile !== undefined && tokenFile !== undefined)
-    throw usage("pass either --node-key-file or --token-file");
-  if (nodeKeyFile !== undefined) return backupToken(readSeedFile(nodeKeyFile).seed);
-  const saved = tokenFile === undefined ? process.env["TIMED_BACKUP_TOKEN"] : readText(tokenFile);
-  const token = saved?.trim().toLowerCase() ?? "";
-  // Any other text could be a key, which must not be sent.
-  if (/^[0-9a-f]{64}$/.test(token)) return token;
-  const reason = `${tokenFile ?? "TIMED_BACKUP_TOKEN"} holds no backup token`;
-  throw new CodedError("BACKUP_SOURCE_DENIED", reason);
-}
-
-function seriesOf({ series }: Flags): string | undefined {
-  const name = series?.trim().toLowerCase();
-  if (name === undefined || BACKUP_SERIES.test(name)) return name;
-  throw usage("--series must be at most 63 letters, digits and hyphens");
-}
-
-function noteOf({ noteFile }: Flags): string | undefined {
-  const note = noteFile === undefined ? undefined : readText(noteFile);
-  if (note === undefined) return undefined;
-  if (Buffer.byteLength(note) > MAX_NOTE_BYTES)
-    throw usage(`${noteFile} has more than ${MAX_NOTE_BYTES} bytes`);
-  if (/timecoin\/(ed25519|wallet|sign-state)|PRIVATE KEY-----/.test(note))
-    throw usage(
-      `${noteFile} holds a key, a wallet or a sign state, which must not go into a bucket`,
-    );
-  return note;
-}
-
-function choiceOf({ id: typed, lastHash = "", signer = [] }: Flags): CheckOptions {
+function choiceOf({ id: typed, untilHeight, lastHash = "", signer = [] }: Flags): CheckOptions {
   const id = typed?.trim().replace(/\/$/, "");
   if (id !== undefined && !BACKUP_ID.test(id))
     throw usage("--id must be an id as `timed backup list` prints it");
   return {
     id,
+    untilHeight,
     lastHash: lastHash === "" ? undefined : hexOf("--last-hash", lastHash, 32),
     signers: signer.map((each) => hexOf("--signer", each, 20)),
   };
@@ -215,22 +186,21 @@ const PROOFS = {
   Signer: "; only the signature of the node SIGNER proves it",
 } as const;
 
-const describe = (verb: string, { backup, provenBy }: BackupChecked): string =>
-  `${verb} ${backup.id}: blocks ${backup.firstHeight} to ${backup.height}; the last has the hash ${backup.blockHash}${PROOFS[provenBy].replace("SIGNER", backup.signer)}\n`;
+function describe(verb: string, { backup, provenBy, leftOut }: BackupChecked): string {
+  const { id, firstHeight, height, fullHeight } = backup;
+  const what = fullHeight === undefined ? id : `${id} and ${height - fullHeight} shipped blocks`;
+  const line = `${verb} ${what}: blocks ${firstHeight} to ${height}; the last has the hash ${backup.blockHash}${PROOFS[provenBy].replace("SIGNER", backup.signer)}\n`;
+  if (leftOut === undefined) return line;
+  return `${line}left out the shipped blocks ${height + 1} to ${leftOut.height}\n`;
+}
 
 const describePruned = (pruned: Pruned | undefined): Pick<Outcome, "text" | "failure"> => ({
   text: pruned === undefined ? "" : `kept ${pruned.kept}, deleted ${pruned.deleted}\n`,
   failure: pruned?.failure && new CodedError("BACKUP_DELETE_FAILED", pruned.failure.message),
 });
 
-function lowerPriority(): void {
-  if (getPriority() < LOW_PRIORITY) setPriority(LOW_PRIORITY);
-}
-
 async function create(repository: Repository, flags: Flags, signal: AbortSignal): Promise<Outcome> {
-  const from = originOf(flags.from);
-  if (from === undefined)
-    throw usage("--from must be http://HOST:PORT, without a path or a password");
+  const from = nodeUrlOf(flags.from);
   const options = { token: tokenOf(flags), series: seriesOf(flags), note: noteOf(flags) };
   lowerPriority();
   const result = await createBackup(repository, { ...options, from, keep: flags.keep, signal });
@@ -248,9 +218,12 @@ async function pruneOld(repository: Repository, flags: Flags): Promise<Outcome> 
   return { result, ...describePruned(result) };
 }
 
-function lineOf({ id, state, firstHeight, height, sizeBytes, problem }: ListedBackup): string {
+function lineOf(backup: ListedBackup): string {
+  const { id, state, firstHeight, height, sizeBytes, problem, shipped } = backup;
   const blocks = `blocks ${firstHeight ?? "?"} to ${height}`;
   const line = `${id}  ${state.padEnd(11)}  ${blocks}  ${(sizeBytes / 2 ** 20).toFixed(1)} MiB\n`;
+  if (shipped !== undefined)
+    return `${line}  shipped blocks follow, up to ${shipped.height} of ${shipped.blockTime}\n`;
   return problem === undefined ? line : `${line}  ${printable(problem.message)}\n`;
 }
 
@@ -267,15 +240,15 @@ async function check(repository: Repository, flags: Flags): Promise<Outcome> {
 }
 
 async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
-  const { id } = choiceOf(flags);
+  const { id, untilHeight } = choiceOf(flags);
   const folders = await repository.folders();
   const chosen = repository.choose(folders, id);
   const { manifest } = await repository.open(chosen);
   const { text } = await repository.genesis(manifest.id);
-  const report = { backup: backupOf(manifest), newestBlockTime: (folders[0] ?? chosen).blockTime };
-  const note = manifest.note === undefined ? {} : { note: manifest.note };
+  const { backup, note } = await restorePointOf(repository.shipped, manifest, { untilHeight });
   const series = await repository.series(folders);
-  const result: BackupGenesis = { ...report, genesis: text, ...note, series };
+  const report = { backup, newestBlockTime: series[0]?.newestBlockTime ?? chosen.blockTime };
+  const result: BackupGenesis = { ...report, genesis: text, note, series };
   return { result, report, text };
 }
 

@@ -2,7 +2,7 @@
 // after that writes the mark.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { BackupChecked, BackupCreated } from "@timecoin/sdk/node/backup";
+import type { BackupChecked, BackupCreated, LastBlock } from "@timecoin/sdk/node/backup";
 import {
   backupOf,
   GENESIS,
@@ -28,6 +28,8 @@ export interface CreateOptions extends SourceOptions {
   readonly note?: string | undefined;
   /** Without it, nothing older is deleted. */
   readonly keep?: number | undefined;
+  /** Called once the backup's id and last block are known, which is long before it is verified. */
+  readonly onBegin?: ((id: string, last: LastBlock) => void) | undefined;
   /** Overrides PART_BYTES with less, for tests. */
   readonly partBytes?: number | undefined;
 }
@@ -68,6 +70,7 @@ async function uploadVerified(
       const name = `the genesis of the node ${options.from.origin}`;
       genesisWithHash(chain.genesisText, name, repository.genesisHash);
       id = newId(chain.about, options.series, Date.now());
+      options.onBegin?.(id, chain.about);
       return await upload(repository, id, chain, options);
     });
     return { manifest, checked: await readBack(repository, manifest) };

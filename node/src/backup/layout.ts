@@ -10,6 +10,8 @@ import { About } from "../daemon/backup/chain-stream.ts";
 export const GENESIS = "genesis.json";
 export const MANIFEST = "manifest.json";
 export const VERIFIED = "verified.json";
+/** The folder beside the backups that holds the shipped blocks. Its name sorts after every other. */
+export const SHIPPED = "shipped/";
 
 /** Of the chain in one part, before compression. */
 export const PART_BYTES = 4 * 1024 * 1024;
@@ -51,6 +53,9 @@ export function newId(about: About, series: string | undefined, nowMs: number): 
   const unique = nowMs.toString(16).padStart(11, "0") + randomBytes(5).toString("hex").slice(1);
   return `${idPrefixOf(about)}${unique}${series === undefined ? "" : `-${series}`}`;
 }
+
+/** A block's time as precise as an id has it. */
+export const toTheSecond = (time: string): string => time.replace(/\.\d+/, ".000");
 
 export type IdFacts = Pick<Backup, "id" | "series" | "height" | "blockTime">;
 

@@ -14,7 +14,7 @@ const DIVIDED = `${FORMAT_PREFIX}2`;
 export interface MarkRequest {
   readonly name: string;
   readonly holder: string;
-  /** No mark is made if a backup has a later block. */
+  /** No mark is made if a backup or a shipped object has a later block. */
   readonly backupsUntil?: string | undefined;
   /** Series whose backups may have later blocks. "" stands for the backups without a series. */
   readonly ignoreSeries?: readonly string[] | undefined;
@@ -64,12 +64,12 @@ async function writeOnce(
   let stored = await bucket.get(key, MAX_MARK_BYTES);
   if (stored === undefined) {
     const ignored = new Set(request.ignoreSeries);
-    // An unfinished backup also shows that its node was running.
-    const newest = (await repository.folders()).find(({ series = "" }) => !ignored.has(series));
+    const ofSeries = await repository.newestBlocks(await repository.folders());
+    const newest = ofSeries.find(({ series }) => !ignored.has(series));
     if (newest !== undefined && Date.parse(newest.blockTime) > limitMs)
       throw new CodedError(
         "BACKUP_CHAIN_WENT_ON",
-        `backup ${newest.id} has a block of ${newest.blockTime}`,
+        `${newest.where} has a block of ${newest.blockTime}`,
       );
     await bucket.put(key, Buffer.from(`${holder}\n`), { isCreateOnly: true });
     // The result of a retried write does not say whose mark it is.

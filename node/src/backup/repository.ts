@@ -29,9 +29,13 @@ import {
   Manifest,
   Mark,
   parseId,
+  SHIPPED,
   sha256Of,
+  toTheSecond,
   VERIFIED,
 } from "./layout.ts";
+import { ShippedBlocks } from "./shipped/shipped-blocks.ts";
+import { lastBlockOf } from "./shipped/shipped-object.ts";
 
 /** An hourly backup for ten years. */
 const MAX_BACKUPS = 100_000;
@@ -44,6 +48,14 @@ export interface Folder extends IdFacts {
   readonly names: Set<string>;
   parts: number;
   partBytes: number;
+}
+
+/** The newest block of a series, and the backup or object that has it. */
+export interface NewestBlock {
+  readonly series: string;
+  /** To the second. */
+  readonly blockTime: string;
+  readonly where: string;
 }
 
 const STATE_OF_CODE: Readonly<Partial<Record<string, ListedBackup["state"]>>> = {
@@ -59,6 +71,7 @@ export class Repository {
   readonly genesisHash: string;
   /** `PREFIX/GENESISHASH/`. Nothing outside it is written or deleted. */
   readonly prefix: string;
+  readonly shipped: ShippedBlocks;
   readonly #root: string;
 
   /** `root` is empty, or ends with a slash. */
@@ -66,6 +79,7 @@ export class Repository {
     this.bucket = bucket;
     this.genesisHash = genesisHash;
     this.prefix = `${root}${genesisHash}/`;
+    this.shipped = new ShippedBlocks(bucket, `${this.prefix}${SHIPPED}`);
     this.#root = root;
   }
 
@@ -99,6 +113,8 @@ export class Repository {
         const reason = `${this.bucket.nameOf(this.prefix)} has more than ${MAX_BACKUPS} backups`;
         throw new CodedError("BUCKET_MISCONFIGURED", reason);
       }
+      // A store lists keys in order, and shipped blocks can fill hundreds of pages.
+      if (page.at(-1)?.key.startsWith(`${this.prefix}${SHIPPED}`) === true) break;
     }
     return [...folders.values()].toSorted((a, b) => (a.id < b.id ? 1 : -1));
   }
@@ -106,20 +122,43 @@ export class Repository {
   /** The newest first. It reads no part. */
   async list(): Promise<ListedBackup[]> {
     const backups: ListedBackup[] = [];
-    for (const folder of await this.folders()) backups.push(await this.inspect(folder));
+    for (const folder of await this.folders()) {
+      const backup = await this.inspect(folder);
+      const last = backup.state === "Verified" ? await this.shipped.lastAfter(backup) : undefined;
+      backups.push(last === undefined ? backup : { ...backup, shipped: lastBlockOf(last) });
+    }
     return backups;
+  }
+
+  /** For each series, the newest first. An unfinished backup counts, because it shows that its node was running. */
+  async newestBlocks(folders: readonly Folder[]): Promise<NewestBlock[]> {
+    const all = [
+      ...folders.map((folder) => ({ ...folder, where: `backup ${folder.id}` })),
+      ...(await this.shipped.lastOfEachSeries()).map(({ timeline, key, blockTime }) => ({
+        series: timeline.series,
+        blockTime: toTheSecond(blockTime),
+        where: this.bucket.nameOf(key),
+      })),
+    ];
+    const newest = new Map<string, NewestBlock>();
+    const byTime = all.toSorted((a, b) => Date.parse(b.blockTime) - Date.parse(a.blockTime));
+    for (const { series = "", blockTime, where } of byTime)
+      if (!newest.has(series)) newest.set(series, { series, blockTime, where });
+    return [...newest.values()];
   }
 
   /** @param folders the newest first. */
   async series(folders: readonly Folder[]): Promise<BackupSeries[]> {
-    const groups = [...Map.groupBy(folders, ({ series = "" }) => series)];
+    const groups = Map.groupBy(folders, ({ series = "" }) => series);
+    const newest = (await this.newestBlocks(folders)).slice(0, MAX_REPORTED_SERIES);
     const summaries: BackupSeries[] = [];
-    for (const [name, group] of groups.slice(0, MAX_REPORTED_SERIES)) {
+    for (const { series: name, blockTime } of newest) {
+      const group = groups.get(name) ?? [];
       const verified = group.filter(({ names }) => names.has(VERIFIED));
       const manifest = await this.#firstManifest(verified.length > 0 ? verified : group);
       summaries.push({
         name,
-        newestBlockTime: group[0]?.blockTime ?? "",
+        newestBlockTime: blockTime,
         newestVerifiedId: verified[0]?.id,
         backup: manifest && backupOf(manifest),
         note: manifest?.note,

@@ -5,12 +5,15 @@
 import { existsSync } from "node:fs";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
+import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import type { BackupChecked, BackupRestored } from "@timecoin/sdk/node/backup";
 import { systemDisk } from "../adapters/disk.ts";
+import { openLevelStore } from "../adapters/level-store/open.ts";
 import { BULK_SIZES } from "../adapters/level-store/reads.ts";
-import { RestoredDatabase } from "../adapters/level-store/restored-database.ts";
+import { RestoredDatabase, restoringName } from "../adapters/level-store/restored-database.ts";
 import { readSignState, signStatePath } from "../adapters/signer/sign-state-file.ts";
 import { decodeWal } from "../adapters/wal-format.ts";
 import {
@@ -19,12 +22,15 @@ import {
   swapChain,
 } from "../daemon/backup/chain-copy.ts";
 import { readGenesis } from "../daemon/genesis-file.ts";
-import { walPath } from "../daemon/open-chain.ts";
+import { finished, walPath } from "../daemon/open-chain.ts";
 import { forgetTrust } from "../daemon/sync/pending-trust.ts";
 import type { Repository } from "./repository.ts";
-import { type ChainSink, type Trust, verifyBackup } from "./verify.ts";
+import { type AppendOptions, appendBlocks } from "./shipped/append-blocks.ts";
+import { type EndChoice, restorePointOf } from "./shipped/restore-point.ts";
+import { verifiedBlocks } from "./shipped/verify-blocks.ts";
+import { type ChainSink, type VerifyOptions, verifyBackup } from "./verify.ts";
 
-export interface CheckOptions extends Trust {
+export interface CheckOptions extends EndChoice, Pick<VerifyOptions, "signers"> {
   /** The newest verified backup by default. */
   readonly id?: string | undefined;
 }
@@ -40,9 +46,25 @@ export interface RestoreOptions
   readonly singleCertificate?: boolean | undefined;
 }
 
-async function openChosen(repository: Repository, id: string | undefined) {
+async function openChosen(repository: Repository, options: CheckOptions) {
+  const { id, signers, lastHash } = options;
   const { manifest } = await repository.open(repository.choose(await repository.folders(id), id));
-  return { manifest, ...(await repository.genesis(manifest.id)) };
+  const reading = await repository.genesis(manifest.id);
+  const point = await restorePointOf(repository.shipped, manifest, options);
+  const params = ledgerParamsOf(reading.genesis, reading.genesisHash);
+  return { manifest, ...reading, point, params, signers, isHashTrusted: lastHash !== undefined };
+}
+
+/** Verifies the full backup. The shipped blocks are verified while the caller reads `later` to its end. */
+async function verifyChosen(
+  repository: Repository,
+  chosen: Awaited<ReturnType<typeof openChosen>> & Pick<VerifyOptions, "sink">,
+) {
+  const { head, provenBy } = await verifyBackup(repository, chosen);
+  const { backup, leftOut } = chosen.point;
+  const checked: BackupChecked = { backup, provenBy, ...(leftOut && { leftOut }) };
+  const later = verifiedBlocks(repository.shipped, chosen.point, head, chosen.params);
+  return { checked, head, later };
 }
 
 /** @throws CodedError BACKUP_*, BUCKET_*, FORMAT_VERSION, RULES_UNSUPPORTED. */
@@ -50,9 +72,9 @@ export async function checkInBucket(
   repository: Repository,
   options: CheckOptions,
 ): Promise<BackupChecked> {
-  const chosen = await openChosen(repository, options.id);
-  const { backup, provenBy } = await verifyBackup(repository, { ...options, ...chosen });
-  return { backup, provenBy };
+  const { checked, later } = await verifyChosen(repository, await openChosen(repository, options));
+  while ((await later.next()).done !== true);
+  return checked;
 }
 
 /** @throws as checkInBucket, and DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*. */
@@ -61,8 +83,9 @@ export async function restoreFromBucket(
   options: RestoreOptions,
 ): Promise<BackupRestored> {
   const { dataDir, genesisFile, lastHash, retainBlocks = 0 } = options;
-  const chosen = await openChosen(repository, options.id);
-  const prunedHeight = retainBlocks === 0 ? 0 : chosen.manifest.height - retainBlocks;
+  const chosen = await openChosen(repository, options);
+  const { manifest, point, params } = chosen;
+  const prunedHeight = retainBlocks === 0 ? 0 : point.backup.height - retainBlocks;
   const { made, aside } = await swapChain(options, async (target) => {
     refuseOtherChain(dataDir, repository.genesisHash);
     if (genesisFile !== undefined) {
@@ -73,18 +96,21 @@ export async function restoreFromBucket(
     // In its former format, the chain fits where it did before, and the same releases can open it.
     const isSingle =
       options.singleCertificate ??
-      chosen.manifest.singleCertificate ??
+      manifest.singleCertificate ??
       (chosen.genesis.parameters.rulesVersion ?? 1) >= 2;
     const sink: ChainSink = {
       addOutputs: (utxos) => database.addOutputs(utxos),
       addBlock: async (certified) => {
-        if (certified.block.header.height > prunedHeight)
+        // A database always has the block of its head.
+        if (certified.block.header.height > Math.min(prunedHeight, manifest.height - 1))
           await database.addBlock(storedBlockOf(certified), isSingle);
       },
     };
     try {
-      const { head, ...checked } = await verifyBackup(repository, { ...options, ...chosen, sink });
+      const { checked, head, later } = await verifyChosen(repository, { ...chosen, sink });
       await database.finish(head);
+      if (point.shipped !== undefined)
+        await appendTo(restoringName(target), later, { params, prunedHeight });
       noteLostSignState(options, chosen.genesisHash);
       if (lastHash !== undefined) forgetTrust(dataDir);
       return checked;
@@ -94,6 +120,19 @@ export async function restoreFromBucket(
     }
   });
   return aside === undefined ? made : { ...made, oldChain: aside };
+}
+
+async function appendTo(
+  directory: string,
+  blocks: AsyncIterable<CertifiedBlock>,
+  options: AppendOptions,
+): Promise<void> {
+  const store = await openLevelStore({ directory, refusesDamage: true });
+  try {
+    await appendBlocks(store, blocks, options);
+  } finally {
+    await finished((done) => store.close(done));
+  }
 }
 
 /**

@@ -1,14 +1,15 @@
 // Deletes old backups and leftovers, without a lock (docs/design/backups.md#buckets).
 //
 // A backup is deleted only after a verified one with a greater id was seen in its series. So the
-// greatest that was ever verified has no run that deletes it, however runs overlap or crash.
+// greatest that was ever verified has no run that deletes it, however runs overlap or crash. A shipped block is deleted
+// only if the oldest remaining backup of its series no longer needs it.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ListedBackup, Pruned } from "@timecoin/sdk/node/backup";
+import { deleteAll } from "./delete-all.ts";
 import { GENESIS, isOwnName, MANIFEST, VERIFIED } from "./layout.ts";
 import type { Repository } from "./repository.ts";
 
-const DELETES_AT_ONCE = 8;
 /** Keys of a deleted backup that are looked for afterwards. */
 const MAX_REMEMBERED = 1_000;
 
@@ -62,7 +63,15 @@ export async function prune(repository: Repository, retention: Retention): Promi
       if (["BUCKET_UNREACHABLE", "BACKUP_INTERRUPTED"].includes(error.code)) break;
     }
   }
-  return result;
+  const oldest = backups.findLast(({ id }) => !surplus.includes(id));
+  if (oldest === undefined || result.failure !== undefined) return result;
+  return await repository.shipped.deleteUpTo(oldest).then(
+    () => result,
+    (error: unknown) => {
+      if (!(error instanceof CodedError)) throw error;
+      return { ...result, failure: deletionFailure(error) };
+    },
+  );
 }
 
 export const deletionFailure = ({ message }: CodedError): NonNullable<Pruned["failure"]> => ({
@@ -71,8 +80,7 @@ export const deletionFailure = ({ message }: CodedError): NonNullable<Pruned["fa
 });
 
 /**
- * One request for each object, because some stores lack the bulk request. The mark goes first, so what
- * a crash leaves is a leftover. Objects with other names stay.
+ * The mark goes first, so what a crash leaves is a leftover. Objects with other names stay.
  * @throws CodedError BACKUP_DELETE_FAILED, and what the bucket throws.
  */
 export async function deleteBackup(repository: Repository, id: string): Promise<void> {
@@ -86,10 +94,7 @@ export async function deleteBackup(repository: Repository, id: string): Promise<
   for (const name of [VERIFIED, MANIFEST, GENESIS]) await remove(`${folder}${name}`);
   for await (const page of bucket.list(folder)) {
     const keys = page.map(({ key }) => key).filter((key) => isOwnName(key.slice(folder.length)));
-    while (keys.length > 0) {
-      const results = await Promise.allSettled(keys.splice(0, DELETES_AT_ONCE).map(remove));
-      for (const result of results) if (result.status === "rejected") throw result.reason;
-    }
+    await deleteAll(keys, remove);
   }
   for await (const page of bucket.list(folder)) {
     const left = page.find(({ key }) => deleted.has(key));

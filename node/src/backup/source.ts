@@ -1,15 +1,18 @@
 // Receives the chain of a running node from its operations port. It is one response that cannot be
 // resumed, so all of it is from one process and one height. Only its last frame shows that it is whole.
+// The same holds for the few blocks that are shipped at a time.
 
 import { once } from "node:events";
 import { get as httpGet, type IncomingMessage } from "node:http";
 import { get as httpsGet } from "node:https";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS, typeInJson } from "@timecoin/protocol/types/stored-formats";
 import { shortened } from "@timecoin/protocol/types/user-text";
-import { BACKUP_PATH } from "@timecoin/sdk/node/backup";
+import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
 import {
   About,
+  BLOCKS_AT_ONCE_BYTES,
   CHAIN_STREAM_TYPE,
   encodeFrame,
   FRAME,
@@ -19,6 +22,8 @@ import {
 
 /** How long the node may send nothing while the receiver waits for it. */
 const IDLE_MS = 60_000;
+/** The same for shipping, which can ask another node instead. */
+const SHIPPING_IDLE_MS = 5_000;
 
 const REFUSALS: Readonly<Partial<Record<number, readonly [ErrorCode, string]>>> = {
   401: ["BACKUP_SOURCE_DENIED", "it does not accept the token"],
@@ -49,9 +54,26 @@ export async function withChainOf<T>(
   options: SourceOptions,
   use: (chain: SentChain) => Promise<T>,
 ): Promise<T> {
-  const source = new Source(options);
+  const source = new Source(options, IDLE_MS);
   try {
-    return await use(await source.open());
+    return await use(await source.chain());
+  } finally {
+    source.close();
+  }
+}
+
+export interface SentBlocks {
+  /** The node's chain, which may go on after these blocks. */
+  readonly about: About;
+  /** Encoded, each with its certificate. Empty if the node lacks the first of them. */
+  readonly blocks: readonly Uint8Array[];
+}
+
+/** @throws CodedError BACKUP_SOURCE_*. */
+export async function blocksAfter(options: SourceOptions, after: Height): Promise<SentBlocks> {
+  const source = new Source(options, SHIPPING_IDLE_MS);
+  try {
+    return await source.blocks(after);
   } finally {
     source.close();
   }
@@ -59,34 +81,56 @@ export async function withChainOf<T>(
 
 class Source {
   readonly #options: SourceOptions;
+  readonly #idleMs: number;
   readonly #closed = new AbortController();
 
-  constructor(options: SourceOptions) {
+  constructor(options: SourceOptions, idleMs: number) {
     this.#options = options;
+    this.#idleMs = idleMs;
   }
 
-  async open(): Promise<SentChain> {
-    const frames = framesOf(this.#chunksOf(await this.#request()));
-    const text = async (kind: number): Promise<string> => {
-      const frame = await this.#next(frames);
-      if (frame.kind !== kind) throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it sends no chain");
-      return Buffer.from(frame.payload).toString();
-    };
-    const aboutText = await text(FRAME.about);
-    const isOurs = typeInJson(aboutText) === STORED_FORMATS.bucketBackup;
-    const about = isOurs ? About.safeParse(JSON.parse(aboutText)).data : undefined;
-    if (about === undefined)
-      throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it sends the format of another release");
-    return { about, genesisText: await text(FRAME.genesis), bytes: this.#rest(frames) };
+  async chain(): Promise<SentChain> {
+    const { about, frames } = await this.#open(BACKUP_PATH);
+    const genesisText = await this.#text(frames, FRAME.genesis);
+    return { about, genesisText, bytes: this.#rest(frames) };
+  }
+
+  async blocks(after: Height): Promise<SentBlocks> {
+    const { about, frames } = await this.#open(`${BACKUP_BLOCKS_PATH}?after=${after}`);
+    const blocks: Uint8Array[] = [];
+    for (let sizeBytes = 0; ; ) {
+      const { kind, payload } = await this.#next(frames);
+      if (kind === FRAME.end) return { about, blocks };
+      if (kind !== FRAME.block || payload.length === 0 || sizeBytes >= BLOCKS_AT_ONCE_BYTES)
+        throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it sends more than the requested blocks");
+      blocks.push(payload);
+      sizeBytes += payload.length;
+    }
   }
 
   close(): void {
     this.#closed.abort();
   }
 
-  async #request(): Promise<IncomingMessage> {
+  async #open(path: string): Promise<{ about: About; frames: AsyncIterator<Frame> }> {
+    const frames = framesOf(this.#chunksOf(await this.#request(path)));
+    const aboutText = await this.#text(frames, FRAME.about);
+    const isOurs = typeInJson(aboutText) === STORED_FORMATS.bucketBackup;
+    const about = isOurs ? About.safeParse(JSON.parse(aboutText)).data : undefined;
+    if (about === undefined)
+      throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it sends the format of another release");
+    return { about, frames };
+  }
+
+  async #text(frames: AsyncIterator<Frame>, kind: number): Promise<string> {
+    const frame = await this.#next(frames);
+    if (frame.kind !== kind) throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it sends no chain");
+    return Buffer.from(frame.payload).toString();
+  }
+
+  async #request(path: string): Promise<IncomingMessage> {
     const { from, token } = this.#options;
-    const request = (from.protocol === "https:" ? httpsGet : httpGet)(new URL(BACKUP_PATH, from), {
+    const request = (from.protocol === "https:" ? httpsGet : httpGet)(new URL(path, from), {
       headers: { authorization: `Bearer ${token}` },
       signal: AbortSignal.any([this.#options.signal, this.#closed.signal]),
       agent: false,
@@ -129,13 +173,13 @@ class Source {
 
   /** The socket's own timeout would also count the time in which the bucket is slow. */
   async #awaited<T>(pending: Promise<T>): Promise<T> {
-    const silence = setTimeout(() => this.close(), IDLE_MS);
+    const silence = setTimeout(() => this.close(), this.#idleMs);
     try {
       return await pending;
     } catch (error) {
       this.#options.signal.throwIfAborted();
       const reason = this.#closed.signal.aborted
-        ? `it was silent for ${IDLE_MS / 1_000} s`
+        ? `it was silent for ${this.#idleMs / 1_000} s`
         : `the connection failed: ${reasonOf(error) || (error as NodeJS.ErrnoException).code}`;
       throw this.#error("BACKUP_SOURCE_FAILED", reason);
     } finally {

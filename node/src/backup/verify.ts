@@ -1,4 +1,4 @@
-// Reads a whole backup from the bucket and verifies it, without a disk and in constant memory. Creating,
+// Reads a full backup from the bucket and verifies it, without a disk and in constant memory. Creating,
 // checking and restoring all run this, so a backup that was verified can be restored.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -28,22 +28,18 @@ import { backupOf, MANIFEST, type Manifest } from "./layout.ts";
 import { readParts } from "./parts.ts";
 import type { Repository } from "./repository.ts";
 
-/** What the user holds besides the genesis hash. */
-export interface Trust {
-  /** The hash that the last block must have. */
-  readonly lastHash?: string | undefined;
-  /** The ids of nodes whose signature proves a backup that the genesis cannot. */
-  readonly signers?: readonly string[] | undefined;
-}
-
 /** Gets the chain while it is read. Nothing of it may be used unless the verification succeeds. */
 export interface ChainSink {
   addOutputs(utxos: readonly Utxo[]): Promise<void>;
   addBlock(certified: CertifiedBlock): Promise<void>;
 }
 
-export interface VerifyOptions extends Trust {
+export interface VerifyOptions {
   readonly manifest: Manifest;
+  /** The user trusts the hash of its last block, or of a later block that the caller links to it. */
+  readonly isHashTrusted?: boolean;
+  /** The ids of nodes whose signature proves a backup that the genesis cannot. */
+  readonly signers?: readonly string[] | undefined;
   /** Already checked against the repository's hash. */
   readonly genesis: Genesis;
   readonly sink?: ChainSink;
@@ -57,17 +53,15 @@ export async function verifyBackup(
   repository: Repository,
   options: VerifyOptions,
 ): Promise<BackupChecked & { readonly head: ChainHead }> {
-  const { manifest, lastHash, signers = [] } = options;
+  const { manifest, isHashTrusted = false, signers = [] } = options;
   const backup = backupOf(manifest);
   const found = `its last block ${backup.height} has the hash ${backup.blockHash}`;
-  if (lastHash !== undefined && lastHash !== backup.blockHash)
-    throw new CodedError("BACKUP_UNPROVEN", `${backup.id}: ${found}, not ${lastHash}`);
   const [signature, nodeKey] = [fromHex(manifest.signature, 64), fromHex(manifest.nodeKey, 32)];
   if (!verifySignature(signature, aboutSignBytes(manifest), nodeKey))
     throw repository.damaged(backup.id, MANIFEST, "its signature is false");
   const { head, isProven } = await readChain(repository, options);
   if (isProven) return { backup, provenBy: "Genesis", head };
-  if (lastHash !== undefined) return { backup, provenBy: "LastHash", head };
+  if (isHashTrusted) return { backup, provenBy: "LastHash", head };
   if (signers.includes(backup.signer)) return { backup, provenBy: "Signer", head };
   throw new CodedError(
     "BACKUP_UNPROVEN",

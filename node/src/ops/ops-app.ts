@@ -4,7 +4,7 @@
 
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { UnixMs } from "@timecoin/protocol/types/chain";
-import { BACKUP_PATH } from "@timecoin/sdk/node/backup";
+import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
 import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { PromMetrics } from "../adapters/metrics.ts";
@@ -28,7 +28,7 @@ export interface OpsAppOptions {
   readonly metrics: Pick<PromMetrics, "text" | "contentType">;
   /** Takes the request's Authorization header. */
   readonly grantFirstStart: (authorization: string | undefined) => FirstStartOutcome;
-  /** Sends the chain, and checks the token itself. */
+  /** Sends the chain or its newest blocks, and checks the token itself. */
   readonly serveBackup: RequestListener;
   readonly log: Log;
 }
@@ -116,7 +116,7 @@ export function createOpsApp(options: OpsAppOptions): RequestListener {
   };
   return (request, response) => {
     const [path = ""] = (request.url ?? "").split("?");
-    if (request.method === "GET" && path === BACKUP_PATH)
+    if (request.method === "GET" && [BACKUP_PATH, BACKUP_BLOCKS_PATH].includes(path))
       return options.serveBackup(request, response);
     void replyTo(request, path.replace(/\/$/, "")).then(({ status, type, text }) => {
       response.statusCode = status;

@@ -12,7 +12,7 @@ import { AwsV4Signer } from "aws4fetch";
 import type { Trust } from "../http/endpoint-flags.ts";
 import { type ExchangeOptions, exchange, type Reply } from "./exchange.ts";
 import { type Refusal, refusalOfNetwork, refusalOfReply, unreachable } from "./refusals.ts";
-import { errorIn, type ListedObject, pageIn } from "./s3-xml.ts";
+import { errorIn, type ListedObject, type ListPage, pageIn } from "./s3-xml.ts";
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -135,19 +135,37 @@ export class Bucket {
     await this.#call({ method: "DELETE", key, read: () => true, expected: { NoSuchKey: true } });
   }
 
-  /** The objects whose keys begin with `prefix`, a page at a time. A page may be empty. */
-  async *list(prefix: string): AsyncGenerator<readonly ListedObject[]> {
+  /**
+   * The objects whose keys begin with `prefix`, a page at a time. A page may be empty.
+   * @param after only keys that sort after this one.
+   */
+  async *list(prefix: string, after = ""): AsyncGenerator<readonly ListedObject[]> {
+    for await (const { objects } of this.#pages(prefix, after === "" ? {} : { "start-after": after }))
+      yield objects.filter(({ key }) => key.startsWith(prefix) && key > after);
+  }
+
+  /** The names of the folders directly below `prefix`, which ends with a slash. */
+  async folderNames(prefix: string): Promise<string[]> {
+    const names = new Set<string>();
+    for await (const { prefixes } of this.#pages(prefix, { delimiter: "/" }))
+      for (const each of prefixes)
+        if (each.startsWith(prefix)) names.add(each.slice(prefix.length).replace(/\/$/, ""));
+    return [...names];
+  }
+
+  async *#pages(prefix: string, query: Readonly<Record<string, string>>): AsyncGenerator<ListPage> {
     let token: string | undefined;
     for (let pages = 0; pages < MAX_PAGES; pages++) {
       const next = token === undefined ? {} : { "continuation-token": token };
-      const { objects, nextToken } = await this.#call({
+      const page = await this.#call({
         method: "GET",
         key: "",
-        query: { "list-type": "2", "encoding-type": "url", prefix, ...next },
+        query: { "list-type": "2", "encoding-type": "url", prefix, ...query, ...next },
         limit: MAX_PAGE_BYTES,
         read: ({ body }) => pageIn(body),
       });
-      yield objects.filter(({ key }) => key.startsWith(prefix));
+      yield page;
+      const { nextToken } = page;
       if (nextToken === undefined) return;
       if (nextToken === token) break;
       token = nextToken;

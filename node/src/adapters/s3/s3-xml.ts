@@ -17,6 +17,8 @@ export interface ListedObject {
 
 export interface ListPage {
   readonly objects: readonly ListedObject[];
+  /** With a delimiter: the prefixes that stand for all keys below them. */
+  readonly prefixes: readonly string[];
   /** Undefined on the last page. */
   readonly nextToken: string | undefined;
 }
@@ -54,16 +56,21 @@ export function pageIn(body: Buffer): ListPage | undefined {
   const root = rootOf(body, "ListBucketResult");
   if (root === undefined) return undefined;
   const isEncoded = textOf(root, "EncodingType") === "url";
-  const objects = childrenOf(root, "Contents").map((contents) => {
-    const key = textOf(contents, "Key") ?? "";
-    return { key: isEncoded ? decodedKey(key) : key, sizeBytes: Number(textOf(contents, "Size")) };
-  });
+  const keyIn = (element: XmlElement, name: string): string => {
+    const key = textOf(element, name) ?? "";
+    return isEncoded ? decodedKey(key) : key;
+  };
+  const objects = childrenOf(root, "Contents").map((contents) => ({
+    key: keyIn(contents, "Key"),
+    sizeBytes: Number(textOf(contents, "Size")),
+  }));
+  const prefixes = childrenOf(root, "CommonPrefixes").map((common) => keyIn(common, "Prefix"));
   if (!objects.every(({ sizeBytes }) => Number.isSafeInteger(sizeBytes) && sizeBytes >= 0))
     return undefined;
   const isTruncated = textOf(root, "IsTruncated")?.trim();
-  if (isTruncated === "false") return { objects, nextToken: undefined };
+  if (isTruncated === "false") return { objects, prefixes, nextToken: undefined };
   const nextToken = textOf(root, "NextContinuationToken") ?? "";
-  return isTruncated === "true" && nextToken !== "" ? { objects, nextToken } : undefined;
+  return isTruncated === "true" && nextToken !== "" ? { objects, prefixes, nextToken } : undefined;
 }
 
 /** S3 writes a space as "+". A key that is not UTF-8 is not ours, and stays as it is. */

@@ -1,5 +1,7 @@
-// Sends the chain of a running node to `timed backup create` (docs/design/backups.md#buckets).
-// - Only a holder of the node's backup token gets it, and only one at a time.
+// Sends the chain of a running node to `timed backup create`, and its newest blocks to `timed backup ship`
+// (docs/design/backups.md#buckets).
+// - Only a holder of the node's backup token gets them. The node sends one response of each kind at a time.
+// - The node keeps no block for `ship`, so a slow bucket never fills its disk.
 // - It sends the genesis, the head, outputs and blocks, which every peer may read too.
 // - It works in short slices with pauses, and reads no faster than the receiver does.
 
@@ -7,9 +9,11 @@ import type { IncomingMessage, RequestListener, ServerResponse } from "node:http
 import { pipeline } from "node:stream/promises";
 import { setTimeout as pause } from "node:timers/promises";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
-import { backupToken } from "@timecoin/sdk/node/backup";
+import { BACKUP_BLOCKS_PATH, backupToken } from "@timecoin/sdk/node/backup";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { ChainExport } from "../../adapters/level-store/chain-export.ts";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
@@ -21,6 +25,7 @@ import { genesisTextOf } from "../genesis-file.ts";
 import {
   type About,
   aboutSignBytes,
+  BLOCKS_AT_ONCE_BYTES,
   CHAIN_STREAM_TYPE,
   encodeFrame,
   encodeHead,
@@ -44,7 +49,7 @@ export interface BackupRouteOptions {
   readonly identity: Pick<NodeIdentity, "nodeKey" | "sign">;
   readonly genesisHash: Uint8Array;
   /** Joining by snapshot replaces the store. */
-  readonly held: { readonly store: Pick<LevelStore, "head" | "beginExport"> };
+  readonly held: { readonly store: Pick<LevelStore, "head" | "base" | "encodedBlock" | "beginExport"> };
   readonly log: Pick<Log, "info" | "warn">;
   /** Overrides STALL_MS, for tests. */
   readonly stallMs?: number;
@@ -56,12 +61,16 @@ export function backupRoute(options: BackupRouteOptions, stopping: AbortSignal):
   return (request, response) => void route.serve(request, response);
 }
 
+interface Sending {
+  readonly response: ServerResponse;
+  readonly ended: Promise<void>;
+}
+
 class BackupRoute {
   readonly #options: BackupRouteOptions;
   readonly #token: BearerToken;
   readonly #stopping: AbortSignal;
-  /** The backup that holds the export. */
-  #current: { readonly response: ServerResponse; readonly ended: Promise<void> } | undefined;
+  readonly #current = new Map<"the chain" | "blocks", Sending>();
 
   constructor(options: BackupRouteOptions, stopping: AbortSignal) {
     this.#options = options;
@@ -76,37 +85,53 @@ class BackupRoute {
     const { held, log } = this.#options;
     if (!this.#token.matchesHeader(request.headers.authorization))
       return refuse(response, 401, "the request lacks this node's backup token");
+    const [path, query] = (request.url ?? "").split("?");
+    const what = path === BACKUP_BLOCKS_PATH ? "blocks" : "the chain";
+    const after = new URLSearchParams(query).get("after") ?? "";
+    if (what === "blocks" && !/^\d{1,16}$/.test(after))
+      return refuse(response, 400, "the parameter after must be a height");
     // A backup whose receiver is gone only has to close its export.
-    while (this.#current?.response.destroyed === true) await this.#current.ended;
-    if (this.#current !== undefined)
-      return refuse(response, 429, "another backup is reading the chain");
+    while (this.#current.get(what)?.response.destroyed === true)
+      await this.#current.get(what)?.ended;
+    if (this.#current.has(what)) return refuse(response, 429, `another backup is reading ${what}`);
     if (this.#stopping.aborted) return refuse(response, 503, "the node is stopping");
     if ((held.store.head()?.height ?? 0) === 0)
       return refuse(response, 503, "the node has no block");
     // A connection whose request is unread counts as idle, and could lose its slot.
     request.resume();
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
-    this.#current = { response, ended };
+    this.#current.set(what, { response, ended });
     const fields = { to: request.socket.remoteAddress };
     try {
-      const chain = await held.store.beginExport();
-      await this.#send(chain, response);
-      log.info({ ...fields, height: chain.state.head.height }, "sent the chain to a backup");
+      if (what === "blocks") await this.#send(this.#blocksAfter(Number(after)), response);
+      else {
+        const height = await this.#sendChain(response);
+        log.info({ ...fields, height }, "sent the chain to a backup");
+      }
     } catch (error) {
       response.destroy();
       log.warn(
         { ...fields, height: held.store.head()?.height, reason: reasonOf(error) },
-        "could not send the chain to a backup",
+        `could not send ${what} to a backup`,
       );
     } finally {
-      this.#current = undefined;
+      this.#current.delete(what);
       end();
     }
   }
 
-  async #send(chain: ChainExport, response: ServerResponse): Promise<void> {
+  async #sendChain(response: ServerResponse): Promise<Height> {
+    const chain = await this.#options.held.store.beginExport();
+    try {
+      await this.#send(this.#framesOf(chain), response);
+      return chain.state.head.height;
+    } finally {
+      await chain.close();
+    }
+  }
+
+  async #send(frames: AsyncIterable<Frame> | Iterable<Frame>, response: ServerResponse): Promise<void> {
     const stalled = setTimeout(() => response.destroy(), this.#options.stallMs ?? STALL_MS);
-    const frames = this.#framesOf(chain);
     let failure: string | undefined;
     async function* slices(): AsyncGenerator<Buffer> {
       try {
@@ -125,13 +150,12 @@ class BackupRoute {
       if (failure !== undefined) throw new Error(failure);
     } finally {
       clearTimeout(stalled);
-      await chain.close();
     }
   }
 
   async *#framesOf(chain: ChainExport): AsyncGenerator<Frame> {
     const genesis = genesisTextOf(this.#options.config.genesisFile);
-    yield { kind: FRAME.about, payload: Buffer.from(JSON.stringify(this.#about(chain))) };
+    yield this.#about(chain.state.head, chain.base, chain.singleCertificate);
     yield { kind: FRAME.genesis, payload: Buffer.from(genesis) };
     yield { kind: FRAME.head, payload: encodeHead(chain.state) };
     for await (const payload of chain.outputs()) yield { kind: FRAME.outputs, payload };
@@ -139,10 +163,27 @@ class BackupRoute {
     yield { kind: FRAME.end, payload: new Uint8Array() };
   }
 
-  #about({ base, singleCertificate, state: { head } }: ChainExport): About {
+  /** Sends no block if the next one is pruned, which the receiver learns from the first frame. */
+  *#blocksAfter(after: Height): Generator<Frame> {
+    const { store } = this.#options.held;
+    const [head, base] = [store.head(), store.base()];
+    invariant(head !== undefined, "a store never loses its head");
+    yield this.#about(head, base);
+    const last = after + 1 < base ? after : head.height;
+    let sentBytes = 0;
+    for (let height = after + 1; height <= last && sentBytes < BLOCKS_AT_ONCE_BYTES; height++) {
+      const payload = store.encodedBlock(height);
+      if (payload === undefined) throw new Error(`block ${height} is pruned or lost`);
+      sentBytes += payload.length;
+      yield { kind: FRAME.block, payload };
+    }
+    yield { kind: FRAME.end, payload: new Uint8Array() };
+  }
+
+  #about(head: ChainHead, base: Height, singleCertificate?: boolean): Frame {
     const { identity, genesisHash } = this.#options;
     const hashes = { genesisHash: toHex(genesisHash), blockHash: toHex(head.blockHash) };
-    return {
+    const about: About = {
       type: STORED_FORMATS.bucketBackup,
       ...hashes,
       firstHeight: base,
@@ -152,11 +193,12 @@ class BackupRoute {
       signature: toHex(identity.sign(aboutSignBytes(hashes))),
       singleCertificate,
     };
+    return { kind: FRAME.about, payload: Buffer.from(JSON.stringify(about)) };
   }
 }
 
 /** Encodes the frames in slices, with a pause after each. */
-async function* paced(frames: AsyncIterable<Frame>): AsyncGenerator<Buffer> {
+async function* paced(frames: AsyncIterable<Frame> | Iterable<Frame>): AsyncGenerator<Buffer> {
   let slice: Buffer[] = [];
   let sizeBytes = 0;
   let startedAtMs = performance.now();

@@ -1,6 +1,6 @@
 // The chain at one height as a stream of frames (docs/reference/bucket-backups.md#the-format). A node sends
 // `about`, `genesis`, the chain, and `end` or `failure`. A bucket stores only the chain: `head`, then
-// `outputs`, then each `block`.
+// `outputs`, then each `block`. For shipping, a node sends only `about`, some blocks, and `end` or `failure`.
 //
 //   frame = kind (1) ‖ length (4, big-endian) ‖ payload
 
@@ -35,6 +35,9 @@ export const FRAME = {
 const HEADER_BYTES = 5;
 /** The largest frame is a genesis file. */
 export const MAX_PAYLOAD_BYTES = 8 * 1024 * 1024;
+
+/** A response for shipping ends with the block that reaches this size. */
+export const BLOCKS_AT_ONCE_BYTES = 1024 * 1024;
 
 export interface Frame {
   readonly kind: number;
@@ -88,7 +91,7 @@ export function decodeHead(payload: Uint8Array): StoredHead {
  * The frames in chunks that are cut anywhere. Each payload has its own memory.
  * @throws CodedError CODEC_MALFORMED if a frame is too large or cut off.
  */
-export async function* framesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
+export async function* framesOf(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Frame> {
   const header = Buffer.alloc(HEADER_BYTES);
   /** The header or payload that is being filled. */
   let target: Uint8Array = header;

@@ -81,7 +81,7 @@ export class ChainProof {
     if (this.#lastHash !== undefined && !equalBytes(header.parentHash, this.#lastHash))
       throw unproven(height, "the block before it is not its parent");
     if (this.#base > 1) this.#skipTo(certified);
-    else this.#stepTo(certified);
+    else this.#before = stepTo(certified, this.#before, this.#params);
     [this.#last, this.#lastHash] = [header, blockHashOf(header)];
   }
 
@@ -93,14 +93,6 @@ export class ChainProof {
     if (last.timestampMs !== head.timestampMs || !equalBytes(root, last.stateRoot))
       throw unproven(head.height, "the state does not match its state root");
     return this.#base === 1 || this.#trusted.header.height === head.height;
-  }
-
-  #stepTo(certified: CertifiedBlock): void {
-    const { height, validatorState } = this.#before;
-    const { validators } = validatorState;
-    const refusal = refuseCommit(certified, { ...this.#params, validators, verify });
-    if (refusal !== undefined) throw unproven(height + 1, refusal);
-    this.#before = withValidatorsAfter(this.#before, certified.block, this.#params);
   }
 
   /**
@@ -124,7 +116,18 @@ export class ChainProof {
   }
 }
 
-/** The head after a certified block. Only the validator part of its state is accurate. */
+/**
+ * Verifies the certificate of the block that follows `head`, and returns the head after that block. Only the validator
+ * part of its state is accurate.
+ * @throws CodedError BACKUP_UNPROVEN, RULES_UNSUPPORTED.
+ */
+export function stepTo(certified: CertifiedBlock, head: ChainHead, params: LedgerParams): ChainHead {
+  const { validators } = head.validatorState;
+  const refusal = refuseCommit(certified, { ...params, validators, verify });
+  if (refusal !== undefined) throw unproven(head.height + 1, refusal);
+  return withValidatorsAfter(head, certified.block, params);
+}
+
 function withValidatorsAfter(head: ChainHead, block: Block, genesis: LedgerParams): ChainHead {
   const { header } = block;
   const { height, timestampMs } = header;

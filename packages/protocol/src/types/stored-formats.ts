@@ -24,6 +24,7 @@ export const STORED_FORMATS = {
   peers: "timecoin/peers/1",
   pendingTrust: "timecoin/pending-trust/1",
   sentPayments: "timecoin/sent-payments/1",
+  shippedBlocks: "timecoin/shipped-blocks/1",
   signerState: "timecoin/signer-state/1",
   signState: "timecoin/sign-state/1",
   vaultKey: "timecoin/vault-key/1",

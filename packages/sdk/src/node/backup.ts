@@ -8,6 +8,8 @@ import * as z from "zod";
 
 /** On the operations port. */
 export const BACKUP_PATH = "/backup";
+/** The blocks above the height in the query parameter `after`, for `timed backup ship`. */
+export const BACKUP_BLOCKS_PATH = "/backup/blocks";
 
 /** Lets its holder read the node's chain for a backup, and nothing else. It does not reveal the node key. */
 export const backupToken = (nodeSeed: Uint8Array): string =>
@@ -35,8 +37,17 @@ export const Backup = z.object({
   sizeBytes: z.int().min(0),
   /** The id of the node that it was made from. */
   signer: z.string(),
+  /**
+   * Set if the result includes shipped blocks: the last height of the full backup. `height`, `blockHash` and
+   * `blockTime` are then those of the last shipped block.
+   */
+  fullHeight: z.int().min(1).optional(),
 });
 export type Backup = z.infer<typeof Backup>;
+
+/** The last block of a backup, or of a node's chain. */
+export const LastBlock = Backup.pick({ height: true, blockHash: true, blockTime: true });
+export type LastBlock = z.infer<typeof LastBlock>;
 
 /** The report of `timed chain save --report-format json`. */
 export const ChainSaved = z.object({
@@ -54,6 +65,8 @@ export type Pruned = z.infer<typeof Pruned>;
 export const BackupChecked = z.object({
   backup: Backup,
   provenBy: z.enum(["Genesis", "LastHash", "Signer"]),
+  /** Set if --until-height or --last-hash has left out shipped blocks: the last of them. */
+  leftOut: LastBlock.optional(),
 });
 export type BackupChecked = z.infer<typeof BackupChecked>;
 
@@ -63,17 +76,32 @@ export type BackupCreated = z.infer<typeof BackupCreated>;
 export const BackupRestored = BackupChecked.extend({ oldChain: z.string().optional() });
 export type BackupRestored = z.infer<typeof BackupRestored>;
 
+/** What `timed backup ship` serves at /status, and its result. */
+export const ShippingStatus = z.object({
+  /** The last block that a restore would reach. Absent while that is unknown. */
+  shipped: LastBlock.optional(),
+  /** The time since the bucket last had every block of a node, or since the command started. */
+  lagSeconds: z.number().min(0),
+  /** Why the command is making a full backup, while it does. */
+  fullBackupReason: z.string().optional(),
+  /** The last full backup that the command has made. */
+  fullBackup: Backup.optional(),
+  /** Why the last attempt failed. The command keeps trying. */
+  failure: Failure.optional(),
+});
+export type ShippingStatus = z.infer<typeof ShippingStatus>;
+
 export const MAX_REPORTED_SERIES = 100;
 
 /** A summary of one series, from which a reader can find out who writes it. */
 export const BackupSeries = z.object({
   /** "" for the backups without a series. */
   name: z.string().max(63),
-  /** Of its backups in any state. To the second. */
+  /** Of its backups in any state, and of its shipped blocks. To the second. */
   newestBlockTime: z.iso.datetime(),
   /** The newest backup that is marked as verified. It may be damaged. */
   newestVerifiedId: z.string().optional(),
-  /** The newest backup that can be opened, and its note. A verified backup is preferred. */
+  /** The newest full backup that can be opened, and its note. A verified backup is preferred. */
   backup: Backup.optional(),
   note: z.string().optional(),
 });
@@ -84,7 +112,7 @@ export const BackupGenesis = z.object({
   backup: Backup,
   genesis: z.string(),
   note: z.string().optional(),
-  /** Of all backups of the chain, in any state and series. To the second. */
+  /** Of all backups and shipped blocks of the chain, in any state and series. To the second. */
   newestBlockTime: z.iso.datetime(),
   /** The series with the newest blocks first. Absent before 0.3.0. */
   series: z.array(BackupSeries).max(MAX_REPORTED_SERIES).optional(),
@@ -97,6 +125,8 @@ export const ListedBackup = Backup.partial()
   .extend({
     state: z.enum(["Verified", "Unverified", "Incomplete", "Damaged", "Foreign", "Unsupported"]),
     problem: Failure.optional(),
+    /** The last shipped block that follows a verified backup. */
+    shipped: LastBlock.optional(),
   });
 export type ListedBackup = z.infer<typeof ListedBackup>;
 

@@ -1,0 +1,56 @@
+// Executes shipped blocks on top of a restored database. A full backup has the state of its last block, but shipped
+// blocks come without a state.
+
+import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/verify";
+import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import { OverlayView } from "@timecoin/protocol/ledger/overlay-view";
+import type { LedgerParams } from "@timecoin/protocol/ledger/params";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
+import type { LevelStore } from "../../adapters/level-store/level-store.ts";
+import { finished } from "../../daemon/open-chain.ts";
+import { brokenAfter } from "./shipped-blocks.ts";
+
+/** One write holds this many blocks and transactions together, and the block that exceeds the number. */
+const ITEMS_AT_ONCE = 1_000;
+
+export interface AppendOptions {
+  readonly params: LedgerParams;
+  /** Blocks up to this height are not kept. */
+  readonly prunedHeight: Height;
+}
+
+/**
+ * @param blocks follow the store's head, and their certificates are verified.
+ * @throws CodedError BACKUP_DAMAGED, STORE_*, and what `blocks` throws.
+ */
+export async function appendBlocks(
+  store: LevelStore,
+  blocks: AsyncIterable<CertifiedBlock>,
+  { params, prunedHeight }: AppendOptions,
+): Promise<void> {
+  // A quorum has verified the payments' signatures, as for the blocks of a full backup.
+  const rules = { params, verify, isVerified: () => true };
+  let [view, commits, items] = [new OverlayView(store), [] as BlockCommit[], 0];
+  const write = async (): Promise<void> => {
+    await finished((done) => store.commit(commits, done));
+    const base = Math.min(prunedHeight + 1, store.head()?.height ?? 0);
+    while (store.base() < base) await finished((done) => store.prune(base, done));
+    [view, commits, items] = [new OverlayView(store), [], 0];
+  };
+  for await (const certified of blocks) {
+    const head = commits.at(-1)?.head ?? store.head();
+    invariant(head !== undefined, "a restored database has a head");
+    const applied = applyBlock({ view, head, block: certified.block }, rules);
+    if (!applied.ok) {
+      const reason = `the shipped block ${head.height + 1} breaks a ledger rule: ${applied.reason}`;
+      throw brokenAfter(head.height, "BACKUP_DAMAGED", reason);
+    }
+    view.apply(applied.value);
+    commits.push({ certified, ...applied.value });
+    items += 1 + certified.block.transactions.length;
+    if (items >= ITEMS_AT_ONCE) await write();
+  }
+  if (commits.length > 0) await write();
+}

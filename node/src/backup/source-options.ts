@@ -1,0 +1,75 @@
+// The flags of the commands that write backups: the node, its token, the series and the note.
+
+import { getPriority, setPriority } from "node:os";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { readText } from "@timecoin/runtime/local-files";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { BACKUP_SERIES, backupToken, MAX_NOTE_BYTES } from "@timecoin/sdk/node/backup";
+import { Option } from "commander";
+import { originOf } from "../adapters/http/endpoint-flags.ts";
+import { readSeedFile } from "../adapters/signer/seed-file.ts";
+
+export const MAX_KEEP = 10_000;
+/** The nice value of work that may share a machine with a validator. */
+const LOW_PRIORITY = 10;
+
+export interface TokenFlags {
+  readonly tokenFile?: string | undefined;
+  readonly nodeKeyFile?: string | undefined;
+}
+
+export interface SeriesFlags {
+  readonly noteFile?: string;
+  readonly keep?: number;
+  readonly series?: string;
+}
+
+export const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
+export const keepOption = (): Option =>
+  new Option(
+    "--keep <count>",
+    "delete all but this many verified backups of the series, and its leftovers",
+  ).argParser(wholeNumber(1, MAX_KEEP));
+
+export const usage = (reason: string): CodedError => new CodedError("CLI_USAGE", reason);
+
+export function tokenOf({ nodeKeyFile, tokenFile }: TokenFlags): string {
+  if (nodeKeyFile !== undefined && tokenFile !== undefined)
+    throw usage("pass either --node-key-file or --token-file");
+  if (nodeKeyFile !== undefined) return backupToken(readSeedFile(nodeKeyFile).seed);
+  const saved = tokenFile === undefined ? process.env["TIMED_BACKUP_TOKEN"] : readText(tokenFile);
+  const token = saved?.trim().toLowerCase() ?? "";
+  // Any other text could be a key, which must not be sent.
+  if (/^[0-9a-f]{64}$/.test(token)) return token;
+  const reason = `${tokenFile ?? "TIMED_BACKUP_TOKEN"} holds no backup token`;
+  throw new CodedError("BACKUP_SOURCE_DENIED", reason);
+}
+
+export function seriesOf({ series }: SeriesFlags): string | undefined {
+  const name = series?.trim().toLowerCase();
+  if (name === undefined || BACKUP_SERIES.test(name)) return name;
+  throw usage("--series must be at most 63 letters, digits and hyphens");
+}
+
+export function noteOf({ noteFile }: SeriesFlags): string | undefined {
+  const note = noteFile === undefined ? undefined : readText(noteFile);
+  if (note === undefined) return undefined;
+  if (Buffer.byteLength(note) > MAX_NOTE_BYTES)
+    throw usage(`${noteFile} has more than ${MAX_NOTE_BYTES} bytes`);
+  if (/timecoin\/(ed25519|wallet|sign-state)|PRIVATE KEY-----/.test(note))
+    throw usage(
+      `${noteFile} holds a key, a wallet or a sign state, which must not go into a bucket`,
+    );
+  return note;
+}
+
+export function nodeUrlOf(typed: string): URL {
+  const url = originOf(typed);
+  if (url !== undefined) return url;
+  throw usage("--from must be http://HOST:PORT, without a path or a password");
+}
+
+export function lowerPriority(): void {
+  if (getPriority() < LOW_PRIORITY) setPriority(LOW_PRIORITY);
+}
