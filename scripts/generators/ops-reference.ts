@@ -31,6 +31,11 @@ const ENDPOINTS: readonly (readonly [string, string, string])[] = [
     "The chain at one height, for [`timed backup create`](../guides/standalone/bucket.md). It needs a bearer token that is derived from the node key, and serves one request at a time.",
   ],
   [
+    "/backup/blocks",
+    "200, 400, 401, 429, 503",
+    "About 1 MiB of the blocks above the height in `?after=`, for [`timed backup ship`](../guides/standalone/ship-blocks.md). It needs the same token as `/backup`, and also serves one request at a time.",
+  ],
+  [
     "/first-start",
     "200, 401, 409, 503",
     "POST only. Makes a lost sign state new, with a bearer token that needs the validator key. See [the first start](signing.md#the-first-start-on-kubernetes).",

@@ -94,7 +94,7 @@ const filesIn = (folder: string, ...names: string[]): string[] =>
 export const LONGEST_E2E = [
   // One that waits, and one that computes, in turn.
   ...filesIn("process", "snapshot", "npm-install", "damaged-store", "exactly-once"),
-  ...filesIn("process", "withheld-blocks", "bucket", "pruned-chain", "console"),
+  ...filesIn("process", "withheld-blocks", "bucket", "shipping", "pruned-chain", "console"),
   ...filesIn("process", "validators-guide", "sdk-guide", "four-daemons", "surface"),
   ...filesIn("process", "signer-guide", "alerts", "migrating-guide", "wallet-guide"),
   ...filesIn("process", "rules-guide", "backup", "key-overlap", "stored-devnet", "first-start"),

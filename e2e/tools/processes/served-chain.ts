@@ -1,18 +1,21 @@
-// The chain of a stored backup, served for `timed backup create` by the node's own route, without a daemon.
+// The chain of a stored backup, served for `timed backup create` and `ship` by the node's own route, without a daemon.
 
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { type HttpListener, listenHttp } from "@timecoin/node/internal/adapters/http/http-server";
 import type { LevelStore } from "@timecoin/node/internal/adapters/level-store/level-store";
 import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
 import { openNodeIdentity } from "@timecoin/node/internal/adapters/ws-transport/handshake/node-identity";
+import { appendBlocks } from "@timecoin/node/internal/backup/shipped/append-blocks";
 import { backupRoute } from "@timecoin/node/internal/daemon/backup/backup-route";
 import { readGenesis } from "@timecoin/node/internal/daemon/genesis-file";
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { backupToken } from "@timecoin/sdk/node/backup";
 import { fromRoot } from "../network/product-images.ts";
 
@@ -32,9 +35,35 @@ export async function serveChain(fixture: string): Promise<ServedChain> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-served-"));
   execFileSync("tar", ["-xzf", fromRoot(fixture), "-C", folder]);
   const backup = existsSync(join(folder, "backup")) ? join(folder, "backup") : folder;
-  const [genesisFile, nodeKeyFile] = [join(backup, "genesis.json"), join(folder, "own-key.json")];
-  writeFileSync(nodeKeyFile, formatSeed(nodeSeed()));
   const store = await openLevelStore({ directory: join(backup, "chain") });
+  return await serve(store, join(backup, "genesis.json"), folder);
+}
+
+export interface GrowingChain extends ServedChain {
+  /** Commits the blocks of the whole chain up to this height. */
+  growTo(height: number): Promise<void>;
+}
+
+/** A node that has only the genesis of `whole` at first. */
+export async function serveGrowing(whole: ServedChain): Promise<GrowingChain> {
+  const folder = mkdtempSync(join(tmpdir(), "timecoin-served-"));
+  const { genesis, genesisHash } = readGenesis(whole.genesisFile).choose(whole.store.genesisHash());
+  const { utxos, head } = genesisState(genesis, genesisHash);
+  const store = await openLevelStore({ directory: join(folder, "chain") });
+  await finished((done) => store.initialise(genesisHash, utxos, head, done));
+  const growTo = (height: number): Promise<void> => {
+    const from = store.head()?.height ?? 0;
+    const blocks = Array.from({ length: height - from }, (_, i) => whole.store.block(from + 1 + i));
+    const options = { params: ledgerParamsOf(genesis, genesisHash), prunedHeight: 0 };
+    return appendBlocks(store, Readable.from(blocks), options);
+  };
+  return { ...(await serve(store, whole.genesisFile, folder)), growTo };
+}
+
+/** Its disposal closes the store and removes the folder. */
+async function serve(store: LevelStore, genesisFile: string, folder: string): Promise<ServedChain> {
+  const nodeKeyFile = join(folder, "own-key.json");
+  writeFileSync(nodeKeyFile, formatSeed(nodeSeed()));
   const { genesisHash } = readGenesis(genesisFile).choose(store.genesisHash());
   const identity = openNodeIdentity(nodeSeed());
   const log = { info: () => undefined, warn: () => undefined };

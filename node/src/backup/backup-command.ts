@@ -65,7 +65,11 @@ export function addBackupCommands(program: Command): void {
   const backup = program
     .command("backup")
     .description("back up a running node to an S3 bucket, and restore from it");
-  const add = <F extends BucketFlags>(name: string, description: string, action: Action<F>): Command =>
+  const add = <F extends BucketFlags>(
+    name: string,
+    description: string,
+    action: Action<F>,
+  ): Command =>
     addBucketOptions(backup.command(name).description(description)).action((flags: F) =>
       reporting(flags, (signal) => action(openRepository(flags, signal), flags, signal)),
     );
@@ -80,7 +84,11 @@ export function addBackupCommands(program: Command): void {
     .option("--note-file <file>", "a text of up to 32 KiB to store with the backup; never a key")
     .addOption(keepOption());
   const shipping = addShipOptions(
-    add("ship", "copy a running node's new blocks to the bucket every few seconds, until stopped", ship),
+    add(
+      "ship",
+      "copy a running node's new blocks to the bucket every few seconds, until stopped",
+      ship,
+    ),
   );
   add("list", "list the backups of a chain, the newest first", list);
   const checking = add("check", "read and verify a whole backup, without changing anything", check);
@@ -103,14 +111,7 @@ export function addBackupCommands(program: Command): void {
       "--series <name>",
       "the group of backups within which --keep counts and deletes",
     );
-  for (const command of [checking, printing, restoring])
-    command
-      .option("--id <id>", "the full backup (default: the newest verified one)")
-      .option(
-        "--until-height <height>",
-        "leave out the shipped blocks above this height",
-        wholeNumber(1, Number.MAX_SAFE_INTEGER),
-      );
+  for (const command of [checking, printing, restoring]) addChoiceOptions(command);
   for (const command of [checking, restoring]) addTrustOptions(command);
   backup
     .command("token")
@@ -118,6 +119,15 @@ export function addBackupCommands(program: Command): void {
     .requiredOption("--node-key-file <file>", "the node's node key")
     .action((flags: Flags) => void process.stdout.write(`${tokenOf(flags)}\n`));
 }
+
+const addChoiceOptions = (command: Command): Command =>
+  command
+    .option("--id <id>", "the full backup (default: the newest verified one)")
+    .option(
+      "--until-height <height>",
+      "leave out the shipped blocks above this height",
+      wholeNumber(1, Number.MAX_SAFE_INTEGER),
+    );
 
 const addMarkOptions = (command: Command): Command =>
   command

@@ -22,7 +22,12 @@ function repositoryWith(marks: Marks): Repository {
       marks[nameOf(key)] ??= bytes.toString();
     },
   };
-  return { prefix: "", bucket, folders: async () => [], newestBlocks: async () => [] } as unknown as Repository;
+  return {
+    prefix: "",
+    bucket,
+    folders: async () => [],
+    newestBlocks: async () => [],
+  } as unknown as Repository;
 }
 
 it.each([{}, STORED])(

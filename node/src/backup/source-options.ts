@@ -24,7 +24,10 @@ export interface SeriesFlags {
   readonly series?: string;
 }
 
-export const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+export const collect = (value: string, earlier: readonly string[] = []): string[] => [
+  ...earlier,
+  value,
+];
 
 export const keepOption = (): Option =>
   new Option(

@@ -140,7 +140,10 @@ export class Bucket {
    * @param after only keys that sort after this one.
    */
   async *list(prefix: string, after = ""): AsyncGenerator<readonly ListedObject[]> {
-    for await (const { objects } of this.#pages(prefix, after === "" ? {} : { "start-after": after }))
+    for await (const { objects } of this.#pages(
+      prefix,
+      after === "" ? {} : { "start-after": after },
+    ))
       yield objects.filter(({ key }) => key.startsWith(prefix) && key > after);
   }
 

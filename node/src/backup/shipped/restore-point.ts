@@ -33,7 +33,8 @@ export async function restorePointOf(
   const full = backupOf(manifest);
   const last = await shippedBlocks.lastAfter(full);
   const newest = last ?? full;
-  const height = untilHeight ?? (await heightOf(lastHash, shippedBlocks, full, last)) ?? newest.height;
+  const height =
+    untilHeight ?? (await heightOf(lastHash, shippedBlocks, full, last)) ?? newest.height;
   if (height < full.height || height > newest.height)
     throw new CodedError(
       "BACKUP_NOT_FOUND",

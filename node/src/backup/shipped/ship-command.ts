@@ -47,7 +47,12 @@ export const addShipOptions = (command: Command): Command =>
       "the backup token of each --from, in the same order. One token is also read from TIMED_BACKUP_TOKEN",
       collect,
     )
-    .option("--interval <seconds>", "how often new blocks are shipped", secondsOption(0.1, 3_600), 5)
+    .option(
+      "--interval <seconds>",
+      "how often new blocks are shipped",
+      secondsOption(0.1, 3_600),
+      5,
+    )
     .option("--note-file <file>", "a text of up to 32 KiB to store with the blocks; never a key")
     .option("--status-port <port>", "serve the lag as JSON at /status", wholeNumber(1, 65_535))
     .option("--status-host <address>", "the address of --status-port", "127.0.0.1")

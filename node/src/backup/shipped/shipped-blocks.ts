@@ -63,7 +63,8 @@ export class ShippedBlocks {
     const [timeline] = await this.#timelinesUpTo(backup);
     const last = timeline && (await this.#lastIn(timeline));
     // Blocks that are higher but older belong to a branch that a restore has given up.
-    const isLater = last !== undefined && last.height > backup.height && last.blockTime > backup.blockTime;
+    const isLater =
+      last !== undefined && last.height > backup.height && last.blockTime > backup.blockTime;
     return isLater ? last : undefined;
   }
 
@@ -80,7 +81,11 @@ export class ShippedBlocks {
    * The objects with the blocks from `after` + 1 up to `until`, in order. It reads only their names.
    * @throws CodedError BACKUP_INCOMPLETE at a gap.
    */
-  async *objectsTo(last: ShippedObject, after: Height, until = last.height): AsyncGenerator<ShippedObject> {
+  async *objectsTo(
+    last: ShippedObject,
+    after: Height,
+    until = last.height,
+  ): AsyncGenerator<ShippedObject> {
     const missing = (height: Height, what: string): CodedError =>
       brokenAfter(height, "BACKUP_INCOMPLETE", what);
     let reached = after;
@@ -114,7 +119,10 @@ export class ShippedBlocks {
     const objects = this.objectsTo(last, after.height, until);
     for await (const [object, reading] of this.#readAhead(objects, after.height)) {
       const { blocks } = await reading;
-      const fresh = blocks.slice(parent.height + 1 - object.firstHeight, until + 1 - object.firstHeight);
+      const fresh = blocks.slice(
+        parent.height + 1 - object.firstHeight,
+        until + 1 - object.firstHeight,
+      );
       if (toHex(fresh[0]?.block.header.parentHash ?? new Uint8Array()) !== parent.blockHash) {
         const reason = `${this.urlOf(object)}: its block ${parent.height + 1} is of another branch of the chain`;
         throw brokenAfter(parent.height, "BACKUP_DAMAGED", reason);
@@ -201,7 +209,10 @@ export class ShippedBlocks {
   /** The newest first. */
   async #timelines(): Promise<Timeline[]> {
     const names = await this.#bucket.folderNames(this.#prefix);
-    return names.toSorted().toReversed().flatMap((name) => parseId(name) ?? []);
+    return names
+      .toSorted()
+      .toReversed()
+      .flatMap((name) => parseId(name) ?? []);
   }
 
   async #timelinesUpTo({ id, series }: Timeline): Promise<Timeline[]> {
@@ -211,9 +222,11 @@ export class ShippedBlocks {
   /** NEWEST is only a lower limit, because a crash may come before its write. The object that it names may be missing. */
   async #lastIn(timeline: Timeline): Promise<ShippedObject | undefined> {
     const folder = this.#folderOf(timeline);
-    const name = await this.#bucket.get(folder + NEWEST, MAX_NEWEST_BYTES).catch((error: unknown) => {
-      if (!isTooLarge(error)) throw error;
-    });
+    const name = await this.#bucket
+      .get(folder + NEWEST, MAX_NEWEST_BYTES)
+      .catch((error: unknown) => {
+        if (!isTooLarge(error)) throw error;
+      });
     let last = this.#objectAt(timeline, folder + String(name).trim());
     for await (const object of this.#listed(timeline, last?.height ?? 0)) last = object;
     return last;

@@ -6,7 +6,11 @@ import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import type { BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
-import { refuseOtherVersion, STORED_FORMATS, typeInJson } from "@timecoin/protocol/types/stored-formats";
+import {
+  refuseOtherVersion,
+  STORED_FORMATS,
+  typeInJson,
+} from "@timecoin/protocol/types/stored-formats";
 import { type LastBlock, MAX_NOTE_BYTES } from "@timecoin/sdk/node/backup";
 import * as z from "zod";
 import {

@@ -43,7 +43,7 @@ interface Received extends SentBlocks {
 export class Shipper {
   readonly #options: ShipperOptions;
   /** The next to ask comes first. */
-  readonly #sources: Source[];
+  #sources: readonly Source[];
   #position: Position | NoPosition | undefined;
   #checkedAtMs = 0;
   #completeAtMs = performance.now();
@@ -58,7 +58,7 @@ export class Shipper {
 
   constructor(options: ShipperOptions) {
     this.#options = options;
-    this.#sources = [...options.sources];
+    this.#sources = options.sources;
   }
 
   status(): ShippingStatus {
@@ -124,7 +124,7 @@ export class Shipper {
     const errors: CodedError[] = [];
     let gap: { readonly source: Source; readonly reason: string } | undefined;
     let isComplete = false;
-    for (const source of [...this.#sources]) {
+    for (const source of this.#sources) {
       const received = await this.#receive(source, position).catch((error: unknown) => {
         if (!(error instanceof CodedError)) throw error;
         errors.push(error);
@@ -142,7 +142,8 @@ export class Shipper {
     }
     if (gap !== undefined) this.#closeGap(gap.source, gap.reason, startedAtMs);
     else if (isComplete) this.#completeAt(startedAtMs);
-    else throw errors[0] ?? new CodedError("BACKUP_SOURCE_FAILED", "every node is behind the bucket");
+    else
+      throw errors[0] ?? new CodedError("BACKUP_SOURCE_FAILED", "every node is behind the bucket");
     return false;
   }
 
@@ -185,7 +186,7 @@ export class Shipper {
   }
 
   #askLast(source: Source): void {
-    this.#sources.push(...this.#sources.splice(this.#sources.indexOf(source), 1));
+    this.#sources = [...this.#sources.filter((other) => other !== source), source];
   }
 
   #closeGap(source: Source, reason: string, startedAtMs: number): void {

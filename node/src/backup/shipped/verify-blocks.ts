@@ -1,11 +1,11 @@
 // Reads the shipped blocks of a restore, and verifies each certificate against the validators of its height. The first
 // validators come from the verified full backup. A check and a restore both run this.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
-import { toHex } from "@timecoin/protocol/codec/hex";
 import { stepTo } from "../../daemon/backup/prove-chain.ts";
 import type { RestorePoint } from "./restore-point.ts";
 import { brokenAfter, type ShippedBlocks } from "./shipped-blocks.ts";

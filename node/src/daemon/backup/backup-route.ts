@@ -49,7 +49,9 @@ export interface BackupRouteOptions {
   readonly identity: Pick<NodeIdentity, "nodeKey" | "sign">;
   readonly genesisHash: Uint8Array;
   /** Joining by snapshot replaces the store. */
-  readonly held: { readonly store: Pick<LevelStore, "head" | "base" | "encodedBlock" | "beginExport"> };
+  readonly held: {
+    readonly store: Pick<LevelStore, "head" | "base" | "encodedBlock" | "beginExport">;
+  };
   readonly log: Pick<Log, "info" | "warn">;
   /** Overrides STALL_MS, for tests. */
   readonly stallMs?: number;
@@ -130,7 +132,10 @@ class BackupRoute {
     }
   }
 
-  async #send(frames: AsyncIterable<Frame> | Iterable<Frame>, response: ServerResponse): Promise<void> {
+  async #send(
+    frames: AsyncIterable<Frame> | Iterable<Frame>,
+    response: ServerResponse,
+  ): Promise<void> {
     const stalled = setTimeout(() => response.destroy(), this.#options.stallMs ?? STALL_MS);
     let failure: string | undefined;
     async function* slices(): AsyncGenerator<Buffer> {

@@ -91,7 +91,9 @@ export function decodeHead(payload: Uint8Array): StoredHead {
  * The frames in chunks that are cut anywhere. Each payload has its own memory.
  * @throws CodedError CODEC_MALFORMED if a frame is too large or cut off.
  */
-export async function* framesOf(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Frame> {
+export async function* framesOf(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): AsyncGenerator<Frame> {
   const header = Buffer.alloc(HEADER_BYTES);
   /** The header or payload that is being filled. */
   let target: Uint8Array = header;

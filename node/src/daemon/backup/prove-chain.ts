@@ -121,7 +121,11 @@ export class ChainProof {
  * part of its state is accurate.
  * @throws CodedError BACKUP_UNPROVEN, RULES_UNSUPPORTED.
  */
-export function stepTo(certified: CertifiedBlock, head: ChainHead, params: LedgerParams): ChainHead {
+export function stepTo(
+  certified: CertifiedBlock,
+  head: ChainHead,
+  params: LedgerParams,
+): ChainHead {
   const { validators } = head.validatorState;
   const refusal = refuseCommit(certified, { ...params, validators, verify });
   if (refusal !== undefined) throw unproven(head.height + 1, refusal);

@@ -1,0 +1,452 @@
+// `timed backup ship` against a real SeaweedFS. Most tests run its code in this process, on a stored chain that grows
+// step by step. The last one runs the commands of docs/guides/standalone/ship-blocks.md against a validator.
+
+import { cpSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
+import { Bucket } from "@timecoin/node/internal/adapters/s3/bucket";
+import { createBackup } from "@timecoin/node/internal/backup/create";
+import { takeMark } from "@timecoin/node/internal/backup/mark";
+import { Repository } from "@timecoin/node/internal/backup/repository";
+import { checkInBucket, restoreFromBucket } from "@timecoin/node/internal/backup/restore";
+import { prune } from "@timecoin/node/internal/backup/retention";
+import { restorePointOf } from "@timecoin/node/internal/backup/shipped/restore-point";
+import {
+  encodeObject,
+  nameOf,
+  rangeOf,
+} from "@timecoin/node/internal/backup/shipped/shipped-object";
+import { Shipper } from "@timecoin/node/internal/backup/shipped/shipper";
+import { finished } from "@timecoin/node/internal/daemon/open-chain";
+import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import { readKeyFile } from "@timecoin/runtime/local-files";
+import { ShippingStatus } from "@timecoin/sdk/node/backup";
+import { execa } from "execa";
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  it,
+  onTestFinished,
+} from "vitest";
+import { unpackBucket } from "../compatibility/bucket-archive.ts";
+import { disposableFolder } from "../tools/cluster/cache.ts";
+import { blocksOf, installPrograms } from "../tools/network/guides.ts";
+import { fromRoot } from "../tools/network/product-images.ts";
+import { freePort } from "../tools/processes/free-port.ts";
+import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { S3Proxy, s3Error } from "../tools/processes/s3-proxy.ts";
+import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
+import {
+  type GrowingChain,
+  type ServedChain,
+  serveChain,
+  serveGrowing,
+} from "../tools/processes/served-chain.ts";
+import { Progress } from "../tools/progress.ts";
+import { run } from "../tools/run-command.ts";
+
+const WAIT_MS = 120_000;
+const NAME = "backups";
+const NEVER = new AbortController().signal;
+
+const held = new AsyncDisposableStack();
+const scratch = held.use(disposableFolder("shipping-test")).path;
+let store: Seaweed;
+let proxy: S3Proxy;
+let whole: ServedChain;
+/** Each test has a node, a prefix and a data directory of its own. */
+let node: GrowingChain;
+let [tests, root, dataDir] = [0, "", ""];
+
+beforeAll(async () => {
+  store = held.use(await Seaweed.start({ weed: await ensureSeaweed(new Progress()) }));
+  await store.createBucket(NAME);
+  proxy = held.use(await S3Proxy.start(store.url));
+  whole = held.use(await serveChain("fixtures/rules-2-backup.tar.gz"));
+  await store.write(NAME, "first", new Uint8Array(100_000));
+});
+afterAll(() => held.disposeAsync());
+beforeEach(async () => {
+  tests += 1;
+  [root, dataDir] = [`test ${tests}+ü/`, join(scratch, `data-${tests}`)];
+  proxy.handler = (_request, pass) => pass();
+  node = await serveGrowing(whole);
+});
+afterEach(() => node[Symbol.asyncDispose]());
+
+function repository({ genesisHash }: Pick<ServedChain, "genesisHash"> = whole): Repository {
+  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } =
+    store.credentials;
+  const bucket = new Bucket({
+    endpoint: new URL(proxy.url),
+    name: NAME,
+    region: "us-east-1",
+    isVirtualHosted: false,
+    credentials: () => ({ accessKeyId, secretAccessKey }),
+    signal: NEVER,
+    backoffMs: 0,
+  });
+  return new Repository(bucket, root, genesisHash);
+}
+
+function shipperOf(sources: readonly ServedChain[] = [node], more = {}): Shipper {
+  const quiet = { note: () => undefined, log: () => undefined };
+  const to = repository(sources[0]);
+  return new Shipper({ repository: to, sources, signal: NEVER, intervalMs: 0, ...quiet, ...more });
+}
+
+/** One step for each height. In an empty bucket, the first makes the full backup. */
+async function shipAt(shipper: Shipper, heights: readonly number[], source = node) {
+  for (const height of heights) {
+    await source.growTo(height);
+    await shipper.step();
+    await shipper.fullBackupEnded();
+  }
+}
+
+const create = (more = {}) => createBackup(repository(), { ...node, signal: NEVER, ...more });
+const reached = async (options = {}) => (await checkInBucket(repository(), options)).backup;
+const pruneTo = async ({ store: own }: ServedChain, base: number) => {
+  while (own.base() < base) await finished((done) => own.prune(base, done));
+};
+const shippedKeys = async () =>
+  (await store.keys(NAME, root)).filter((key) => /\/shipped\/.*\.gz$/.test(key));
+const lastHeights = async () =>
+  (await shippedKeys()).map((key) => Number(/(\d+)-\d+-\d+-\w+\.gz$/.exec(key)?.[1]));
+const failure = (code: string, text: string) => ({ code, message: expect.stringContaining(text) });
+
+async function storedIn(directory: string) {
+  const options = { audit: "full", refusesDamage: true } as const;
+  const opened = await openLevelStore({ directory: join(directory, "chain"), ...options });
+  const found = stateOf({ store: opened });
+  await finished((done) => opened.close(done));
+  return found;
+}
+const stateOf = ({ store: own }: Pick<ServedChain, "store">) => ({
+  head: own.head(),
+  base: own.base(),
+  outputs: own.utxoCount(),
+});
+
+describe("a restore", () => {
+  it.each(["550f5675", "b1dcf56a"])(
+    "follows the validators of %s through the shipped blocks, and ends with the node's state",
+    async (release) => {
+      await using stored = await serveChain(`fixtures/${release}/devnet.tar.gz`);
+      await using source = await serveGrowing(stored);
+      const height = stored.store.head()?.height ?? 0;
+      await shipAt(shipperOf([source]), [1, 2, height >> 1, height], source);
+      const restored = await restoreFromBucket(repository(stored), { dataDir });
+      expect(restored).toMatchObject({ backup: { height, fullHeight: 1 }, provenBy: "Genesis" });
+      expect(await storedIn(dataDir)).toEqual(stateOf(stored));
+      await restoreFromBucket(repository(stored), { dataDir, retainBlocks: 3 });
+      expect(await storedIn(dataDir)).toEqual({ ...stateOf(stored), base: height - 2 });
+    },
+  );
+
+  it("reads shipped blocks of format 1", async () => {
+    root = "";
+    await unpackBucket(store, NAME, fromRoot("fixtures", "shipped-blocks-1.tar.gz"));
+    const { backup } = await restoreFromBucket(repository(), { dataDir });
+    expect(backup).toMatchObject({ series: "stored", fullHeight: 2 });
+    expect(await storedIn(dataDir)).toEqual(stateOf(whole));
+  });
+
+  it("ends early only at a named height or hash, with the note of that time", async () => {
+    await shipAt(shipperOf([node], { note: () => `at ${node.store.head()?.height}` }), [2, 5, 9]);
+    const [{ id, blockHash, shipped } = { id: "" }] = await repository().list();
+    expect(shipped).toMatchObject({ height: 9 });
+    const [atFour, atFive] = [await reached({ untilHeight: 4 }), await reached({ untilHeight: 5 })];
+    expect(await checkInBucket(repository(), { lastHash: blockHash })).toMatchObject({
+      backup: { height: 2 },
+      leftOut: shipped,
+    });
+    expect(await reached({ lastHash: atFive.blockHash })).toEqual(atFive);
+    await expect(reached({ lastHash: atFour.blockHash })).rejects.toMatchObject({
+      code: "BACKUP_UNPROVEN",
+    });
+    for (const untilHeight of [1, 10])
+      await expect(reached({ untilHeight })).rejects.toMatchObject(
+        failure("BACKUP_NOT_FOUND", "from 2 to 9"),
+      );
+    await restoreFromBucket(repository(), { dataDir, untilHeight: 4, lastHash: atFour.blockHash });
+    expect((await storedIn(dataDir)).head?.height).toBe(4);
+    const { manifest } = await repository().open(
+      repository().choose(await repository().folders(), id),
+    );
+    const noteAt = async (untilHeight: number) =>
+      (await restorePointOf(repository().shipped, manifest, { untilHeight })).note;
+    expect([await noteAt(2), await noteAt(4), await noteAt(9)]).toEqual(["at 2", "at 5", "at 9"]);
+  });
+
+  /** Replaces the object of block 6 with one whose name fits its changed content. */
+  const forged = (change: (certified: CertifiedBlock) => CertifiedBlock) => async (key: string) => {
+    const blocks = [change(whole.store.block(6) as CertifiedBlock)];
+    const name = nameOf(rangeOf(blocks));
+    await store.remove(NAME, key);
+    await store.write(
+      NAME,
+      key.replace(/[^/]+$/, name),
+      encodeObject(blocks.map(encodeCertifiedBlock), undefined),
+    );
+  };
+  const unsigned = forged(({ block, certificate }) => ({
+    block,
+    certificate: { ...certificate, round: certificate.round + 1 },
+  }));
+  const ofOtherBranch = forged(({ block, certificate }) => ({
+    block: { ...block, header: { ...block.header, parentHash: new Uint8Array(32).fill(1) } },
+    certificate,
+  }));
+  const remove = (key: string) => store.remove(NAME, key);
+  const cut = async (key: string) =>
+    store.write(NAME, key, (await store.read(NAME, key)).subarray(0, -20));
+
+  const incomplete = (text: string) => failure("BACKUP_INCOMPLETE", text);
+  const damaged = (text: string) => failure("BACKUP_DAMAGED", text);
+
+  // The number is the last height before the harmed object.
+  it.each<[string, number, (key: string) => Promise<void>, object]>([
+    ["the first object is missing", 2, remove, incomplete("blocks 3 to 5 are missing")],
+    ["an object is missing", 5, remove, incomplete("/000000000006-*")],
+    ["the last object is missing", 6, remove, incomplete(".gz is missing")],
+    ["an object is cut off", 5, cut, damaged("/000000000006-000000000006-")],
+    ["a certificate is false", 5, unsigned, damaged(".gz: block 6: ")],
+    ["a block is of another branch", 5, ofOtherBranch, damaged("block 6 is of another branch")],
+  ])(
+    "fails and keeps the chain if %s, and names the way on",
+    async (_what, intact, harm, error) => {
+      await shipAt(shipperOf(), [2, 5, 6, 9]);
+      await restoreFromBucket(repository(), { dataDir, untilHeight: 3 });
+      const files = readdirSync(dataDir);
+      await harm((await shippedKeys())[[2, 5, 6].indexOf(intact)] ?? "");
+      const action = expect.stringContaining(`--until-height ${intact}.`);
+      const refusal = { ...error, action };
+      await expect(reached()).rejects.toMatchObject(refusal);
+      await expect(restoreFromBucket(repository(), { dataDir })).rejects.toMatchObject(refusal);
+      expect([readdirSync(dataDir), (await storedIn(dataDir)).head?.height]).toEqual([files, 3]);
+      expect(await reached({ untilHeight: intact })).toMatchObject({ height: intact });
+    },
+  );
+
+  it("gets no mark if blocks were shipped after the statement", async () => {
+    const height = whole.store.head()?.height ?? 0;
+    await shipAt(shipperOf([node], { series: "own" }), [1, height]);
+    const [full] = await repository().list();
+    const request = { name: "restore", holder: "new", backupsUntil: full?.blockTime };
+    await expect(takeMark(repository(), request)).rejects.toMatchObject(
+      failure("BACKUP_CHAIN_WENT_ON", "/shipped/"),
+    );
+    await takeMark(repository(), { ...request, ignoreSeries: ["own"] });
+  });
+});
+
+describe("shipping", () => {
+  it("loses nothing if it is killed after any write, or runs twice", async () => {
+    const first = shipperOf();
+    await shipAt(first, [2, 3]);
+    proxy.handler = (request, pass) =>
+      request.method === "PUT" && request.url.endsWith("/newest")
+        ? s3Error(403, "AccessDenied")
+        : pass();
+    await shipAt(shipperOf(), [5]);
+    expect(await reached()).toMatchObject({ height: 5 });
+    proxy.handler = (_request, pass) => pass();
+    await shipAt(shipperOf(), [6]);
+    await shipAt(first, [8]);
+    expect(await lastHeights()).toEqual([3, 5, 6, 8]);
+    await restoreFromBucket(repository(), { dataDir });
+    expect(await storedIn(dataDir)).toEqual(stateOf(node));
+  });
+
+  it("reports an outage of the bucket, stores no changed object, and catches up", async () => {
+    const shipper = shipperOf();
+    await shipAt(shipper, [2, 3]);
+    proxy.handler = () => "reset";
+    await shipAt(shipper, [5]);
+    expect(shipper.status()).toMatchObject({
+      shipped: { height: 3 },
+      failure: { code: "BUCKET_UNREACHABLE" },
+    });
+    proxy.handler = (request, pass) =>
+      request.method === "GET" ? { status: 200, body: "other" } : pass();
+    await shipAt(shipper, [6]);
+    expect([shipper.status().failure?.code, await lastHeights()]).toEqual(["BACKUP_DAMAGED", [3]]);
+    proxy.handler = (_request, pass) => pass();
+    await shipAt(shipper, [8]);
+    expect(shipper.status()).toMatchObject({ shipped: { height: 8 }, failure: undefined });
+    expect(await reached()).toMatchObject({ height: 8, fullHeight: 2 });
+  });
+
+  it("takes the next block from any node that has it, before it makes a full backup", async () => {
+    await using behind = await serveGrowing(whole);
+    await using pruned = await serveGrowing(whole);
+    await using foreign = await serveChain("fixtures/b1dcf56a/devnet.tar.gz");
+    await shipAt(shipperOf(), [4]);
+    await Promise.all([behind.growTo(2), pruned.growTo(9)]);
+    await pruneTo(pruned, 8);
+    const denied = { ...node, token: "ab".repeat(32) };
+    const lagging = shipperOf([behind]);
+    await lagging.step();
+    expect(lagging.status().failure?.message).toBe("every node is behind the bucket");
+    await shipAt(shipperOf([denied, foreign, behind, pruned, node]), [9]);
+    expect(await reached()).toMatchObject({ height: 9, fullHeight: 4 });
+  });
+
+  it("closes a gap of pruning with one full backup, even if pruning passes that backup while it runs", async () => {
+    const shipper = shipperOf();
+    await shipAt(shipper, [2, 3]);
+    await node.growTo(7);
+    await pruneTo(node, 6);
+    const [uploaded, slow] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    proxy.handler = async (request, pass) => {
+      if (request.method !== "PUT" || !request.url.endsWith("/manifest.json")) return pass();
+      uploaded.resolve();
+      return slow.promise.then(() => pass());
+    };
+    while (shipper.status().fullBackupReason === undefined) await shipper.step();
+    await uploaded.promise;
+    await node.growTo(9);
+    await shipper.step();
+    expect(shipper.status()).toMatchObject({
+      shipped: { height: 3 },
+      fullBackupReason: "the node has pruned block 4",
+    });
+    await pruneTo(node, 9);
+    slow.resolve();
+    await shipper.fullBackupEnded();
+    await shipAt(shipper, [10]);
+    const signers = [node.nodeId];
+    expect(await reached({ signers })).toMatchObject({ firstHeight: 6, fullHeight: 7, height: 10 });
+    const ends = (await repository().list()).map(({ height, shipped }) => [
+      height,
+      shipped?.height,
+    ]);
+    expect(ends).toEqual([
+      [7, 10],
+      [2, 3],
+    ]);
+  });
+
+  it("replaces a missing object with a full backup", async () => {
+    await shipAt(shipperOf(), [2, 4, 6]);
+    await store.remove(NAME, (await shippedKeys())[0] ?? "");
+    await shipAt(shipperOf(), [6, 8]);
+    expect(await reached()).toMatchObject({ fullHeight: 6, height: 8 });
+  });
+});
+
+it("retention keeps the shipped blocks that a kept backup needs, and those of other series", async () => {
+  await shipAt(shipperOf([node], { series: "partner" }), [1, 2]);
+  const shipper = shipperOf();
+  await shipAt(shipper, [2, 3]);
+  await node.growTo(4);
+  await create();
+  await shipAt(shipper, [5, 6]);
+  await create();
+  await shipAt(shipper, [8]);
+  await prune(repository(), { keep: 2 });
+  expect(await lastHeights()).toEqual([2, 5, 6, 8]);
+  for (const { id } of (await repository().list()).slice(0, 2))
+    expect(await reached({ id })).toMatchObject({ height: 8 });
+  // The new command begins a timeline after this backup.
+  await node.growTo(9);
+  await create();
+  await shipAt(shipperOf(), [10]);
+  await prune(repository(), { keep: 1 });
+  expect(await lastHeights()).toEqual([2, 10]);
+  expect((await store.keys(NAME, root)).filter((key) => key.endsWith("/newest"))).toHaveLength(2);
+});
+
+it("the guide's command ships a validator's blocks, and leaves a branch that a restore gave up", async () => {
+  root = "guide/";
+  const network = await LocalNetwork.create(1, { emptyBlockIntervalMs: 100 });
+  onTestFinished(() => network.remove());
+  const validator = network.node(0);
+  validator.start();
+  await validator.waitForHeight(2, WAIT_MS);
+  const { genesisHash } = await validator.answer();
+  installPrograms(scratch);
+  cpSync(network.paths.nodeKey("node-1"), join(scratch, "node-key.json"));
+  const port = `${await freePort()}`;
+  const [ship = "", ask = ""] = blocksOf("ship-blocks", "Ship blocks", 2).map((block) =>
+    block.replace("http://127.0.0.1:24103", opsUrlOf(validator.plan)).replace("24110", port),
+  );
+  const place = { BUCKET: `s3://${NAME}/guide`, ENDPOINT: proxy.url, GENESIS_HASH: genesisHash };
+  const PATH = `${scratch}:${process.env["PATH"]}`;
+  const env = {
+    ...store.credentials,
+    ...place,
+    PATH,
+    AWS_SESSION_TOKEN: "",
+    AWS_REGION: "",
+    no_proxy: "*",
+  };
+  const options = { cwd: scratch, env, reject: false };
+  const shipping = execa("bash", ["-c", `exec ${ship.trimEnd()} --interval 200ms`], options);
+  onTestFinished(() => void shipping.kill("SIGKILL"));
+  const status = async () =>
+    ShippingStatus.parse(JSON.parse((await execa("bash", ["-c", ask], options)).stdout));
+  const shippedAfterFull = async () => {
+    const { shipped, fullBackup } = await status();
+    return (shipped?.height ?? 0) - (fullBackup?.height ?? Infinity);
+  };
+  await expect.poll(shippedAfterFull, { interval: 300 }).toBeGreaterThan(30);
+
+  await validator.end("SIGKILL");
+  await expect
+    .poll(async () => (await status()).failure?.code, { interval: 300 })
+    .toBe("BACKUP_SOURCE_FAILED");
+  const before = await status();
+  const to = repository({ genesisHash });
+  expect((await checkInBucket(to, {})).backup).toMatchObject(before.shipped ?? {});
+  const untilHeight = (before.fullBackup?.height ?? 0) + 2;
+  rmSync(validator.dataDirectory, { recursive: true });
+  const publicKey = toHex(readKeyFile(network.paths.validatorKey("node-1")).publicKey);
+  const timed = (...args: string[]) =>
+    run(process.execPath, [TIMED, ...args], { timeoutMs: WAIT_MS, env });
+  const bucket = [
+    `--bucket=${place.BUCKET}`,
+    `--endpoint=${proxy.url}`,
+    `--genesis-hash=${genesisHash}`,
+  ];
+  const into = [`--data-dir=${validator.dataDirectory}`, `--public-key=${publicKey}`];
+  const { stdout } = await timed(
+    "backup",
+    "restore",
+    ...bucket,
+    ...into,
+    `--until-height=${untilHeight}`,
+  );
+  expect(stdout).toContain(`and 2 shipped blocks: blocks 1 to ${untilHeight};`);
+  expect(stdout).toContain(
+    `left out the shipped blocks ${untilHeight + 1} to ${before.shipped?.height}`,
+  );
+  await timed("init", "--config", network.paths.config("node-1"), `--signed-up-to=${untilHeight}`);
+  validator.start();
+
+  await expect
+    .poll(async () => (await status()).fullBackup?.id, { interval: 300 })
+    .not.toBe(before.fullBackup?.id);
+  await expect.poll(shippedAfterFull, { interval: 300 }).toBeGreaterThan(0);
+  shipping.kill("SIGTERM");
+  expect(await shipping).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/^stopped; the bucket has the blocks up to \d+$/),
+    stderr: expect.stringMatching(
+      /^making a full backup, because the series has no .*does not have the shipped block/s,
+    ),
+  });
+  const { backup } = await checkInBucket(to, {});
+  expect(await validator.rpc("getblockhash", [backup.height])).toBe(backup.blockHash);
+  expect((await checkInBucket(to, { id: before.fullBackup?.id })).backup).toMatchObject(
+    before.shipped ?? {},
+  );
+});
