@@ -84,7 +84,7 @@ const NODE: Layers = {
     "rpc",
   ],
 
-  backup: ["adapters", "daemon"],
+  backup: ["adapters", "daemon", "driver/chain/verify-message.ts"],
   faucet: ["ports", "adapters", "clients", "rpc/read-body.ts"],
   signer: ["ports", "adapters", "daemon", "driver/peers"],
   devnet: ["adapters", "daemon", "faucet"],

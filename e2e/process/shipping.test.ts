@@ -136,10 +136,10 @@ const stateOf = ({ store: own }: Pick<ServedChain, "store">) => ({
 });
 
 describe("a restore", () => {
-  it.each(["550f5675", "b1dcf56a"])(
+  it.each(["fixtures/550f5675/devnet.tar.gz", "fixtures/b1dcf56a/devnet.tar.gz"])(
     "follows the validators of %s through the shipped blocks, and ends with the node's state",
-    async (release) => {
-      await using stored = await serveChain(`fixtures/${release}/devnet.tar.gz`);
+    async (fixture) => {
+      await using stored = await serveChain(fixture);
       await using source = await serveGrowing(stored);
       const height = stored.store.head()?.height ?? 0;
       await shipAt(shipperOf([source]), [1, 2, height >> 1, height], source);
