@@ -2,7 +2,7 @@
 // with requests of its own, so a test does not depend on the S3 client that it tests.
 
 import { randomBytes } from "node:crypto";
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { AwsClient } from "aws4fetch";
 import { logPath, scratchFolder } from "../cluster/cache.ts";
@@ -42,6 +42,8 @@ export interface SeaweedOptions {
   readonly weed: string;
   /** An address of this machine for the S3 gateway, such as that of kind's bridge. The other parts stay on loopback. */
   readonly host?: string;
+  /** The roles and identity providers of its STS, which the gateway then serves too. */
+  readonly iam?: object;
 }
 
 export class Seaweed implements AsyncDisposable {
@@ -63,7 +65,7 @@ export class Seaweed implements AsyncDisposable {
   /** It makes these outside its folder, and a killed process leaves them. */
   readonly #sockets: readonly string[];
 
-  private constructor({ weed, host = LOOPBACK }: SeaweedOptions, ports: readonly number[]) {
+  private constructor({ weed, host = LOOPBACK, iam }: SeaweedOptions, ports: readonly number[]) {
     this.url = `http://${host}:${ports[0]}`;
     this.#sockets = PORT_FLAGS.map(
       (flag, index) =>
@@ -71,6 +73,11 @@ export class Seaweed implements AsyncDisposable {
     );
     const args = seaweedArgs(this.#folder, host);
     args.push(...PORT_FLAGS.map((flag, index) => `-${flag}=${ports[index]}`));
+    if (iam !== undefined) {
+      const path = join(this.#folder, "iam.json");
+      writeFileSync(path, JSON.stringify(iam));
+      args.push(`-s3.iam.config=${path}`);
+    }
     // None of this machine's AWS settings, and no metadata service is asked.
     const env = { HOME: this.#folder, TMPDIR: this.#folder, AWS_EC2_METADATA_DISABLED: "true" };
     this.#program = new LoggedProgram("seaweedfs", weed, args, { ...env, ...this.credentials });
@@ -94,6 +101,17 @@ export class Seaweed implements AsyncDisposable {
 
   async createBucket(bucket: string): Promise<void> {
     await this.#request("PUT", `/${bucket}`);
+  }
+
+  /** A bucket in which Object Lock keeps every version for a day. */
+  async createLockedBucket(bucket: string): Promise<void> {
+    await this.#request("PUT", `/${bucket}`, undefined, {
+      "x-amz-bucket-object-lock-enabled": "true",
+    });
+    const rule =
+      "<Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention></Rule>";
+    const lock = `<ObjectLockConfiguration xmlns="http://s3.amazonaws.com/doc/2006-03-01/"><ObjectLockEnabled>Enabled</ObjectLockEnabled>${rule}</ObjectLockConfiguration>`;
+    await this.#request("PUT", `/${bucket}?object-lock`, lock);
   }
 
   /** The keys that begin with `prefix`, sorted. */
@@ -127,9 +145,15 @@ export class Seaweed implements AsyncDisposable {
       rmSync(path, { recursive: true, force: true });
   }
 
-  async #request(method: string, path: string, body?: Uint8Array | string): Promise<Buffer> {
+  async #request(
+    method: string,
+    path: string,
+    body?: Uint8Array | string,
+    headers = {},
+  ): Promise<Buffer> {
     const response = await this.#client.fetch(`${this.url}${path}`, {
       method,
+      headers,
       signal: AbortSignal.timeout(REQUEST_MS),
       ...(body === undefined ? {} : { body: Buffer.from(body) }),
     });

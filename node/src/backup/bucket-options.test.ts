@@ -7,6 +7,8 @@ const HASH = "ab".repeat(32);
 const FLAGS = { bucket: "s3://backups", endpoint: "http://127.0.0.1:9", genesisHash: HASH };
 const ENV = { AWS_ACCESS_KEY_ID: "id", AWS_SECRET_ACCESS_KEY: "secret\r\n" };
 
+const STS = { stsEndpoint: "http://127.0.0.1:9", roleArn: "arn:aws:iam::1:role/a" };
+
 const open = (flags: Partial<BucketFlags>, env: Record<string, string> = ENV) =>
   openRepository({ ...FLAGS, ...flags }, AbortSignal.abort(), env);
 
@@ -46,6 +48,16 @@ it.each<[Partial<BucketFlags>, string]>([
   [{ genesisHash: "abc" }, "--genesis-hash must be 64 hex digits"],
   [{ caFile: import.meta.filename }, "has no certificate"],
   [{ credentialsDir: import.meta.dirname }, "AWS_ACCESS_KEY_ID is missing or empty"],
+  [{ roleArn: STS.roleArn }, "need --sts-endpoint"],
+  [{ stsEndpoint: "sts.example" }, "--sts-endpoint must be"],
+  [{ ...STS, roleArn: "backups" }, "needs a role such as"],
+  [STS, "needs --web-identity-token-file"],
+  [{ ...STS, webIdentityTokenFile: import.meta.dirname }, "token cannot be read"],
+  [{ ...STS, webIdentityTokenFile: import.meta.filename }, "must hold only a web identity token"],
+  [{ proxy: "http://me:hunter2@127.0.0.1:9" }, "Put a login into PROXY_USERNAME"],
+  [{ sse: "kms" }, "--sse must be AES256 or aws:kms"],
+  [{ sse: "aes256", sseKmsKeyId: "alias/a" }, "needs --sse aws:kms"],
+  [{ sse: "aws:kms", sseKmsKeyId: "a\nb" }, "must be the ARN, id or alias"],
 ])("refuses %j", (flags, reason) => {
   expect(() => open(flags)).toThrow(reason);
   expect(() => open(flags)).not.toThrow("hunter2");
@@ -56,4 +68,9 @@ it("names a bad credential without its value", () => {
   expect(() => open({}, { ...ENV, AWS_SESSION_TOKEN: "two\nlines" })).toThrow(
     /^the variable AWS_SESSION_TOKEN must be one line of printable ASCII, without spaces$/,
   );
+});
+
+it("assumes no STS server for the variables of a web identity", () => {
+  const env = { AWS_ROLE_ARN: STS.roleArn, AWS_WEB_IDENTITY_TOKEN_FILE: "token" };
+  expect(() => open({}, env)).toThrow("To use the web identity token, pass --sts-endpoint");
 });

@@ -1,20 +1,20 @@
 // The flags that name a bucket and a chain, and the credentials. Credentials come from variables or
-// files, never from an argument, and are looked for nowhere else.
+// files, or from the STS service that a flag names. They are never an argument, and are looked for nowhere else.
 
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { CodedError } from "@timecoin/protocol/types/errors";
+import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
-import { Reloading } from "@timecoin/runtime/internal/reloading";
+import { Reloading, readCompleteText } from "@timecoin/runtime/internal/reloading";
 import { readText } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
 import { originOf, trustIn } from "../adapters/http/endpoint-flags.ts";
 import { Bucket, type BucketOptions, type Credentials } from "../adapters/s3/bucket.ts";
+import { WebIdentity } from "../adapters/s3/web-identity.ts";
+import { type Env, proxyOf } from "./proxy-options.ts";
 import type { ReportOptions } from "./reporting.ts";
 import { Repository } from "./repository.ts";
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 export interface BucketFlags extends ReportOptions {
   readonly bucket: string;
@@ -24,7 +24,16 @@ export interface BucketFlags extends ReportOptions {
   readonly addressStyle?: string;
   readonly caFile?: string;
   readonly credentialsDir?: string;
+  readonly stsEndpoint?: string;
+  readonly roleArn?: string;
+  readonly webIdentityTokenFile?: string;
+  readonly proxy?: string;
+  readonly sse?: string;
+  readonly sseKmsKeyId?: string;
 }
+
+/** What the bucket and STS share. */
+type Connection = Pick<BucketOptions, "trust"> & Required<Pick<BucketOptions, "proxyFor">>;
 
 /** A key has at most 1,024 bytes, of which the hash, the id and a name take up to 200. */
 const MAX_PREFIX_BYTES = 800;
@@ -46,11 +55,29 @@ export const addBucketOptions = (command: Command): Command =>
       "--address-style <style>",
       "path, virtual (the bucket is part of the host name), or auto: virtual on AWS (default: auto)",
     )
-    .option("--ca-file <file>", "trust only these certificate authorities (PEM) for the endpoint")
+    .option(
+      "--ca-file <file>",
+      "trust only these certificate authorities (PEM) for the endpoint, STS and a proxy",
+    )
     .option(
       "--credentials-dir <directory>",
-      "read AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN from files of these names, instead of the variables",
+      "read AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, PROXY_USERNAME and PROXY_PASSWORD from files of these names, instead of the variables",
     )
+    .option(
+      "--sts-endpoint <url>",
+      "use no access key, and exchange a web identity token at this STS server, such as https://sts.eu-west-1.amazonaws.com",
+    )
+    .option("--role-arn <arn>", "the role for --sts-endpoint (default: AWS_ROLE_ARN)")
+    .option(
+      "--web-identity-token-file <file>",
+      "the token for --sts-endpoint, read again for each renewal (default: AWS_WEB_IDENTITY_TOKEN_FILE)",
+    )
+    .option(
+      "--proxy <url>",
+      "an HTTP proxy for the bucket and STS (default: as HTTPS_PROXY, HTTP_PROXY and NO_PROXY say)",
+    )
+    .option("--sse <algorithm>", "ask the store to encrypt each upload: AES256 or aws:kms")
+    .option("--sse-kms-key-id <key>", "the key for --sse aws:kms (default: the store's choice)")
     .option("--json", "print the result or the error as one line of JSON")
     .option("--report-file <file>", "also write that JSON to this file");
 
@@ -72,15 +99,110 @@ export function openRepository(
 ): Repository {
   const genesisHash = hexOf("--genesis-hash", flags.genesisHash, 32);
   const { root, ...address } = addressOf(flags, env);
-  const credentials = new Reloading({ read: () => credentialsOf(flags.credentialsDir, env) });
-  credentials.current();
+  const connection = connectionOf(flags, env);
+  const { endpoint, name } = address;
+  // A wrong proxy is reported now, and not by the first request.
+  connection.proxyFor(
+    address.isVirtualHosted ? new URL(`${endpoint.protocol}//${name}.${endpoint.host}`) : endpoint,
+  );
   const bucket = new Bucket({
     ...address,
-    ...(flags.caFile === undefined ? {} : { trust: trustIn(flags.caFile, "BUCKET_MISCONFIGURED") }),
-    credentials: () => credentials.current(),
+    ...connection,
+    credentials:
+      flags.stsEndpoint === undefined
+        ? accessKeyOf(flags, env)
+        : webIdentityOf(flags, connection, env),
+    encryption: encryptionOf(flags),
     signal,
   });
   return new Repository(bucket, root, genesisHash);
+}
+
+function connectionOf({ caFile, proxy: flag, credentialsDir }: BucketFlags, env: Env): Connection {
+  const secret = (name: string) => savedSecret(name, credentialsDir, env);
+  const logins = new Reloading({
+    read: () => ({ username: secret("PROXY_USERNAME"), password: secret("PROXY_PASSWORD") }),
+  });
+  return {
+    ...(caFile === undefined ? {} : { trust: trustIn(caFile, "BUCKET_MISCONFIGURED") }),
+    proxyFor(server) {
+      const proxy = proxyOf(server, flag, env);
+      if (proxy === undefined || proxy.login !== undefined) return proxy;
+      const login = logins.current();
+      return login.username === "" ? proxy : { ...proxy, login };
+    },
+  };
+}
+
+function accessKeyOf(flags: BucketFlags, env: Env): BucketOptions["credentials"] {
+  if ((flags.roleArn ?? flags.webIdentityTokenFile) !== undefined)
+    throw misconfigured("--role-arn and --web-identity-token-file need --sts-endpoint");
+  const credentials = new Reloading({ read: () => credentialsOf(flags.credentialsDir, env) });
+  credentials.current();
+  return () => credentials.current();
+}
+
+function webIdentityOf(
+  flags: BucketFlags,
+  connection: Connection,
+  env: Env,
+): BucketOptions["credentials"] {
+  const endpoint = serverOf("--sts-endpoint", flags.stsEndpoint ?? "");
+  connection.proxyFor(endpoint);
+  const roleArn = (flags.roleArn ?? env["AWS_ROLE_ARN"] ?? "").trim();
+  if (!/^arn:[!-~]+$/.test(roleArn))
+    throw misconfigured(
+      "--sts-endpoint needs a role such as arn:aws:iam::111122223333:role/backups in --role-arn or AWS_ROLE_ARN",
+    );
+  const path = flags.webIdentityTokenFile ?? env["AWS_WEB_IDENTITY_TOKEN_FILE"] ?? "";
+  if (path === "")
+    throw misconfigured(
+      "--sts-endpoint needs --web-identity-token-file or AWS_WEB_IDENTITY_TOKEN_FILE",
+    );
+  const token = new Reloading({ read: () => tokenIn(path) });
+  token.current();
+  const identity = new WebIdentity({
+    ...connection,
+    endpoint,
+    roleArn,
+    token: () => token.current(),
+  });
+  return (signal, refused) => identity.credentials(signal, refused);
+}
+
+/** A file that is named by mistake, such as a key file, must not be sent anywhere. */
+function tokenIn(path: string): string {
+  let token: string;
+  try {
+    token = readCompleteText(path);
+  } catch (cause) {
+    throw misconfigured(`the web identity token cannot be read: ${reasonOf(cause)}`);
+  }
+  if (/^[\w.~+/=|-]+$/.test(token)) return token;
+  throw misconfigured(`${path} must hold only a web identity token, on one line`);
+}
+
+function encryptionOf({ sse, sseKmsKeyId }: BucketFlags): Record<string, string> {
+  const algorithm = ["AES256", "aws:kms"].find(
+    (each) => each.toLowerCase() === sse?.trim().toLowerCase(),
+  );
+  if (sse !== undefined && algorithm === undefined)
+    throw misconfigured("--sse must be AES256 or aws:kms");
+  const headers = algorithm === undefined ? {} : { "x-amz-server-side-encryption": algorithm };
+  const keyId = sseKmsKeyId?.trim();
+  if (keyId === undefined) return headers;
+  if (algorithm !== "aws:kms") throw misconfigured("--sse-kms-key-id needs --sse aws:kms");
+  if (!/^[!-~]+$/.test(keyId))
+    throw misconfigured("--sse-kms-key-id must be the ARN, id or alias of a key");
+  return { ...headers, "x-amz-server-side-encryption-aws-kms-key-id": keyId };
+}
+
+function serverOf(flag: string, typed: string): URL {
+  const url = originOf(typed);
+  if (url !== undefined) return url;
+  throw misconfigured(
+    `${flag} must be http://HOST[:PORT] or https://HOST[:PORT], without a path or a password`,
+  );
 }
 
 /** Where the requests go. @throws CodedError BUCKET_MISCONFIGURED. */
@@ -91,11 +213,7 @@ export function addressOf(
   readonly root: string;
 } {
   const { name, root } = locationOf(flags.bucket);
-  const endpoint = originOf(flags.endpoint);
-  if (endpoint === undefined)
-    throw misconfigured(
-      "--endpoint must be http://HOST[:PORT] or https://HOST[:PORT], without a path or a password",
-    );
+  const endpoint = serverOf("--endpoint", flags.endpoint);
   const region = regionOf(flags.region, endpoint, env);
   return {
     endpoint,
@@ -142,20 +260,28 @@ function isVirtualHosted(typed: string | undefined, { hostname }: URL, name: str
   );
 }
 
+/** "" if it is not set. */
+function savedSecret(name: string, directory: string | undefined, env: Env): string {
+  if (directory === undefined) return env[name]?.trim() ?? "";
+  const path = join(directory, name);
+  return existsSync(path) ? readText(path).trim() : "";
+}
+
 function credentialsOf(directory: string | undefined, env: Env): Credentials {
   const placeOf = (name: string): string =>
     directory === undefined ? `the variable ${name}` : `the file ${join(directory, name)}`;
   const optional = (name: string): string | undefined => {
-    const path = join(directory ?? "", name);
-    const saved = directory === undefined ? env[name] : existsSync(path) ? readText(path) : "";
-    const value = saved?.trim() ?? "";
+    const value = savedSecret(name, directory, env);
     if (/^[\x21-\x7e]*$/.test(value)) return value === "" ? undefined : value;
     throw misconfigured(`${placeOf(name)} must be one line of printable ASCII, without spaces`);
   };
   const required = (name: string): string => {
     const value = optional(name);
-    if (value === undefined) throw misconfigured(`${placeOf(name)} is missing or empty`);
-    return value;
+    if (value !== undefined) return value;
+    const hint = env["AWS_WEB_IDENTITY_TOKEN_FILE"]
+      ? ". To use the web identity token, pass --sts-endpoint"
+      : "";
+    throw misconfigured(`${placeOf(name)} is missing or empty${hint}`);
   };
   const sessionToken = optional("AWS_SESSION_TOKEN");
   return {

@@ -18,6 +18,7 @@ import { writeParts } from "./parts.ts";
 import { genesisWithHash, type Repository } from "./repository.ts";
 import { deleteBackup, deletionFailure, prune } from "./retention.ts";
 import { type SentChain, type SourceOptions, withChainOf } from "./source.ts";
+import { checkStore } from "./store-check.ts";
 import { verifyBackup } from "./verify.ts";
 
 /** Less than a pod's grace period. */
@@ -73,7 +74,9 @@ async function uploadVerified(
       options.onBegin?.(id, chain.about);
       return await upload(repository, id, chain, options);
     });
-    return { manifest, checked: await readBack(repository, manifest) };
+    const checked = await readBack(repository, manifest);
+    await checkStore(repository, manifest);
+    return { manifest, checked };
   } catch (error) {
     // If this fails too, the next backup that succeeds removes the leftover.
     const later = repository.withSignal(AbortSignal.timeout(CLEAN_UP_MS));

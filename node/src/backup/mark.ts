@@ -35,13 +35,15 @@ function limitMsOf({ name, holder, scope, backupsUntil }: MarkRequest): number {
   throw new CodedError("CLI_USAGE", "--backups-until must be a time such as 2027-03-01T10:00:00Z");
 }
 
+export const markKeyOf = ({ prefix }: Repository, name: string): string => `${prefix}marks/${name}`;
+
 /**
  * Succeeds if the mark is this holder's, also from an earlier call.
  * @throws CodedError BACKUP_MARK_TAKEN, BACKUP_CHAIN_WENT_ON, CLI_USAGE, FORMAT_VERSION, and what the bucket does.
  */
 export async function takeMark(repository: Repository, request: MarkRequest): Promise<void> {
   const { name, holder, scope } = request;
-  const key = `${repository.prefix}marks/${name}`;
+  const key = markKeyOf(repository, name);
   let stored = await writeOnce(repository, request, key, scope === undefined ? holder : DIVIDED);
   if (scope !== undefined && stored === DIVIDED)
     stored = await writeOnce(repository, request, `${key}.${scope}`, holder);
@@ -71,6 +73,10 @@ async function writeOnce(
         "BACKUP_CHAIN_WENT_ON",
         `${newest.where} has a block of ${newest.blockTime}`,
       );
+    // The listings take time, and a store without conditional writes would replace a mark that was made meanwhile.
+    stored = await bucket.get(key, MAX_MARK_BYTES);
+  }
+  if (stored === undefined) {
     await bucket.put(key, Buffer.from(`${holder}\n`), { isCreateOnly: true });
     // The result of a retried write does not say whose mark it is.
     stored = await bucket.get(key, MAX_MARK_BYTES);

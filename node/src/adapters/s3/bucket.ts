@@ -1,17 +1,16 @@
 // A bucket of an S3 store: put, get, delete and list (README.md beside this file). Every request can be
 // repeated without harm, and is, after a failure that may pass. Requests go only to the given
-// endpoint. No error message contains a credential.
+// endpoint or its proxy. No error message contains a credential.
 
 import { createHash } from "node:crypto";
-import { setTimeout as pause } from "node:timers/promises";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { shortened } from "@timecoin/protocol/types/user-text";
 import type { Reloading } from "@timecoin/runtime/internal/reloading";
-import { printable } from "@timecoin/runtime/pure/print";
 import { AwsV4Signer } from "aws4fetch";
 import type { Trust } from "../http/endpoint-flags.ts";
 import { type ExchangeOptions, exchange, type Reply } from "./exchange.ts";
-import { type Refusal, refusalOfNetwork, refusalOfReply, unreachable } from "./refusals.ts";
+import { type HttpProxy, secretsOf } from "./proxy.ts";
+import { refusalOfNetwork, refusalOfReply, unreachable, withoutSecrets } from "./refusals.ts";
+import { type Outcome, retrying } from "./retries.ts";
 import { errorIn, type ListedObject, type ListPage, pageIn } from "./s3-xml.ts";
 
 export interface Credentials {
@@ -26,8 +25,15 @@ export interface BucketOptions extends Pick<ExchangeOptions, "lookup"> {
   readonly region: string;
   /** The bucket's name is part of the host, not of the path. */
   readonly isVirtualHosted: boolean;
-  /** Called for each attempt, because temporary credentials are renewed. */
-  readonly credentials: () => Credentials;
+  /** Called for each attempt, because temporary credentials are renewed, and again with those that the store refuses. */
+  readonly credentials: (
+    signal: AbortSignal,
+    refused?: Credentials,
+  ) => Credentials | Promise<Credentials>;
+  /** Undefined for a direct connection. */
+  readonly proxyFor?: (server: URL) => HttpProxy | undefined;
+  /** The headers with which each upload asks the store to encrypt it. */
+  readonly encryption?: Readonly<Record<string, string>>;
   /** In place of Node's own authorities. */
   readonly trust?: Reloading<Trust>;
   /** Ends every request with its reason. */
@@ -42,7 +48,6 @@ export interface BucketOptions extends Pick<ExchangeOptions, "lookup"> {
 const MAX_ATTEMPTS = 10;
 /** An endpoint that has never responded is probably misspelled. */
 const MAX_FIRST_ATTEMPTS = 4;
-const MAX_PAUSE_MS = 15_000;
 /** S3 refuses a signature that is 15 minutes off, and other stores do so sooner. */
 const MAX_SKEW_MS = 60_000;
 const MAX_ERROR_BYTES = 64 * 1024;
@@ -63,9 +68,9 @@ interface Call<T> {
   readonly read: (reply: Reply) => T | undefined;
   /** The results that S3 reports as errors, by their code. */
   readonly expected?: Readonly<Record<string, T>>;
+  /** The same by status, for a request that the store permanently rejects, because stores differ in their codes. */
+  readonly rejected?: Readonly<Record<number, T>>;
 }
-
-type Outcome<T> = { readonly result: T } | Refusal;
 
 /** As Signature Version 4 encodes, so that the store sees the bytes that were signed. */
 const encoded = (text: string): string =>
@@ -97,7 +102,7 @@ export class Bucket {
 
   /**
    * With `isCreateOnly`, returns false if the key exists, which may be due to an earlier attempt of
-   * this call. Some stores ignore that condition.
+   * this call. A store that ignores or rejects that condition replaces the object.
    */
   async put(key: string, body: Uint8Array, { isCreateOnly = false } = {}): Promise<boolean> {
     // A bucket with Object Lock requires the MD5.
@@ -105,10 +110,17 @@ export class Bucket {
     const headers = {
       "content-md5": md5,
       "content-type": "application/octet-stream",
-      ...(isCreateOnly ? { "if-none-match": "*" } : {}),
+      ...this.#options.encryption,
     };
-    const expected = isCreateOnly ? { PreconditionFailed: false } : {};
-    return await this.#call({ method: "PUT", key, headers, body, read: () => true, expected });
+    const plain = { method: "PUT", key, headers, body, read: () => true } as const;
+    if (!isCreateOnly) return await this.#call(plain);
+    const isCreated = await this.#call<boolean | "unsupported">({
+      ...plain,
+      headers: { ...headers, "if-none-match": "*" },
+      expected: { PreconditionFailed: false },
+      rejected: { 400: "unsupported", 412: false, 501: "unsupported" },
+    });
+    return isCreated === "unsupported" ? await this.#call(plain) : isCreated;
   }
 
   /**
@@ -180,29 +192,27 @@ export class Bucket {
   }
 
   async #call<T>(call: Call<T>): Promise<T> {
-    const { signal, backoffMs = 250, endpoint } = this.#options;
-    for (let attempt = 1; ; attempt++) {
-      signal.throwIfAborted();
-      const credentials = this.#options.credentials();
-      const outcome = await this.#attempt(call, credentials);
-      if ("result" in outcome) return outcome.result;
-      signal.throwIfAborted();
-      const isRenewed = JSON.stringify(credentials) !== JSON.stringify(this.#options.credentials());
-      const attempts = this.#hasResponded ? MAX_ATTEMPTS : MAX_FIRST_ATTEMPTS;
-      if (attempt >= attempts || !(outcome.isTransient || isRenewed)) {
-        const what = `${call.method} ${this.nameOf(call.key)} at ${endpoint.origin}`;
-        const tries = attempt === 1 ? "" : ` (${attempt} attempts)`;
-        const reason = printable(shortened(withoutSecrets(outcome.reason, credentials), 400));
-        throw new CodedError(outcome.code, `${what}: ${reason}${tries}`);
-      }
-      const mostMs = Math.min(MAX_PAUSE_MS, backoffMs * 2 ** (attempt - 1));
-      await pause((mostMs * (1 + Math.random())) / 2, undefined, { signal }).catch(() =>
-        signal.throwIfAborted(),
-      );
-    }
+    const { signal, backoffMs, endpoint, proxyFor } = this.#options;
+    const what = `${call.method} ${this.nameOf(call.key)} at ${endpoint.origin}`;
+    const proxy = proxyFor?.(this.#urlOf(call));
+    const maxAttempts = () => (this.#hasResponded ? MAX_ATTEMPTS : MAX_FIRST_ATTEMPTS);
+    return await retrying({ what, proxy, maxAttempts, backoffMs, signal }, async () => {
+      const credentials = await this.#options.credentials(signal);
+      const outcome = await this.#attempt(call, credentials, proxy);
+      if ("result" in outcome) return outcome;
+      const { secretAccessKey, sessionToken } = credentials;
+      const refusal = withoutSecrets(outcome, [secretAccessKey, sessionToken, ...secretsOf(proxy)]);
+      if (refusal.isTransient) return refusal;
+      const latest = await this.#options.credentials(signal, credentials);
+      return { ...refusal, isTransient: JSON.stringify(latest) !== JSON.stringify(credentials) };
+    });
   }
 
-  async #attempt<T>(call: Call<T>, credentials: Credentials): Promise<Outcome<T>> {
+  async #attempt<T>(
+    call: Call<T>,
+    credentials: Credentials,
+    proxy: HttpProxy | undefined,
+  ): Promise<Outcome<T>> {
     const { region, signal, trust, lookup, idleMs = 30_000 } = this.#options;
     const { method, body, limit = 0, expected = {} } = call;
     const [url, skewMs] = [this.#urlOf(call), this.#skewMs];
@@ -219,6 +229,7 @@ export class Bucket {
         lookup,
         idleMs,
         into,
+        proxy,
         ...trust?.current(),
       });
     } catch (error) {
@@ -235,9 +246,13 @@ export class Bucket {
     const refusal = refusalOfReply(reply, error, region);
     // Stores differ in their code for a wrong clock, but all send their time.
     const offMs = Date.parse(reply.headers.date ?? "") - Date.now();
-    if (refusal.isTransient || !(Math.abs(offMs - skewMs) > MAX_SKEW_MS)) return refusal;
-    this.#skewMs = offMs;
-    return { ...refusal, isTransient: true };
+    if (!refusal.isTransient && Math.abs(offMs - skewMs) > MAX_SKEW_MS) {
+      this.#skewMs = offMs;
+      return { ...refusal, isTransient: true };
+    }
+    const fallback =
+      refusal.code === "BUCKET_MISCONFIGURED" ? call.rejected?.[reply.status] : undefined;
+    return fallback === undefined ? refusal : { result: fallback };
   }
 
   async #signedHeaders(
@@ -253,6 +268,8 @@ export class Bucket {
         ...headers,
         "x-amz-content-sha256": createHash("sha256").update(body).digest("hex"),
       },
+      // Some releases of Ceph refuse a Content-Type that is not signed.
+      allHeaders: true,
       service: "s3",
       region: this.#options.region,
       datetime: new Date(Date.now() + this.#skewMs).toISOString().replace(/[:-]|\.\d+/g, ""),
@@ -270,9 +287,3 @@ export class Bucket {
     return url;
   }
 }
-
-const withoutSecrets = (text: string, credentials: Credentials): string =>
-  [credentials.secretAccessKey, credentials.sessionToken].reduce<string>(
-    (rest, secret) => (secret === undefined ? rest : rest.replaceAll(secret, "[secret]")),
-    text,
-  );

@@ -2,16 +2,12 @@
 // decodes no content.
 
 import { once } from "node:events";
-import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
-import { request as httpsRequest, type RequestOptions } from "node:https";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
+import { type RouteOptions, startRequest } from "./proxy.ts";
 
-export interface ExchangeOptions
-  extends Pick<RequestOptions, "ca" | "allowPartialTrustChain" | "lookup" | "signal"> {
-  readonly method: string;
-  readonly headers: Readonly<Record<string, string>>;
+/** The whole exchange may take ten times `idleMs`. */
+export interface ExchangeOptions extends RouteOptions {
   readonly body: Uint8Array | undefined;
-  /** How long the connection may be silent. The whole exchange may take ten times as long. */
-  readonly idleMs: number;
   /** Gets the body. */
   readonly into: Buffer;
 }
@@ -26,11 +22,9 @@ export interface Reply {
 
 /** @throws Error of the network or of TLS, also if the response is cut off or late. */
 export async function exchange(url: URL, options: ExchangeOptions): Promise<Reply> {
-  const { body, idleMs, into, ...rest } = options;
-  const request = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, {
-    ...rest,
-    timeout: idleMs,
-  });
+  const { body, into, ...route } = options;
+  const { idleMs } = route;
+  const request = startRequest(url, route);
   let late: Error | undefined;
   const giveUp = (reason: string): void => {
     late = new Error(reason);

@@ -1,7 +1,8 @@
-// What a failed request to S3 means: its error code, and whether a retry can help.
+// What a failed request to S3 or STS means: its error code, and whether a retry can help.
 
 import { type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
 import type { Reply } from "./exchange.ts";
+import { TunnelRefused } from "./proxy.ts";
 import type { S3Error } from "./s3-xml.ts";
 
 export interface Refusal {
@@ -21,6 +22,12 @@ const TRANSIENT_CODES = new Set([
 ]);
 /** And these with 400. */
 const TOKEN_CODES = new Set(["ExpiredToken", "InvalidToken", "TokenRefreshRequired"]);
+/** STS sends these with 400. It also reports an invalid token while it cannot fetch the issuer's keys. */
+const TRANSIENT_STS_CODES = new Set([
+  "IDPCommunicationError",
+  "InvalidIdentityToken",
+  "Throttling",
+]);
 const TLS_CODES = /CERT|SELF_SIGNED|UNABLE_TO_|ERR_SSL_WRONG_VERSION|EPROTO/;
 
 export const unreachable = (reason: string): Refusal => ({
@@ -29,7 +36,33 @@ export const unreachable = (reason: string): Refusal => ({
   isTransient: true,
 });
 
+const PROXY_LOGIN: Refusal = {
+  code: "BUCKET_DENIED",
+  reason:
+    "HTTP 407: the proxy needs a login, or refuses this one. Check PROXY_USERNAME and PROXY_PASSWORD, or the login in the proxy's variable",
+  isTransient: false,
+};
+
+const mayPass = (status: number): boolean =>
+  status === 408 || status === 429 || (status >= 500 && status !== 501);
+
+/** A server may quote the request. */
+export const withoutSecrets = (
+  refusal: Refusal,
+  secrets: readonly (string | undefined)[],
+): Refusal => ({
+  ...refusal,
+  reason: secrets.reduce<string>(
+    (rest, secret) => (secret ? rest.replaceAll(secret, "[secret]") : rest),
+    refusal.reason,
+  ),
+});
+
 export function refusalOfNetwork(error: unknown): Refusal {
+  if (error instanceof TunnelRefused)
+    return error.status === 407
+      ? PROXY_LOGIN
+      : { ...unreachable(error.message), isTransient: mayPass(error.status) };
   const { code = "" } = error as NodeJS.ErrnoException;
   // The error of a host with several addresses has no message.
   return { ...unreachable(reasonOf(error) || code), isTransient: !TLS_CODES.test(code) };
@@ -43,9 +76,8 @@ export function refusalOfReply(
 ): Refusal {
   const { code = "", message = "", region = headers["x-amz-bucket-region"] } = error ?? {};
   const reason = `HTTP ${status}${error === undefined ? "" : ` ${code}: ${message}`}`;
-  const isServers = status < 300 || (status >= 500 && status !== 501);
-  if (isServers || status === 408 || status === 429 || TRANSIENT_CODES.has(code))
-    return unreachable(reason);
+  if (status === 407) return PROXY_LOGIN;
+  if (status < 300 || mayPass(status) || TRANSIENT_CODES.has(code)) return unreachable(reason);
   const wrong = (hint: string): Refusal => ({
     code: "BUCKET_MISCONFIGURED",
     reason: `${hint}${reason}`,
@@ -64,4 +96,18 @@ export function refusalOfReply(
       ? "the response is not from S3. Check --endpoint and --address-style. "
       : "",
   );
+}
+
+/** For a status other than 200. */
+export function refusalOfSts({ status }: Reply, error: S3Error | undefined): Refusal {
+  if (status === 407) return PROXY_LOGIN;
+  const reason = `HTTP ${status}${error === undefined ? "" : ` ${error.code}: ${error.message}`}`;
+  if (mayPass(status)) return unreachable(reason);
+  if (error === undefined)
+    return {
+      code: "BUCKET_MISCONFIGURED",
+      reason: `the response is not from STS, or is a redirect. Check --sts-endpoint. ${reason}`,
+      isTransient: false,
+    };
+  return { code: "BUCKET_DENIED", reason, isTransient: TRANSIENT_STS_CODES.has(error.code) };
 }

@@ -1,5 +1,5 @@
-// The two XML documents that the client reads: an error, and a page of a listing. The store is not
-// trusted, so neither function throws.
+// The XML documents that the client reads: errors, a page of a listing, and credentials from STS. The servers are not
+// trusted, so no function throws.
 
 import { parseXml, XmlElement } from "@rgrove/parse-xml";
 
@@ -8,6 +8,13 @@ export interface S3Error {
   readonly message: string;
   /** Where the bucket is, if the request went elsewhere. */
   readonly region: string | undefined;
+}
+
+export interface IssuedCredentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken: string;
+  readonly expiresAtMs: number;
 }
 
 export interface ListedObject {
@@ -44,11 +51,37 @@ const textOf = (element: XmlElement, name: string): string | undefined =>
 /** The other fields of an error may repeat the request's credentials, and are not read. */
 export function errorIn(body: Buffer): S3Error | undefined {
   const root = /^\s*(<|$)/.test(body.toString("latin1", 0, 64)) ? rootOf(body, "Error") : undefined;
-  if (root === undefined) return undefined;
+  return root && errorOf(root);
+}
+
+function errorOf(element: XmlElement): S3Error {
   const [code = "", message = "", region] = ["Code", "Message", "Region"].map((name) =>
-    textOf(root, name),
+    textOf(element, name),
   );
   return { code, message, region };
+}
+
+/** A store that is also its own STS may send the error document of S3. */
+export function stsErrorIn(body: Buffer): S3Error | undefined {
+  const root = rootOf(body, "ErrorResponse");
+  const [element] = root === undefined ? [] : childrenOf(root, "Error");
+  return element === undefined ? errorIn(body) : errorOf(element);
+}
+
+/** Undefined unless the body has whole credentials that fit into headers. */
+export function sessionIn(body: Buffer): IssuedCredentials | undefined {
+  const element = ["AssumeRoleWithWebIdentityResult", "Credentials"].reduce(
+    (parent, name) => parent && childrenOf(parent, name)[0],
+    rootOf(body, "AssumeRoleWithWebIdentityResponse"),
+  );
+  if (element === undefined) return undefined;
+  const names = ["AccessKeyId", "SecretAccessKey", "SessionToken", "Expiration"];
+  const values = names.map((name) => textOf(element, name)?.trim() ?? "");
+  const [accessKeyId = "", secretAccessKey = "", sessionToken = "", expiration = ""] = values;
+  const expiresAtMs = Date.parse(expiration);
+  if (Number.isNaN(expiresAtMs) || !values.every((value) => /^[!-~]+$/.test(value)))
+    return undefined;
+  return { accessKeyId, secretAccessKey, sessionToken, expiresAtMs };
 }
 
 /** Undefined unless the body is a whole page of ListObjectsV2. */

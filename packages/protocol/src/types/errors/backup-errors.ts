@@ -20,12 +20,12 @@ export const BACKUP_ERRORS = {
     "Give --from the operations port of a node, and run the command with the node's release. Upgrade a node that cannot serve backups.",
   ),
   BUCKET_UNREACHABLE: entry(
-    "The S3 endpoint gave no usable response, also after retries.",
-    "Check --endpoint, the network and the store's health. For a certificate of a private authority, pass --ca-file.",
+    "The S3 endpoint, STS or a proxy gave no usable response, also after retries.",
+    "Check the address in the message, the network and the store's health. For a certificate of a private authority, pass --ca-file.",
   ),
   BUCKET_DENIED: entry(
-    "The store refused the credentials or the request.",
-    "Check the access key, its secret and its session token. The key needs s3:ListBucket and s3:GetObject; to make backups also s3:PutObject and s3:DeleteObject.",
+    "The store, STS or a proxy refused the credentials or the request.",
+    "Check the access key, its secret and its session token, or the role's trust policy. They need s3:ListBucket and s3:GetObject; to make backups also s3:PutObject and s3:DeleteObject. If the bucket's policy demands encryption, pass --sse.",
   ),
   BUCKET_MISCONFIGURED: entry(
     "The bucket, endpoint, region or credentials are missing or do not fit together.",
