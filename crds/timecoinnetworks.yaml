@@ -5049,6 +5049,9 @@ spec:
                             - Path
                             - Virtual
                         secretRef:
+                          description: Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally
+                            AWS_SESSION_TOKEN, ca.crt, PROXY_USERNAME and PROXY_PASSWORD. With
+                            webIdentity, only the last three are used
                           type: object
                           properties:
                             name:
@@ -5060,12 +5063,86 @@ spec:
                               description: Name of the Secret
                           required:
                             - name
-                          description: Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally
-                            AWS_SESSION_TOKEN and ca.crt
+                        webIdentity:
+                          description: Logs in with the token of a ServiceAccount instead of an access key. Needs a node image
+                            of 0.3.0
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              maxLength: 2048
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^arn:[!-~]+$')
+                                  message: must be the ARN of a role, e.g. arn:aws:iam::111122223333:role/backups
+                              description: The role that the pods assume
+                            stsEndpoint:
+                              type: string
+                              maxLength: 255
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
+                                  message: must be a URL without a path or a user, e.g. https://sts.eu-west-1.amazonaws.com
+                              description: URL of the STS service, which exchanges the token for temporary credentials
+                            serviceAccountName:
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
+                                  message: must be the name of a ServiceAccount
+                              description: An existing ServiceAccount for the pods that use the bucket. Its annotation
+                                timecoin.dev/sts-endpoint must equal stsEndpoint
+                            audience:
+                              description: Audience of the token. Defaults to sts.amazonaws.com. Any other must also be in the
+                                ServiceAccount's annotation timecoin.dev/sts-audience
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[!-~]+$')
+                                  message: must be a name such as sts.amazonaws.com
+                                - rule: "!self.contains('kubernetes.default')"
+                                  message: must not be an audience of the Kubernetes API
+                          required:
+                            - roleArn
+                            - stsEndpoint
+                            - serviceAccountName
+                        proxy:
+                          description: URL of an HTTP proxy for all requests to the bucket and to STS. With webIdentity, it
+                            must also be in the ServiceAccount's annotation timecoin.dev/sts-proxy.
+                            Needs a node image of 0.3.0
+                          type: string
+                          maxLength: 255
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
+                              message: must be a URL without a path or a user, e.g. http://proxy.example.com:3128
+                        serverSideEncryption:
+                          description: Asks the store to encrypt each upload, if the bucket's policy demands that. Needs a
+                            node image of 0.3.0
+                          type: object
+                          properties:
+                            algorithm:
+                              type: string
+                              enum:
+                                - AES256
+                                - aws:kms
+                              description: AES256 for the store's own keys (SSE-S3), or aws:kms for a key in KMS
+                            kmsKeyId:
+                              description: The key in KMS, as the bucket's policy names it. Defaults to the store's choice
+                              type: string
+                              maxLength: 2048
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[!-~]+$')
+                                  message: must be the ARN, id or alias of a key
+                          required:
+                            - algorithm
+                          x-kubernetes-validations:
+                            - rule: "!has(self.kmsKeyId) || self.algorithm == 'aws:kms'"
+                              message: kmsKeyId needs the algorithm aws:kms
+                              fieldPath: .kmsKeyId
                       required:
                         - endpoint
                         - name
-                        - secretRef
+                      x-kubernetes-validations:
+                        - rule: has(self.secretRef) || has(self.webIdentity)
+                          message: set secretRef or webIdentity
                       description: Where the backups are stored
                   required:
                     - bucket
@@ -5148,6 +5225,9 @@ spec:
                             - Path
                             - Virtual
                         secretRef:
+                          description: Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally
+                            AWS_SESSION_TOKEN, ca.crt, PROXY_USERNAME and PROXY_PASSWORD. With
+                            webIdentity, only the last three are used
                           type: object
                           properties:
                             name:
@@ -5159,12 +5239,86 @@ spec:
                               description: Name of the Secret
                           required:
                             - name
-                          description: Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally
-                            AWS_SESSION_TOKEN and ca.crt
+                        webIdentity:
+                          description: Logs in with the token of a ServiceAccount instead of an access key. Needs a node image
+                            of 0.3.0
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              maxLength: 2048
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^arn:[!-~]+$')
+                                  message: must be the ARN of a role, e.g. arn:aws:iam::111122223333:role/backups
+                              description: The role that the pods assume
+                            stsEndpoint:
+                              type: string
+                              maxLength: 255
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
+                                  message: must be a URL without a path or a user, e.g. https://sts.eu-west-1.amazonaws.com
+                              description: URL of the STS service, which exchanges the token for temporary credentials
+                            serviceAccountName:
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
+                                  message: must be the name of a ServiceAccount
+                              description: An existing ServiceAccount for the pods that use the bucket. Its annotation
+                                timecoin.dev/sts-endpoint must equal stsEndpoint
+                            audience:
+                              description: Audience of the token. Defaults to sts.amazonaws.com. Any other must also be in the
+                                ServiceAccount's annotation timecoin.dev/sts-audience
+                              type: string
+                              maxLength: 253
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[!-~]+$')
+                                  message: must be a name such as sts.amazonaws.com
+                                - rule: "!self.contains('kubernetes.default')"
+                                  message: must not be an audience of the Kubernetes API
+                          required:
+                            - roleArn
+                            - stsEndpoint
+                            - serviceAccountName
+                        proxy:
+                          description: URL of an HTTP proxy for all requests to the bucket and to STS. With webIdentity, it
+                            must also be in the ServiceAccount's annotation timecoin.dev/sts-proxy.
+                            Needs a node image of 0.3.0
+                          type: string
+                          maxLength: 255
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
+                              message: must be a URL without a path or a user, e.g. http://proxy.example.com:3128
+                        serverSideEncryption:
+                          description: Asks the store to encrypt each upload, if the bucket's policy demands that. Needs a
+                            node image of 0.3.0
+                          type: object
+                          properties:
+                            algorithm:
+                              type: string
+                              enum:
+                                - AES256
+                                - aws:kms
+                              description: AES256 for the store's own keys (SSE-S3), or aws:kms for a key in KMS
+                            kmsKeyId:
+                              description: The key in KMS, as the bucket's policy names it. Defaults to the store's choice
+                              type: string
+                              maxLength: 2048
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[!-~]+$')
+                                  message: must be the ARN, id or alias of a key
+                          required:
+                            - algorithm
+                          x-kubernetes-validations:
+                            - rule: "!has(self.kmsKeyId) || self.algorithm == 'aws:kms'"
+                              message: kmsKeyId needs the algorithm aws:kms
+                              fieldPath: .kmsKeyId
                       required:
                         - endpoint
                         - name
-                        - secretRef
+                      x-kubernetes-validations:
+                        - rule: has(self.secretRef) || has(self.webIdentity)
+                          message: set secretRef or webIdentity
                   required:
                     - requestedAt
                 history:

@@ -484,6 +484,11 @@ describe("an invalid spec", () => {
       { backup: { bucket: { ...EVERY_PART.backup.bucket, endpoint: "https://a:b@s3.invalid" } } },
       "must be a URL without a path or a user",
     ],
+    [
+      "a bucket without credentials",
+      { backup: { bucket: { endpoint: "https://s3.invalid", name: "chains" } } },
+      "set secretRef or webIdentity",
+    ],
     ["a faucet on Mainnet", { faucet: {}, chain: { id: "x", profile: "Mainnet" } }, "spec.faucet"],
     [
       "an origin with a path",

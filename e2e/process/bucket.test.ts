@@ -1,6 +1,7 @@
 // `timed backup` against a real SeaweedFS, through a proxy with faults. Most tests run its code in this process, on
 // stored chains. The last ones run the commands of docs/guides/standalone/bucket.md against a validator.
 
+import { once } from "node:events";
 import {
   cpSync,
   globSync,
@@ -10,17 +11,20 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import type { LookupFunction } from "node:net";
-import { join, relative } from "node:path";
+import { type AddressInfo, createServer, type LookupFunction } from "node:net";
+import { dirname, join, relative } from "node:path";
 import { Readable } from "node:stream";
+import { inspect } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
 import { openDatabase } from "@timecoin/node/internal/adapters/level-store/reads";
 import { hasSingleFormat } from "@timecoin/node/internal/adapters/level-store/rebuild";
 import { Bucket, type BucketOptions } from "@timecoin/node/internal/adapters/s3/bucket";
+import { type BucketFlags, openRepository } from "@timecoin/node/internal/backup/bucket-options";
 import { type CreateOptions, createBackup } from "@timecoin/node/internal/backup/create";
 import { PART_BYTES, sha256Of } from "@timecoin/node/internal/backup/layout";
+import { takeMark } from "@timecoin/node/internal/backup/mark";
 import { Repository } from "@timecoin/node/internal/backup/repository";
 import { checkInBucket, restoreFromBucket } from "@timecoin/node/internal/backup/restore";
 import { prune } from "@timecoin/node/internal/backup/retention";
@@ -31,6 +35,7 @@ import {
 } from "@timecoin/node/internal/daemon/backup/chain-stream";
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
+import { bucketArgs } from "@timecoin/operator/internal/desired/backup/bucket";
 import { decodeCertifiedBlock, encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { readKeyFile } from "@timecoin/runtime/local-files";
@@ -46,12 +51,15 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vites
 import { disposableFolder } from "../tools/cluster/cache.ts";
 import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
+import { ForwardProxy } from "../tools/processes/forward-proxy.ts";
+import { freePort } from "../tools/processes/free-port.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { Payments } from "../tools/processes/payments.ts";
 import { Reader } from "../tools/processes/reader.ts";
 import { type S3Handler, S3Proxy, type S3Request, s3Error } from "../tools/processes/s3-proxy.ts";
 import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
 import { type ServedChain, serveChain } from "../tools/processes/served-chain.ts";
+import { ROLE_ARN, TokenIssuer } from "../tools/processes/token-issuer.ts";
 import { Progress } from "../tools/progress.ts";
 import { run } from "../tools/run-command.ts";
 
@@ -66,11 +74,21 @@ const scratch = held.use(disposableFolder("bucket-test")).path;
 let store: Seaweed;
 let proxy: S3Proxy;
 let chain: ServedChain;
+let issuer: TokenIssuer;
+let tls: { key: Buffer; cert: Buffer };
+const CA_FILE = join(scratch, "tls.crt");
 /** Each test has a prefix and a data directory of its own. */
 let [tests, root, dataDir] = [0, "", ""];
 
 beforeAll(async () => {
-  store = held.use(await Seaweed.start({ weed: await ensureSeaweed(new Progress()) }));
+  issuer = held.use(await TokenIssuer.start());
+  const weed = await ensureSeaweed(new Progress());
+  store = held.use(await Seaweed.start({ weed, iam: issuer.seaweedIam() }));
+  const request =
+    "req -x509 -newkey ed25519 -nodes -days 1 -subj /CN=store -addext subjectAltName=IP:127.0.0.1";
+  const keyFile = join(scratch, "tls.key");
+  await run("openssl", [...request.split(" "), "-keyout", keyFile, "-out", CA_FILE], LIMIT);
+  tls = { key: readFileSync(keyFile), cert: readFileSync(CA_FILE) };
   await store.createBucket(NAME);
   proxy = held.use(await S3Proxy.start(store.url));
   chain = held.use(await serveChain("fixtures/rules-2-backup.tar.gz"));
@@ -279,7 +297,7 @@ describe("a backup", () => {
       const { backup } = await create({ partBytes: 20_000, note: "a note" }, source);
       const written = proxy.requests.filter(({ method }) => method === "PUT");
       expect(written.map(({ url }) => url.split("/").at(-1)).join(" ")).toMatch(
-        /^genesis.json (part-\d{8}.gz ){2,}manifest.json verified.json$/,
+        /^genesis.json (part-\d{8}.gz ){2,}manifest.json store-check-\w+ verified.json$/,
       );
       const genesisFile = join(dataDir, "genesis.json");
       const restored = await restoreFromBucket(repositoryOf(source), { dataDir, genesisFile });
@@ -348,6 +366,258 @@ describe("a backup", () => {
     const other = repositoryOf({ genesisHash: "ab".repeat(32) });
     await expect(create({}, chain, other)).rejects.toMatchObject({ code: "BACKUP_FOREIGN" });
     expect(await keys()).toEqual([]);
+  });
+});
+
+/** With the flags and variables of the command. */
+const opened = (flags: Partial<BucketFlags>, env = {}) =>
+  openRepository(
+    {
+      bucket: `s3://${NAME}/${root}`,
+      endpoint: proxy.url,
+      genesisHash: chain.genesisHash,
+      ...flags,
+    },
+    NEVER,
+    { ...store.credentials, ...env },
+  );
+
+/** All that a lost cluster needs of a store. */
+async function backUpAndMark(repository: Repository): Promise<void> {
+  const { backup } = await create({}, chain, repository);
+  expect(await checkInBucket(repository, {})).toMatchObject({ backup });
+  await takeMark(repository, { name: "RecoverQuorum-1", holder: "a" });
+  await expect(
+    takeMark(repository, { name: "RecoverQuorum-1", holder: "b" }),
+  ).rejects.toMatchObject({
+    code: "BACKUP_MARK_TAKEN",
+  });
+}
+
+describe("a store", () => {
+  const SSE = "x-amz-server-side-encryption";
+  const DENIED = s3Error(403, "AccessDenied");
+  const refusing =
+    (isRefused: (request: S3Request) => boolean, reply = DENIED): S3Handler =>
+    (request, pass) =>
+      isRefused(request) ? reply : pass();
+  const isConditional = ({ headers }: S3Request) => "if-none-match" in headers;
+  const isUnsigned = ({ headers }: S3Request) =>
+    "content-type" in headers && !/SignedHeaders=\S*content-type/.test(headers.authorization ?? "");
+  const listing =
+    (query: string, edit: (page: string) => string): S3Handler =>
+    async (request, pass) => {
+      const reply = await pass();
+      return request.url.includes(query) ? { ...reply, body: edit(String(reply.body)) } : reply;
+    };
+  const CONTENTS = /<Contents>.*<\/Contents>/s;
+
+  it.each<[string, S3Handler]>([
+    [
+      "rejects conditional writes with 501",
+      refusing(isConditional, s3Error(501, "NotImplemented")),
+    ],
+    [
+      "rejects conditional writes with 400",
+      refusing(isConditional, s3Error(400, "InvalidArgument")),
+    ],
+    ["refuses a header that is not signed", refusing(isUnsigned)],
+  ])("works if it %s", async (_what, handler) => {
+    proxy.handler = handler;
+    await backUpAndMark(opened({}));
+    expect((await keys()).filter((key) => key.includes("/marks/"))).toHaveLength(1);
+  });
+
+  it("keeps the condition of a write after a failure that may pass, and an early mark without it", async () => {
+    await store.write(NAME, `${root}a`, "first");
+    inTurn(() => s3Error(400, "RequestTimeout"));
+    expect(await bucketOf().put(`${root}a`, Buffer.from("other"), { isCreateOnly: true })).toBe(
+      false,
+    );
+    proxy.handler = async (request, pass) => {
+      if (is(request, "GET", "delimiter"))
+        await store.write(NAME, `${repositoryOf().prefix}marks/a`, "early\n");
+      return isConditional(request) ? s3Error(501, "NotImplemented") : await pass();
+    };
+    await expect(takeMark(repositoryOf(), { name: "a", holder: "late" })).rejects.toMatchObject({
+      code: "BACKUP_MARK_TAKEN",
+    });
+  });
+
+  it("works if it demands encryption", async () => {
+    proxy.handler = refusing(({ method, headers }) => method === "PUT" && !(SSE in headers));
+    await expect(create()).rejects.toMatchObject({ action: expect.stringContaining("--sse") });
+    await backUpAndMark(opened({ sse: "aes256" }));
+    // SeaweedFS has no KMS here.
+    inTurn(() => ({ status: 200 }));
+    await opened({ sse: "aws:kms", sseKmsKeyId: "alias/a" }).bucket.put("a", Buffer.from("a"));
+    expect(proxy.requests.at(-1)?.headers).toMatchObject({
+      [SSE]: "aws:kms",
+      [`${SSE}-aws-kms-key-id`]: "alias/a",
+      authorization: expect.stringContaining(`${SSE};${SSE}-aws-kms-key-id`),
+    });
+    const others = proxy.requests.filter(({ method }) => method !== "PUT");
+    expect(others.filter(({ headers }) => SSE in headers)).toEqual([]);
+  });
+
+  it("works with Object Lock", async () => {
+    await store.createLockedBucket("locked");
+    await backUpAndMark(opened({ bucket: "s3://locked" }));
+  });
+
+  it.each<[string, S3Handler, string]>([
+    ["denies the write of a mark", refusing(isConditional), "marks/store-check-"],
+    [
+      "hides that an object is missing",
+      async (_request, pass) => pass().then((reply) => (reply.status === 404 ? DENIED : reply)),
+      "GET s3://",
+    ],
+    [
+      "rejects start-after",
+      refusing(({ url }) => url.includes("start-after"), s3Error(501, "NotImplemented")),
+      "NotImplemented",
+    ],
+    [
+      "loses keys after start-after",
+      listing("start-after", (page) => page.replace(CONTENTS, "")),
+      "for start-after",
+    ],
+    [
+      "has no folders",
+      listing("delimiter", (page) => page.replace(/<CommonPrefixes>.*<\/CommonPrefixes>/s, "")),
+      "with a delimiter",
+    ],
+    [
+      "lists in another order",
+      listing("list-type", (page) =>
+        page.replace(CONTENTS, (all) =>
+          all
+            .split(/(?=<Contents>)/)
+            .toReversed()
+            .join(""),
+        ),
+      ),
+      "in ascending order",
+    ],
+  ])("fails the first backup if it %s", async (_what, handler, words) => {
+    proxy.handler = handler;
+    await expect(create()).rejects.toThrow(
+      new RegExp(`^a restore from this store would fail: .*${words}`),
+    );
+    expect(await keys()).toEqual([]);
+  });
+
+  it("gives a role that cannot delete to a web identity, which tries a mark only once", async () => {
+    const webIdentityTokenFile = join(scratch, "token");
+    const flags = { stsEndpoint: store.url, roleArn: ROLE_ARN, webIdentityTokenFile };
+    const keyless = () => opened(flags, { AWS_ACCESS_KEY_ID: "", AWS_SECRET_ACCESS_KEY: "" });
+    writeFileSync(webIdentityTokenFile, issuer.token());
+    await backUpAndMark(keyless());
+    await create({}, chain, keyless());
+    expect((await keys()).filter((key) => key.includes("/marks/store-check-"))).toHaveLength(1);
+    writeFileSync(webIdentityTokenFile, issuer.token("another audience"));
+    await expect(keyless().list()).rejects.toMatchObject(
+      failure("BUCKET_DENIED", "AssumeRoleWithWebIdentity"),
+    );
+  });
+});
+
+describe("a proxy", () => {
+  const [username, password] = ["me", "p@ss wörd/"];
+  const login = `${username}:${password}`;
+
+  it.each([
+    ["http", "http"],
+    ["http", "https"],
+    ["https", "http"],
+    ["https", "https"],
+  ])(
+    "carries %s when it is reached with %s, and no error shows its password",
+    async (scheme, own) => {
+      using front = await S3Proxy.start(store.url, scheme === "https" ? tls : undefined);
+      using via = await ForwardProxy.start({
+        target: front.url,
+        login,
+        tls: own === "https" ? tls : undefined,
+      });
+      const host = `127.0.0.1:${await freePort()}`;
+      const through = (secret: string, flags: Partial<BucketFlags> = { caFile: CA_FILE }) => {
+        const url = via.url.replace("//", `//${username}:${encodeURIComponent(secret)}@`);
+        const env = { [`${scheme.toUpperCase()}_PROXY`]: url };
+        return opened({ endpoint: `${scheme}://${host}`, ...flags }, env).bucket;
+      };
+      const refused: unknown = await through("hunter2")
+        .get("first", 1e6)
+        .catch((error: unknown) => error);
+      expect(refused).toMatchObject(
+        failure("BUCKET_DENIED", `through the proxy ${via.url}: HTTP 407`),
+      );
+      expect(inspect(refused)).not.toContain("hunter2");
+      const bucket = through(password);
+      await bucket.put(`${root}a`, Buffer.from("content"));
+      expect(String(await bucket.get(`${root}a`, 7))).toBe("content");
+      expect(via.requests).toEqual(
+        scheme === "https"
+          ? [`CONNECT ${host}`]
+          : ["PUT", "GET"].map((method) =>
+              expect.stringContaining(`${method} http://${host}/${NAME}/`),
+            ),
+      );
+      expect(front.requests.filter(({ headers }) => "proxy-authorization" in headers)).toEqual([]);
+      const untrusting = await through(password, {})
+        .get("first", 1e6)
+        .then(() => "read", String);
+      expect(untrusting).toMatch([scheme, own].includes("https") ? /self-signed/ : /^read$/);
+    },
+  );
+
+  it("that never opens the tunnel is given up", async () => {
+    const silent = createServer((socket) => void socket.on("error", () => undefined).resume());
+    await once(silent.listen(0, "127.0.0.1"), "listening");
+    await using _ = silent;
+    const url = new URL(`http://127.0.0.1:${(silent.address() as AddressInfo).port}`);
+    const endpoint = new URL(`https://127.0.0.1:${await freePort()}`);
+    const bucket = bucketOf({ endpoint, proxyFor: () => ({ url }), idleMs: 20 });
+    await expect(bucket.get("first", 1e6)).rejects.toThrow(
+      /through the proxy .*(silent for|more than) .*4 attempts/,
+    );
+  });
+
+  it("carries the login and the backup of a pod with all settings of the spec", async () => {
+    using front = await S3Proxy.start(store.url, tls);
+    using via = await ForwardProxy.start({ target: front.url, login });
+    const endpoint = `https://127.0.0.1:${await freePort()}`;
+    const bucket = {
+      endpoint,
+      name: NAME,
+      prefix: "pod",
+      proxy: via.url,
+      webIdentity: { roleArn: ROLE_ARN, stsEndpoint: endpoint, serviceAccountName: "backups" },
+      serverSideEncryption: { algorithm: "AES256" },
+    } as const;
+    const files = {
+      "etc/bucket/web-identity-token": issuer.token(),
+      "etc/bucket/ca.crt": tls.cert,
+      "etc/bucket/PROXY_USERNAME": username,
+      "etc/bucket/PROXY_PASSWORD": `${password}\n`,
+      "dev/termination-log": "",
+    };
+    for (const [path, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(dataDir, path)), { recursive: true });
+      writeFileSync(join(dataDir, path), content);
+    }
+    const args = bucketArgs("create", { bucket, hasCa: true }, chain.genesisHash);
+    const line = [
+      TIMED,
+      ...args.map((arg) => arg.replace("=/", `=${dataDir}/`)),
+      `--from=${chain.from.origin}`,
+    ];
+    const { stdout } = await run(process.execPath, line, {
+      ...LIMIT,
+      env: { TIMED_BACKUP_TOKEN: chain.token },
+    });
+    expect(stdout).toMatch(/^verified /);
+    expect(front.requests.filter(({ method }) => method === "POST")).toHaveLength(1);
   });
 });
 
@@ -570,7 +840,7 @@ describe("retention", () => {
       handler(request, () => {
         const id = idIn(request.url);
         if (is(request, "PUT", "verified.json") && id > newest) newest = id;
-        if (request.method === "DELETE" && id === newest) violations.push(request.url);
+        if (request.method === "DELETE" && id !== "" && id === newest) violations.push(request.url);
         return pass();
       });
     return violations;
@@ -847,17 +1117,7 @@ describe("the commands, on a validator that prunes and takes payments,", () => {
   });
 
   it("trust a private authority only if it is named, and read credentials as people save them", async () => {
-    const request =
-      "req -x509 -newkey ed25519 -nodes -days 1 -subj /CN=store -addext subjectAltName=IP:127.0.0.1";
-    await run(
-      "openssl",
-      [...request.split(" "), "-keyout", at("tls.key"), "-out", at("tls.crt")],
-      LIMIT,
-    );
-    using secure = await S3Proxy.start(store.url, {
-      key: readFileSync(at("tls.key")),
-      cert: readFileSync(at("tls.crt")),
-    });
+    using secure = await S3Proxy.start(store.url, tls);
     const untrusting = bucketOf({ endpoint: new URL(secure.url) }).get("first", 1e6);
     await expect(untrusting).rejects.toThrow(/self-signed certificate[^(]*$/);
     for (const [name, value] of Object.entries(store.credentials))
@@ -866,7 +1126,7 @@ describe("the commands, on a validator that prunes and takes payments,", () => {
       "--endpoint",
       secure.url,
       "--ca-file",
-      at("tls.crt"),
+      CA_FILE,
       "--credentials-dir",
       reader.directory,
     ];

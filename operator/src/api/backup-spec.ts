@@ -2,6 +2,7 @@
  * Backups in a bucket, and the restore of a new network from one: their spec and their status (docs/design/backups.md).
  */
 import { z } from "zod";
+import { BucketSchema } from "./bucket-spec.ts";
 import { dateTime, duration, type Rule, text } from "./schema-parts.ts";
 
 export const DEFAULT_BACKUP_TIMEOUT = "6h";
@@ -11,44 +12,6 @@ const MAX_SERIES = 100;
 
 /** The person who writes it asserts both. It is long so that nobody sets it without reading it. */
 export const STATEMENT = "OldValidatorsAreOffAndLaterBlocksAreLost";
-
-const BucketSchema = z.object({
-  endpoint: text(
-    255,
-    /^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$/,
-    "must be a URL without a path or a user, e.g. https://s3.eu-west-1.amazonaws.com",
-  ).describe("URL of the S3 service"),
-  name: text(
-    63,
-    /^[a-z0-9][a-z0-9.-]+[a-z0-9]$/,
-    "must be the name of a bucket, without s3:// or a path",
-  ).describe("Name of the bucket, which must exist"),
-  prefix: text(
-    200,
-    /^[A-Za-z0-9_][A-Za-z0-9_.-]*(\/[A-Za-z0-9_][A-Za-z0-9_.-]*)*\/?$/,
-    "must be folder names separated by slashes, e.g. timecoin/production",
-  )
-    .optional()
-    .describe("Folder in the bucket. Each chain has a folder below it, named by its genesis hash"),
-  region: text(32, /^[A-Za-z0-9_-]+$/, "must be a region, e.g. eu-west-1")
-    .optional()
-    .describe("Region of the bucket. Defaults to that of an AWS endpoint, or else us-east-1"),
-  addressStyle: z
-    .enum(["Path", "Virtual"])
-    .optional()
-    .describe(
-      "Whether the bucket's name is in the path or in the host. Defaults to Virtual on amazonaws.com, and otherwise Path",
-    ),
-  secretRef: z
-    .object({
-      name: text(253, /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, "must be the name of a Secret").describe(
-        "Name of the Secret",
-      ),
-    })
-    .describe(
-      "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally AWS_SESSION_TOKEN and ca.crt",
-    ),
-});
 
 export type BucketSpec = z.output<typeof BucketSchema>;
 

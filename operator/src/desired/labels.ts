@@ -37,6 +37,12 @@ export const FAUCET_LABEL = "timecoin.dev/faucet-of";
 export const SIGNER_LABEL = "timecoin.dev/signer-of";
 /** On a pod that uses the bucket: the name of its network. */
 export const BUCKET_LABEL = "timecoin.dev/bucket-of";
+/** On a ServiceAccount: the STS endpoint to which a bucket's pods may send its token. */
+export const STS_ENDPOINT_ANNOTATION = "timecoin.dev/sts-endpoint";
+/** On a ServiceAccount: the audience of that token, if it is not sts.amazonaws.com. */
+export const STS_AUDIENCE_ANNOTATION = "timecoin.dev/sts-audience";
+/** On a ServiceAccount: the proxy through which that token may travel. */
+export const STS_PROXY_ANNOTATION = "timecoin.dev/sts-proxy";
 
 /** The hash of the last applied intent, by which drift is detected. */
 export const INTENT_ANNOTATION = "timecoin.dev/intent";

@@ -19,7 +19,13 @@ import {
 } from "../task/one-shot-pod.ts";
 import { imageOf, pinned, pinnedImageOf } from "../upgrade/member-image.ts";
 import { withoutEmpty } from "../without-empty.ts";
-import { type BucketAccess, bucketArgs, bucketPodMetadata, credentialsMount } from "./bucket.ts";
+import {
+  type BucketAccess,
+  bucketAccount,
+  bucketArgs,
+  bucketPodMetadata,
+  credentialsMount,
+} from "./bucket.ts";
 import { formatSavedMembers } from "./saved-members.ts";
 
 export const BUCKET_CONTAINER = CONTAINER_NAME;
@@ -72,6 +78,7 @@ function bucketPod(
     mounts: [credentialsMount(bucket), ...(parts.mounts ?? [])],
     container: { env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${HEAP_MIB}` }] },
     spec: {
+      ...bucketAccount(bucket),
       // It runs where the members may run. It lacks their priority, so that they can preempt it.
       ...withoutEmpty({
         nodeSelector,

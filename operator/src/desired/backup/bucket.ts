@@ -4,7 +4,8 @@
  */
 
 import type { BucketSpec } from "../../api/backup-spec.ts";
-import type { Manifest } from "../../api/manifest.ts";
+import { DEFAULT_AUDIENCE } from "../../api/bucket-spec.ts";
+import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { DNS_RULES, needsEgressRules, tcp } from "../access/network-policy.ts";
 import { type BuildContext, ownedUnless } from "../context.ts";
 import { withIntentHash } from "../intent-hash.ts";
@@ -17,10 +18,13 @@ type Network = BuildContext["network"];
 
 export const CREDENTIAL_KEYS = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"] as const;
 export const CA_KEY = "ca.crt";
-const MOUNTED_KEYS = [...CREDENTIAL_KEYS, "AWS_SESSION_TOKEN", CA_KEY];
+const PROXY_KEYS = ["PROXY_USERNAME", "PROXY_PASSWORD"];
 const CREDENTIALS_FOLDER = "/etc/bucket";
+const TOKEN_FILE = "web-identity-token";
+/** The kubelet replaces the token after four fifths of this time. */
+const TOKEN_SECONDS = 3_600;
 
-/** A bucket whose Secret is usable. */
+/** A bucket whose Secret is usable, and whose ServiceAccount allows the use of its token. */
 export interface BucketAccess {
   readonly bucket: BucketSpec;
   /** The Secret has a certificate authority. */
@@ -39,6 +43,21 @@ const originOf = ({ endpoint }: BucketSpec): string => endpoint.replace(/\/$/, "
 /** Identifies the place of the backups, whatever the credentials are. */
 export const bucketUrlOf = (bucket: BucketSpec): string => `${originOf(bucket)}/${pathOf(bucket)}`;
 
+/** An image of 0.2.0 lacks these flags, so none is passed unless its field is set. */
+function storeArgs({ webIdentity, proxy, serverSideEncryption }: BucketSpec): string[] {
+  const flags = {
+    "sts-endpoint": webIdentity?.stsEndpoint,
+    "role-arn": webIdentity?.roleArn,
+    "web-identity-token-file": webIdentity && `${CREDENTIALS_FOLDER}/${TOKEN_FILE}`,
+    proxy,
+    sse: serverSideEncryption?.algorithm,
+    "sse-kms-key-id": serverSideEncryption?.kmsKeyId,
+  };
+  return Object.entries(flags).flatMap(([flag, value]) =>
+    value === undefined ? [] : [`--${flag}=${value}`],
+  );
+}
+
 /** The arguments of `timed backup COMMAND` that name the bucket and the chain. */
 export function bucketArgs(
   command: string,
@@ -55,25 +74,42 @@ export function bucketArgs(
     ...(addressStyle === undefined ? [] : [`--address-style=${addressStyle.toLowerCase()}`]),
     `--credentials-dir=${CREDENTIALS_FOLDER}`,
     ...(hasCa ? [`--ca-file=${CREDENTIALS_FOLDER}/${CA_KEY}`] : []),
+    ...storeArgs(bucket),
     `--genesis-hash=${genesisHash}`,
     `--report-file=${REPORT_FILE}`,
   ];
 }
 
-/** It is optional because two of its keys are. The operator checks the others before it creates a pod. */
-export const credentialsMount = ({ secretRef }: BucketSpec): Mount => ({
+/** The Secret is optional because some of its keys are. The operator checks the others before it creates a pod. */
+function credentialsSource({ secretRef, webIdentity, proxy }: BucketSpec): JsonObject {
+  const items = [
+    ...(webIdentity === undefined ? [...CREDENTIAL_KEYS, "AWS_SESSION_TOKEN"] : []),
+    CA_KEY,
+    ...(proxy === undefined ? [] : PROXY_KEYS),
+  ].map((key) => ({ key, path: key }));
+  const defaultMode = 0o440;
+  if (webIdentity === undefined)
+    return { secret: { secretName: secretRef?.name ?? "", defaultMode, optional: true, items } };
+  // Without an audience, the token would be valid for the Kubernetes API.
+  const { audience = DEFAULT_AUDIENCE } = webIdentity;
+  const sources = [
+    { serviceAccountToken: { path: TOKEN_FILE, audience, expirationSeconds: TOKEN_SECONDS } },
+    ...(secretRef === undefined ? [] : [{ secret: { ...secretRef, optional: true, items } }]),
+  ];
+  return { projected: { defaultMode, sources } };
+}
+
+/** A pod with this mount also needs bucketAccount() in its spec. */
+export const credentialsMount = (bucket: BucketSpec): Mount => ({
   name: "bucket",
   mountPath: CREDENTIALS_FOLDER,
   readOnly: true,
-  source: {
-    secret: {
-      secretName: secretRef.name,
-      defaultMode: 0o440,
-      optional: true,
-      items: MOUNTED_KEYS.map((key) => ({ key, path: key })),
-    },
-  },
+  source: credentialsSource(bucket),
 });
+
+/** The field of a pod's spec that says whose token the pod gets. Empty for a bucket with an access key. */
+export const bucketAccount = ({ webIdentity }: BucketSpec): JsonObject =>
+  webIdentity === undefined ? {} : { serviceAccountName: webIdentity.serviceAccountName };
 
 /**
  * The labels and annotations of a pod that uses the bucket and no claim. It lacks the network's label, so the members'
@@ -88,14 +124,21 @@ export function bucketPodMetadata({ name, spec }: Network) {
 
 export const bucketPolicyName = (network: string): string => `${network}-bucket`;
 
-function portOf({ endpoint }: BucketSpec): number {
-  const [, port = endpoint.startsWith("https:") ? 443 : 80] = /:(\d+)\/?$/.exec(endpoint) ?? [];
+function portOf(url: string): number {
+  const [, port = url.startsWith("https:") ? 443 : 80] = /:(\d+)\/?$/.exec(url) ?? [];
   return Number(port);
+}
+
+/** The servers that a pod connects to. */
+function serversOf({ endpoint, webIdentity, proxy }: BucketSpec): string[] {
+  if (proxy !== undefined) return [proxy];
+  return webIdentity === undefined ? [endpoint] : [endpoint, webIdentity.stsEndpoint];
 }
 
 /**
  * Nothing may connect to these pods. If their egress is restricted, they may reach DNS, the members' operations port,
- * and the bucket's port at any address, because a policy cannot name a host. Undefined without a bucket.
+ * and the ports of the bucket and of STS, or else of the proxy. Those are allowed at any address, because a policy
+ * cannot name a host. Undefined without a bucket.
  */
 export function bucketPolicy(context: BuildContext): Manifest | undefined {
   const { network } = context;
@@ -109,7 +152,12 @@ export function bucketPolicy(context: BuildContext): Manifest | undefined {
     needsEgressRules(context, [labels]),
   );
   const members = { podSelector: { matchLabels: networkSelector(name) } };
-  const ports = new Set(buckets.map(portOf).filter((port) => port >= 1 && port <= 65_535));
+  const ports = new Set(
+    buckets
+      .flatMap(serversOf)
+      .map(portOf)
+      .filter((port) => port >= 1 && port <= 65_535),
+  );
   const egress = [
     { to: [members], ports: tcp(portsOf(spec.chain.profile).ops) },
     ...DNS_RULES,

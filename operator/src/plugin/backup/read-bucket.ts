@@ -5,10 +5,11 @@ import { parseJson } from "@timecoin/sdk/http";
 import { BackupList } from "@timecoin/sdk/node/backup";
 import type { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";
-import { bucketUrlOf, CA_KEY, restoreBucketOf } from "../../desired/backup/bucket.ts";
+import { bucketAccount, restoreBucketOf } from "../../desired/backup/bucket.ts";
 import { BUCKET_CONTAINER, restoreCommandPod } from "../../desired/backup/bucket-pods.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { bucketPodFactsOf } from "../../observe/backup/bucket-pods.ts";
+import { accessWith } from "../../observe/backup/bucket-secret.ts";
 import { objectIn } from "../../observe/object-facts.ts";
 import { type Dialog, poll } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
@@ -49,21 +50,16 @@ async function podFor(
       "PLUGIN_USAGE",
       `${network.name} has no spec.backup, which names the bucket`,
     );
-  const secret = await findBy(kubectl, "secrets", bucket.secretRef.name);
-  if (secret === undefined)
-    throw new PluginError(
-      "PLUGIN_BUCKET",
-      `Secret ${bucket.secretRef.name} with the credentials for ${bucketUrlOf(bucket)} does not exist. Create it, or run restore-keys`,
-    );
-  const hasCa = atob(secret.data?.[CA_KEY] ?? "").trim() !== "";
+  const access = await accessWith(
+    (kind, name) => findBy(kubectl, `${kind.toLowerCase()}s`, name),
+    network.namespace,
+    bucket,
+  );
+  if ("fault" in access) throw new PluginError("PLUGIN_BUCKET", access.fault);
   const pinned = { ...network, spec: { ...network.spec, expectedGenesisHash: hash } };
   const context = { network: pinned, operator: { namespace: undefined, clusterDomain: "" } };
   const name = `${network.name}-read-bucket-${randomBytes(3).toString("hex")}`;
-  const pod = restoreCommandPod(
-    context,
-    { bucket, hasCa },
-    { name, command, flags: ["--json", ...flags] },
-  );
+  const pod = restoreCommandPod(context, access, { name, command, flags: ["--json", ...flags] });
   // The operator removes every bucket pod that the network owns and that no restore needs.
   const { ownerReferences: _owners, namespace: _namespace, ...metadata } = pod.metadata;
   // A member shows which user the platform allows. Without members, the network's ServiceAccount may not exist.
@@ -75,6 +71,7 @@ async function podFor(
   const spec = {
     ...pod.spec,
     serviceAccountName,
+    ...bucketAccount(bucket),
     securityContext,
     activeDeadlineSeconds: TIMEOUT_SECONDS,
   };

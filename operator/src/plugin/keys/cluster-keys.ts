@@ -24,7 +24,7 @@ export async function clusterItems(
     treasuryName(name),
     membership.treasurySecretRef?.name,
     signer?.vault?.tokenSecretRef?.name,
-    spec.backup?.bucket.secretRef.name,
+    spec.backup?.bucket.secretRef?.name,
   ];
   const configMaps = [
     genesisName(name),

@@ -4,7 +4,12 @@ import type { StoredBackup } from "../../../api/backup-spec.ts";
 import type { Manifest } from "../../../api/manifest.ts";
 import type { TimeCoinNetwork } from "../../../api/network.ts";
 import type { TaskSpec, TimeCoinTask } from "../../../api/task.ts";
-import { type BucketAccess, bucketArgs, credentialsMount } from "../../../desired/backup/bucket.ts";
+import {
+  type BucketAccess,
+  bucketAccount,
+  bucketArgs,
+  credentialsMount,
+} from "../../../desired/backup/bucket.ts";
 import { BUCKET_LABEL } from "../../../desired/labels.ts";
 import { templateOf } from "../../../desired/member/member-template.ts";
 import { DATA_FOLDER } from "../../../desired/member/paths.ts";
@@ -83,6 +88,7 @@ export function bucketWorkerPod(
       : copyPlacement(network.name, task.uid, member, templateOf(network.spec, member));
   return taskPod(context, job, {
     ...placement,
+    spec: { ...placement?.spec, ...bucketAccount(access.bucket) },
     labels: { ...placement?.labels, [BUCKET_LABEL]: network.name },
     args: [...bucketArgs(command, access, genesisHash), ...argsOf(facts, task, job)],
     mounts: [credentialsMount(access.bucket), ...(job.isCheck ? [] : [dataMount(context, job)])],
