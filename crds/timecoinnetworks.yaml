@@ -5144,6 +5144,27 @@ spec:
                         - rule: has(self.secretRef) || has(self.webIdentity)
                           message: set secretRef or webIdentity
                       description: Where the backups are stored
+                    keys:
+                      description: Stores the network's Secrets in the bucket, encrypted with age. A new validator key is
+                        registered only after it is stored. If unset, no key goes into the bucket.
+                        Needs a node image of 0.3.0 or later
+                      type: object
+                      properties:
+                        recipients:
+                          minItems: 1
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 256
+                          description: Public age keys, such as age1…. The identity of any one of them opens the keys
+                          x-kubernetes-list-type: atomic
+                          x-kubernetes-validations:
+                            - rule: self.all(each, each.matches(r'^\s*age1[02-9ac-hj-np-z]{58}\s*$'))
+                              message: each must be a public age recipient, age1 and 58 more characters, as `age-keygen -y` prints
+                                it. Never enter the identity AGE-SECRET-KEY-…
+                      required:
+                        - recipients
                   required:
                     - bucket
                 restore:
@@ -6198,6 +6219,63 @@ spec:
                     hasData:
                       description: The members have the backup's blocks
                       type: boolean
+                  required:
+                    - state
+                    - message
+                storedKeys:
+                  description: The keys of spec.backup.keys. Absent until there is a genesis
+                  type: object
+                  properties:
+                    state:
+                      type: string
+                      enum:
+                        - Stored
+                        - Storing
+                        - StoreFailed
+                      description: Whether the bucket has the current keys
+                    message:
+                      type: string
+                      maxLength: 1400
+                      description: The state for people, and the next step
+                    last:
+                      description: The last file that was written and read back
+                      type: object
+                      properties:
+                        bucket:
+                          type: string
+                          maxLength: 600
+                          description: URL of the bucket, with its prefix
+                        recipients:
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 256
+                          description: Whose identities open it
+                          x-kubernetes-list-type: atomic
+                        storedAt:
+                          type: string
+                          maxLength: 40
+                          format: date-time
+                          description: When it was encrypted
+                        digest:
+                          type: string
+                          maxLength: 64
+                          description: Hash of its Secrets, recipients and bucket
+                        keyHashes:
+                          maxItems: 1024
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 40
+                          description: Fingerprints of the current validators' keys in it
+                          x-kubernetes-list-type: atomic
+                      required:
+                        - bucket
+                        - recipients
+                        - storedAt
+                        - digest
+                        - keyHashes
                   required:
                     - state
                     - message

@@ -13,6 +13,7 @@ import {
   backupPod,
   restoreCommandPod,
 } from "@timecoin/operator/internal/desired/backup/bucket-pods";
+import { KEYS_FILE, keysPod } from "@timecoin/operator/internal/desired/backup/keys-pod";
 import { parseSavedMembers } from "@timecoin/operator/internal/desired/backup/saved-members";
 import { MEMBERS_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
 import { bucketPodFactsOf } from "@timecoin/operator/internal/observe/backup/bucket-pods";
@@ -23,6 +24,7 @@ import {
 } from "@timecoin/operator/internal/plan/backup/restore";
 import { genesisOf, healthyFacts } from "@timecoin/operator/test/facts-fixture";
 import { argsOf } from "@timecoin/operator/test/fake-bucket";
+import { KeysFetched } from "@timecoin/sdk/internal/node/stored-keys";
 import { BackupGenesis } from "@timecoin/sdk/node/backup";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { TIMED } from "../tools/processes/local-network.ts";
@@ -32,6 +34,7 @@ import { Progress } from "../tools/progress.ts";
 import { run } from "../tools/run-command.ts";
 
 const RETAINED = 3;
+const KEYS = JSON.parse(readFileSync("fixtures/stored-keys-1.json", "utf8")) as { base64: string };
 const folder = mkdtempSync(join(tmpdir(), "timecoin-pods-"));
 const held = new AsyncDisposableStack();
 let store: Seaweed;
@@ -79,6 +82,7 @@ async function runPod(pod: KubeObject, credentials = store.credentials) {
   for (const each of ["etc/bucket", "etc/timecoin", "dev", "var/lib/timecoin"])
     mkdirSync(join(root, each), { recursive: true });
   for (const [path, text] of Object.entries(files)) writeFileSync(join(root, path), text);
+  writeFileSync(join(root, "etc/timecoin", KEYS_FILE), KEYS.base64, "base64");
   const args = argsOf(pod).map((arg) =>
     arg.replace("=/", `=${root}/`).replace(/^--from=.*/, `--from=${chain.from.origin}`),
   );
@@ -177,6 +181,18 @@ it("gives the mark of a statement to one task, and to none if the chain went on"
     mark("copy", time, scope("north")),
   ];
   expect(new Set(await Promise.all(late))).toEqual(new Set(["BACKUP_MARK_TAKEN"]));
+});
+
+it("stores encrypted keys, which outlast the retention of backups, and fetches them", async () => {
+  const { context, access } = partsOf();
+  const upload = { bucket: "", recipients: [], storedAt: "", digest: "", keyHashes: [] };
+  const stored = await runPod(keysPod(context, access, { genesisHash: chain.genesisHash, upload }));
+  expect([stored.failure, (await backUp("first")).failure]).toEqual([undefined, undefined]);
+  const command = { name: "a", command: "fetch-keys", flags: ["--json"] } as const;
+  const { log } = await runPod(restoreCommandPod(context, access, command));
+  expect(KeysFetched.parse(JSON.parse(log))).toEqual({
+    files: [{ name: expect.stringMatching(/^first\//), base64: KEYS.base64 }],
+  });
 });
 
 it("reports wrong credentials without repeating them", async () => {

@@ -16,6 +16,7 @@ import { BUCKET_LABEL, MEMBERS_ANNOTATION } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
 import { nodeContainerIn } from "../src/observe/object-facts.ts";
+import { FakeKeyStore } from "./fake-key-store.ts";
 import type { OperatorBench } from "./operator-bench.ts";
 
 type Flags = Readonly<Record<string, string | undefined>>;
@@ -50,6 +51,7 @@ function seriesOf(stored: readonly Stored[]): BackupSeries[] {
 export class FakeBucket {
   /** The oldest first. */
   stored: Stored[] = [];
+  readonly keys: FakeKeyStore;
   readonly marks = new Map<string, string>();
   /** The arguments of every pod that has ended. */
   readonly runs: string[][] = [];
@@ -68,6 +70,7 @@ export class FakeBucket {
   constructor(bench: OperatorBench, sourceAt?: (url: string) => BackupSource | undefined) {
     this.#sourceAt = sourceAt ?? (() => this.#head());
     this.#bench = bench;
+    this.keys = new FakeKeyStore(bench);
   }
 
   pods(): KubeObject[] {
@@ -102,6 +105,7 @@ export class FakeBucket {
 
   #run(pod: KubeObject, command: string, flags: Flags): object {
     if (command === "create") return this.#create(pod, flags);
+    if (command.endsWith("-keys")) return this.keys.run(pod, flags);
     if (command === "mark") return this.#mark(flags, argsOf(pod));
     const { id, "genesis-hash": chain } = flags;
     const ofChain = this.stored.filter(({ backup }) => backup.genesisHash === chain);

@@ -35,6 +35,7 @@ import {
   tokenOf,
   usage,
 } from "./source-options.ts";
+import { addKeysCommands } from "./stored-keys-commands.ts";
 
 /** A last block that is this old gets a warning. */
 const STALE_MS = 3_600_000;
@@ -113,6 +114,7 @@ export function addBackupCommands(program: Command): void {
     );
   for (const command of [checking, printing, restoring]) addChoiceOptions(command);
   for (const command of [checking, restoring]) addTrustOptions(command);
+  addKeysCommands(add);
   backup
     .command("token")
     .description("print the token with which `backup create` may read a node's chain")

@@ -4,6 +4,7 @@
 import { z } from "zod";
 import { BucketSchema } from "./bucket-spec.ts";
 import { dateTime, duration, type Rule, text } from "./schema-parts.ts";
+import { StoredKeysSpecSchema } from "./stored-keys.ts";
 
 export const DEFAULT_BACKUP_TIMEOUT = "6h";
 export const MAX_BACKUP_MESSAGE = 1024;
@@ -38,6 +39,7 @@ export const BackupSpecSchema = z
       .optional()
       .describe(`How long a backup may take. Defaults to ${DEFAULT_BACKUP_TIMEOUT}`),
     bucket: BucketSchema.describe("Where the backups are stored"),
+    keys: StoredKeysSpecSchema,
   })
   .optional()
   .describe(

@@ -201,6 +201,8 @@ export const NETWORK_CONDITIONS = {
       KeyUnusable: "The imported key of the next validator cannot be used. The message says why.",
       AwaitingRegistration:
         "membership.mode is Manual, and a member's key is not registered on the chain yet. The message has the command.",
+      AwaitingKeyStorage:
+        "spec.backup.keys is set, and the new validator's key is not in the bucket yet. The message has the cause.",
       AwaitingAdmission:
         "The chain's admission key is not the treasury's key. The message has the command.",
       AwaitingExit:
@@ -272,6 +274,9 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       Saved:
         "Each validator's Secret was saved with `kubectl timecoin save-keys`, or was imported.",
+      Stored: "The bucket has the current keys, encrypted for spec.backup.keys.recipients.",
+      Storing: "The keys or the recipients have changed, and the operator uploads the keys.",
+      StoreFailed: "The upload of spec.backup.keys has failed. The message has the cause.",
       NeverSaved: "The Secrets that the message names would be lost with the namespace.",
       NotApplicable: "No validator has a key, or the unsaved keys are those of a Devnet.",
     },

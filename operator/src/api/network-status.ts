@@ -16,6 +16,7 @@ import { RulesStatusSchema } from "./rules-spec.ts";
 import { atomic, dateTime } from "./schema-parts.ts";
 import { SignersStatusSchema } from "./signer-spec.ts";
 import { StorageStatusSchema } from "./storage-spec.ts";
+import { StoredKeysStatusSchema } from "./stored-keys.ts";
 import { TaskPermitSchema } from "./task-permit.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
 
@@ -111,6 +112,7 @@ export const NetworkStatusSchema = z.object({
   faucet: FaucetStatusSchema,
   backup: BackupStatusSchema,
   restore: RestoreStatusSchema,
+  storedKeys: StoredKeysStatusSchema,
   expiresAt: dateTime.optional().describe("When spec.ttl expires and the network is deleted"),
   quorum: z
     .object({

@@ -3,7 +3,7 @@
  * its sentence is written from that data. The model in test/model performs each step as a user would.
  */
 import { z } from "zod";
-import { STATEMENT } from "./backup-spec.ts";
+import { type BackupSpec, STATEMENT } from "./backup-spec.ts";
 
 interface Network {
   readonly name: string;
@@ -33,8 +33,12 @@ const restoreWords = ({ name }: Network, { member, value, object }: StepTarget):
   `restore ${name} --member ${member} --source ${value}${object === undefined ? "" : ` --claim ${object}`}`;
 
 /** A sentence for each Event that announces a new key. */
-export const howToSaveKeys = (network: Network): string =>
-  `Save the keys now: ${plugin(network, `save-keys ${network.name} --file FILE`)}`;
+export const howToSaveKeys = (
+  network: Network & { readonly spec: { readonly backup?: BackupSpec | undefined } },
+): string =>
+  network.spec.backup?.keys === undefined
+    ? `Save the keys now: ${plugin(network, `save-keys ${network.name} --file FILE`)}`
+    : "The condition KeysSaved shows whether the keys are in the bucket";
 
 export const NEXT_STEPS = {
   // The spec.

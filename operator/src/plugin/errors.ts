@@ -38,6 +38,14 @@ export const PLUGIN_ERRORS = {
     "A key was not restored, because it is damaged or a Secret with its name exists. The other keys were restored.",
     "Run `check-keys`. If the cluster has the wrong key, annotate its Secret with timecoin.dev/confirm-deletion=true, delete the Secret, and repeat the command.",
   ),
+  PLUGIN_IDENTITY: entry(
+    "The file of --identity has no usable age identity. Nothing was changed.",
+    "Pass the file that `age-keygen` wrote for one of spec.backup.keys.recipients.",
+  ),
+  PLUGIN_STORED_KEYS: entry(
+    "The bucket has no keys that the identity opens and that are proven to be this network's. No key was restored.",
+    "Check the identity, the genesis hash, the network's name and the bucket's prefix. If none of your validators is in the genesis, pass --node-id (docs/reference/stored-keys.md#which-files-count).",
+  ),
   PLUGIN_BUCKET: entry(
     "The temporary pod could not read the bucket. The bucket is unchanged.",
     "Look up the cause in docs/runbooks/backup-failing.md.",

@@ -3,13 +3,14 @@ import { secondsOption } from "@timecoin/runtime/duration-option";
 import { type Command, Option } from "commander";
 import { STATEMENT } from "../api/backup-spec.ts";
 import { type TaskSpec, TaskSpecSchema } from "../api/task.ts";
+import { hexArgument, prepareFetch } from "./backup/fetch-keys.ts";
 import { listBackups } from "./backup/read-bucket.ts";
 import { type RestoreFlags, restoreNetwork } from "./backup/restore-network.ts";
 import type { Dialog } from "./dialog.ts";
 import { PluginError } from "./errors.ts";
 import { checkKeys } from "./keys/check-keys.ts";
 import { declareLost } from "./keys/declare-lost.ts";
-import { readKeysFile } from "./keys/keys-file.ts";
+import { type KeysFile, readKeysFile } from "./keys/keys-file.ts";
 import { restoreKeys } from "./keys/restore-keys.ts";
 import { saveKeys } from "./keys/save-keys.ts";
 import type { Kubectl, Target } from "./kubectl.ts";
@@ -19,7 +20,6 @@ import { approveTask, runTask, showTask, type TaskFlags } from "./task/tasks.ts"
 import { memberNamed, viewOf } from "./view.ts";
 
 interface Flags extends Target, TaskFlags, RestoreFlags {
-  readonly manifest?: string;
   readonly backup?: string | true;
   readonly member?: string;
   readonly source?: TaskSpec["source"];
@@ -44,6 +44,8 @@ interface CallContext {
 interface Row {
   readonly usage: string;
   readonly what: string;
+  /** It needs --file or --identity. */
+  readonly needsKeys?: true;
   readonly options: readonly Option[];
   readonly run: (context: CallContext) => Promise<Output>;
 }
@@ -53,6 +55,25 @@ const MANIFEST = new Option(
   "--manifest <file>",
   "the network's manifest, used if the cluster does not have the network",
 );
+const SAVED_KEYS = new Option("--file <file>", "the file of saved keys");
+const FROM_BUCKET = [
+  new Option(
+    "--identity <file>",
+    "an age identity, which decrypts the keys in the bucket on this machine",
+  ).conflicts("file"),
+  new Option(
+    "--genesis-hash <hash>",
+    "the chain, if the manifest has no spec.expectedGenesisHash",
+  ).argParser(hexArgument(64)),
+  new Option(
+    "--credentials-dir <directory>",
+    "with --identity: create the bucket's missing Secret from files with the names of its keys, such as AWS_ACCESS_KEY_ID",
+  ),
+  new Option(
+    "--node-id <id>",
+    "with --identity: the node id of one of your validators, if none of them is in the genesis",
+  ).argParser(hexArgument(40)),
+];
 const PRINT = new Option("--print", "print the resource for GitOps, and change nothing");
 const YES = new Option("--yes", "approve the task's plan without a question");
 const TIMEOUT = new Option(
@@ -61,14 +82,28 @@ const TIMEOUT = new Option(
 ).argParser(secondsOption(1, 7 * 86_400));
 const REQUEST = [PRINT, new Option("--no-wait", "return once the request is made"), TIMEOUT];
 /** The options of `restore` that do not apply to a task. */
-const OF_NETWORK = ["manifest", "file", "statement", "giveUpBlocksUntil"];
+const OF_NETWORK = [
+  "manifest",
+  "file",
+  "statement",
+  "giveUpBlocksUntil",
+  ...FROM_BUCKET.map((option) => option.attributeName()),
+];
+
+/** The keys of --file or of --identity. */
+async function givenKeys({ name, flags, dialog, findNetwork }: CallContext): Promise<KeysFile> {
+  if (flags.file !== undefined) return readKeysFile(flags.file, name);
+  const fetchKeys = await prepareFetch(await findNetwork(), flags, dialog);
+  return await fetchKeys();
+}
 
 async function rotateKey({ name, member, flags, kubectl, dialog }: CallContext): Promise<Output> {
   const view = await viewOf(kubectl, name);
   if (memberNamed(view, member).role !== "Validator")
     throw new PluginError("PLUGIN_USAGE", `${member} is a full node, and has no validator key`);
   const output = await runTask(view, { action: "RotateKey", member }, flags, dialog);
-  if (flags.print || flags.wait === false) return output;
+  const isStored = view.network.spec.backup?.keys !== undefined;
+  if (flags.print || flags.wait === false || isStored) return output;
   const save = `kubectl timecoin save-keys ${name} --file FILE -n ${view.network.namespace}`;
   return { ...output, lines: [...output.lines, `Save the new key now: ${save}`] };
 }
@@ -137,26 +172,34 @@ const COMMANDS: readonly Row[] = [
   },
   {
     usage: "check-keys <network>",
-    what: "check that a file has the keys of the network, or of a backup",
+    what: "check that a file or the bucket has the keys of the network, or of a backup",
+    needsKeys: true,
     options: [
-      KEYS_FILE,
+      SAVED_KEYS,
+      ...FROM_BUCKET,
       new Option(
         "--backup [id]",
         "check against this backup in the bucket, or the newest verified one",
       ),
       MANIFEST,
     ],
-    run: async ({ name, flags, dialog, findNetwork }) => {
-      const file = readKeysFile(flags.file ?? "", name);
+    run: async (context) => {
+      const { flags, dialog, findNetwork } = context;
+      const file = await givenKeys(context);
       return await checkKeys(await findNetwork(), file, flags.backup, dialog);
     },
   },
   {
     usage: "restore-keys <network>",
     what: "create the missing Secrets and the genesis from saved keys; replaces nothing",
-    options: [KEYS_FILE],
-    run: ({ kubectl, name, flags }) =>
-      restoreKeys(kubectl, name, readKeysFile(flags.file ?? "", name)),
+    needsKeys: true,
+    options: [SAVED_KEYS, ...FROM_BUCKET, MANIFEST],
+    run: async (context) => {
+      const { name, flags, findNetwork } = context;
+      // The manifest may name the namespace.
+      const { kubectl } = flags.manifest === undefined ? context : await findNetwork();
+      return await restoreKeys(kubectl, name, await givenKeys(context));
+    },
   },
   {
     usage: "rotate-key <network> <member>",
@@ -189,6 +232,7 @@ const COMMANDS: readonly Row[] = [
     options: [
       MANIFEST,
       new Option("--file <file>", "saved keys, which are restored first"),
+      ...FROM_BUCKET,
       new Option(
         "--statement <statement>",
         `let the validators of a lost network sign again, without a question; must be ${STATEMENT}`,
@@ -270,12 +314,18 @@ export function addIncidentCommands(
   program: Command,
   { connect, print, dialog }: IncidentOptions,
 ): void {
-  for (const { usage, what, options, run } of COMMANDS) {
+  for (const { usage, what, needsKeys, options, run } of COMMANDS) {
     const command = program.command(usage).description(what);
     for (const option of options) command.addOption(option);
     command.action(async () => {
       const [name = "", member = ""] = command.args;
       const flags = command.optsWithGlobals<Flags>();
+      if (needsKeys && (flags.file ?? flags.identity) === undefined)
+        command.error(
+          "error: required option '--file <file>' or '--identity <file>' not specified",
+        );
+      if (flags.identity === undefined && (flags.credentialsDir ?? flags.nodeId) !== undefined)
+        command.error("error: --credentials-dir and --node-id need --identity");
       const findNetwork = (): Promise<NetworkSource> => networkOrManifest(connect, name, flags);
       const output = await run({
         name,

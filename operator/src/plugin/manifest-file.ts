@@ -18,8 +18,7 @@ const ObjectsSchema = z.array(
   }),
 );
 
-function documentsIn(file: string): readonly unknown[] {
-  const text = readText(file);
+function documentsIn(file: string, text: string): readonly unknown[] {
   const json = parseJson(text);
   if (json !== undefined) return [json];
   // kubectl prints several JSON objects without a separator.
@@ -38,8 +37,8 @@ function documentsIn(file: string): readonly unknown[] {
 }
 
 /** Accepts JSON or YAML, with several documents and with lists. */
-export function objectsIn(file: string): readonly KubeObject[] {
-  const items = documentsIn(file).flatMap(
+export function objectsIn(file: string, text = readText(file)): readonly KubeObject[] {
+  const items = documentsIn(file, text).flatMap(
     (document) => ListSchema.safeParse(document).data?.items ?? document ?? [],
   );
   const { data } = ObjectsSchema.safeParse(items);

@@ -14,6 +14,7 @@ import type { Assessment } from "./conditions.ts";
 
 /** The reasons of ScaleRefused that usually end by themselves, but have no bound. */
 const OPEN_ENDED: ReadonlySet<Reason> = new Set([
+  "AwaitingKeyStorage",
   "ChainRefused",
   "LastCompleteCopy",
   "ProbeUnanswered",
@@ -75,6 +76,11 @@ export function lastCopyAdvice(facts: Facts, { conditions }: Assessment): Advice
 
 /** For a cause that the operator cannot see. */
 export function blockedScalingAdvice(facts: Facts, { conditions }: Assessment): Advice {
+  const { reason, message } = conditions.ScaleRefused;
+  if (reason === "AwaitingKeyStorage") {
+    const actions = ["RepairBucket", "CorrectSpec"] as const;
+    return { message, nextSteps: actions.map((action) => nextStep(facts.network, action)) };
+  }
   const { others = 0, othersSigning = 0 } = facts.chain ?? {};
   const silent = others - othersSigning;
   const external = `; ${counted(silent, "external validator does", "external validators do")} not sign`;

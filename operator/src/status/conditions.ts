@@ -10,6 +10,7 @@ import type { RouteStatus } from "../api/access-status.ts";
 import type { ConditionState } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
 import type { FaucetStatus } from "../api/faucet-spec.ts";
+import type { StoredKeysStatus } from "../api/stored-keys.ts";
 import type { Decision, Findings } from "../plan/decision.ts";
 import { NOT_REFUSED, withWait } from "../plan/membership/scaling.ts";
 import { NOT_BLOCKED } from "../plan/permits/rollout.ts";
@@ -140,6 +141,7 @@ export interface Assessment extends Decision {
   readonly faucet?: FaucetStatus | undefined;
   readonly httpRoute?: RouteStatus | undefined;
   readonly bucket?: BucketResults;
+  readonly storedKeys?: StoredKeysStatus | undefined;
 }
 
 export function assess(decision: Decision, results: ActionResults = {}): Assessment {

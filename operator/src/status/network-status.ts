@@ -60,7 +60,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
   const states = {
     ...assessment.conditions,
     Progressing,
-    KeysSaved: keysSaved(facts),
+    KeysSaved: keysSaved(facts, assessment.storedKeys),
     ...kstatus,
     ...bucket.states,
   };
@@ -76,6 +76,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...accessStatus(facts, assessment.httpRoute),
     ...(assessment.faucet === undefined ? {} : { faucet: assessment.faucet }),
     ...bucket.fields,
+    ...(assessment.storedKeys && { storedKeys: assessment.storedKeys }),
     ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),
     quorum: quorumStatus(facts, assessment),
     ...consortiumStatus(facts, assessment),

@@ -1,13 +1,19 @@
 /**
  * The condition KeysSaved: which validator keys exist only in the cluster. No other condition depends on it. A save is
- * recorded on each key's Secret, so the record outlives the network and comes back with a restored key.
+ * recorded on each key's Secret, so the record outlives the network and comes back with a restored key. With
+ * spec.backup.keys, only the upload counts.
  */
 import type { ConditionState } from "../api/condition.ts";
+import type { StoredKeysStatus } from "../api/stored-keys.ts";
 import { named } from "../api/wording.ts";
 import { keysName, withNextKey } from "../desired/names.ts";
 import { type Facts, isValidator } from "../plan/facts.ts";
 
-export function keysSaved({ network, members }: Facts): ConditionState {
+export function keysSaved({ network, members }: Facts, stored?: StoredKeysStatus): ConditionState {
+  if (stored !== undefined) {
+    const { state: reason, message } = stored;
+    return { status: reason === "Stored" ? "True" : "False", reason, message };
+  }
   const { name, namespace, spec } = network;
   const keys = members
     .filter(isValidator)

@@ -114,6 +114,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   },
   backup: rest.backup,
   restore: rest.restore,
+  storedKeys: rest.storedKeys,
   nextSteps: rest.nextSteps,
   isChainFixed: chain !== undefined,
   genesisHash: chain?.genesisHash,

@@ -21,6 +21,7 @@ import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
 import { act } from "./act.ts";
 import { type Work } from "./apply.ts";
 import { keepBackups } from "./backup/backups.ts";
+import { keepStoredKeys } from "./backup/stored-keys.ts";
 import { checkCaches, describeFailedReconcile } from "./failures/failed-reconcile.ts";
 import { Refusals } from "./failures/refusals.ts";
 import { faucetCheckMs, keepFaucet } from "./faucet/faucet.ts";
@@ -86,6 +87,7 @@ async function reconcileNetwork(
   const faucet = await keepFaucet(options, view, work);
   const httpRoute = await keepHttpRoute(options, view, work);
   const bucket = await keepBackups(options, view, work);
+  const storedKeys = await keepStoredKeys(options, view);
 
   // Report.
   const isInterrupted = failures.length > 0;
@@ -98,7 +100,7 @@ async function reconcileNetwork(
   const debounced = options.debouncer.debounce(view.key, actual, nowMs);
   const assessment = withIdleTime(
     view.facts,
-    { ...debounced, isInterrupted, faucet, httpRoute, bucket },
+    { ...debounced, isInterrupted, faucet, httpRoute, bucket, storedKeys },
     { clock: options.progressClock, key: view.key, nowMs },
   );
   await writeNetworkStatus(options, view, { assessment, object });

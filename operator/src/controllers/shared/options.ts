@@ -67,6 +67,8 @@ export interface ReconcileOptions extends GivenOptions, ObserveOptions, BuildOpt
   readonly faucetChecks: ReturnType<typeof lruCache<FaucetCheck>>;
   /** The same for its HTTPRoute. */
   readonly routeChecks: ReturnType<typeof lruCache<RouteCheck>>;
+  /** The same for the Secrets of spec.backup.keys. */
+  readonly keysChecks: ReturnType<typeof lruCache<KeysCheck>>;
 }
 
 interface FaucetCheck {
@@ -79,6 +81,12 @@ interface RouteCheck {
   readonly status: RouteStatus | undefined;
 }
 
+interface KeysCheck {
+  readonly inputs: string;
+  readonly digest: string;
+}
+
+const MAX_KEYS_CHECKS = 2_000;
 const MAX_FAUCETS = 2_000;
 const MAX_ROUTES = 2_000;
 
@@ -117,6 +125,7 @@ export function reconcileOptionsOf(
     losses: new Losses(given.reflectors),
     faucetChecks: lruCache(MAX_FAUCETS),
     routeChecks: lruCache(MAX_ROUTES),
+    keysChecks: lruCache(MAX_KEYS_CHECKS),
   };
 }
 

@@ -62,7 +62,7 @@ export const tokenSecret = (
   data: { [TOKEN_KEY]: btoa(token) },
 });
 
-function bucketPod(
+export function bucketPod(
   context: BuildContext,
   { bucket }: BucketAccess,
   parts: Omit<PodParts, "resources">,
@@ -137,7 +137,7 @@ export function backupPod(context: BuildContext, upload: Upload): Manifest {
 /** A step of spec.restore that runs one short command. */
 export interface RestoreCommand {
   readonly name: string;
-  readonly command: "genesis" | "list" | "mark";
+  readonly command: "genesis" | "list" | "mark" | "fetch-keys";
   readonly flags: readonly string[];
 }
 

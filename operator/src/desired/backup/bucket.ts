@@ -18,7 +18,7 @@ type Network = BuildContext["network"];
 
 export const CREDENTIAL_KEYS = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"] as const;
 export const CA_KEY = "ca.crt";
-const PROXY_KEYS = ["PROXY_USERNAME", "PROXY_PASSWORD"];
+export const PROXY_KEYS = ["PROXY_USERNAME", "PROXY_PASSWORD"];
 const CREDENTIALS_FOLDER = "/etc/bucket";
 const TOKEN_FILE = "web-identity-token";
 /** The kubelet replaces the token after four fifths of this time. */

@@ -7,6 +7,7 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/storage/retention.ts";
+import { keyStorageWait } from "../backup/stored-keys.ts";
 import { doubtAboutVote, hasLeft, syncWait } from "../consortium/membership.ts";
 import { turnWait } from "../consortium/turns.ts";
 import type { ScaleStep } from "../decision.ts";
@@ -267,6 +268,8 @@ function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
     return waits(`${name} is not ready yet (${why})`);
   }
   if (lacksSigner(newcomer)) return waits(`${name} waits for its signer`);
+  const unstored = keyStorageWait(facts, name, identity);
+  if (unstored !== undefined) return waits(unstored, "AwaitingKeyStorage");
   if (chainState === "New") {
     return { step: { kind: "Register", member: name }, text: `${name} is registered` };
   }

@@ -4,6 +4,7 @@ import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { parseJson } from "@timecoin/sdk/http";
 import { BackupList } from "@timecoin/sdk/node/backup";
 import type { z } from "zod";
+import type { BucketSpec } from "../../api/backup-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { bucketAccount, restoreBucketOf } from "../../desired/backup/bucket.ts";
 import { BUCKET_CONTAINER, restoreCommandPod } from "../../desired/backup/bucket-pods.ts";
@@ -22,27 +23,31 @@ import { childrenBy, findBy } from "../view.ts";
 const TIMEOUT_SECONDS = 300;
 
 interface BucketRead {
-  readonly command: "list" | "genesis";
+  readonly command: "list" | "genesis" | "fetch-keys";
   readonly flags: readonly string[];
   /** The genesis hash, which names the chain's folder in the bucket. */
   readonly hash: string;
 }
 
-export function bucketChainOf({ name, spec, status }: TimeCoinNetwork, file?: KeysFile): string {
-  const hash = spec.expectedGenesisHash ?? status.chain?.genesisHash ?? file?.genesisHash;
+/** `given` is the value of --genesis-hash. */
+export function bucketChainOf(
+  { name, spec, status }: TimeCoinNetwork,
+  file?: KeysFile,
+  given?: string,
+): string {
+  const hash = spec.expectedGenesisHash ?? status.chain?.genesisHash ?? given ?? file?.genesisHash;
+  if (given !== undefined && given !== hash)
+    throw new PluginError("PLUGIN_OTHER_CHAIN", `${name} has chain ${hash}, and not ${given}`);
   if (hash === undefined)
     throw new PluginError(
       "PLUGIN_USAGE",
-      `the genesis hash of ${name} is not known. Set spec.expectedGenesisHash, or pass the saved keys with --file`,
+      `the genesis hash of ${name} is not known. Set spec.expectedGenesisHash, or pass the saved keys with --file. With --identity, pass --genesis-hash`,
     );
   if (file !== undefined) refuseOtherChain(file, hash);
   return hash;
 }
 
-async function podFor(
-  { kubectl, network }: NetworkSource,
-  { hash, command, flags }: BucketRead,
-): Promise<KubeObject> {
+export function bucketToRead(network: TimeCoinNetwork): BucketSpec {
   const isRestoring = network.status.backup?.last === undefined;
   const bucket = isRestoring ? restoreBucketOf(network) : network.spec.backup?.bucket;
   if (bucket === undefined)
@@ -50,12 +55,24 @@ async function podFor(
       "PLUGIN_USAGE",
       `${network.name} has no spec.backup, which names the bucket`,
     );
+  return bucket;
+}
+
+async function podFor(
+  { kubectl, network }: NetworkSource,
+  { hash, command, flags }: BucketRead,
+): Promise<KubeObject> {
+  const bucket = bucketToRead(network);
   const access = await accessWith(
     (kind, name) => findBy(kubectl, `${kind.toLowerCase()}s`, name),
     network.namespace,
     bucket,
   );
-  if ("fault" in access) throw new PluginError("PLUGIN_BUCKET", access.fault);
+  if ("fault" in access) {
+    const canCreate = command === "fetch-keys" && /^Secret \S+ with /.test(access.fault);
+    const hint = canCreate ? ". Or pass --credentials-dir" : "";
+    throw new PluginError("PLUGIN_BUCKET", `${access.fault}${hint}`);
+  }
   const pinned = { ...network, spec: { ...network.spec, expectedGenesisHash: hash } };
   const context = { network: pinned, operator: { namespace: undefined, clusterDomain: "" } };
   const name = `${network.name}-read-bucket-${randomBytes(3).toString("hex")}`;

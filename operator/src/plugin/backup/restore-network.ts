@@ -15,11 +15,15 @@ import type { NetworkSource } from "../manifest-file.ts";
 import { networkPatch, type Output, printed } from "../output.ts";
 import { nextStepLines, withoutNextSteps } from "../suggestions.ts";
 import { conditionIn, NETWORKS, networkBy } from "../view.ts";
+import { type IdentityFlags, prepareFetch } from "./fetch-keys.ts";
 import { bucketChainOf } from "./read-bucket.ts";
 
 const CHOICES = ["backupId", "lastHash", "giveUpBlocksUntil"] as const;
 
-export interface RestoreFlags extends Waiting, Pick<RestoreSpec, (typeof CHOICES)[number]> {
+export interface RestoreFlags
+  extends Waiting,
+    IdentityFlags,
+    Pick<RestoreSpec, (typeof CHOICES)[number]> {
   readonly file?: string;
   readonly statement?: typeof STATEMENT | false;
   readonly print?: true;
@@ -156,8 +160,10 @@ export async function restoreNetwork(
   const { kubectl, network } = source;
   const { name } = network;
   const bucket = checkRestorable(network);
-  const file = flags.file === undefined ? undefined : readKeysFile(flags.file, name);
-  const expectedGenesisHash = bucketChainOf(network, file);
+  const saved = flags.file === undefined ? undefined : readKeysFile(flags.file, name);
+  const fetchKeys =
+    flags.identity === undefined ? undefined : await prepareFetch(source, flags, dialog);
+  const expectedGenesisHash = bucketChainOf(network, saved, flags.genesisHash);
   const fieldsWith = (statement: RestoreFlags["statement"]): RestoreFields => ({
     expectedGenesisHash,
     restore: requestOf(network, flags, statement),
@@ -168,6 +174,7 @@ export async function restoreNetwork(
   if (isNew) await submit(source, draft, "--dry-run=server");
   const backup = `${draft.restore.backupId ?? "the newest verified backup"} in ${bucket}`;
   const statement = isNew && (flags.statement ?? (await askForStatement(dialog, backup)));
+  const file = saved ?? (await fetchKeys?.());
   if (file !== undefined) {
     // The operator takes the genesis from the backup, with the validators of the backup's time.
     const items = file.items.filter((item) => idOf(item) !== genesisIdOf(name));

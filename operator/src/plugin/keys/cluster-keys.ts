@@ -1,40 +1,30 @@
 /** The Secrets and ConfigMaps that a restore of a network needs, and which key each validator must have. */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { GenesisValidatorFacts } from "../../desired/context.ts";
-import { genesisName, keysName, treasuryName, validatorNamed } from "../../desired/names.ts";
+import { portable, savedNames } from "../../desired/keys/saved-objects.ts";
+import { keysName, validatorNamed } from "../../desired/names.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { GenesisReader } from "../../observe/keys/genesis-reader.ts";
 import { loadedFrom } from "../../observe/keys/key-custody.ts";
 import { PluginError } from "../errors.ts";
 import type { Kubectl } from "../kubectl.ts";
 import { listBy } from "../view.ts";
-import { findItem, genesisIdOf, idOf, isKey, isTreasury, portable } from "./keys-file.ts";
+import { findItem, genesisIdOf, idOf, memberOfKey } from "./keys-file.ts";
 
 /** Not by label, because a Secret that a user has created may have none. */
 export const secretsAndConfigMaps = (kubectl: Kubectl): Promise<KubeObject[]> =>
   listBy(kubectl, ["secrets,configmaps"]);
 
-/** The signers' own Secrets are left out: they hold no validator key, and the operator creates new ones. */
 export async function clusterItems(
   kubectl: Kubectl,
-  { name, spec }: TimeCoinNetwork,
+  network: TimeCoinNetwork,
 ): Promise<readonly KubeObject[]> {
-  const { signer, membership } = spec.validators;
-  const secrets = [
-    treasuryName(name),
-    membership.treasurySecretRef?.name,
-    signer?.vault?.tokenSecretRef?.name,
-    spec.backup?.bucket.secretRef?.name,
-  ];
-  const configMaps = [
-    genesisName(name),
-    spec.chain.genesis.from?.configMapRef.name,
-    signer?.vault?.caConfigMapRef?.name,
-  ];
+  const { name } = network;
+  const { secrets, configMaps } = savedNames(network);
   const isNeeded = (item: KubeObject): boolean =>
     item.kind === "Secret"
-      ? secrets.includes(item.metadata.name) || (isKey(name, item) && !isTreasury(item))
-      : configMaps.includes(item.metadata.name);
+      ? secrets.includes(item.metadata.name ?? "") || memberOfKey(name, item) !== undefined
+      : configMaps.includes(item.metadata.name ?? "");
   return (await secretsAndConfigMaps(kubectl)).filter(isNeeded).map((item) => portable(name, item));
 }
 

@@ -10,11 +10,17 @@ import { isDeepStrictEqual } from "node:util";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { reasonOf } from "@timecoin/protocol/types/errors";
+import {
+  STORED_FORMATS,
+  typeInJson,
+  whyOtherVersion,
+} from "@timecoin/protocol/types/stored-formats";
+import { readText } from "@timecoin/runtime/local-files";
 import { z } from "zod";
 import { GENESIS_KEY } from "../../desired/keys/genesis-config-map.ts";
+import { listText, portable } from "../../desired/keys/saved-objects.ts";
 import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
 import {
-  CONFIRMED_ANNOTATION,
   GENESIS_HASH_ANNOTATION,
   SAVED_ANNOTATION,
   SIGNS_FOR_ANNOTATION,
@@ -58,18 +64,6 @@ export const isKey = (network: string, item: KubeObject): boolean =>
   isTreasury(item) ||
   [faucetKeyName(network), chaosSecretName(network)].includes(item.metadata.name ?? "");
 
-/** A restored object must be guarded against deletion again, and counts as saved. */
-export function portable(network: string, item: KubeObject): KubeObject {
-  const { name = "", labels = {} } = item.metadata;
-  const {
-    [CONFIRMED_ANNOTATION]: _confirmed,
-    "kubectl.kubernetes.io/last-applied-configuration": _applied,
-    ...kept
-  } = item.metadata.annotations ?? {};
-  const annotations = { ...kept, [SAVED_ANNOTATION]: network };
-  return { ...item, metadata: { name, labels, annotations } };
-}
-
 /** The genesis hash of the chain that these objects belong to; undefined if they do not show it. */
 export function chainOf(network: string, items: readonly KubeObject[]): string | undefined {
   const genesis = findItem(items, genesisIdOf(network));
@@ -96,8 +90,12 @@ export interface KeysFile {
   readonly others: readonly KubeObject[];
 }
 
-export function readKeysFile(path: string, network: string): KeysFile {
-  const all = objectsIn(path);
+export function readKeysFile(path: string, network: string, text = readText(path)): KeysFile {
+  const unreadable = text.startsWith("age-encryption.org/")
+    ? "it is encrypted. Open it with age --decrypt first"
+    : whyOtherVersion(STORED_FORMATS.storedKeys, typeInJson(text));
+  if (unreadable !== undefined) throw new PluginError("PLUGIN_INPUT", `${path}: ${unreadable}`);
+  const all = objectsIn(path, text);
   const invalid = all.find((item) => !ItemSchema.safeParse(item).success);
   if (invalid !== undefined)
     throw new PluginError(
@@ -126,9 +124,6 @@ export function refuseOtherChain({ path, genesisHash }: KeysFile, chain: string 
     `${path} is for chain ${genesisHash}, and the network has chain ${chain}`,
   );
 }
-
-export const listText = (items: readonly KubeObject[]): string =>
-  `${JSON.stringify({ apiVersion: "v1", kind: "List", items }, undefined, 2)}\n`;
 
 /** A crash leaves the old file or the new one. A symbolic link keeps pointing to the file. */
 export async function writeKeysFile(path: string, items: readonly KubeObject[]): Promise<void> {

@@ -3,6 +3,7 @@ import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import { counted } from "../../api/wording.ts";
 import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../../desired/keys/keys-secret.ts";
+import { listText } from "../../desired/keys/saved-objects.ts";
 import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
 import { NETWORK_LABEL, ROSTER_ANNOTATION } from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";
@@ -20,7 +21,6 @@ import {
   idOf,
   isTreasury,
   type KeysFile,
-  listText,
   memberOfKey,
   refuseOtherChain,
 } from "./keys-file.ts";

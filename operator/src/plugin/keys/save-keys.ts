@@ -4,6 +4,7 @@ import { existsSync, statSync } from "node:fs";
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { counted } from "../../api/wording.ts";
+import { portable } from "../../desired/keys/saved-objects.ts";
 import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
 import { SAVED_ANNOTATION } from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";
@@ -27,7 +28,6 @@ import {
   isKey,
   type KeysFile,
   memberOfKey,
-  portable,
   readKeysFile,
   refuseOtherChain,
   writeKeysFile,
@@ -50,7 +50,7 @@ function setAside(network: string, item: KubeObject): KubeObject {
   });
 }
 
-function merge(
+export function merge(
   network: TimeCoinNetwork,
   earlier: KeysFile,
   current: readonly KubeObject[],

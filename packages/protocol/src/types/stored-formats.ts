@@ -27,6 +27,7 @@ export const STORED_FORMATS = {
   shippedBlocks: "timecoin/shipped-blocks/1",
   signerState: "timecoin/signer-state/1",
   signState: "timecoin/sign-state/1",
+  storedKeys: "timecoin/stored-keys/1",
   vaultKey: "timecoin/vault-key/1",
   waitingTransactions: "timecoin/waiting-transactions/1",
   wallet: "timecoin/wallet/1",

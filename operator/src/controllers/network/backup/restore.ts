@@ -2,6 +2,7 @@
 import type { Advice } from "../../../api/next-steps.ts";
 import { restoreBucketOf } from "../../../desired/backup/bucket.ts";
 import { type RestoreCommand, restoreCommandPod } from "../../../desired/backup/bucket-pods.ts";
+import { keysPodName } from "../../../desired/backup/keys-pod.ts";
 import { serviceAccount } from "../../../desired/desired.ts";
 import { withIntentHash } from "../../../desired/intent-hash.ts";
 import { ownTask } from "../../../desired/task/own-task.ts";
@@ -43,7 +44,9 @@ export async function keepRestore(
   if (work.isIdle || (request ?? network.status.restore) === undefined) return storedReport(facts);
   const [runs, pods] = [
     runsOf(options.reflectors, network),
-    bucketPodsOf(options.reflectors, network),
+    bucketPodsOf(options.reflectors, network).filter(
+      ({ name }) => name !== keysPodName(network.name),
+    ),
   ];
   const { findings } = work.decision;
   const step = request && nextRestoreStep({ facts, findings, request, runs, pods });

@@ -2,6 +2,7 @@
 
 import { keysName } from "../../../desired/names.ts";
 import { createsKeysInVault } from "../../../desired/signers/vault-key.ts";
+import { keyStorageWait } from "../../../plan/backup/stored-keys.ts";
 import type { Facts, MemberFacts } from "../../../plan/facts.ts";
 import { podsWithKeys } from "../../../plan/keys/at-risk.ts";
 import { nextKeyFault } from "../../../plan/keys/next-key.ts";
@@ -110,11 +111,13 @@ function creatingKey({ facts, plan, findings }: Input, subject: MemberFacts): St
   const creating = withSignerTrouble(facts, subject, `creating Secret ${secret}`);
   if (nextKey.state === "Missing") return acting(creating, "MakeKey", makeNextKey, subject);
   const fault = nextKeyFault(facts, subject, nextKey);
-  return fault === undefined ? prepared(subject) : failed(`${fault}. Delete it`);
+  if (fault !== undefined) return failed(`${fault}. Delete it`);
+  const unstored = keyStorageWait(facts, member.name, nextKey);
+  return unstored === undefined ? prepared(subject) : running(unstored);
 }
 
 /**
- * A key is sent to the chain only if it is both in its Secret and in the running node
+ * A key is sent to the chain only if it is in its Secret, in the running node, and with spec.backup.keys in the bucket
  * (docs/design/custody.md#rotation).
  */
 function rotating({ facts, task, plan, findings }: Input, subject: MemberFacts): Step {
@@ -153,6 +156,8 @@ function rotating({ facts, task, plan, findings }: Input, subject: MemberFacts):
     return running(`the change of the key waits: ${name} is not ready, or does not respond`);
   if (saved === undefined || own.nextKey !== saved)
     return refused(`${name} does not hold the key in Secret ${secret}. Create a new task`);
+  const unstored = keyStorageWait(facts, name, nextKey);
+  if (unstored !== undefined) return running(unstored);
   // With this mark the member keeps both keys for a while, if the task is deleted.
   if (facts.network.status.task?.isRotating !== true) return running("the key is changed next");
   const sending = withSignerTrouble(facts, subject, "sending the new key to the chain");

@@ -1,0 +1,65 @@
+/** Encrypted keys in the bucket: their spec and their status (docs/design/backups.md#keys-in-the-bucket). */
+import { z } from "zod";
+import { atomic, dateTime, rules } from "./schema-parts.ts";
+
+const MAX_RECIPIENTS = 16;
+/** Long enough for a pasted identity file, which then gets the message of the rule. */
+const MAX_RECIPIENT_LENGTH = 256;
+export const MAX_STORED_KEYS = 1024;
+export const MAX_STORED_KEYS_MESSAGE = 1400;
+
+const RECIPIENT = /^\s*age1[02-9ac-hj-np-z]{58}\s*$/;
+const ONLY_RECIPIENTS =
+  "each must be a public age recipient, age1 and 58 more characters, as `age-keygen -y` prints it. Never enter the identity AGE-SECRET-KEY-…";
+
+const recipients = z.array(z.string().max(MAX_RECIPIENT_LENGTH)).max(MAX_RECIPIENTS);
+
+export const StoredKeysSpecSchema = z
+  .object({
+    // The rule is on the list, because the API server quotes a string that breaks a rule, and it may be an identity.
+    recipients: recipients
+      .min(1)
+      .refine((all) => all.every((each) => RECIPIENT.test(each)), ONLY_RECIPIENTS)
+      .describe("Public age keys, such as age1…. The identity of any one of them opens the keys")
+      .meta({
+        ...atomic,
+        ...rules({
+          rule: `self.all(each, each.matches(r'${RECIPIENT.source}'))`,
+          message: ONLY_RECIPIENTS,
+        }),
+      }),
+  })
+  .optional()
+  .describe(
+    "Stores the network's Secrets in the bucket, encrypted with age. A new validator key is registered only after it is stored. If unset, no key goes into the bucket. Needs a node image of 0.3.0 or later",
+  );
+
+export const KeysUploadSchema = z.object({
+  bucket: z.string().max(600).describe("URL of the bucket, with its prefix"),
+  recipients: recipients.describe("Whose identities open it").meta(atomic),
+  storedAt: dateTime.describe("When it was encrypted"),
+  digest: z.string().max(64).describe("Hash of its Secrets, recipients and bucket"),
+  keyHashes: z
+    .array(z.string().max(40))
+    .max(MAX_STORED_KEYS)
+    .describe("Fingerprints of the current validators' keys in it")
+    .meta(atomic),
+});
+
+export type KeysUpload = z.output<typeof KeysUploadSchema>;
+
+export const StoredKeysStatusSchema = z
+  .object({
+    state: z
+      .enum(["Stored", "Storing", "StoreFailed"])
+      .describe("Whether the bucket has the current keys"),
+    message: z
+      .string()
+      .max(MAX_STORED_KEYS_MESSAGE)
+      .describe("The state for people, and the next step"),
+    last: KeysUploadSchema.optional().describe("The last file that was written and read back"),
+  })
+  .optional()
+  .describe("The keys of spec.backup.keys. Absent until there is a genesis");
+
+export type StoredKeysStatus = NonNullable<z.output<typeof StoredKeysStatusSchema>>;

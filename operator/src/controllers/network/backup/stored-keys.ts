@@ -1,0 +1,162 @@
+/**
+ * Keeps the network's Secrets in the bucket, encrypted for spec.backup.keys.recipients. Only ciphertext leaves this
+ * module. A failure shows in the condition KeysSaved, and delays nothing but a new validator key.
+ */
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import { MAX_KEYS_FILE_BYTES } from "@timecoin/sdk/internal/node/stored-keys";
+import { advice, type NextAction, nextStep } from "../../../api/next-steps.ts";
+import { rfc3339 } from "../../../api/rfc3339.ts";
+import type { StoredKeysStatus } from "../../../api/stored-keys.ts";
+import { keysConfigMap, keysPod } from "../../../desired/backup/keys-pod.ts";
+import type { GenesisFacts } from "../../../desired/context.ts";
+import { listText } from "../../../desired/keys/saved-objects.ts";
+import { isAlreadyExists } from "../../../kube/errors.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { accessTo } from "../../../observe/backup/bucket-secret.ts";
+import {
+  digestOf,
+  keyHashesIn,
+  readKeysPod,
+  readSavedObjects,
+} from "../../../observe/backup/stored-keys.ts";
+import { stateOfRun } from "../../../plan/backup/facts.ts";
+import {
+  type KeysPodFacts,
+  keysDestinationOf,
+  nextKeysStep,
+  storeFailed,
+} from "../../../plan/backup/stored-keys.ts";
+import type { Facts } from "../../../plan/facts.ts";
+import { createOnce, evictBucketPod } from "../../shared/bucket-objects.ts";
+import { contextOf, type NetworkView } from "../../shared/build.ts";
+import { awaitsCrd } from "../../shared/old-crd.ts";
+import type { ReconcileOptions } from "../../shared/options.ts";
+import { AdvisedError, attempt } from "./attempt.ts";
+
+/** Secrets are not watched. Without a sign of a change, all are read once in 15 s for each member, within these bounds. */
+const READ_EVERY = { minMs: 60_000, msPerMember: 15_000, maxMs: 600_000 };
+
+/** It throws only for a broken invariant. */
+export async function keepStoredKeys(
+  options: ReconcileOptions,
+  view: NetworkView,
+): Promise<StoredKeysStatus | undefined> {
+  const { facts } = view;
+  const { network, genesis, leftovers } = facts;
+  const isWanted = keysDestinationOf(network) !== undefined;
+  const isIdle = network.spec.paused || awaitsCrd(network) || leftovers.length > 0;
+  let status = isWanted ? network.status.storedKeys : undefined;
+  let due: { readonly pod: KeysPodFacts | undefined } | undefined;
+  if (genesis.state !== "Present") return status;
+  const fault = await attempt(options, view, "check the stored keys", async () => {
+    const pod = await readKeysPod(options, network);
+    const step = isWanted
+      ? nextKeysStep(facts, await currentDigest(options, facts, genesis.genesis), pod)
+      : ({ status, act: "RemovePod" } as const);
+    status = step.status;
+    if (step.act === "Upload" && !isIdle) due = { pod };
+    if (step.act === "RemovePod" && pod?.deleting === false && !isIdle)
+      await evictBucketPod(options, network.namespace, pod);
+  });
+  const refusal =
+    due === undefined
+      ? fault
+      : await attempt(options, view, "store the keys", () =>
+          upload(options, view, genesis.genesis, due?.pod),
+        );
+  return refusal === undefined || !isWanted ? status : storeFailed(facts, refusal.message);
+}
+
+/** Changes whenever the operator knows of a new key. The message of a rotation shows that it has created its Secret. */
+function signsOfChange({ network, members, tasks, nowMs }: Facts, genesis: GenesisFacts): string {
+  const { minMs, msPerMember, maxMs } = READ_EVERY;
+  const periodMs = Math.min(maxMs, Math.max(minMs, msPerMember * members.length));
+  return JSON.stringify([
+    Math.floor(nowMs / periodMs),
+    network.generation,
+    network.status.faucet?.address,
+    genesis.roster,
+    members.map(({ identity, nextIdentity }) =>
+      [identity, nextIdentity].map((key) => key?.state === "Present" && key.identity.keyHash),
+    ),
+    tasks.filter(({ spec }) => spec.action === "RotateKey").map((task) => stateOfRun(task).message),
+  ]);
+}
+
+async function currentDigest(
+  options: ReconcileOptions,
+  facts: Facts,
+  genesis: GenesisFacts,
+): Promise<string> {
+  const { network } = facts;
+  const inputs = signsOfChange(facts, genesis);
+  const known = options.keysChecks.get(network.uid);
+  if (known?.inputs === inputs) return known.digest;
+  const digest = digestOf(network, await readSavedObjects(options, facts, genesis));
+  options.keysChecks.set(network.uid, { inputs, digest });
+  return digest;
+}
+
+const refused = ({ network }: Facts, cause: string, action: NextAction): AdvisedError =>
+  new AdvisedError(advice(cause, nextStep(network, action)));
+
+async function encrypt(facts: Facts, text: string): Promise<Uint8Array> {
+  // An operator without such a network does not pay for the package's memory.
+  const { Encrypter } = await import("age-encryption");
+  const encrypter = new Encrypter();
+  for (const [index, recipient] of (facts.network.spec.backup?.keys?.recipients ?? []).entries())
+    try {
+      // A trial, because some faults show only in the encryption.
+      const trial = new Encrypter();
+      trial.addRecipient(recipient.trim());
+      await trial.encrypt("");
+      encrypter.addRecipient(recipient.trim());
+    } catch {
+      const cause = `spec.backup.keys.recipients[${index}] is mistyped`;
+      throw refused(facts, cause, "CorrectSpec");
+    }
+  const bytes = await encrypter.encrypt(text);
+  if (bytes.length <= MAX_KEYS_FILE_BYTES) return bytes;
+  const cause = `the keys and the genesis have more than ${MAX_KEYS_FILE_BYTES} bytes, which spec.backup.keys cannot store. Use kubectl timecoin save-keys instead`;
+  throw refused(facts, cause, "CorrectSpec");
+}
+
+/** Creates the pod, unless it exists, and then its file. */
+async function upload(
+  options: ReconcileOptions,
+  view: NetworkView,
+  genesis: GenesisFacts,
+  pod: KeysPodFacts | undefined,
+): Promise<void> {
+  const { facts } = view;
+  const { network } = facts;
+  const [destination, bucket] = [keysDestinationOf(network), network.spec.backup?.bucket];
+  if (destination === undefined || bucket === undefined) return;
+  const access = await accessTo(options.http, network.namespace, bucket);
+  if ("fault" in access) throw refused(facts, access.fault, "RepairBucket");
+  const items = await readSavedObjects(options, facts, genesis);
+  const [digest, storedAt] = [digestOf(network, items), rfc3339(facts.nowMs)];
+  options.keysChecks.set(network.uid, { inputs: signsOfChange(facts, genesis), digest });
+  // The next reconcile removes that pod.
+  if (pod !== undefined && pod.upload?.digest !== digest) return;
+  const header = { type: STORED_FORMATS.storedKeys, network: network.name, storedAt };
+  const base64 = Buffer.from(await encrypt(facts, listText(items, header))).toString("base64");
+  const record = pod?.upload ?? {
+    ...destination,
+    storedAt,
+    digest,
+    keyHashes: keyHashesIn(facts, items),
+  };
+  const context = contextOf(options, view);
+  try {
+    const manifest = keysPod(context, access, { genesisHash: genesis.hash, upload: record });
+    const { uid: podUid = "" } = pod ?? (await options.http.create(KINDS.Pod, manifest)).metadata;
+    await createOnce(options, KINDS.ConfigMap, keysConfigMap(context, record, { podUid, base64 }));
+  } catch (error) {
+    // The cache does not have the pod of the last reconcile yet.
+    if (isAlreadyExists(error)) return;
+    throw error;
+  }
+  const reason = `spec.backup.keys, ${items.length} objects`;
+  options.actionLog.did("started an upload of encrypted keys", { network: view.key, reason });
+}

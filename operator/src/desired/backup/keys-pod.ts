@@ -1,0 +1,64 @@
+/** The pod that uploads the encrypted keys, and the ConfigMap that hands them to it. Neither has a plaintext key. */
+import type { Manifest } from "../../api/manifest.ts";
+import { ownerOf } from "../../api/network.ts";
+import type { KeysUpload } from "../../api/stored-keys.ts";
+import type { BuildContext } from "../context.ts";
+import { NOT_BACKED_UP } from "../labels.ts";
+import { CONFIG_FOLDER } from "../member/paths.ts";
+import { configMount } from "../task/one-shot-pod.ts";
+import { imageOf, pinned } from "../upgrade/member-image.ts";
+import { type BucketAccess, bucketArgs } from "./bucket.ts";
+import { bucketPod } from "./bucket-pods.ts";
+
+/** On the pod: what it uploads. The status takes it once the pod has succeeded. */
+export const UPLOAD_ANNOTATION = "timecoin.dev/keys-upload";
+export const KEYS_FILE = "keys.age";
+const DEADLINE_SECONDS = 600;
+
+/** With one name, only one upload runs at a time. */
+export const keysPodName = (network: string): string => `${network}-store-keys`;
+
+/** Each upload has its own, because a kubelet may still have the content of an earlier one. */
+export const keysConfigMapName = (network: string, { digest, storedAt }: KeysUpload): string =>
+  `${keysPodName(network)}-${digest.slice(0, 10)}-${storedAt.replaceAll(/\D/g, "")}`;
+
+export function keysPod(
+  context: BuildContext,
+  access: BucketAccess,
+  { genesisHash, upload }: { readonly genesisHash: string; readonly upload: KeysUpload },
+): Manifest {
+  const { network } = context;
+  const pod = bucketPod(context, access, {
+    name: keysPodName(network.name),
+    owner: ownerOf(network),
+    image: pinned(network, imageOf(network, "keys")),
+    args: [
+      ...bucketArgs("store-keys", access, genesisHash),
+      `--file=${CONFIG_FOLDER}/${KEYS_FILE}`,
+      `--series=${network.uid}`,
+    ],
+    annotations: { [UPLOAD_ANNOTATION]: JSON.stringify(upload) },
+    mounts: [configMount({ configMap: { name: keysConfigMapName(network.name, upload) } })],
+  });
+  return { ...pod, spec: { ...pod.spec, activeDeadlineSeconds: DEADLINE_SECONDS } };
+}
+
+/** The pod owns it, so it is deleted with the pod. */
+export const keysConfigMap = (
+  { network }: BuildContext,
+  upload: KeysUpload,
+  { podUid, base64 }: { readonly podUid: string; readonly base64: string },
+): Manifest => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: {
+    name: keysConfigMapName(network.name, upload),
+    namespace: network.namespace,
+    labels: NOT_BACKED_UP,
+    ownerReferences: [
+      { apiVersion: "v1", kind: "Pod", name: keysPodName(network.name), uid: podUid },
+    ],
+  },
+  immutable: true,
+  binaryData: { [KEYS_FILE]: base64 },
+});

@@ -1,0 +1,103 @@
+/** Reads the objects that go into the encrypted file of keys, and the pod that uploads it. */
+import { hash } from "node:crypto";
+import { parseJson } from "@timecoin/sdk/http";
+import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
+import { KeysUploadSchema, MAX_STORED_KEYS } from "../../api/stored-keys.ts";
+import {
+  keysConfigMapName,
+  keysPodName,
+  UPLOAD_ANNOTATION,
+} from "../../desired/backup/keys-pod.ts";
+import type { GenesisFacts } from "../../desired/context.ts";
+import { portable, savedNames } from "../../desired/keys/saved-objects.ts";
+import { ROSTER_ANNOTATION } from "../../desired/labels.ts";
+import { keysName, type Member, validatorNamed, withNextKey } from "../../desired/names.ts";
+import { eachLimited } from "../../kube/each-limited.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { readIfThere } from "../../kube/read-if-there.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { type KeysPodFacts, keysDestinationOf } from "../../plan/backup/stored-keys.ts";
+import { type Facts, isValidator } from "../../plan/facts.ts";
+import { loadedFrom } from "../keys/key-custody.ts";
+import type { ObserveOptions } from "../observation.ts";
+import { bucketPodFactsOf } from "./bucket-pods.ts";
+
+const PARALLEL_READS = 8;
+
+type Network = Facts["network"];
+
+/** The members, the former validators, and the next validator, whose key may be imported already. */
+function keyOwners({ members }: Facts, { roster }: GenesisFacts): readonly Member[] {
+  const numbered = Array.from({ length: roster.nextNumber + 1 }, (_, number) =>
+    validatorNamed(`${VALIDATOR_GROUP}-${number}`),
+  );
+  const all = [...numbered, ...members.map(({ member }) => member)];
+  return [...new Map(all.map((member) => [member.name, member])).values()];
+}
+
+/** Sorted by name. The operator cannot list Secrets, so it reads each name that a key may have. */
+export async function readSavedObjects(
+  { http }: ObserveOptions,
+  facts: Facts,
+  genesis: GenesisFacts,
+): Promise<readonly KubeObject[]> {
+  const { network } = facts;
+  const found = new Map<string, KubeObject>();
+  const read = async (kind: "Secret" | "ConfigMap", name: string): Promise<boolean> => {
+    const item = await readIfThere(http, { kind: KINDS[kind], namespace: network.namespace, name });
+    if (item !== undefined) found.set(`${name} ${kind}`, portable(network.name, item));
+    return item !== undefined;
+  };
+  await eachLimited(keyOwners(facts, genesis), PARALLEL_READS, async (owner) => {
+    let key: Member = { ...owner, keyNumber: undefined };
+    // A retired key may have been deleted.
+    const isRetired = (): boolean => (key.keyNumber ?? 1) < (owner.keyNumber ?? 1);
+    while ((await read("Secret", keysName(network.name, key))) || isRetired())
+      key = withNextKey(key);
+  });
+  const { secrets, configMaps } = savedNames(network);
+  for (const name of secrets) await read("Secret", name);
+  for (const name of configMaps) await read("ConfigMap", name);
+  return [...found.keys()].toSorted().flatMap((id) => found.get(id) ?? []);
+}
+
+/** The bucket's own credentials do not count. They may change each hour, and whoever reads the file has valid ones. */
+export function digestOf(network: Network, items: readonly KubeObject[]): string {
+  const credentials = network.spec.backup?.bucket.secretRef?.name;
+  const contents = items
+    .filter(({ kind, metadata }) => kind !== "Secret" || metadata.name !== credentials)
+    .map(({ metadata, data }) => [metadata.name, metadata.annotations?.[ROSTER_ANNOTATION], data]);
+  return hash("sha256", JSON.stringify([keysDestinationOf(network), contents]));
+}
+
+/** Of the validators' current and next keys among `items`, derived from the private keys. */
+export function keyHashesIn({ network, members }: Facts, items: readonly KubeObject[]): string[] {
+  const byName = new Map(items.map((item) => [item.metadata.name, item]));
+  return members
+    .filter(isValidator)
+    .flatMap(({ member }) => [member, withNextKey(member)])
+    .flatMap((member) => {
+      const secret = byName.get(keysName(network.name, member));
+      const loaded = secret && loadedFrom(secret, { network, member });
+      if (loaded?.ok !== true) return [];
+      loaded.keys[Symbol.dispose]();
+      return loaded.identity.keyHash;
+    })
+    .slice(0, MAX_STORED_KEYS);
+}
+
+export async function readKeysPod(
+  { http, reflectors }: ObserveOptions,
+  { name: network, namespace, uid }: Network,
+): Promise<KeysPodFacts | undefined> {
+  const object = reflectors.Pod.store.get(`${namespace}/${keysPodName(network)}`);
+  if (object === undefined) return undefined;
+  const pod = bucketPodFactsOf(object);
+  const text = object.metadata.annotations?.[UPLOAD_ANNOTATION] ?? "";
+  const upload =
+    pod.ownerUid === uid ? KeysUploadSchema.safeParse(parseJson(text)).data : undefined;
+  if (upload === undefined || pod.hasStarted) return { ...pod, upload, lacksFile: false };
+  const name = keysConfigMapName(network, upload);
+  const file = await readIfThere(http, { kind: KINDS.ConfigMap, namespace, name });
+  return { ...pod, upload, lacksFile: file === undefined };
+}

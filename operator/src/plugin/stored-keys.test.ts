@@ -1,0 +1,297 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { Decrypter, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { BackupBench, BUCKET, CREDENTIALS, HOURLY, type Spec } from "../../test/backup-bench.ts";
+import { BenchKubectl } from "../../test/bench-kubectl.ts";
+import { OWNED } from "../../test/operator-bench.ts";
+import { STATEMENT } from "../api/backup-spec.ts";
+import { parseNetwork } from "../api/network.ts";
+import { KINDS } from "../kube/kinds.ts";
+import type { KubeObject } from "../kube/types.ts";
+import { readIdentities } from "./keys/identity-file.ts";
+import { openStoredKeys } from "./keys/stored-keys.ts";
+
+interface List {
+  readonly items: readonly KubeObject[];
+}
+
+const [IDENTITY, OTHER] = [await generateIdentity(), await generateIdentity()];
+const RECIPIENT = await identityToRecipient(IDENTITY);
+
+let world: BackupBench;
+let kubectl: BenchKubectl;
+let folder: string;
+
+function saved(name: string, text: string, encoding: BufferEncoding = "utf8"): string {
+  writeFileSync(join(folder, name), text, encoding);
+  return join(folder, name);
+}
+
+const plugin = (line: string, identity = IDENTITY) =>
+  kubectl.plugin(`${line} --identity=${saved("identity", identity)}`);
+const dataOf = (name: string) => world.bench.object("Secret", name)?.data;
+
+function apply(recipients: string[], more: Spec = {}): void {
+  world.bench.applyNetwork({
+    spec: { backup: { bucket: BUCKET, keys: { recipients } }, ...more },
+  });
+}
+
+/** Returns once the bucket has one more file, and its pod is gone. */
+async function nextUpload(): Promise<void> {
+  const count = world.bucket.keys.files.length;
+  await world.until(() => world.bucket.keys.files.length > count);
+  await world.until(() => world.bench.object("Pod", "demo-store-keys") === undefined);
+}
+
+async function newest(identity = IDENTITY): Promise<List> {
+  const decrypter = new Decrypter();
+  decrypter.addIdentity(identity);
+  const bytes = Buffer.from(world.bucket.keys.files.at(-1)?.base64 ?? "", "base64");
+  return JSON.parse(await decrypter.decrypt(bytes, "text")) as List;
+}
+
+async function plant(list: object, series = "intruder"): Promise<string> {
+  const encrypter = new Encrypter();
+  encrypter.addRecipient(RECIPIENT);
+  return world.bucket.keys.add(series, await encrypter.encrypt(JSON.stringify(list)));
+}
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), "timecoin-stored-keys-"));
+  world = await BackupBench.start();
+  kubectl = new BenchKubectl(world);
+  await world.createSecret();
+  world.bench.applyNetwork({ spec: { backup: HOURLY } });
+  await world.bench.converge();
+});
+afterEach(async () => {
+  rmSync(folder, { recursive: true });
+  await world.close();
+  if (kubectl.transcript.toUpperCase().includes(IDENTITY.slice(16, 40)))
+    throw new Error("an argument or the output has the identity");
+});
+
+it("stores what save-keys saves, only with recipients, and again after each change", async () => {
+  const { bench, bucket } = world;
+  await world.reach("Verified");
+  expect([bucket.keys.files, world.status().storedKeys]).toEqual([[], undefined]);
+  apply([`${RECIPIENT}\n`]);
+  await world.untilDying(() => world.state("KeysSaved").startsWith("Stored:"));
+  await world.turns(3);
+  expect([bucket.keys.files.length, bucket.pods()]).toEqual([1, []]);
+  const file = saved("keys.json", "");
+  await kubectl.plugin(`save-keys demo --file=${file}`);
+  const { items } = JSON.parse(readFileSync(file, "utf8")) as List;
+  expect(new Set((await newest()).items)).toEqual(new Set(items));
+
+  const encoded = dataOf("demo-val-0-keys")?.["validator.json"] ?? "";
+  const { seed } = JSON.parse(atob(encoded)) as { seed: string };
+  const kinds = [KINDS.ConfigMap, KINDS.Pod, KINDS.TimeCoinNetwork];
+  const visible = JSON.stringify([bucket.runs, kinds.map((kind) => bench.fake.table.all(kind))]);
+  for (const secret of [encoded, seed]) expect(visible).not.toContain(secret);
+
+  bench.change("Secret", "s3", (each) => ({ ...each, data: { ...each.data, more: "" } }));
+  world.skip(60_000);
+  await world.turns(3);
+  expect(bucket.keys.files).toHaveLength(1);
+  const data = { "treasury.json": btoa(formatSeed(new Uint8Array(32).fill(7))) };
+  bench.change("Secret", "demo-treasury", (each) => ({ ...each, data }));
+  world.skip(60_000);
+  await nextUpload();
+  expect((await newest()).items).toContainEqual(expect.objectContaining({ data }));
+
+  apply([await identityToRecipient(OTHER)]);
+  await nextUpload();
+  await expect(newest(OTHER)).resolves.toHaveProperty("items");
+  expect(await plugin("check-keys demo")).toMatch(/is newer, and is for other recipients/);
+  bench.applyNetwork({ spec: { backup: HOURLY } });
+  await world.turns(2);
+  expect([bucket.keys.files.length, world.status().storedKeys]).toEqual([3, undefined]);
+});
+
+it("registers and rotates no key before the bucket has it", async () => {
+  const { bucket, tasks } = world;
+  apply([RECIPIENT]);
+  await nextUpload();
+  bucket.failing.set("store-keys", "BUCKET_DENIED");
+  apply([RECIPIENT], { validators: { replicas: 5 } });
+  await world.until(() =>
+    /^AwaitingKeyStorage: .*val-4.*BUCKET_DENIED.*Next step/.test(world.state("ScaleRefused")),
+  );
+  expect(world.state("KeysSaved")).toMatch(/^StoreFailed: BUCKET_DENIED/);
+  expect(world.status().validators?.active).toBe(4);
+  bucket.failing.clear();
+  world.skip(30_000);
+  await world.until(() => world.status().validators?.active === 5);
+
+  bucket.failing.set("store-keys", "BUCKET_DENIED");
+  tasks.apply({ action: "RotateKey", member: "val-1" });
+  await world.until(() => /must be stored in the bucket first: BUCKET_DENIED/.test(tasks.state()));
+  await world.turns(5);
+  expect(tasks.status().step).toBe("Preparing");
+  bucket.failing.clear();
+  world.skip(30_000);
+  await world.until(() => tasks.state().startsWith("Done"));
+  const names = (await newest()).items.map(({ metadata }) => metadata.name);
+  expect(names).toEqual(
+    expect.arrayContaining(["demo-val-1-keys", "demo-val-1-keys-2", "demo-val-4-keys"]),
+  );
+});
+
+it("refuses an identity as a recipient without repeating it, and reports a mistyped recipient", async () => {
+  const network = world.bench.object("TimeCoinNetwork", "demo");
+  const backup = { bucket: BUCKET, keys: { recipients: [IDENTITY] } };
+  const manifest = { ...network, metadata: { name: "lost" }, spec: { ...network?.spec, backup } };
+  expect(await plugin(`restore lost --manifest=${saved("n", JSON.stringify(manifest))}`)).toMatch(
+    /^1 .*recipients.*public age recipient/,
+  );
+  apply([RECIPIENT, RECIPIENT.replace(/.$/, (last) => (last === "q" ? "p" : "q"))]);
+  await world.reach("StoreFailed", "KeysSaved");
+  expect(world.state("KeysSaved")).toContain("recipients[1] is mistyped. Next step");
+  expect(world.bucket.keys.files).toEqual([]);
+});
+
+it("reads identity files as people save them, and quotes none", async () => {
+  apply([RECIPIENT]);
+  await nextUpload();
+  const typed = `\uFEFF# public key: ${RECIPIENT}\r\n${OTHER}\r\n\r\n  ${IDENTITY.toLowerCase()} \r\n`;
+  for (const encoding of ["utf8", "utf16le"] as const)
+    expect(
+      await kubectl.plugin(`check-keys demo --identity=${saved("i", typed, encoding)}`),
+    ).toMatch(/^0 [^]*4 of 4/);
+  const unusable = {
+    "mistyped or cut off": IDENTITY.slice(0, -1),
+    "only a public recipient": RECIPIENT,
+    "no line that begins": `# ${IDENTITY}`,
+    "is encrypted itself": "-----BEGIN AGE ENCRYPTED FILE-----",
+    "opens none of the 1 file": OTHER,
+  };
+  for (const [error, text] of Object.entries(unusable))
+    expect(await plugin("check-keys demo", text)).toContain(error);
+  expect(await kubectl.plugin(`check-keys demo --identity=${IDENTITY}`)).toContain(
+    "path of a file",
+  );
+  expect(await kubectl.plugin("check-keys demo")).toContain("required option");
+});
+
+it("restores an empty namespace with one command, and takes nothing from a forged file", async () => {
+  const { bench, bucket } = world;
+  await world.reach("Verified");
+  apply([RECIPIENT]);
+  await nextUpload();
+  const [real, names] = [await newest(), ["demo-treasury", "demo-val-0-keys"]];
+  const before = names.map(dataOf);
+  const key = btoa(formatSeed(new Uint8Array(32).fill(9)));
+  const withOwnKeys = (item: KubeObject) =>
+    item.kind === "Secret"
+      ? {
+          ...item,
+          data: Object.fromEntries(Object.keys(item.data ?? {}).map((file) => [file, key])),
+        }
+      : item;
+  const items = real.items.map(withOwnKeys);
+  const forged = await plant({ ...real, storedAt: "2100-01-01T00:00:00Z", items });
+  const later = await plant({ ...real, type: "timecoin/stored-keys/2" });
+  const cut = bucket.keys.add(
+    "a",
+    Buffer.from(bucket.keys.files[0]?.base64 ?? "", "base64").subarray(0, -1),
+  );
+
+  const manifest = saved("network.json", JSON.stringify(bench.object("TimeCoinNetwork", "demo")));
+  const hash = world.status().chain?.genesisHash;
+  for (const pod of bench.names("Pod").filter((name) => name.includes("-val-"))) {
+    bench.cluster.lostStates.add(pod);
+    bench.cluster.behind.set(pod, bucket.stored[0]?.backup.height ?? 0);
+  }
+  for (const kind of [...OWNED, "Pod", "TimeCoinTask", "TimeCoinNetwork"] as const)
+    for (const name of bench.names(kind)) bench.remove(kind, name);
+  bench.restart();
+
+  for (const [name, text] of Object.entries(CREDENTIALS)) saved(name, `${text}\r\n`);
+  const lost = `restore demo --manifest=${manifest} --genesis-hash=${hash} --statement=${STATEMENT}`;
+  const restore = `${lost} --credentials-dir=${folder}`;
+  expect(await plugin(lost)).toContain("pass --credentials-dir");
+  bucket.failing.set("fetch-keys", "BUCKET_DENIED");
+  expect(await plugin(restore)).toContain("PLUGIN_BUCKET: BUCKET_DENIED");
+  expect(bench.names("Secret")).toEqual([]);
+  bucket.failing.clear();
+  const all = bucket.keys.files;
+  bucket.keys.files = all.slice(1);
+  expect(await plugin(restore)).toMatch(/^1 [^]*PLUGIN_STORED_KEYS: .*may be forged/);
+  expect([...bench.names("Secret"), ...bench.names("TimeCoinNetwork")]).toEqual(["s3"]);
+
+  bucket.keys.files = all;
+  const output = await plugin(restore);
+  expect(output).toMatch(/^0 [^]*4 of 4 validator keys[^]*restored from backup/);
+  expect(output).toContain(`${forged} is ignored: it lacks the key`);
+  expect(output).toContain(`${later} is ignored: it has the format timecoin/stored-keys/2`);
+  expect(output).toContain(`${cut} is ignored: it is damaged`);
+  expect(names.map(dataOf)).toEqual(before);
+  await world.reach("Stored", "KeysSaved");
+});
+
+it("creates the ServiceAccount of a web identity from the manifest", async () => {
+  const { bench } = world;
+  apply([RECIPIENT]);
+  await nextUpload();
+  const stsEndpoint = "https://sts.example";
+  const webIdentity = { roleArn: "arn:aws:iam::1:role/a", stsEndpoint, serviceAccountName: "s3" };
+  const bucket = { endpoint: BUCKET.endpoint, name: BUCKET.name, webIdentity };
+  bench.applyNetwork({ spec: { paused: true, backup: { bucket } } });
+  const metadata = { name: "s3", annotations: { "timecoin.dev/sts-endpoint": stsEndpoint } };
+  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata };
+  const items = [account, bench.object("TimeCoinNetwork", "demo")];
+  bench.remove("Secret", "demo-val-0-keys");
+  expect(
+    await plugin(`restore-keys demo --manifest=${saved("n", JSON.stringify({ items }))}`),
+  ).toMatch(/^0 ==> created ServiceAccount s3[^]*created Secret demo-val-0-keys/);
+});
+
+it("follows the keys from file to file, and keeps the files of two parties apart", async () => {
+  apply([RECIPIENT]);
+  await nextUpload();
+  const whole = await newest();
+  const only = (...numbers: number[]) => ({
+    ...whole,
+    items: whole.items.filter(
+      ({ kind, metadata }) =>
+        kind === "ConfigMap" || numbers.some((each) => metadata.name === `demo-val-${each}-keys`),
+    ),
+  });
+  world.bucket.keys.files = [];
+  for (const list of [only(0, 1), only(1, 2), only(3)]) await plant(list);
+  const parsed = parseNetwork(world.bench.object("TimeCoinNetwork", "demo"));
+  if (!parsed.ok) throw new Error(parsed.reason);
+  const { network } = parsed;
+  const [first, , , last = ""] = (
+    JSON.parse((await kubectl.plugin("keys demo --json")).slice(2)) as { nodeID: string }[]
+  ).map(({ nodeID }) => nodeID);
+  const input = {
+    network,
+    genesisHash: network.status.chain?.genesisHash ?? "",
+    files: world.bucket.keys.files,
+    decrypt: await readIdentities(saved("identity", IDENTITY)),
+  };
+  await expect(openStoredKeys(input)).rejects.toThrow("several networks");
+  const consortium = { party: "north", partners: [{ name: "east", nodes: [last] }] };
+  const party = { ...network, spec: { ...network.spec, consortium } };
+  for (const choice of [{ nodeId: first }, { network: party }]) {
+    const { file } = await openStoredKeys({ ...input, ...choice });
+    expect(new Set(file.items)).toEqual(new Set(only(0, 1, 2).items));
+  }
+});
+
+it("opens the stored file of version 1", async () => {
+  const { identity, genesisHash, ...file } = JSON.parse(
+    readFileSync("fixtures/stored-keys-1.json", "utf8"),
+  ) as Record<"identity" | "genesisHash" | "name" | "base64", string>;
+  const parsed = parseNetwork(world.bench.object("TimeCoinNetwork", "demo"));
+  if (!parsed.ok) throw new Error(parsed.reason);
+  const decrypt = await readIdentities(saved("identity", identity));
+  const { lines } = await openStoredKeys({ ...parsed, genesisHash, files: [file], decrypt });
+  expect(lines).toEqual([expect.stringContaining("4 of 4 validator keys")]);
+});
