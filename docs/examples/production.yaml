@@ -1,5 +1,5 @@
-# A production network: seven validators on seven workers, and two full nodes that serve RPC behind an Ingress.
-# Two more keep every block. Two validators may fail, or one while another is upgraded.
+# A production network: seven validators on seven workers, and two archives that serve RPC behind an Ingress.
+# Two validators may fail, or one while another is upgraded.
 # Every field is in docs/reference/crd.md.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinNetwork
@@ -30,9 +30,7 @@ spec:
     keys:
       deletionPolicy: Retain
   fullNodes:
-    - name: rpc
-      replicas: 2
-    # They keep every block. The others prune only while one of them keeps up.
+    # They keep every block. The validators prune only while one of them keeps up.
     - name: archive
       replicas: 2
       archive: true
@@ -83,9 +81,9 @@ spec:
       secretRef: { name: production-bucket }
   expose:
     rpc:
-      # Name archive instead if clients need blocks and payments that are older than the retention.
+      # Only an archive can prove the value of a coin of any age, and show every old payment. For more clients, add replicas.
       servedBy: Groups
-      groups: [rpc]
+      groups: [archive]
       # Change: your host, IngressClass and certificate. RPC has no authentication, so limit its rate at the Ingress.
       # For a Gateway, use httpRoute instead (docs/guides/kubernetes/public-rpc.md).
       ingress:

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { BlockProver } from "@timecoin/operator/internal/observe/health/block-prover";
 import { systemClock } from "@timecoin/operator/kube/clock";
-import { connect } from "@timecoin/sdk";
+import { connect, generateKey, parseKey } from "@timecoin/sdk";
 import { createRpcClient } from "@timecoin/sdk/rpc-client";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
@@ -22,6 +22,15 @@ const FEW_BLOCKS = [
 
 let network: LocalNetwork;
 let servers: readonly LocalNode[] = [];
+const payer = generateKey();
+/** The block that has made the payer's first coin. */
+let oldHeight: number;
+
+async function fundPayer(amount: string): Promise<number> {
+  const client = await connect(rpcUrlOf(network.node(0).plan));
+  const from = parseKey(network.payerKeyText);
+  return (await client.send({ from, to: client.addressOf(payer), amount, maxFee: "1" })).height;
+}
 
 /** The node that is down while the others continue. */
 const late = (): LocalNode => network.node(3);
@@ -54,7 +63,9 @@ beforeAll(async () => {
   for (const node of network.nodes) node.start(...FEW_BLOCKS);
   await late().waitForHeight(2, WAIT_MS);
   await late().end("SIGTERM");
-  for (const server of servers) await server.waitForHeight(KEPT_BLOCKS + EVERY_BLOCKS, WAIT_MS);
+  oldHeight = await fundPayer("2");
+  for (const server of servers)
+    await server.waitForHeight(oldHeight + KEPT_BLOCKS + EVERY_BLOCKS, WAIT_MS);
 });
 afterAll(() => network.remove());
 
@@ -73,6 +84,18 @@ it("continues after a restart of all its nodes, without the blocks that they dro
       .poll(async () => (await server.answer()).disk?.usedBytes, { timeout: WAIT_MS })
       .toBeGreaterThan(0);
   }
+});
+
+it("pays from a new coin beside a smaller one whose block is pruned", async () => {
+  const server = network.node(0);
+  await expect.poll(() => baseOf(server), { timeout: WAIT_MS }).toBeGreaterThan(oldHeight);
+  const client = await connect(rpcUrlOf(server.plan));
+  await fundPayer("10");
+  const order = { from: payer, to: client.addressOf(generateKey()) };
+  expect(await client.send({ ...order, amount: "1" })).toMatchObject({ inputs: 1 });
+  await expect(client.send({ ...order, amount: "10" })).rejects.toMatchObject({
+    code: "COIN_UNPROVEN",
+  });
 });
 
 it("lets a light client go on from a trusted block that is pruned", async () => {

@@ -64,8 +64,8 @@ it.each(members.map((member) => [member.name, member] as const))(
   },
 );
 
-it("keeps every block on two members, which share no Service with pruning ones", () => {
+it("keeps every block on two members, and serves RPC from these alone", () => {
   const archives = members.filter((member) => retainBlocksOf(spec, member) === 0);
   expect(archives).toHaveLength(2);
-  expect(archives.filter((member) => servesRpc(spec, member))).toEqual([]);
+  expect(members.filter((member) => servesRpc(spec, member))).toEqual(archives);
 });

@@ -14,7 +14,7 @@ export const VALIDATORS = 4;
 export const SUPPLY = "1000000";
 const RETAIN_BLOCKS = 300;
 
-/** @param groupSize the number of RPC nodes, and also of archives. */
+/** @param groupSize the number of archives, which serve RPC. */
 export function productionManifest(
   image: InstalledProduct,
   wallet: string,
@@ -31,8 +31,7 @@ export function productionManifest(
     "validators.replicas": VALIDATORS,
     "validators.signer": { vault: VAULT_CLUSTER_SPEC },
     "fullNodes.0.replicas": groupSize,
-    "fullNodes.1.replicas": groupSize,
-    "fullNodes.1.template.storage": SMALL_TEMPLATE.storage,
+    "fullNodes.0.template.storage": SMALL_TEMPLATE.storage,
     "upgrade.canary": 2,
     "template.resources": SMALL_TEMPLATE.resources,
     "template.settings": { store: { snapshotEveryBlocks: RETAIN_BLOCKS / 3 } },

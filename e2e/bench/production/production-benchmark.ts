@@ -40,7 +40,7 @@ const CLUSTER = BENCHMARK_CLUSTERS.production;
 
 interface Size {
   readonly workers: number;
-  /** The number of RPC nodes, and also of archives. */
+  /** The number of archives, which serve RPC. */
   readonly groupSize: number;
 }
 
@@ -61,7 +61,7 @@ async function operate(scene: Scene): Promise<readonly Figure[]> {
     replaceValidator(scene, "val-3"),
   );
   return [
-    figure("members that had pruned before the first fault", pruned, atLeast(VALIDATORS + 1)),
+    figure("members that had pruned before the first fault", pruned, atLeast(VALIDATORS)),
     figure("pods that the drain evicted", evicted, atLeast(1)),
     check("the rotated validator signs with a new key", isRotated),
   ];

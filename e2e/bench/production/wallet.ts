@@ -94,9 +94,8 @@ export class Wallet {
     return (await balanceOf(this.address)) === own && (await balanceOf(this.#shop)) === ofShop;
   }
 
-  /** The RPC nodes prune, so they cannot prove the value of an old coin. */
   #connect(): Promise<Network> {
-    return repeated("RPC is served", () => connect(this.#rpcUrl, { trustNode: true }));
+    return repeated("RPC is served", () => connect(this.#rpcUrl));
   }
 
   /** A signed payment is recorded before it is sent, so an interrupted run sends the same payment again. */

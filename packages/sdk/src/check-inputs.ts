@@ -30,7 +30,8 @@ export interface InputTrust {
 }
 
 /** @throws CodedError COIN_UNPROVEN if the node lacks the transaction, as after joining by snapshot. */
-async function makerOf(txid: string, { client, isNodeTrusted }: InputTrust): Promise<unknown> {
+async function makerOf(coin: Coin, { client, isNodeTrusted }: InputTrust): Promise<unknown> {
+  const txid = toHex(coin.outPoint.txid);
   try {
     return await client.call("gettransaction", { txid });
   } catch (error) {
@@ -39,7 +40,8 @@ async function makerOf(txid: string, { client, isNodeTrusted }: InputTrust): Pro
     if (!isCoded || error.code !== "RPC_NOT_FOUND") throw error;
     if (isNodeTrusted) return undefined;
     const reason = `${client.url} no longer has transaction ${txid}, which made one of the coins`;
-    throw new CodedError("COIN_UNPROVEN", reason, { cause: error });
+    const details = { coinHeight: coin.height ?? 0 };
+    throw new CodedError("COIN_UNPROVEN", reason, { cause: error, details });
   }
 }
 
@@ -50,9 +52,10 @@ export const valueIn = (
 ): Satoshi | undefined => (equalBytes(txidOf(body), txid) ? body.outputs[index]?.value : undefined);
 
 async function realValue(
-  { outPoint, value, height = 0 }: Coin,
+  coin: Coin,
   trust: InputTrust,
 ): Promise<{ readonly value: Satoshi | undefined; readonly maker?: string }> {
+  const { outPoint, value, height = 0 } = coin;
   const { txid, index } = outPoint;
   if (equalBytes(txid, trust.genesisHash)) {
     return {
@@ -61,7 +64,7 @@ async function realValue(
   }
   const payoutId = payoutIdOf({ height, value, address: trust.address });
   if (equalBytes(txid, payoutId)) return { value };
-  const result = trust.makers?.get(toHex(txid)) ?? (await makerOf(toHex(txid), trust));
+  const result = trust.makers?.get(toHex(txid)) ?? (await makerOf(coin, trust));
   trust.makers?.set(toHex(txid), result);
   if (result === undefined) return { value };
   const maker = Found.safeParse(result).data?.hex;

@@ -17,6 +17,7 @@ import {
   proven,
   type Spending,
 } from "./draft-transfer.ts";
+import { provableAmong } from "./internal/provable-coins.ts";
 import { listCoins } from "./list-coins.ts";
 import type { Attempt } from "./make-payment.ts";
 import type { PreparedTransfer } from "./send-transfer.ts";
@@ -118,7 +119,10 @@ export async function draftCancellation(
       return isOwn && output ? [{ outPoint, value: output.value, height: 0, address, maker }] : [];
     }),
   );
-  const inputs = final.length > 0 ? await proven(final, terms, payers) : pending;
+  // One coin excludes the payment, so coins of pruned blocks are left out if there is another.
+  const provable = terms.isNodeTrusted ? final : provableAmong(final, payers);
+  const spent = provable.length > 0 ? provable : final;
+  const inputs = final.length > 0 ? await proven(spent, terms, payers) : pending;
   if (inputs[0] === undefined) return undefined;
   const [to, rules] = [keyHashIn(inputs[0].address, network), await feeRulesOf(client)];
   const { body, fee } = orThrow(buildSweep({ coins: inputs, to, leastFee, maxFee, rules }));

@@ -18,6 +18,7 @@ import {
   type TransferRequest,
 } from "./build-transfer.ts";
 import { checkInput, type InputTrust } from "./check-inputs.ts";
+import { provableAmong } from "./internal/provable-coins.ts";
 import { type CoinList, listCoins, type OwnedCoin } from "./list-coins.ts";
 import { ask, type RpcClient } from "./rpc-client.ts";
 
@@ -32,6 +33,7 @@ const ChainInfo = z.object({
   genesisHash: hash,
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
   blocks: z.int(),
+  baseHeight: z.int().optional(),
   bestblockhash: hash,
   readyblockhash: hash.optional(),
   caughtUp: z.boolean(),
@@ -139,6 +141,8 @@ export interface Draft extends Pick<Transfer, "changeOutputs" | "isDistinct"> {
  * This limit ends the search if other processes keep paying from the same address.
  */
 const MAX_PENDING_LOOKS = 8;
+/** Ends the search for provable coins at a node that keeps losing them. */
+const MAX_CHOICES = 8;
 
 export const keyHashIn = (address: string, network: AddressNetwork): Uint8Array =>
   orThrow(decodeAddress(address, network), `address ${address} `);
@@ -225,6 +229,8 @@ interface Payers {
   readonly headHash: Uint8Array;
   readonly network: AddressNetwork;
   readonly addresses: readonly [string, ...string[]];
+  /** The node's lowest block. */
+  readonly baseHeight?: number | undefined;
 }
 
 /** @throws CodedError CLI_CHAIN_MISMATCH or NODE_BEHIND */
@@ -238,6 +244,7 @@ export async function payersOf(request: Pin & Pick<DraftRequest, "from">): Promi
     headHash: fromHex(chain.readyblockhash ?? chain.bestblockhash, 32),
     network,
     addresses: [first, ...others],
+    baseHeight: chain.baseHeight,
   };
 }
 
@@ -247,19 +254,53 @@ export async function feeRulesOf(client: RpcClient): Promise<TransferRequest["ru
   return { minFee, dust, feePermille, rulesVersion };
 }
 
-/** Final coins come first: a payment that spends pending change is lost if the earlier one is. */
-async function choose(
-  request: DraftRequest,
+type Choice = Omit<Transfer, "coins"> & {
+  readonly coins: readonly OwnedCoin[];
+  /** Set if it spends coins of pruned blocks: why the other coins do not suffice. */
+  readonly shortfall: string | undefined;
+};
+
+/** The payment from the provable coins if they suffice, and otherwise from all. */
+function choiceAmong(
+  list: CoinList,
+  provable: readonly OwnedCoin[],
   { addresses, network }: Payers,
-): Promise<Omit<Transfer, "coins"> & { readonly coins: readonly OwnedCoin[] }> {
+  build: (coins: readonly Coin[], changeTo: Uint8Array) => Result<Transfer>,
+): Choice {
+  const first = keyHashIn(addresses[0], network);
+  const preferred = build(provable, first);
+  const isShort = !preferred.ok && provable.length < list.coins.length;
+  const offered = isShort ? list.coins : provable;
+  const payer = addresses.length === 1 ? addresses[0] : `${addresses.length} addresses`;
+  const made = orThrow(isShort ? build(offered, first) : preferred, `from ${payer}${list.note}: `);
+  const chosen = {
+    coins: coinsOf(made.body, list),
+    shortfall: isShort ? preferred.reason : undefined,
+  };
+  // A node finds pending change through the spent coins of the same address, and no other.
+  const owners = new Set(chosen.coins.map(({ address }) => address));
+  const keeper = addresses.find((address) => owners.has(address));
+  if (keeper === undefined || keeper === addresses[0]) return { ...made, ...chosen };
+  return { ...orThrow(build(offered, keyHashIn(keeper, network))), ...chosen };
+}
+
+/**
+ * Final coins come first: a payment that spends pending change is lost if the earlier one is. Coins of pruned blocks
+ * come last, but a payment of all coins never leaves them behind.
+ */
+async function choose(request: DraftRequest, payers: Payers): Promise<Choice> {
   const { client, mostCoins: limit, spending, reserved, spendsPendingChange = false } = request;
-  const build = builderOf(request, network);
+  const { addresses, network } = payers;
+  const builder = builderOf(request, network);
   const first = keyHashIn(addresses[0], network);
   const rules = await feeRulesOf(client);
+  const build = (coins: readonly Coin[], changeTo: Uint8Array) => builder(coins, rules, changeTo);
+  const takesAny = request.isNodeTrusted || spending.kind === "all";
   let previousState: string | undefined;
   for (let look = 0; ; look++) {
     const list = await listCoins({ client, addresses, limit, pendingChange: look > 0, reserved });
-    const built = build(list.coins, rules, first);
+    const provable = takesAny ? list.coins : provableAmong(list.coins, payers);
+    const built = build(provable, first);
     const needsAll = built.ok
       ? spending.kind === "all"
       : built.code === "FUNDS_INSUFFICIENT" || built.code === "FUNDS_FRAGMENTED";
@@ -270,14 +311,7 @@ async function choose(
       const reason = `${client.url} lacks an earlier payment from ${addresses[0]}, whose change this one needs`;
       throw new CodedError("NODE_BEHIND", reason);
     }
-    const payer = addresses.length === 1 ? addresses[0] : `${addresses.length} addresses`;
-    const made = orThrow(built, `from ${payer}${list.note}: `);
-    const coins = coinsOf(made.body, list);
-    // A node finds pending change through the spent coins of the same address, and no other.
-    const owners = new Set(coins.map(({ address }) => address));
-    const keeper = addresses.find((address) => owners.has(address));
-    if (keeper === undefined || keeper === addresses[0]) return { ...made, coins };
-    return { ...orThrow(build(list.coins, rules, keyHashIn(keeper, network))), coins };
+    return choiceAmong(list, provable, payers, build);
   }
 }
 
@@ -296,18 +330,41 @@ export async function proven(
   return inputs;
 }
 
+/** A node may prune a chosen coin's block before it is asked for the proof. The coins are then chosen again. */
+async function chooseProven(
+  request: DraftRequest,
+  payers: Payers,
+): Promise<Omit<Transfer, "coins"> & Pick<Draft, "inputs">> {
+  let { baseHeight = 1 } = payers;
+  for (let choices = 1; ; choices++) {
+    const { coins, shortfall, ...made } = await choose(request, { ...payers, baseHeight });
+    try {
+      return { ...made, inputs: await proven(coins, request, payers) };
+    } catch (cause) {
+      if (!(cause instanceof CodedError) || cause.code !== "COIN_UNPROVEN") throw cause;
+      const { code, message, details } = cause;
+      if (shortfall !== undefined) {
+        const reason = `${message}. Without the coins of pruned blocks, ${shortfall}`;
+        throw new CodedError(code, reason, { cause, details });
+      }
+      const height = Number(details["coinHeight"]);
+      if (height < baseHeight || choices === MAX_CHOICES) throw cause;
+      baseHeight = height + 1;
+    }
+  }
+}
+
 /** Nothing is signed or submitted. */
 export async function draftTransfer(request: DraftRequest): Promise<Draft> {
   const { validatorRequest = request.asking } = request;
   const payers = await payersOf(request);
   const { genesisHash, headHash, network } = payers;
-  const { coins, ...made } = await choose(request, payers);
+  const made = await chooseProven(request, payers);
   const [firstInput] = made.body.inputs;
   invariant(firstInput !== undefined, "a payment spends something");
   const payload = await validatorRequest?.payloadFor({ genesisHash, headHash, firstInput });
   const body = payload === undefined ? made.body : { ...made.body, payload };
-  const inputs = await proven(coins, request, payers);
-  return { ...made, genesisHash, network, body, inputs, locked: validatorRequest?.locked ?? 0n };
+  return { ...made, genesisHash, network, body, locked: validatorRequest?.locked ?? 0n };
 }
 
 /** What a signer needs of a draft. It works out the fee and the change itself. */
