@@ -3,7 +3,7 @@
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { generateKey } from "@timecoin/sdk/keys";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { limitsOf } from "./allowance.ts";
 import { Faucet, type FaucetParts, MAX_WAITING, MAX_WAITING_PER_CLIENT } from "./faucet.ts";
 
@@ -47,6 +47,43 @@ it.each([
   const faucet = faucetOf({ send: () => Promise.reject(error) });
   expect(await codeOf(faucet.fund({ address }, client))).toBe(first);
   expect(await codeOf(faucet.fund({ address }, client))).toBe(second);
+});
+
+const open = { txid: "first", hex: "00", ancestors: "01 02" };
+const pending = new CodedError("PAYMENT_PENDING", "the chain is halted", { details: open });
+const request = { address, requestId: "a" };
+
+it("resumes the open payment of a repeated request until it is final, and signs no other", async () => {
+  const send = vi.fn().mockRejectedValue(pending);
+  const submit = vi
+    .fn()
+    .mockRejectedValueOnce(pending)
+    .mockRejectedValueOnce(new CodedError("RPC_UNREACHABLE", "no node responds"))
+    .mockResolvedValueOnce({ txid: "first", height: 7 });
+  const faucet = faucetOf({ send, submit });
+  const ask = () => codeOf(faucet.fund(request, client));
+  for (let n = 0; n < 3; n++) expect(await ask()).toBe("FAUCET_PENDING");
+  const funding = { txid: "first", address, amount: "1", height: 7 };
+  expect([...(await Promise.all([ask(), ask()])), await ask()]).toEqual([
+    funding,
+    funding,
+    funding,
+  ]);
+  expect(send).toHaveBeenCalledOnce();
+  expect(submit.mock.calls.map(([payment]) => payment)).toEqual([open, open, open]);
+});
+
+it("pays a repeated request again if its open payment can never be final", async () => {
+  const details = { txid: "first", conflictTxid: "other" };
+  const submit = () => Promise.reject(new CodedError("PAYMENT_CONFLICT", "spent", { details }));
+  const send = vi
+    .fn()
+    .mockRejectedValueOnce(pending)
+    .mockResolvedValueOnce({ txid: "second", height: 8, fee: "0.00001" });
+  const faucet = faucetOf({ send, submit });
+  expect(await codeOf(faucet.fund(request, client))).toBe("FAUCET_PENDING");
+  expect(await faucet.fund(request, client)).toMatchObject({ txid: "second" });
+  expect(await codeOf(faucet.fund({ address }, client))).toBe("FAUCET_LIMIT");
 });
 
 it("bounds the waiting requests of a client and of all, and ends them when it stops", async () => {

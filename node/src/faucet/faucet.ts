@@ -1,5 +1,5 @@
 // Pays the requests of a faucet: checks each against the limits, and resolves when its payment is final. A payment
-// whose outcome is unknown counts as made.
+// whose outcome is unknown counts as made, and a repeated request resumes it.
 
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
@@ -10,7 +10,7 @@ import type { Funding } from "@timecoin/sdk/faucet-client";
 import type { Network } from "@timecoin/sdk/network";
 import { FAUCET_PAYMENT_MS } from "@timecoin/sdk/node/faucet-settings";
 import { isOperatingError } from "@timecoin/sdk/node-pool";
-import { isPaymentOpen } from "@timecoin/sdk/payment-errors";
+import { isPaymentConflict, isPaymentOpen, type OpenPayment } from "@timecoin/sdk/payment-errors";
 import type { Client } from "../clients/clients.ts";
 import { FairSlots, RETRY_MS, type Scope } from "../clients/fair-slots.ts";
 import { Allowance, type FaucetLimits, type Grant } from "./allowance.ts";
@@ -22,7 +22,8 @@ export const MAX_WAITING_PER_CLIENT = 128;
 const MAX_REMEMBERED = 10_000;
 
 export interface FaucetParts {
-  readonly network: Pick<Network, "addressOf" | "chainId" | "profile" | "send">;
+  readonly network: Pick<Network, "addressOf" | "chainId" | "profile" | "send"> &
+    Partial<Pick<Network, "submit">>;
   readonly key: KeyPair;
   readonly limits: FaucetLimits;
   readonly monotonicMs: () => number;
@@ -43,10 +44,23 @@ function refuseAsBusy(scope: Scope, { key }: Client): never {
   throw new CodedError("FAUCET_BUSY", `too many requests${whose} are waiting`, { details });
 }
 
+type Paid = Pick<Funding, "txid" | "height">;
+
+/** A granted request. */
+interface Payout {
+  readonly grant: Grant;
+  /** Its key among the remembered requests, if it has an id. */
+  readonly name: string | undefined;
+  /** Undefined while no request waits for its open payment. */
+  result?: Promise<Funding> | undefined;
+  /** Its transaction, if a wait has ended while that could still become final. */
+  open?: OpenPayment | undefined;
+}
+
 /** The result if there is one yet. FAUCET_BUSY would claim that nothing was paid. */
-function withoutWait(result: Promise<Funding>): Promise<Funding> {
+function withoutWait({ result }: Payout): Promise<Funding> {
   const pending = new CodedError("FAUCET_PENDING", "the first request with this id still waits");
-  return Promise.race([result, Promise.reject(pending)]);
+  return Promise.race([...(result ? [result] : []), Promise.reject<Funding>(pending)]);
 }
 
 export class Faucet {
@@ -54,7 +68,7 @@ export class Faucet {
   readonly #parts: FaucetParts;
   readonly #allowance: Allowance;
   /** Requests that have paid or may still pay, the oldest first. */
-  readonly #results = new Map<string, Promise<Funding>>();
+  readonly #payouts = new Map<string, Payout>();
   readonly #waiting = new FairSlots({ total: MAX_WAITING, perClient: MAX_WAITING_PER_CLIENT });
 
   /** @throws CodedError FAUCET_MAINNET */
@@ -84,34 +98,31 @@ export class Faucet {
     orThrow(decodeAddress(address, "testnet"), "the address ");
     const amount = this.#amountOf(request);
     const name = request.requestId && `${request.requestId} ${address} ${amount}`;
-    const earlier = name === undefined ? undefined : this.#results.get(name);
+    const earlier = name === undefined ? undefined : this.#payouts.get(name);
     // A repeated request takes a slot too: it holds a connection for as long as the first.
     const release = this.#waiting.take(client);
     if (typeof release === "string")
       return await (earlier === undefined ? refuseAsBusy(release, client) : withoutWait(earlier));
-    const result = earlier ?? this.#grant(address, amount, client);
-    return await (name === undefined ? result : this.#remember(name, result)).finally(release);
-  }
-
-  async #remember(name: string, result: Promise<Funding>): Promise<Funding> {
-    this.#results.set(name, result);
     try {
-      return await result;
-    } catch (error) {
-      const isUnpaid = error instanceof CodedError && error.code !== "FAUCET_PENDING";
-      if (isUnpaid) this.#results.delete(name);
-      throw error;
+      const payout = earlier ?? this.#grant(address, amount, client, name);
+      payout.result ??= this.#pay(payout);
+      return await payout.result;
     } finally {
-      const [oldest = ""] = this.#results.keys();
-      if (this.#results.size > MAX_REMEMBERED) this.#results.delete(oldest);
+      release();
     }
   }
 
-  async #grant(address: string, amount: Satoshi, { key }: Client): Promise<Funding> {
+  #grant(address: string, amount: Satoshi, { key }: Client, name: string | undefined): Payout {
     const grant = this.#allowance.take(address, amount, this.#parts.monotonicMs(), key);
-    if (!("reason" in grant)) return await this.#pay(grant);
-    const details = { limit: "coins", scope: grant.limit, retryAfterMs: grant.retryAfterMs };
-    throw new CodedError("FAUCET_LIMIT", grant.reason, { details });
+    if ("reason" in grant) {
+      const details = { limit: "coins", scope: grant.limit, retryAfterMs: grant.retryAfterMs };
+      throw new CodedError("FAUCET_LIMIT", grant.reason, { details });
+    }
+    const payout = { grant, name };
+    if (name !== undefined) this.#payouts.set(name, payout);
+    const [oldest = ""] = this.#payouts.keys();
+    if (this.#payouts.size > MAX_REMEMBERED) this.#payouts.delete(oldest);
+    return payout;
   }
 
   #amountOf({ amount: text }: FundingRequest): Satoshi {
@@ -123,22 +134,48 @@ export class Faucet {
     throw new CodedError("FAUCET_AMOUNT", reason);
   }
 
-  async #pay(grant: Grant): Promise<Funding> {
-    const { network, key, limits, stop } = this.#parts;
-    const { address, amount } = grant;
-    const signal = AbortSignal.any([stop, AbortSignal.timeout(FAUCET_PAYMENT_MS)]);
+  async #pay(payout: Payout): Promise<Funding> {
+    const { grant, name } = payout;
+    const signal = AbortSignal.any([this.#parts.stop, AbortSignal.timeout(FAUCET_PAYMENT_MS)]);
     try {
-      // Under rules version 1 the change pays a share too, so the usual limit on the fee would refuse small amounts.
-      const order = { from: key, to: address, amount, maxFee: limits.totalLimit, signal };
-      const { txid, height, fee } = await network.send(order);
-      grant.fee = orThrow(parseTime(fee));
-      return { txid, address, amount: formatTime(amount), height };
+      const { txid, height } =
+        (await this.#resume(payout, signal)) ?? (await this.#send(grant, signal));
+      payout.open = undefined;
+      return { txid, address: grant.address, amount: formatTime(grant.amount), height };
     } catch (cause) {
       if (!isOperatingError(cause) && cause !== signal.reason) throw cause;
-      const failure = this.#failureOf(cause);
-      if (failure.code !== "FAUCET_PENDING") this.#allowance.giveBack(grant);
-      throw failure;
+      if (isPaymentOpen(cause)) payout.open = cause.details;
+      payout.result = undefined;
+      if (payout.open !== undefined)
+        throw new CodedError("FAUCET_PENDING", reasonOf(cause), { cause });
+      this.#allowance.giveBack(grant);
+      if (name !== undefined) this.#payouts.delete(name);
+      throw this.#failureOf(cause);
     }
+  }
+
+  /** Sends the open transaction again. Undefined if there is none, or if it can never be final. */
+  async #resume(payout: Payout, signal: AbortSignal): Promise<Paid | undefined> {
+    const { network } = this.#parts;
+    if (payout.open === undefined) return undefined;
+    if (network.submit === undefined)
+      throw new CodedError("FAUCET_PENDING", `payment ${payout.open.txid} cannot be resumed`);
+    try {
+      return await network.submit(payout.open, { signal });
+    } catch (error) {
+      if (!isPaymentConflict(error)) throw error;
+      payout.open = undefined;
+      return undefined;
+    }
+  }
+
+  async #send(grant: Grant, signal: AbortSignal): Promise<Paid> {
+    const { network, key, limits } = this.#parts;
+    const { address: to, amount } = grant;
+    // Under rules version 1 the change pays a share too, so the usual limit on the fee would refuse small amounts.
+    const paid = await network.send({ from: key, to, amount, maxFee: limits.totalLimit, signal });
+    grant.fee = orThrow(parseTime(paid.fee));
+    return paid;
   }
 
   #failureOf(cause: unknown): CodedError {
@@ -146,7 +183,6 @@ export class Faucet {
     if (!isOperatingError(cause))
       return new CodedError("FAUCET_FAILED", "no node took the payment in time", { cause });
     const { code } = cause;
-    if (isPaymentOpen(cause)) return new CodedError("FAUCET_PENDING", reason, { cause });
     if (code === "AMOUNT_INVALID" || code === "TX_DUST")
       return new CodedError("FAUCET_AMOUNT", reason, { cause });
     if (code === "FUNDS_INSUFFICIENT" || code === "FUNDS_FRAGMENTED")

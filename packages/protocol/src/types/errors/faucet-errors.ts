@@ -41,6 +41,6 @@ export const FAUCET_ERRORS = {
   ),
   FAUCET_PENDING: entry(
     "The faucet may have paid, but did not see the payment become final, or its response was lost.",
-    "Check that the chain makes blocks, and look at the address's balance before you ask again.",
+    "Check that the chain makes blocks. Repeat the request with the same requestId, or look at the address's balance before you ask again.",
   ),
 } as const;
