@@ -58,7 +58,9 @@ afterAll(async () => {
 it("leads from a new wallet to an empty one", async () => {
   await reader.type(create);
   expect(await follow(PAGE, "Receive")).toMatch(/^amount: +60\nsatoshi/m);
-  await follow(PAGE, "Pay");
+  expect(await follow(PAGE, "Pay")).toMatch(/^amount: +2\.25\n(.*\n){3}submitted: +false/m);
+  // A preview needs no passphrase.
+  await type(`unset TIME_PASSPHRASE_FILE; time-cli send ${BOB} 1 --key my.wallet --preview`);
   expect(await follow(PAGE, "Merge coins")).toMatch(/inputs: +2\n/);
   await follow(OFFLINE, "Sign offline", 3);
   expect([await balanceOf(ALICE), await balanceOf(BOB)]).toEqual(["3.5", "5.25"]);

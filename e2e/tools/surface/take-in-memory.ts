@@ -23,6 +23,7 @@ const OPEN_PAYMENT_EXIT_CODE = 4;
 const COMMANDS: readonly (readonly [name: string, args: string])[] = [
   ["cancel-payment", "--key @payer --idempotency-key open"],
   ["send-many", `${TO} 1 ${TO} 2 --key @payer`],
+  ["send-many --preview", `${TO} 1 ${TO} 2 --key @payer`],
   ["merge-utxos", "--key @payer"],
   ["governance status", ""],
   ["governance propose --dry-run", "--set minFee=0.001 --key @payer --validator-key @validator"],

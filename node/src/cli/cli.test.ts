@@ -123,11 +123,14 @@ async function run(
   return { code, out, err };
 }
 
+const SIGNED_WARNING = /^\{"warning":.*Anyone who has it can submit it.*\}\n$/;
+
 /** Runs with --json and gives the parsed output. */
 async function json(line: string): Promise<Record<string, unknown>> {
   const { code, out, err } = await run(`--json ${line}`);
   // A payment names its txid there before it waits.
-  expect(err.replace(/^\{"sent":.*\}\n/, "")).toBe("");
+  const expected = line.includes("--dry-run") ? SIGNED_WARNING : /^(\{"sent":.*\}\n)?$/;
+  expect(err).toMatch(expected);
   expect(code).toBe(0);
   return JSON.parse(out) as Record<string, unknown>;
 }
@@ -840,7 +843,7 @@ describe("validator", () => {
     });
     intercept = (method) => (method === "getvalidators" ? response : undefined);
     const keys = `--key ${path("rich.json")} --validator-key ${path("v.json")}`;
-    expect((await run(`--json validator ready ${keys} --dry-run`)).err).toMatch(said);
+    expect((await run(`--json validator ready ${keys} --preview`)).err).toMatch(said);
   });
 
   /** The options for the validator of the node's genesis. */
@@ -877,14 +880,14 @@ describe("validator", () => {
     const result = { ...list, height: 100, members: [{ ...own, lastSigned: 99 }, ...others] };
     intercept = (method) =>
       method === "getvalidators" ? JSON.stringify({ jsonrpc: "2.0", id: 1, result }) : undefined;
-    const { code, err } = await run(`validator exit ${founder()} --dry-run`);
+    const { code, err } = await run(`validator exit ${founder()} --preview`);
     const refusal = expect.stringMatching(/VALIDATOR_NEEDED.*6 validators.*need 5.*4 have signed/);
     expect([code, err]).toEqual(isRefused ? [5, refusal] : [0, ""]);
     await json(`validator exit ${founder()} --dry-run --force`);
   });
 
   it("warns before a rotation that leaves the rewards with the old key", async () => {
-    const rotate = `validator rotate ${founder()} --new-key ${path("v.json")} --skip-node-check --dry-run`;
+    const rotate = `validator rotate ${founder()} --new-key ${path("v.json")} --skip-node-check --preview`;
     const old = addressOf(VALIDATOR.publicKey, "testnet");
     const warned = { code: 0, err: expect.stringContaining(`keep going to ${old}`) };
     expect(await run(rotate)).toMatchObject(warned);

@@ -242,6 +242,9 @@ describe("a payment from a wallet", () => {
   it("is never made by the node in place of a key, or against an option", async () => {
     expect(await failure(`send ${TO} 1`)).toMatch(/^2 .*--key/);
     expect(await failure(`send-to-address ${TO} 1`)).toMatch(/^2 .*--token-file/);
+    expect(await failure(`send-to-address ${TO} 1 --preview`)).toMatch(
+      /^2 .*--preview needs --key/,
+    );
     expect(await failure(`send-to-address ${TO} 1 --dry-run`)).toMatch(
       /^2 .*--dry-run needs --key/,
     );

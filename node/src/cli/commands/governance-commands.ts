@@ -160,7 +160,7 @@ async function vote(
     const message = `${options.validatorKey} (${toHex(validator.publicKey)}) cannot approve ${describe(proposal)}: ${reason}`;
     throw new CodedError("VOTE_REFUSED", message, { cause: error });
   }
-  const isFinal = options.wait && !options.dryRun;
+  const isFinal = options.wait && !options.dryRun && options.preview !== true;
   // The approval is final, so a node that has stopped since is no failure.
   const after = isFinal ? await getRules(clientOf(io, command)).catch(() => undefined) : undefined;
   const state = after === undefined ? "" : `${stateOf(proposal, rules, after)}\n`;

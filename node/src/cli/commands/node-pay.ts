@@ -23,6 +23,7 @@ const ONLY_WITH_KEY = [
   "genesis",
   "trustNode",
   "dryRun",
+  "preview",
   "passphraseFile",
   "paymentsDir",
   "signerIdentity",

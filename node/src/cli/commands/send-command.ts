@@ -3,6 +3,7 @@
 import { realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { formatTime } from "@timecoin/protocol/codec/amount";
+import { addressOf } from "@timecoin/protocol/crypto/address";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import { secondsOption } from "@timecoin/runtime/duration-option";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
@@ -12,12 +13,16 @@ import {
   draftCancellation,
   signAttempt,
 } from "@timecoin/sdk/draft-attempt";
-import type { AsyncValidatorRequest, Spending } from "@timecoin/sdk/draft-transfer";
+import {
+  type AsyncValidatorRequest,
+  draftTransfer,
+  type Spending,
+} from "@timecoin/sdk/draft-transfer";
 import { fileStore } from "@timecoin/sdk/file-store";
 import { memoryJournal } from "@timecoin/sdk/make-payment";
 import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/payment-store";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
-import type { PreparedTransfer } from "@timecoin/sdk/send-transfer";
+import { type PreparedTransfer, transferOf } from "@timecoin/sdk/send-transfer";
 import type { SignedPayment } from "@timecoin/sdk/signed-payment";
 import type { PayingKey } from "@timecoin/sdk/signer";
 import { type Command, Option } from "commander";
@@ -47,6 +52,7 @@ export interface KeyOptions extends TermOptions, PassphraseOptions, IdentityOpti
 export interface SendOptions extends KeyOptions {
   readonly wait: boolean;
   readonly dryRun: boolean;
+  readonly preview?: boolean;
 }
 
 /** @throws CodedError CLI_USAGE */
@@ -102,6 +108,34 @@ export class Payer implements Disposable {
     };
   }
 
+  /** Drafts the payment from the public keys. It has no txid, because the real payment adds a random fee. */
+  async preview(
+    { client, genesis, genesisHash }: PaymentSession,
+    order: Order,
+  ): Promise<Omit<PreparedTransfer, "txid" | "hex">> {
+    const { spending, validatorRequest } = order;
+    const publicKeys = payingAmong(this.#keyring.publicKeys, order);
+    // A request's payload holds the validator's signature, and does not change the fee.
+    const unsigned = validatorRequest && {
+      ...validatorRequest,
+      payloadFor: () => new Uint8Array(),
+    };
+    const draft = await draftTransfer({
+      client,
+      genesis,
+      genesisHash,
+      ...this.#fees,
+      isNodeTrusted: this.options.trustNode,
+      from: (network) => publicKeys.map((publicKey) => addressOf(publicKey, network)),
+      spending,
+      salt: 0n,
+      spendsPendingChange: true,
+      ...(unsigned && { validatorRequest: unsigned }),
+    });
+    const { txid: _txid, hex: _hex, ...facts } = transferOf(draft, []);
+    return facts;
+  }
+
   async signCancellation(
     session: PaymentSession,
     payment: SignedPayment,
@@ -135,34 +169,40 @@ interface Order {
   readonly onlyKey?: number | undefined;
 }
 
+const payingAmong = <T>(keys: readonly T[], { onlyKey }: Order): readonly T[] =>
+  keys.filter((_, index) => index === (onlyKey ?? index));
+
+const SIGNED_OUTPUT =
+  "the hex of --dry-run is a signed transaction. Anyone who has it can submit it, and it never expires. To sign nothing, use --preview";
+
 export async function pay(
   io: CliIo,
-  { spending, validatorRequest, onlyKey }: Order,
+  order: Order,
   options: SendOptions,
   command: Command,
 ): Promise<void> {
+  const { spending, validatorRequest } = order;
   using payer = new Payer(io, options);
   const { stored } = payer;
   const session = await PaymentSession.resume(io, command, payer.options, stored);
   const sign = async () => {
     const terms = await payer.termsOf(session);
-    const keys = terms.keys.filter((_, index) => index === (onlyKey ?? index));
+    const keys = payingAmong(terms.keys, order);
     const claim = options.dryRun ? undefined : stored?.claim.bind(stored);
     const all = { ...terms, keys, ...(validatorRequest && { validatorRequest }) };
     return await signAttempt(await draftAttempt(all, spending, claim), keys);
   };
   const journal =
     stored?.journal(session.genesisHash, spending) ?? memoryJournal<PreparedTransfer>();
-  if (options.dryRun) {
+  if (options.dryRun || options.preview === true) {
     const earlier = (await journal.load())?.transfer.txid;
+    const advice = options.dryRun ? "Do not send the hex below" : "A run with this key resumes it";
     if (earlier !== undefined)
-      warn(io, command, `this key has payment ${earlier} already. Do not send the hex below`);
-    return showDryRun(
-      io,
-      command,
-      (await sign()).transfer,
-      validatorRequest ? undefined : spending,
-    );
+      warn(io, command, `this key has payment ${earlier} already. ${advice}`);
+    if (!options.dryRun) return showUnsent(io, command, await payer.preview(session, order), order);
+    const { transfer } = await sign();
+    warn(io, command, SIGNED_OUTPUT);
+    return showUnsent(io, command, transfer, order);
   }
   const result = await session.run({
     journal,
@@ -177,15 +217,15 @@ export async function pay(
   session.finish(result, options.wait);
 }
 
-function showDryRun(
+/** A payment that is not sent, with a row for each receiver. */
+function showUnsent(
   io: CliIo,
   command: Command,
-  transfer: PreparedTransfer,
-  spending: Spending | undefined,
+  { ancestors, ...facts }: Omit<PreparedTransfer, "txid" | "hex">,
+  { spending, validatorRequest }: Order,
 ): void {
-  const { ancestors, ...facts } = transfer;
   const result = { ...facts, submitted: false };
-  const receivers = spending?.kind === "pay" ? spending.receivers : [];
+  const receivers = spending.kind === "pay" && !validatorRequest ? spending.receivers : [];
   const rows = receivers.map(({ to, amount }) => ({ address: to, amount: formatTime(amount) }));
   const listed = rows.length > 1 ? formatForPeople({ rows }) : "";
   const json = {
@@ -245,5 +285,14 @@ export function addPayOptions(command: Command, needsKey = true): Command {
     .addOption(identityOption())
     .option("--no-wait", "return once the node has accepted the payment")
     .addOption(timeoutOption())
-    .option("--dry-run", "build and sign only; shows the transaction as hex", false);
+    .addOption(
+      new Option("--preview", "show the amounts and the fee; signs and sends nothing").conflicts(
+        "dryRun",
+      ),
+    )
+    .option(
+      "--dry-run",
+      "sign, but do not send; prints the transaction as hex, which anyone can submit",
+      false,
+    );
 }

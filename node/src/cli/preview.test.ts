@@ -1,0 +1,72 @@
+// --preview and --dry-run of the commands that send a transaction.
+
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
+import { LedgerNode } from "../../test/ledger-node.ts";
+import { runInMemory } from "../../test/memory-cli.ts";
+
+const TIME = 100_000_000n;
+const TO = addressOf(NODE.publicKey, "testnet");
+const REQUEST = "--key @key --validator-key @validator";
+
+let node: LedgerNode;
+let directory: string;
+
+const path = (name: string): string => join(directory, name);
+
+beforeEach(() => {
+  const made = mkdtempSync(join(tmpdir(), "timecoin-preview-"));
+  onTestFinished(() => rmSync(made, { recursive: true }));
+  [node, directory] = [new LedgerNode(), made];
+  writeFileSync(path("key"), formatSeed(RICH.seed), { mode: 0o600 });
+  writeFileSync(path("validator"), formatSeed(VALIDATOR.seed), { mode: 0o600 });
+  node.reward(RICH, 5n * TIME, 9n * TIME);
+});
+
+/** @name is a file in the test's directory. */
+function run(line: string) {
+  const args = line.split(" ").map((word) => word.replace(/^@(.*)/, (_, name) => path(name)));
+  return runInMemory(args, { node });
+}
+
+it.each([
+  `send ${TO} 1 --key @key`,
+  `send ${TO} all --key @key`,
+  `send-many ${TO} 1 ${TO} 2 --key @key`,
+  "merge-utxos --key @key",
+  `validator exit --force ${REQUEST}`,
+  `governance propose --set minFee=0.001 ${REQUEST}`,
+])("previews without a signature, and warns that a dry run has one: %s", async (line) => {
+  const [preview, dry] = [
+    await run(`--json ${line} --preview`),
+    await run(`--json ${line} --dry-run`),
+  ];
+  const { txid: _txid, hex, fee, change: _change, ...same } = JSON.parse(dry.out);
+  const shown = JSON.parse(preview.out);
+  expect(shown).toEqual({ ...same, fee: expect.any(String), change: expect.any(String) });
+  expect(Math.abs(fee - shown.fee)).toBeLessThan(0.0001);
+  expect(hex).toMatch(/^[0-9a-f]{400,}$/);
+  expect(dry.err).toMatch(/^\{"warning":.*Anyone who has it can submit it.*--preview/m);
+  const forPeople = await run(`${line} --preview`);
+  expect(forPeople.out + forPeople.err + preview.err).not.toMatch(/[0-9a-f]{128}|can submit/);
+  expect([preview.code, dry.code, forPeople.code, node.pending.size]).toEqual([0, 0, 0, 0]);
+});
+
+it("leaves an idempotency key free for the corrected payment, and reports a used one", async () => {
+  const keyed = (amount: number) => `send ${TO} ${amount} --key @key --idempotency-key a`;
+  expect(await run(`${keyed(8)} --preview`)).toMatchObject({ code: 0, err: "" });
+  expect(existsSync(path("key.payments"))).toBe(false);
+  expect(await run(`${keyed(2)} --no-wait`)).toMatchObject({ code: 0 });
+  expect((await run(`${keyed(2)} --preview`)).err).toMatch(/has payment \w+ already/);
+  expect(node.pending.size).toBe(1);
+});
+
+it("refuses --preview together with --dry-run", async () => {
+  const both = await run(`send ${TO} 1 --key @key --preview --dry-run`);
+  expect(both).toMatchObject({ code: 2, out: "" });
+});
