@@ -10,8 +10,9 @@ import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";
 import { FORWARDING_PAGES } from "./generators/forwarding-pages.ts";
+import { openRpcReference } from "./generators/openrpc-reference.ts";
 import { metricsReference, statusReference } from "./generators/ops-reference.ts";
-import { openRpcReference, rpcReference } from "./generators/rpc-reference.ts";
+import { rpcReference } from "./generators/rpc-reference.ts";
 import { SDK_METHODS_PATH, sdkMethods } from "./generators/sdk-methods.ts";
 
 export interface GeneratedFile {

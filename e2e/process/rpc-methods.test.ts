@@ -1,12 +1,16 @@
 // Every RPC method and its command against a real node: results, the OpenRPC document, and bad input.
 // A new method needs one row in `calls`.
 
-import { readFileSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { methodNamed, RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
 import { OpenRpcDocument } from "@timecoin/node/internal/rpc/open-rpc";
 import { documentFaults, valueFaults } from "@timecoin/node/test/open-rpc-checks";
 import { ERRORS } from "@timecoin/protocol/types/errors";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { blocksOf } from "../tools/network/guides.ts";
 import {
   type Endpoint,
   FEE,
@@ -15,6 +19,14 @@ import {
   type Params,
 } from "../tools/processes/held-chain.ts";
 import { LocalNetwork } from "../tools/processes/local-network.ts";
+import { ensureOpenRpcGenerator } from "../tools/processes/openrpc-generator.ts";
+import { run } from "../tools/run-command.ts";
+
+const GUIDE = "guides/applications/generated-client.md";
+const inDocs = (path: string): URL => new URL(`../../docs/${path}`, import.meta.url);
+const published = OpenRpcDocument.parse(
+  JSON.parse(readFileSync(inDocs("reference/openrpc.json"), "utf8")),
+);
 
 let network: LocalNetwork;
 let chain: HeldChain;
@@ -60,6 +72,8 @@ function chainCalls({ height, bestHash, genesisHash, final, finalHeight, self }:
     ["getblockhash", [0], "get-block-hash 0", genesisHash],
     ["getblock", [finalHeight], `get-block ${finalHeight}`, { tx: [final.txid], nTx: 1 }],
     ["getblock", [finalHeight, 2], `get-block ${finalHeight} 2`, { tx: [{ vin: [{ address: chain.payer }] }] }],
+    ["getblock", [bestHash, true], undefined, { hash: bestHash, tx: anyOf(Array) }],
+    ["getblock", [bestHash, false], undefined, expect.stringMatching(/^([0-9a-f]{2}){200,}$/)],
     ["getblockheader", [bestHash], `get-block-header ${height}`, { hash: bestHash, height, confirmations: 1 }],
     ["getblockheader", [1, false], undefined, expect.stringMatching(/^([0-9a-f]{2}){200,}$/)],
     ["gettxoutsetinfo", [], "get-tx-out-set-info", { height, bestblock: bestHash, txouts, total_satoshi: String(2n * 10n ** 14n - FEE) }],
@@ -116,16 +130,22 @@ function transactionCalls({ payer, shop, final, pending, unsent, finalHeight }: 
     ["gettransaction", [pending.txid], undefined, { status: "pending", fee }],
     ["getrawtransaction", [final.txid, false], `get-raw-transaction ${final.txid}`, final.hex],
     ["getrawtransaction", [final.txid, 1], `get-raw-transaction -v ${final.txid}`, shown],
+    ["getrawtransaction", [final.txid, 2], undefined, shown],
     ["waitfortransaction", [final.txid], `wait-for-transaction ${final.txid}`, { status: "final" }],
     ["gettransactionfinality", [final.txid], `get-transaction-finality ${final.txid}`, { finalized: true, height: finalHeight }],
     ["gettransactionfinality", [pending.txid], undefined, { finalized: false, in_mempool: true }],
     ["waittransactionfinality", [final.txid, 300], `wait-transaction-finality ${final.txid}`, { finalized: true }],
     ["sendrawtransaction", [final.hex], `send-raw-transaction ${final.hex}`, final.txid],
+    ["sendrawtransaction", [final.hex, 0], undefined, final.txid],
+    ["sendrawtransaction", [final.hex, 1], undefined, final.txid],
+    ["sendrawtransaction", [final.hex, "0.10", 0], undefined, final.txid],
     ["createrawtransaction", [inputs, outputs], `create-raw-transaction ${JSON.stringify(inputs)} ${JSON.stringify(outputs)}`, final.unsigned],
     ["decoderawtransaction", [final.unsigned], `decode-raw-transaction ${final.unsigned}`, { txid: final.txid, vin: inputs, vout: [{ address: shop, amount: "1" }, { address: payer }] }],
     ["estimatefee", [], "estimate-fee", { fee: { satoshi: "1000" }, size: final.hex.length / 2 }],
     ["estimatefee", [5, 1, 3], "estimate-fee 5 1 3", { fee: { satoshi: "1238" } }],
     ["testmempoolaccept", [tested], `test-mempool-accept ${tested.join(" ")}`, [{ txid: unsent.txid, allowed: true, fee }, ...refusals]],
+    ["testmempoolaccept", [[unsent.hex], 0.1], undefined, [{ allowed: true }]],
+    ["testmempoolaccept", [[unsent.hex], 1e-8], undefined, [{ allowed: false, "reject-reason": "FEE_TOO_HIGH" }]],
     // These also show that testmempoolaccept has admitted nothing.
     ["getmempoolinfo", [], "get-mempool-info", { size: 1 }],
     ["getrawmempool", [], "get-raw-mempool", [pending.txid]],
@@ -179,7 +199,7 @@ type Refusal = readonly [
 ];
 
 // biome-ignore format: a table
-function refusals({ shop, pending, final, genesisHash }: HeldChain): Refusal[] {
+function refusals({ shop, pending, final, unsent, genesisHash }: HeldChain): Refusal[] {
   const inputs = [{ txid: UNKNOWN, vout: 0 }];
   return [
     ["getbalance", [], undefined, "WALLET_NEEDS_TOKEN", "give an address"],
@@ -191,6 +211,10 @@ function refusals({ shop, pending, final, genesisHash }: HeldChain): Refusal[] {
     ["getrawtransaction", [UNKNOWN], `get-raw-transaction ${UNKNOWN}`, "RPC_NOT_FOUND", UNKNOWN],
     ["gettransactionfinality", [UNKNOWN], undefined, "RPC_NOT_FOUND", UNKNOWN],
     ["waittransactionfinality", [pending.txid, 0], `wait-transaction-finality ${pending.txid} 10ms`, "RPC_TIMEOUT", "still pending"],
+    ["sendrawtransaction", [unsent.hex, 1e-8], undefined, "FEE_TOO_HIGH", "maxfeerate allows"],
+    ["sendrawtransaction", [pending.hex, 1e-8], undefined, "TX_KNOWN", "pending"],
+    ["sendrawtransaction", [unsent.hex, -1], undefined, "AMOUNT_INVALID", "maxfeerate"],
+    ["sendrawtransaction", [final.hex, true], undefined, "TX_KNOWN", "final"],
     ["decoderawtransaction", ["00"], "decode-raw-transaction 00", "CODEC_MALFORMED", "not a valid transaction"],
     ["testmempoolaccept", [[final.hex, "0"]], undefined, "CODEC_MALFORMED", "rawtxs.1"],
     ["createrawtransaction", [inputs, { [shop]: 0.1 + 0.2 }], undefined, "AMOUNT_INVALID", "more than 8 digits"],
@@ -210,12 +234,55 @@ async function cliError(args: readonly string[]): Promise<unknown> {
   return (JSON.parse(err) as { error: unknown }).error;
 }
 
-it("serves a valid OpenRPC document, the same as the one in the docs", async () => {
+it("serves a valid OpenRPC document, with the methods of the one in the docs", async () => {
   const served = await chain.open.call("rpc.discover", []);
   expect(documentFaults(served)).toBe("");
   expect(documentFaults({ ...document, methods: [{ name: "noParams" }] })).not.toBe("");
-  const path = new URL("../../docs/reference/openrpc.json", import.meta.url);
-  expect(served).toEqual(JSON.parse(readFileSync(path, "utf8")));
+  expect(documentFaults(published)).toBe("");
+  const signatures = ({ methods }: typeof document) =>
+    methods.map(({ name, params }) => [name, ...params.map((one) => one.name)].join(" "));
+  expect(new Set(signatures(document))).toEqual(
+    new Set([...signatures(published), "rpc.discover"]),
+  );
+});
+
+/** Runs in the generated client's package, and prints the results of the calls on its standard input. */
+const CALLER = `
+import { readFileSync } from "node:fs";
+import { TimeCoinNode } from "./build/index.js";
+const { hostname: host, port } = new URL(process.env.TIME_RPC_URL);
+const node = new TimeCoinNode({ transport: { type: "http", host, port } });
+const results = [];
+for (const [method, params] of JSON.parse(readFileSync(0, "utf8")))
+  results.push(await node[method](...params).catch(({ data }) => data));
+console.log(JSON.stringify(results));
+`;
+
+it("serves the client that OpenRPC's generator builds from the document in the docs", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-client-"));
+  symlinkSync(await ensureOpenRpcGenerator(), join(folder.path, "node_modules"));
+  cpSync(inDocs("reference/openrpc.json"), join(folder.path, "openrpc.json"));
+  const env = { TIME_RPC_URL: rpcUrlOf(chain.open.node.plan) };
+  const options = { cwd: join(folder.path, "client/typescript"), env, timeoutMs: 120_000 };
+  await run("sh", ["-ec", ...blocksOf(GUIDE, "Generate")], { ...options, cwd: folder.path });
+  const [, example = ""] = /^```ts\n(.*?)^```$/ms.exec(readFileSync(inDocs(GUIDE), "utf8")) ?? [];
+  writeFileSync(join(options.cwd, "src/example.ts"), example);
+  const { stdout } = await run("sh", ["-ec", ...blocksOf(GUIDE, "Call a node")], options);
+  expect(stdout).toContain(`is at block ${chain.height}: ${chain.bestHash}`);
+
+  const rows = calls().filter(([method, params, command, , at]) => {
+    const isPlain = method !== "rpc.discover" && methodNamed(method)?.originalForm === undefined;
+    return isPlain && Array.isArray(params) && command !== undefined && at === undefined;
+  });
+  const input = JSON.stringify([
+    ...rows.map((row) => row.slice(0, 2)),
+    ["gettransaction", [UNKNOWN]],
+  ]);
+  const called = await run("node", ["--input-type=module", "-e", CALLER], { ...options, input });
+  expect(JSON.parse(called.stdout)).toMatchObject([
+    ...rows.map(([, , , expected]) => expected),
+    { code: "RPC_NOT_FOUND" },
+  ]);
 });
 
 it("has a tested result and command for every method", () => {
@@ -301,14 +368,14 @@ it("returns correct results that match the OpenRPC document", async () => {
       expect(exitCode, `${command}: ${err}`).toBe(0);
       results.push(JSON.parse(out));
     }
-    const schema = document.methods.find(({ name }) => name === method)?.result.schema ?? {
-      not: {},
-    };
+    const schemas = [...document.methods, ...published.methods]
+      .filter(({ name }) => name === method)
+      .map(({ result }) => result.schema);
     const own = methodNamed(method);
     for (const result of results) {
       const label = `${method} ${JSON.stringify(params)}`;
       expect.soft({ result }, label).toMatchObject({ result: expected });
-      expect.soft(valueFaults(schema, result), label).toBe("");
+      for (const schema of schemas) expect.soft(valueFaults(schema, result), label).toBe("");
       // The document allows further fields, so the table's strict schemas find undocumented ones.
       const isExact = [own, own?.originalForm].some(
         (form) => form?.result.safeParse(result).success === true,

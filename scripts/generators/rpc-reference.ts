@@ -5,7 +5,6 @@ import { PAUSE_LIMITS } from "@timecoin/node/internal/adapters/http/paused-conne
 import { numberTable } from "@timecoin/node/internal/rpc/error-numbers";
 import type { RpcMethod } from "@timecoin/node/internal/rpc/method";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
-import { openRpcDocument } from "@timecoin/node/internal/rpc/open-rpc";
 import { EARLY_RETRY_MS, SLOT_CHARACTERS } from "@timecoin/node/internal/rpc/payment-queue";
 import { MAX_BODY_VALUES } from "@timecoin/node/internal/rpc/raw-ids";
 import { LEAST_WAITING } from "@timecoin/node/internal/rpc/request-limits";
@@ -20,7 +19,7 @@ const MIB = 1024 * 1024;
 
 const INTRO = `JSON-RPC 2.0 by HTTP POST to \`/\` on the RPC port (24001, testnets 24101), with single requests or batches, and parameters by position or by name. This port has no authentication. Calls that use the node's wallet or stop the node are served only at \`/rpc\` of the [admin API](admin.md), which requires a token and also changes a running node. Hashes are 64 lowercase hex digits. Amounts are strings: \`amount\` in TIME, \`satoshi\` in 10^-8 TIME. Every committed block is final. A null in a position stands for an omitted parameter.
 
-The method \`rpc.discover\` and [openrpc.json](openrpc.json) describe the same methods for programs. [Coming from the original node](../guides/applications/original-node.md) lists what differs from it.
+The method \`rpc.discover\` and [openrpc.json](openrpc.json) describe the same methods for programs. To [generate a client](../guides/applications/generated-client.md), use the file. [Coming from the original node](../guides/applications/original-node.md) lists what differs from it.
 
 A request whose \`jsonrpc\` is missing, 1.0 or 1.1 gets a JSON-RPC 1.x response, with both \`result\` and \`error\` and one of them null. So do batches from python-bitcoinrpc (User-Agent \`AuthServiceProxy/\`), which reads no other form. An id is returned digit for digit, however large.
 
@@ -116,9 +115,6 @@ function originalFormOf({ name, originalForm }: RpcMethod): string {
   const usage = code(`${name} (${Object.keys(params.shape).join(", ")})`);
   return `\n**The original node's form**, ${usage}. ${summary}\n\n${items}`;
 }
-
-export const openRpcReference = (): string =>
-  `${JSON.stringify(openRpcDocument(RPC_METHODS), undefined, 2)}\n`;
 
 const methodSection = (method: RpcMethod): string => {
   const names = Object.keys(method.params.shape).join(", ");

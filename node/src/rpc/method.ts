@@ -49,6 +49,8 @@ interface Definition<P extends z.ZodObject, R extends z.ZodType> {
   readonly result: R;
   readonly waits?: boolean;
   readonly skipsQueue?: (api: NodeApi, params: z.output<P>) => boolean;
+  /** Rewrites a call by position that has bitcoind's types. It must return any other call as it is. */
+  readonly fromBitcoin?: (params: readonly unknown[]) => readonly unknown[];
   readonly handle: (
     api: NodeApi,
     params: z.output<P>,
@@ -56,7 +58,11 @@ interface Definition<P extends z.ZodObject, R extends z.ZodType> {
   ) => z.input<R> | Promise<z.input<R>>;
 }
 
-function namedParams(method: string, names: readonly string[], params: unknown): unknown {
+function namedParams(
+  { name: method, fromBitcoin }: Pick<Definition<z.ZodObject, z.ZodType>, "name" | "fromBitcoin">,
+  names: readonly string[],
+  params: unknown,
+): unknown {
   if (params === undefined) return {};
   if (!Array.isArray(params)) return params;
   if (params.length > names.length) {
@@ -66,8 +72,9 @@ function namedParams(method: string, names: readonly string[], params: unknown):
     );
   }
   const named: Record<string, unknown> = {};
+  const values: readonly unknown[] = fromBitcoin?.(params) ?? params;
   for (const [index, name] of names.entries())
-    if (index < params.length && params[index] !== null) named[name] = params[index];
+    if (index < values.length && values[index] !== null) named[name] = values[index];
   return named;
 }
 
@@ -78,7 +85,7 @@ export function defineMethod<P extends z.ZodObject, R extends z.ZodType>(
   const { name, summary, params: schema, result, handle, skipsQueue } = definition;
   const names = Object.keys(schema.shape);
   const parse = (params: unknown): z.output<P> => {
-    const parsed = schema.safeParse(namedParams(name, names, params));
+    const parsed = schema.safeParse(namedParams(definition, names, params));
     if (parsed.success) return parsed.data;
     throw new CodedError("RPC_INVALID_PARAMS", `${name}: ${faultsOf(parsed.error)}`);
   };

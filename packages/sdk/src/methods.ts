@@ -409,6 +409,8 @@ export interface Methods {
       hex: string;
       /** Return TX_KNOWN for a final transaction too, to distinguish two identical payments */
       onlyNew?: boolean;
+      /** Refuse a fee above this many TIME for 1,000 bytes. If 0 or absent, there is no limit */
+      maxfeerate?: string | number;
     };
     /** Transaction id */
     result: string;
@@ -893,6 +895,8 @@ export interface Methods {
        * Items: SSZ of the transaction as hex
        */
       rawtxs: string[];
+      /** Refuse a fee above this many TIME for 1,000 bytes. If 0 or absent, there is no limit */
+      maxfeerate?: string | number;
     };
     result: {
       /** Transaction id */

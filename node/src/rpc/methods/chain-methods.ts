@@ -135,6 +135,8 @@ const getBlock = defineMethod({
       .default(1)
       .describe("0: SSZ as hex; 1: with txids; 2: with whole transactions"),
   }),
+  fromBitcoin: (params) =>
+    typeof params[1] === "boolean" ? params.with(1, Number(params[1])) : params,
   result: z.union([z.string().describe("SSZ as hex"), BlockView]),
   async handle(api, { block, verbosity }) {
     const certified = findBlock(api, block);

@@ -11,6 +11,7 @@ import { CodedError, fail } from "@timecoin/protocol/types/errors";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
 import * as z from "zod";
 import { amountParam, satoshiIn } from "../amount-param.ts";
+import { feeRateFault, feeRateParam } from "../fee-rate.ts";
 import { addressParam, amountFields, defineMethod, hash, hashParam } from "../method.ts";
 import { currentParams, type NodeApi } from "../node-api.ts";
 import { amounts, keyHashIn, TransactionView, transactionView } from "../views.ts";
@@ -101,13 +102,17 @@ const Verdict = z.strictObject({
   "reject-details": z.string().optional().describe("The error's message"),
 });
 
-function verdictOn(api: NodeApi, transaction: Transaction): z.input<typeof Verdict> {
+function verdictOn(
+  api: NodeApi,
+  transaction: Transaction,
+  maxfeerate: string | number | undefined,
+): z.input<typeof Verdict> {
   const id = txidOf(transaction.body);
   const about = { txid: toHex(id), size: transactionSizeBytes(transaction) };
   const height = finalHeightOf(api, id, transaction.body.outputs.length);
   const checked =
     height === undefined
-      ? api.check(transaction)
+      ? (feeRateFault(api, transaction, maxfeerate) ?? api.check(transaction))
       : fail("TX_KNOWN", `it is final in block ${height}`);
   return checked.ok
     ? { ...about, allowed: true, fee: amounts(checked.value) }
@@ -124,14 +129,15 @@ const testMempoolAccept = defineMethod({
       .min(1)
       .max(MAX_TESTED)
       .describe(`Up to ${MAX_TESTED} transactions as hex`),
+    maxfeerate: feeRateParam,
   }),
   result: z.array(Verdict),
-  async handle(api, { rawtxs }) {
+  async handle(api, { rawtxs, maxfeerate }) {
     const verdicts: z.input<typeof Verdict>[] = [];
     for (const transaction of rawtxs.map((hex, n) => transactionIn(hex, `rawtxs.${n}`))) {
       // One transaction may have hundreds of signatures.
       if (verdicts.length > 0) await setImmediate();
-      verdicts.push(verdictOn(api, transaction));
+      verdicts.push(verdictOn(api, transaction, maxfeerate));
     }
     return verdicts;
   },

@@ -11,6 +11,7 @@ import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import type { Inclusion } from "../commit-listeners.ts";
 import { notFound } from "../error-numbers.ts";
+import { feeRateFault, feeRateParam } from "../fee-rate.ts";
 import { feeOf, finalInputValues, pendingInputValues } from "../input-values.ts";
 import {
   amountFields,
@@ -185,6 +186,8 @@ const getRawTransaction = defineMethod({
     txid: hashParam("Transaction id"),
     verbose: flagParam(false, "If true, the result of gettransaction"),
   }),
+  // Its verbosity 2 adds the fee and the inputs' amounts, which the result always has.
+  fromBitcoin: (params) => (params[1] === 2 ? params.with(1, true) : params),
   result: z.union([z.string().describe("SSZ as hex"), PricedTransaction]),
   handle: (api, { txid, verbose }) =>
     verbose ? pricedTransaction(api, txid) : knownTransaction(api, txid).hex,
@@ -208,12 +211,18 @@ const sendRawTransaction = defineMethod({
       .describe(
         "Return TX_KNOWN for a final transaction too, to distinguish two identical payments",
       ),
+    maxfeerate: feeRateParam,
   }),
+  // The rate is bitcoind's second parameter. Its third limits burnt amounts, and no output here burns any.
+  fromBitcoin: (params) =>
+    typeof params[1] === "number" || typeof params[1] === "string"
+      ? [params[0], null, params[1]]
+      : params,
   result: hash("Transaction id"),
   skipsQueue: (api, { hex }) => api.admission.skipsQueue(transactionIn(hex)),
-  handle(api, { hex, onlyNew }) {
+  handle(api, { hex, onlyNew, maxfeerate }) {
     const transaction = transactionIn(hex);
-    const submitted = api.submit(transaction);
+    const submitted = feeRateFault(api, transaction, maxfeerate) ?? api.submit(transaction);
     if (submitted.ok) return toHex(submitted.value);
     // A resent transaction fails because of its own effects: its inputs are spent, or its request
     // is applied.

@@ -160,7 +160,7 @@ export const API_ERRORS = {
     "Merge small coins with time-cli merge-utxos and pay again, or send smaller amounts.",
   ),
   FEE_TOO_HIGH: entry(
-    "The payment would cost more than 1 % of its amount and more than 0.1 TIME, or more than --max-fee.",
+    "The payment would cost more than 1 % of its amount and more than 0.1 TIME, or more than --max-fee or the RPC parameter maxfeerate allows.",
     "Accept the fee with --max-fee. Under rules version 1, paying from smaller coins costs less (list-unspent shows them).",
   ),
   VOTE_REFUSED: entry(
@@ -176,7 +176,7 @@ export const API_ERRORS = {
     "Use another node, or wait until time-cli status shows that it has caught up.",
   ),
   COIN_UNPROVEN: entry(
-    "The node no longer has the transaction that created a coin, so the coin's value cannot be verified. This happens on nodes that joined by snapshot or prune blocks.",
+    "The node no longer has the transaction that created a coin, so the coin's value cannot be verified, and the payment needs that coin. This happens on nodes that joined by snapshot or prune blocks.",
     "Pay through a node that keeps all blocks. Or, if the node is your own, add --trust-node; a dishonest node could make you pay a higher fee.",
   ),
   // devnet
