@@ -16,6 +16,7 @@ import {
   parseGenesis,
   parseGenesisFor,
 } from "@timecoin/protocol/genesis";
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { readText } from "@timecoin/runtime/local-files";
@@ -62,7 +63,7 @@ export function allocationOf(text: string): { address: string; amount: string } 
 function readMember(path: string): unknown {
   const text = readText(path);
   try {
-    return JSON.parse(text);
+    return JSON.parse(plainJson(text));
   } catch {
     throw invalid(path, "is not JSON; `time-cli genesis member` writes such files");
   }

@@ -94,7 +94,8 @@ it("reads kubectl's exports in any encoding, and overwrites no file that it cann
   const items = bench.fake.table.all(KINDS.Secret);
   const stream = items.map((item) => `${JSON.stringify(item, undefined, 4)}\n`).join("");
   const yaml = `${stringify({ kind: "List", items })}---\n${stringify(bench.object("ConfigMap", "demo-genesis"))}`;
-  for (const text of [stream, yaml])
+  const pasted = [stream, yaml].map((text) => text.replaceAll(/(?<=^ *|:) /gm, "\u00a0"));
+  for (const text of [stream, yaml, ...pasted])
     for (const encoding of ["utf8", "utf16le"] as const) {
       writeFileSync(file, `\uFEFF${text.replaceAll("\n", "\r\n")}`, encoding);
       bench.remove("Secret", "demo-val-0-keys");

@@ -1,4 +1,6 @@
 /** Reads Kubernetes objects from a user's file. The file may hold keys, so no error quotes its text. */
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
+import { plainYaml } from "@timecoin/runtime/internal/pure/plain-yaml";
 import { readText } from "@timecoin/runtime/local-files";
 import { parseJson } from "@timecoin/sdk/http";
 import { parseAllDocuments } from "yaml";
@@ -19,10 +21,10 @@ const ObjectsSchema = z.array(
 );
 
 function documentsIn(file: string, text: string): readonly unknown[] {
-  const json = parseJson(text);
+  const json = parseJson(plainJson(text));
   if (json !== undefined) return [json];
   // kubectl prints several JSON objects without a separator.
-  const separated = text.replaceAll(/^\}\s*^\uFEFF?\{/gm, "}\n--- {");
+  const separated = plainYaml(text.replaceAll(/^\}\s*^\uFEFF?\{/gm, "}\n--- {"));
   return parseAllDocuments(separated, { merge: true, logLevel: "silent" }).map((document) => {
     const line = document.errors[0]?.linePos?.[0].line;
     const place = line === undefined ? "" : ` at line ${line}`;

@@ -22,6 +22,7 @@ import { DEFAULT_EVIDENCE_AGE_MS } from "./ledger/params.ts";
 import type { HashHex } from "./types/chain.ts";
 import { fail, ok, type Result } from "./types/errors.ts";
 import { FAST_VALIDATORS } from "./types/limits.ts";
+import { plainJson } from "./types/pasted-spaces.ts";
 import { NEWEST_RULES } from "./types/rules.ts";
 import { STORED_FORMATS, whyOtherVersion } from "./types/stored-formats.ts";
 import { bondOfTier } from "./types/tiers.ts";
@@ -122,7 +123,7 @@ function jsonValueOf(input: unknown): Result<unknown, "GENESIS_INVALID"> {
   if (input.length > MAX_GENESIS_CHARACTERS)
     return fail("GENESIS_INVALID", `genesis: more than ${MAX_GENESIS_CHARACTERS} characters`);
   try {
-    return ok(JSON.parse(input));
+    return ok(JSON.parse(plainJson(input)));
   } catch (cause) {
     return fail("GENESIS_INVALID", `genesis: not JSON: ${(cause as SyntaxError).message}`);
   }

@@ -10,6 +10,7 @@ import { outPointText } from "@timecoin/protocol/codec/out-point";
 import { decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address";
 import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { TX_VERSION } from "@timecoin/protocol/ledger/params";
 import type { Satoshi, TransactionBody, TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
@@ -101,7 +102,7 @@ function draftIn(json: unknown): ProvenBody {
  */
 export function parseDraft(text: string, path: string): ProvenBody {
   try {
-    return draftIn(parseJson(text));
+    return draftIn(parseJson(plainJson(text)));
   } catch (cause) {
     if (!(cause instanceof CodedError)) throw cause;
     throw new CodedError("DRAFT_INVALID", `${path}: ${cause.message}`, { cause });

@@ -7,6 +7,7 @@ import { concatBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 import { DOMAINS } from "@timecoin/protocol/codec/domains";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { type KeyPair, verifyPure } from "@timecoin/protocol/crypto/pure-keys";
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import {
   STORED_FORMATS,
@@ -83,7 +84,7 @@ export const wrongPassphrase = (path: string): CodedError =>
 export function parseWallet(text: string, path: string): WalletFile {
   const otherVersion = whyOtherVersion(STORED_FORMATS.wallet, typeInJson(text));
   if (otherVersion !== undefined) throw damaged(path, otherVersion);
-  const json = parseJson(text);
+  const json = parseJson(plainJson(text));
   if (json === undefined) throw damaged(path, "it is not JSON");
   const parsed = WalletSchema.safeParse(json);
   if (!parsed.success) throw damaged(path, faultsOf(parsed.error));

@@ -1,6 +1,7 @@
 // `time-cli resume-payment` and `cancel-payment`: what ends a payment that `send` has reported as still open.
 
 import { existsSync } from "node:fs";
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, faultsOf, reasonOf } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
@@ -44,7 +45,7 @@ function paymentIn(words: readonly string[]): Named {
   const isFile = words.length === 1 && (existsSync(first) || !/^\s*(0x)?[0-9a-f\s]+$/i.test(first));
   const text = isFile ? readText(first) : words.join(" ");
   const [hex = "", ...ancestors] = text.trim().split(/\s+/);
-  const fields = /^\s*\{/.test(text) ? parseJson(text) : { hex, ancestors, txid: hex };
+  const fields = /^\s*\{/.test(text) ? parseJson(plainJson(text)) : { hex, ancestors, txid: hex };
   const keyed = Keyed.safeParse(fields).data;
   if (keyed !== undefined) return keyed;
   const [signed, byTxid] = [

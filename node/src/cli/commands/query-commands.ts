@@ -1,6 +1,7 @@
 // The commands that call one RPC method and print its result, one row each. A command is named like its method, with
 // dashes, as in the original CLI.
 
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { millisecondsOption, secondsOption } from "@timecoin/runtime/duration-option";
@@ -51,7 +52,7 @@ function heightOrHash(value: string): string | number {
 
 function json(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return JSON.parse(plainJson(text));
   } catch (cause) {
     throw new InvalidArgumentError(
       `expected JSON, in single quotes for the shell: ${reasonOf(cause)}.`,

@@ -5,6 +5,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { PARTIES_KEY } from "../../desired/consortium/party-entry.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { keysName } from "../../desired/names.ts";
@@ -52,8 +53,8 @@ export async function readSource(
     return {
       fault: `${file} has another SHA-256 than the spec says. Check both with whoever runs the chain`,
     };
-  // The members get the copy without a byte order mark, which an older image refuses.
-  const plain = text.replace(/^\uFEFF/, "");
+  // The members get the copy without a byte order mark and no-break spaces, which an older image refuses.
+  const plain = plainJson(text.replace(/^\uFEFF/, ""));
   const parsed = parseGenesis(plain, options.genesisReader.isPossessed);
   if (!parsed.ok) return { fault: `${file} is not a valid genesis: ${parsed.reason}` };
   const { chainId, profile } = parsed.value;

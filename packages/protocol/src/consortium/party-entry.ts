@@ -9,6 +9,7 @@ import { nodeIdOf, type PossessionCheck } from "../crypto/pure-keys.ts";
 import { type GenesisFile, GenesisFileSchema, parseGenesis } from "../genesis.ts";
 import { fail, faultsOf, ok, type Result } from "../types/errors.ts";
 import { MAX_ALLOCATIONS, MAX_PEER_ADDRESS_BYTES } from "../types/limits.ts";
+import { plainJson } from "../types/pasted-spaces.ts";
 import { hostIn, isPeerHost, NO_PEER_HOST } from "../types/peer-host.ts";
 import { STORED_FORMATS, whyOtherVersion } from "../types/stored-formats.ts";
 import { TIERS } from "../types/tiers.ts";
@@ -72,7 +73,7 @@ export const refusal = <Code extends string>(code: Code, reason: string) =>
 export function jsonOf<Code extends string>(input: unknown, code: Code): Result<unknown, Code> {
   if (typeof input !== "string") return ok(input);
   try {
-    return ok(JSON.parse(input.replace(/^\uFEFF/, "")));
+    return ok(JSON.parse(plainJson(input)));
   } catch (cause) {
     return refusal(code, `is not JSON: ${(cause as SyntaxError).message}`);
   }

@@ -4,6 +4,7 @@
 
 import { fromHex, toHex } from "../codec/hex.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
+import { plainJson } from "../types/pasted-spaces.ts";
 import { STORED_FORMATS, whyOtherVersion } from "../types/stored-formats.ts";
 import { type KeyPair, publicKeyOf, type Seed } from "./pure-keys.ts";
 
@@ -68,7 +69,7 @@ export function loadSeed(
 
 function parseObject(text: string): Record<string, unknown> | undefined {
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = JSON.parse(plainJson(text));
     const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
     return isObject ? (value as Record<string, unknown>) : undefined;
   } catch {

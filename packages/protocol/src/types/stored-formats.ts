@@ -3,6 +3,7 @@
 // records and in the header of the write-ahead log.
 
 import { CodedError } from "./errors.ts";
+import { plainJson } from "./pasted-spaces.ts";
 
 export const STORED_FORMATS = {
   backup: "timecoin/backup/1",
@@ -48,7 +49,7 @@ export function whyOtherVersion(known: StoredFormat, type: unknown): string | un
 /** The field `type` of a JSON text. Undefined if it has none: the file's own reader reports damage. */
 export function typeInJson(text: string): unknown {
   try {
-    return (JSON.parse(text) as { readonly type?: unknown } | null)?.type;
+    return (JSON.parse(plainJson(text)) as { readonly type?: unknown } | null)?.type;
   } catch {
     return undefined;
   }

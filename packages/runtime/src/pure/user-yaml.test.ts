@@ -26,3 +26,29 @@ it("reads a genesis with the most allocations", () => {
 it.each(["\n", "\r\n", "\r"])("reads lines that end in %j", (end) => {
   expect(yamlValueOf(`# one${end}a: 1${end}b: 2${end}`)).toMatchObject({ value: { a: 1, b: 2 } });
 });
+
+const PASTED = `# a comment
+profile: Testnet # another
+rpc:
+  hosts: [a, "b"]
+  peers:
+    - { id: 1 }
+  note: |
+    one
+    two
+`;
+
+it.each(["\u00a0", "\u202f", "\u2003", "\u3000"])("reads %j between values as a space", (space) => {
+  const plain = yamlValueOf(PASTED);
+  expect(plain).toMatchObject({ value: { rpc: { note: "one\ntwo\n" } } });
+  expect(yamlValueOf(PASTED.replaceAll(" ", space))).toEqual(plain);
+  for (const { index } of PASTED.matchAll(/ /g))
+    expect(yamlValueOf(PASTED.slice(0, index) + space + PASTED.slice(index + 1))).toEqual(plain);
+  expect(yamlValueOf(`a: 1${space}\r\n${space}\r\nb: 2`)).toMatchObject({ value: { a: 1, b: 2 } });
+});
+
+it("keeps a no-break space inside a value, and skips invisible spaces before one", () => {
+  const text = '\u200ba:\u200b my\u00a0data\nb:\u00a0"\u00a0x:\u00a0"\n\ufeffc: 1';
+  const value = { a: "my\u00a0data", b: "\u00a0x:\u00a0", c: 1 };
+  expect(yamlValueOf(text)).toEqual({ ok: true, value });
+});

@@ -4,6 +4,7 @@
 import { fail, ok, type Result, reasonOf } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { type Document, Lexer, LineCounter, Parser, parseDocument } from "yaml";
+import { plainYaml } from "./plain-yaml.ts";
 
 /** All are far above what a configuration, a genesis or an experiment can have. */
 const MAX_DEPTH = 64;
@@ -53,7 +54,7 @@ function shapeFault(text: string): string | undefined {
 /** The one document of a text; or its first faults, each on a line that starts with `LINE:COLUMN: `. */
 export function readYaml(saved: string): Result<UserYaml, "YAML_INVALID"> {
   // YAML counts a lone carriage return as a line end, but the parser does not.
-  const text = saved.replace(/\r(?!\n)/g, "\n");
+  const text = plainYaml(saved.replace(/\r(?!\n)/g, "\n"));
   const fault = shapeFault(text);
   if (fault !== undefined) return fail("YAML_INVALID", fault);
   const lineCounter = new LineCounter();

@@ -4,6 +4,7 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import type { KeyPair, Seed } from "@timecoin/protocol/crypto/pure-keys";
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { fail, faultsOf, ok, type Result } from "@timecoin/protocol/types/errors";
 import {
   STORED_FORMATS,
@@ -46,7 +47,7 @@ export function loadValidatorKey(
   const otherVersion = whyOtherVersion(TYPE, type);
   if (otherVersion !== undefined) return damaged(otherVersion);
   if (type !== TYPE) return loadSeed(text, path, derive);
-  const parsed = ReferenceSchema.safeParse(JSON.parse(text));
+  const parsed = ReferenceSchema.safeParse(JSON.parse(plainJson(text)));
   if (!parsed.success) return damaged(faultsOf(parsed.error));
   const signer = parsePeerAddress(parsed.data.signer);
   if (!signer.ok) return damaged(`signer: ${signer.reason}`);
