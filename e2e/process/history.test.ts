@@ -71,7 +71,7 @@ it("reports the same payments by page, by subscription and on every node, also a
   expect(payments.reduce((sum, one) => sum + BigInt(one.satoshi), 0n)).toBe(BigInt(satoshi));
   while (seen.length < payments.length) seen.push((await events.next()).value);
   await events.return();
-  expect(seen).toEqual(payments);
+  expect(seen).toEqual(payments.map((one) => ({ ...one, networkCursor: one.blockCursor })));
 
   const upTo = async (node: LocalNode, address: string) =>
     (await list(node, address)).payments.filter(({ height }) => height <= completeTo);
@@ -86,6 +86,8 @@ it("reports the same payments by page, by subscription and on every node, also a
     [[payer, 0], "RPC_INVALID_PARAMS"],
     [[payer, 1, "1:0", "asc", 1], "RPC_INVALID_PARAMS"],
     [[payer, 1, "999999999999999:0", "desc"], "NODE_BEHIND"],
+    [[payer, 1, "999999999999999:0"], "NODE_BEHIND"],
+    [[payer, 1, `1:0@${sdk.genesisHash.slice(0, 16)}.${"0".repeat(16)}.1`], "CURSOR_UNDONE"],
   ] as const;
   for (const [params, code] of refusals)
     await expect(live.rpc("listpayments", params)).rejects.toMatchObject({ code });

@@ -221,7 +221,7 @@ describe("behind a URL that changes its node", () => {
         devnet.network.payments(address, { after }),
         devnet.network.payments([address], { after }),
       ];
-      expect((await one.next()).value).toEqual(second);
+      expect((await one.next()).value).toEqual({ ...second, networkCursor: second?.blockCursor });
       expect((await list.next()).value).toMatchObject({ txid: second?.txid, address });
       await Promise.all([one.return(), list.return()]);
       const page = await devnet.network.call("listpayments", { address, after });

@@ -75,6 +75,8 @@ export class FakeNode {
   skipsQueue: (transaction: Transaction) => boolean = () => false;
   /** The clock of the payment queue. */
   monotonicMs = 0;
+  /** Added to the time of new blocks. */
+  delayMs = 0;
   /** The result of `submit`, which admits by default. */
   submit: (transaction: Transaction) => Result<Uint8Array> = (transaction) => {
     const txid = txidOf(transaction.body);
@@ -98,6 +100,10 @@ export class FakeNode {
     utxoCount: () => this.utxos.length,
     check: () => ok(FEE),
     store: this.store(),
+    blockHashAt: (height) => {
+      const found = this.blocks[height - 1];
+      return found && toHex(found.certificate.blockHash);
+    },
     mempool: this.mempool(),
     admission: {
       windowBytes: 4_096,
@@ -219,7 +225,7 @@ export class FakeNode {
       evidenceRoot: ZERO_HASH,
       stateRoot: fakeHash(height),
       proposer: VALIDATOR.publicKey,
-      timestampMs: GENESIS_TIME_MS + height * 1000,
+      timestampMs: GENESIS_TIME_MS + height * 1000 + this.delayMs,
     };
     const certified: CertifiedBlock = {
       block: { header, lastCommit: undefined, evidence: [], transactions },

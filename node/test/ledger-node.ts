@@ -39,6 +39,17 @@ export class LedgerNode extends FakeNode {
     }
   }
 
+  /** Returns a function that puts the chain back to its present state. Later blocks then differ from the lost ones. */
+  backUp(): () => void {
+    const [height, utxos] = [this.blocks.length, [...this.utxos]];
+    return () => {
+      this.blocks.length = height;
+      this.utxos.splice(0, Infinity, ...utxos);
+      this.pending.clear();
+      this.delayMs += 3_600_000;
+    };
+  }
+
   /** Makes all pending transactions final. */
   settle(): void {
     this.utxos.splice(0, Infinity, ...this.#unspent());

@@ -219,7 +219,7 @@ it("knows a final payment at a node that has pruned its block", async () => {
 describe("an idempotency key", () => {
   const KEYED = `${SEND} --idempotency-key ../Rechnung/17`;
 
-  it("pays once by any path to the key, and needs no node to say so again", async () => {
+  it("pays once by any path to the key, and is final only while a node shows that", async () => {
     const { txid } = await openPayment(" --request-id ../Rechnung/17");
     const unreachable = await run(`${KEYED} --timeout 1`, DOWN);
     expect(unreachable).toMatchObject({ txid, status: "open", errorCode: "PAYMENT_UNKNOWN" });
@@ -227,7 +227,7 @@ describe("an idempotency key", () => {
     symlinkSync(path("key"), path("link"));
     const paid = { code: 0, txid, status: "final", repeated: true };
     expect(await run(KEYED.replace("@key", "@link"), makingBlocks)).toMatchObject(paid);
-    expect(await run(KEYED, DOWN)).toMatchObject(paid);
+    expect(await run(`${KEYED} --timeout 1`, DOWN)).toMatchObject({ txid, status: "open" });
     expect(coinsOfReceiver()).toBe(1);
     expect(readdirSync(directory).toSorted()).toEqual(["key", "key.payments", "link", "open.json"]);
   });
@@ -245,10 +245,11 @@ describe("an idempotency key", () => {
   it("is refused for another amount, and on another network", async () => {
     await run(KEYED, makingBlocks);
     const refused = { code: 2, errorCode: "IDEMPOTENCY_MISMATCH" };
-    const error = { message: expect.stringContaining("is final in block 1") };
+    const error = { message: expect.stringContaining("to be final in block 1") };
     expect(await run(KEYED.replace(" 1 ", " 2 "))).toMatchObject({ ...refused, error });
     Object.assign(node.api, { genesisHash: fakeHash(1) });
-    expect(await run(KEYED)).toMatchObject(refused);
+    const action = expect.stringMatching(/Do not pay with another key or store.*successor/);
+    expect(await run(KEYED)).toMatchObject({ ...refused, error: { ...error, action } });
     expect(node.pending.size).toBe(0);
   });
 
@@ -268,6 +269,16 @@ describe("an idempotency key", () => {
     });
     expect(await run(`${SEND} --idempotency-key=`)).toMatchObject({ code: 2 });
     expect(node.pending.size).toBe(0);
+  });
+
+  it("is not final after a restore, until it has paid again", async () => {
+    const restore = node.backUp();
+    const { txid } = await run(KEYED, makingBlocks);
+    restore();
+    node.settle();
+    expect(await run(`${KEYED} --timeout 1`)).toMatchObject({ txid, status: "open", code: 7 });
+    expect(await run(KEYED, makingBlocks)).toMatchObject({ txid, status: "final", height: 2 });
+    expect(coinsOfReceiver()).toBe(1);
   });
 
   it("survives the loss of its older entries", async () => {

@@ -37,6 +37,7 @@ import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Reloaded } from "../ops/admin-controls.ts";
 import type { Transport, Verifier } from "../ports.ts";
+import { blockHashesOf } from "../rpc/block-hashes.ts";
 import { CommitListeners } from "../rpc/commit-listeners.ts";
 
 import { Refusals } from "../rpc/refusals.ts";
@@ -368,7 +369,8 @@ function assemble(
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => hasCaughtUp({ ...node, sync });
   const rpc = { store, isCaughtUp, commits, stopping, bans, metrics, limits: config.rpc };
-  const api = rpcApi({ ...about, ...node, ...rpc, remoteKeys: opened.remoteKeys });
+  const blockHashAt = blockHashesOf(store);
+  const api = rpcApi({ ...about, ...node, ...rpc, blockHashAt, remoteKeys: opened.remoteKeys });
   return { node, status, upkeep, api };
 }
 

@@ -78,7 +78,25 @@ it("pays once for a request id, also after a restart that lost the transaction",
   node.settle();
   await send(1, "b");
   expect([await send(1, "a"), paid()]).toEqual([txid, [TIME]]);
-  expect(readSentPayments(dataDir).map(({ hex }) => hex !== undefined)).toEqual([false, true]);
+});
+
+it("pays a request id again after a restore, with the payment whose change it spent", async () => {
+  const restore = node.backUp();
+  const txids = [];
+  for (const id of ["a", "b", "c"]) {
+    txids.push(await send(1, id));
+    node.settle();
+  }
+  restore();
+  expect([await send(1, "b"), await send(1, "a")]).toEqual([txids[1], txids[0]]);
+  expect([...node.pending.keys()]).toEqual(txids.slice(0, 2));
+  node.settle();
+  // Release 0.2.0 kept no bytes of a final payment.
+  writeSentPayments(
+    dataDir,
+    readSentPayments(dataDir).map(({ hex: _hex, ...sent }) => sent),
+  );
+  expect([await send(1, "a"), await send(1, "c")]).toEqual([txids[0], "NODE_PAYMENT_UNKNOWN"]);
 });
 
 it("builds the payment of a request id again only after another one has spent its coin", async () => {

@@ -58,19 +58,25 @@ function isRepeatOf(sent: SentPayment, order: WalletOrder, tools: PaymentTools):
   return isRecent || isPending(sent, tools.api);
 }
 
-function withoutFinalBytes(sent: SentPayment, { store }: NodeApi): SentPayment {
-  const { hex, ...rest } = sent;
-  return hex === undefined || store.transaction(fromHex(sent.txid)) !== undefined ? rest : sent;
+/**
+ * Release 0.2.0 dropped the bytes of a final payment, so such a payment cannot be submitted again.
+ * @throws CodedError NODE_PAYMENT_UNKNOWN if a restore has undone it. A pruned node cannot find that out.
+ */
+function unlessUndone(sent: SentPayment, api: NodeApi): SentPayment {
+  const { store } = api;
+  const isKnown = store.transaction(fromHex(sent.txid)) !== undefined || isPending(sent, api);
+  if (isKnown || store.base() > 1) return sent;
+  const reason = `payment ${sent.txid} was final, and is not on this node's chain. Its bytes were not kept, and whoever has them can submit it again (docs/incidents/applications.md#if-a-payment-stays-open)`;
+  throw new CodedError("NODE_PAYMENT_UNKNOWN", reason);
 }
 
-/** The bytes are known. */
-type Unfinished = SentPayment & { readonly hex: string; readonly ancestors?: readonly string[] };
+type WithBytes = SentPayment & { readonly hex: string };
 
 async function sign(
   order: WalletOrder,
   spending: Spending,
   tools: PaymentTools,
-): Promise<Attempt<Unfinished>> {
+): Promise<Attempt<WithBytes>> {
   const { client, key, api, nowMs } = tools;
   const terms = {
     client,
@@ -105,23 +111,28 @@ const networkOf = ({ genesis }: NodeApi) => ({
 function journalOf(
   dataDir: string,
   others: readonly SentPayment[],
-  earlier: Unfinished | undefined,
-): PaymentJournal<Unfinished> {
-  const ancestors = others.flatMap(({ hex }) => hex ?? []);
-  const stored = earlier && { transfer: { ...earlier, ancestors }, isCancelled: false };
+  earlier: WithBytes | undefined,
+): PaymentJournal<WithBytes> {
+  const stored = earlier && { transfer: earlier, isCancelled: false };
   return {
     load: () => Promise.resolve(stored),
-    save({ transfer: { ancestors: _ancestors, ...sent }, end }) {
-      if (end === undefined) writeSentPayments(dataDir, [...others, sent]);
+    save({ transfer, end }) {
+      if (end === undefined) writeSentPayments(dataDir, [...others, transfer]);
       return Promise.resolve(true);
+    },
+    ancestry: {
+      recorded: (txid) =>
+        Promise.resolve(others.flatMap((sent) => (sent.txid === txid ? (sent.hex ?? []) : []))),
+      // The file has only the newest transaction of each payment.
+      conditionsOf: () => Promise.resolve([]),
     },
   };
 }
 
 async function deliver(
-  signNew: () => Promise<Attempt<Unfinished>>,
+  signNew: () => Promise<Attempt<WithBytes>>,
   before: readonly SentPayment[],
-  earlier: Unfinished | undefined,
+  earlier: WithBytes | undefined,
   tools: PaymentTools,
 ): Promise<SentPayment> {
   const { client, dataDir, api, nowMs } = tools;
@@ -154,10 +165,10 @@ async function deliver(
   throw new CodedError("NODE_PAYMENT_UNKNOWN", named + error.message, { cause: error, details });
 }
 
-const isUnfinished = (sent: SentPayment): sent is Unfinished => sent.hex !== undefined;
+const hasBytes = (sent: SentPayment): sent is WithBytes => sent.hex !== undefined;
 
 export async function payOnce(order: WalletOrder, tools: PaymentTools): Promise<SentPayment> {
-  const before = readSentPayments(tools.dataDir).map((sent) => withoutFinalBytes(sent, tools.api));
+  const before = readSentPayments(tools.dataDir);
   const spending = spendingOf(order, tools);
   const earlier = before.findLast((sent) => isRepeatOf(sent, order, tools));
   if (earlier !== undefined && earlier.order !== textOf(order)) {
@@ -165,9 +176,9 @@ export async function payOnce(order: WalletOrder, tools: PaymentTools): Promise<
     throw new CodedError("RPC_INVALID_PARAMS", reason);
   }
   const sent =
-    earlier === undefined || isUnfinished(earlier)
+    earlier === undefined || hasBytes(earlier)
       ? await deliver(() => sign(order, spending, tools), before, earlier, tools)
-      : earlier;
+      : unlessUndone(earlier, tools.api);
   const { txid } = sent;
   if (txid !== earlier?.txid) tools.log.info({ order: sent.order, txid }, "admin: payment sent");
   else if (order.kind === "send" && order.requestId === undefined)

@@ -17,7 +17,7 @@ import { RecentBlocks } from "../rpc/recent-blocks.ts";
 type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey" | "remoteKeys";
 
 export interface RpcApiOptions
-  extends Pick<NodeApi, About | "mempool" | "isCaughtUp" | "stopping" | "bans"> {
+  extends Pick<NodeApi, About | "mempool" | "isCaughtUp" | "stopping" | "bans" | "blockHashAt"> {
   readonly store: NodeApi["store"] & Pick<NodeApi, "utxoCount">;
   readonly chain: ChainState;
   readonly driver: Driver;

@@ -26,7 +26,7 @@ const SentPayment = z.strictObject({
   inputs: z.int(),
   satoshi,
   feeSatoshi: satoshi,
-  /** The signed transaction; dropped once it is seen to be final. */
+  /** The signed transaction. Release 0.2.0 dropped it once it was final. */
   hex: z.string().optional(),
 });
 export type SentPayment = z.output<typeof SentPayment>;

@@ -23,6 +23,7 @@ const NUMBERS: Readonly<Partial<Record<ErrorCode, number>>> = {
   ADDRESS_NETWORK: -8,
   ADDRESS_PREFIX: -8,
   CURSOR_NETWORK: -8,
+  CURSOR_UNDONE: -8,
   CODEC_MALFORMED: -8,
   CODEC_TOO_LARGE: -8,
   AMOUNT_INVALID: -8,

@@ -167,6 +167,8 @@ export interface NodeApi {
     | "utxo"
     | "utxosOf"
   >;
+  /** Cheaper than reading the block. Undefined if the node has neither the block nor its header. */
+  readonly blockHashAt?: (height: Height) => HashHex | undefined;
   /** Undefined if history.enabled is false. */
   readonly history?: PaymentHistory | undefined;
   readonly mempool: PendingTransactions;

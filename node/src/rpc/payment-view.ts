@@ -4,23 +4,41 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import {
+  blockCursorOf,
   cursorOn,
+  markOf,
   networkCursorOf,
   type Payment,
   partsOf,
+  refuseUndone,
 } from "@timecoin/sdk/node/payment-schema";
 import type { AddressPayment, ChainPosition, PaymentHistory } from "../history/api.ts";
 import type { NodeApi } from "./node-api.ts";
+import { keptFrom } from "./stored-block.ts";
 import { addressText, amounts, keyHashIn } from "./views.ts";
 
 export const networkOf = (api: NodeApi): string => toHex(api.genesisHash);
+
+const hashAt = (api: NodeApi, height: Height): string | undefined =>
+  height === 0 ? networkOf(api) : api.blockHashAt?.(height);
+
+/** The longer forms of a cursor. Clients of 0.2.0 refuse a `networkCursor` with a block, so that has its own field. */
+export function cursorsOf(
+  api: NodeApi,
+  cursor: string,
+  { height, timeMs }: Pick<Payment, "height" | "timeMs">,
+): Pick<Payment, "networkCursor" | "blockCursor"> {
+  const [networkCursor, hash] = [networkCursorOf(cursor, networkOf(api)), hashAt(api, height)];
+  if (hash === undefined) return { networkCursor };
+  return { networkCursor, blockCursor: blockCursorOf(networkCursor, { height, hash, timeMs }) };
+}
 
 export function paymentView(api: NodeApi, payment: AddressPayment): Payment {
   const { kind, height, position, timeMs } = payment;
   const cursor = `${height}:${position}`;
   return {
     cursor,
-    networkCursor: networkCursorOf(cursor, networkOf(api)),
+    ...cursorsOf(api, cursor, payment),
     kind,
     txid: toHex(payment.txid),
     height,
@@ -55,7 +73,18 @@ export function historyOf({ history }: NodeApi): PaymentHistory {
   return history;
 }
 
-/** @throws CodedError ADDRESS_*, and as startOf() and historyOf(). */
+/** @throws CodedError CURSOR_UNDONE, NODE_BEHIND or HISTORY_INCOMPLETE, unless the cursor's block is on this chain. */
+export function requireOnChain(api: NodeApi, { after }: StartParams): void {
+  if (typeof after !== "string") return;
+  const [mark, { height, timestampMs: timeMs }] = [markOf(after), api.head()];
+  const hash = mark.hash === "" ? "" : hashAt(api, mark.height);
+  refuseUndone(mark, { height, timeMs }, hash);
+  if (hash !== undefined) return;
+  const reason = `this node lacks block ${mark.height} of the cursor${keptFrom(api)}`;
+  throw new CodedError("HISTORY_INCOMPLETE", reason);
+}
+
+/** @throws CodedError ADDRESS_*, and as startOf(), historyOf() and requireOnChain(). */
 export function historyQueryOf(
   api: NodeApi,
   params: StartParams & { readonly address: string },
@@ -63,7 +92,9 @@ export function historyQueryOf(
 ): HistoryQuery {
   const address = keyHashIn(api, params.address);
   const start = startOf(api, params, isDescending);
-  return { history: historyOf(api), address, start };
+  const history = historyOf(api);
+  requireOnChain(api, params);
+  return { history, address, start };
 }
 
 /** The first position that is wanted. @throws CodedError RPC_INVALID_PARAMS or CURSOR_NETWORK. */

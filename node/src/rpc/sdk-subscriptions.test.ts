@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
 import { connect } from "@timecoin/sdk";
 import { EventStream } from "@timecoin/sdk/event-stream";
 import type { Payment } from "@timecoin/sdk/node/payment-schema";
@@ -17,7 +18,7 @@ const CHAIN = {
   chainId: "c",
   genesisHash: hashOf(0),
   profile: "Devnet",
-  blocks: 0,
+  blocks: 2_000,
   caughtUp: true,
 };
 const SUBSCRIBED = { id: 1, result: { subscription: 1, genesisHash: CHAIN.genesisHash } };
@@ -50,13 +51,27 @@ const honest = (last: number) => (from: number) => [
   ...Array.from({ length: last - from + 1 }, (_, i) => block(from + i)),
 ];
 
+interface Call {
+  readonly id: number;
+  readonly params: { readonly height?: number };
+}
+
+/** To getblockchaininfo and getblockhash. */
+const respond = ({ id, params: { height } }: Call) => ({
+  jsonrpc: "2.0",
+  id,
+  result: height === undefined ? CHAIN : hashOf(height),
+});
+
 async function serve(
   messagesFrom: (height: number) => readonly unknown[],
   onClose = (): void => {},
 ): Promise<string> {
-  const server = createServer((_, response) =>
-    response.end(JSON.stringify({ jsonrpc: "2.0", id: 1, result: CHAIN })),
-  );
+  const server = createServer((request, response) => {
+    void json(request).then((body) =>
+      response.end(JSON.stringify(Array.isArray(body) ? body.map(respond) : respond(body as Call))),
+    );
+  });
   new WebSocketServer({ server }).on("connection", (socket) =>
     socket.on("close", onClose).on("message", (data: Buffer) => {
       for (const message of messagesFrom(JSON.parse(data.toString()).params.fromHeight))

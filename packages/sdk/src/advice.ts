@@ -30,8 +30,11 @@ const ACTIONS: Readonly<Partial<Record<ErrorCode, string>>> = {
   PAYMENT_STORE:
     "Repair the store, and repeat the call with the same idempotencyKey. An earlier call may have paid, so do not use another key.",
   IDEMPOTENCY_MISMATCH:
-    "This call paid nothing. A new idempotencyKey would pay every receiver again, so use one only for what the earlier payment does not pay. Each network needs its own store.",
-  IDEMPOTENCY_UNKNOWN: "Check the idempotencyKey, and the store given to connect().",
+    "This call paid nothing. A new idempotencyKey would pay every receiver again, so use one only for what the earlier payment does not pay.",
+  IDEMPOTENCY_UNKNOWN:
+    "Check the idempotencyKey, and the store given to connect(). A send of another connection has no record until it has signed: stop it, and cancel again.",
+  CURSOR_UNDONE:
+    "Take back the recorded payments for whose cursors isUndone() is true, and continue after the newest other one (docs/incidents/applications.md).",
   TRUST_MISMATCH: "Check the trusted height and hash. If they are right, do not use this node.",
   TRUST_OLD: "Pass a newer trusted block, from a source other than this node.",
 };
@@ -45,8 +48,12 @@ function pageNote(code: ErrorCode): string {
 }
 
 function actionOf({ code, details }: CodedError): string | undefined {
-  if (ACTIONS[code] !== RESUBMIT) return ACTIONS[code];
+  // The advice for a key of another network is the same for every program.
+  if (code === "IDEMPOTENCY_MISMATCH" && "genesisHash" in details) return undefined;
+  if ("prunedBelow" in details)
+    return "Do not pay again. Add an archive, which keeps all blocks, to connect(), and repeat the call.";
   if (details["isCancelling"] === true) return "Do not pay again yet. Call cancel() again.";
+  if (ACTIONS[code] !== RESUBMIT) return ACTIONS[code];
   if (details["idempotencyKey"] !== undefined) return RESEND;
   // verify() also reports a pending payment, and has no bytes to submit.
   return details["hex"] === undefined ? "Wait until it is final, and try again." : RESUBMIT;

@@ -3,11 +3,13 @@
 // failure is a result, and whatever fails, only the same bytes are sent again.
 
 import { advised } from "./advice.ts";
+import { chainAt } from "./check-block.ts";
 import { codeOf } from "./error-code.ts";
 import { type Conflict, ConflictSearch, type ConflictSource } from "./find-conflict.ts";
 import { type FinalTransfer, finalIfPruned, pollOnce } from "./follow-transfer.ts";
 import type { Delivered, OpenDelivery } from "./internal/payment-result.ts";
 import { routeOver } from "./internal/pool-route.ts";
+import { type Ancestry, maySubmit, withLostAncestors } from "./lost-ancestors.ts";
 import { type Budget, isOperatingError, isPassing, type NodePool } from "./node-pool.ts";
 import { errorOfPayment } from "./payment-errors.ts";
 import { type BusyRetry, busyDelayMs } from "./retry-busy.ts";
@@ -43,7 +45,13 @@ export interface DeliveryTerms {
   /** Whether to report it, as `wasKnown`, if the node has the transaction at its first submission. */
   readonly checksNovelty?: boolean;
   /** If set, its transaction is submitted instead of the payment. It returns undefined if no coin is left to spend. */
-  readonly signCancellation?: (() => Promise<SignedPayment | undefined>) | undefined;
+  readonly signCancellation?:
+    | ((payment: SignedPayment) => Promise<SignedPayment | undefined>)
+    | undefined;
+  /** Finds the ancestors that a restore has undone. */
+  readonly ancestry?: Ancestry | undefined;
+  /** The block in which an earlier run saw the result. Waiting at a node that has pruned it does not help. */
+  readonly decidedHeight?: number | undefined;
 }
 
 /** A lost conflict shows only between polls, so the first ones are short. */
@@ -77,8 +85,9 @@ function operating(error: unknown): Error {
 
 class DeliveryRun {
   readonly #route: PaymentRoute;
-  readonly #payment: SignedPayment;
   readonly #terms: DeliveryTerms;
+  #payment: SignedPayment;
+  #prunedBelow: number | undefined;
   #search: ConflictSearch | undefined;
   #cancellation: SignedPayment | undefined;
   #submissions = 0;
@@ -99,7 +108,8 @@ class DeliveryRun {
   open(thrown?: unknown): OpenDelivery {
     const problem = thrown === undefined ? this.#problem : errorOf(thrown);
     const isStuck = !this.#wasSeen && this.#lastingProblems >= MAX_LASTING_PROBLEMS;
-    return { status: "open", wasSeen: this.#wasSeen, problem, isStuck };
+    const pruned = this.#prunedBelow !== undefined && { prunedBelow: this.#prunedBelow };
+    return { status: "open", wasSeen: this.#wasSeen, problem, isStuck, ...pruned };
   }
 
   async run(): Promise<Delivered> {
@@ -142,16 +152,39 @@ class DeliveryRun {
   async #submit(): Promise<Error | undefined> {
     const refusal = await this.#offer().then(() => undefined, operating);
     this.#problem = refusal;
-    this.#lastingProblems =
-      refusal !== undefined && isLasting(refusal) ? this.#lastingProblems + 1 : 0;
     this.#route.onSubmitted?.(refusal);
+    this.#prunedBelow = await this.#pruningBehind(refusal);
+    const isPruned = (this.#terms.decidedHeight ?? Infinity) < (this.#prunedBelow ?? 0);
+    const lasts = isPruned || (refusal !== undefined && isLasting(refusal));
+    this.#lastingProblems = lasts ? this.#lastingProblems + 1 : 0;
     return refusal;
+  }
+
+  /** The node's lowest block, if the payment's coins are gone and a pruned block may have spent them. */
+  async #pruningBehind(refusal: Error | undefined): Promise<number | undefined> {
+    const { isResumed, signCancellation } = this.#terms;
+    const lacksCoins =
+      refusal === undefined
+        ? signCancellation !== undefined && this.#cancellation === undefined
+        : codeOf(refusal) === "TX_INPUT_MISSING";
+    if (!isResumed || !lacksCoins) return undefined;
+    const chain = await chainAt(this.#route.client).catch(operating);
+    const base = chain instanceof Error ? 1 : (chain.baseHeight ?? 1);
+    return base > 1 ? base : undefined;
+  }
+
+  async #findAncestors(): Promise<void> {
+    const { ancestry } = this.#terms;
+    if (ancestry === undefined) return;
+    const longer = await withLostAncestors(this.#route.client, this.#payment, ancestry);
+    if (longer !== this.#payment) [this.#payment, this.#search] = [longer, undefined];
   }
 
   async #offer(): Promise<void> {
     const { signCancellation, checksNovelty = false } = this.#terms;
     if (signCancellation !== undefined) {
-      this.#cancellation ??= await signCancellation();
+      if (this.#cancellation === undefined) await this.#findAncestors();
+      this.#cancellation ??= await signCancellation(this.#payment);
       if (this.#cancellation !== undefined)
         await this.#sendWithAncestors(this.#cancellation, false);
       return;
@@ -165,10 +198,18 @@ class DeliveryRun {
     try {
       return await this.#send(payment.hex, onlyNew);
     } catch (error) {
-      if (codeOf(error) !== "TX_INPUT_MISSING" || !payment.ancestors?.length) throw error;
+      if (codeOf(error) !== "TX_INPUT_MISSING") throw error;
+      await this.#findAncestors();
+      if (!this.#payment.ancestors?.length) throw error;
     }
-    for (const { hex } of lineageOf(payment).slice(0, -1))
-      await this.#send(hex, false).catch(operating);
+    const [{ client }, { ancestry }] = [this.#route, this.#terms];
+    // A cancellation spends the payment's coins, so it has the same ancestors.
+    const lineage = lineageOf({ ...payment, ancestors: this.#payment.ancestors });
+    for (const { txid, hex } of lineage.slice(0, -1)) {
+      if (ancestry !== undefined && !(await maySubmit(client, txid, ancestry))) continue;
+      const refusal = await this.#send(hex, false).catch(operating);
+      if (codeOf(refusal) === "TX_CHAIN_TOO_LONG") break;
+    }
     await this.#send(payment.hex, false);
   }
 

@@ -86,7 +86,10 @@ export async function signAttempt(
 ): Promise<Attempt<PreparedTransfer>> {
   const signed = await signWithKeys(draft, keys, signal);
   const transfer = ancestors.length === 0 ? signed : { ...signed, ancestors };
-  return { transfer, isDistinct: draft.isDistinct ?? true };
+  const makers = new Set(
+    draft.inputs.flatMap(({ maker, height }) => (height === 0 ? [] : (maker ?? []))),
+  );
+  return { transfer, isDistinct: draft.isDistinct ?? true, makers: [...makers] };
 }
 
 /**

@@ -119,11 +119,14 @@ export class ConflictSearch {
    * @throws what the client throws; CodedError CHAIN_UNPROVEN.
    */
   async find(mayGoOn: () => boolean): Promise<Conflict | undefined> {
+    // Parents come first. Nothing final spends the coins of a transaction that is not final.
+    const notFinal = new Set<string>();
     for (const coin of this.#coins.values()) {
-      const conflict = (await this.#isUnspent(coin))
-        ? undefined
-        : await this.#search(coin, mayGoOn);
-      if (conflict !== undefined || !mayGoOn()) return conflict;
+      const isFree = notFinal.has(toHex(coin.outPoint.txid)) || (await this.#isUnspent(coin));
+      const found = isFree ? "unspent" : await this.#search(coin, mayGoOn);
+      if (typeof found === "object") return found;
+      if (found === "unspent") notFinal.add(coin.spender);
+      if (!mayGoOn()) break;
     }
     return undefined;
   }
@@ -147,15 +150,19 @@ export class ConflictSearch {
     return (await this.#source.client.call("gettxout", params)) !== null;
   }
 
-  async #search(coin: NeededCoin, mayGoOn: () => boolean): Promise<Conflict | undefined> {
+  async #search(
+    coin: NeededCoin,
+    mayGoOn: () => boolean,
+  ): Promise<Conflict | "unspent" | undefined> {
     const { profile, blocks } = await ask(this.#source.client, "getblockchaininfo", {}, Chain);
-    let history: History;
+    let history: History | undefined;
     try {
       history = await this.#historySince(coin, addressNetworkOf(profile));
     } catch (error) {
       if (!/^(HISTORY_|RPC_METHOD_UNKNOWN$)/.test(codeOf(error) ?? "")) throw error;
       return await this.#searchBlocks(blocks, mayGoOn);
     }
+    if (history === undefined) return "unspent";
     // A coin is spent once. If its intended spender is final, there is no other.
     if (history.spends.includes(coin.spender)) return undefined;
     if (history.replacement !== undefined) return this.#believed(history.replacement);
@@ -166,7 +173,8 @@ export class ConflictSearch {
     return undefined;
   }
 
-  async #historySince(coin: NeededCoin, network: AddressNetwork): Promise<History> {
+  /** Undefined if the coin was never created. */
+  async #historySince(coin: NeededCoin, network: AddressNetwork): Promise<History | undefined> {
     const address = addressOf(coin.owner, network);
     const maker = toHex(coin.outPoint.txid);
     const spends: string[] = [];
@@ -188,7 +196,7 @@ export class ConflictSearch {
         else if (from.includes(address) || from.length >= MAX_PARTIES) spends.push(txid);
       }
       // A whole history without the coin: its transaction is not final, so nothing final spends it.
-      if (page.next === null) return { spends: page.completeFrom === 0 ? [] : spends };
+      if (page.next === null) return page.completeFrom === 0 ? undefined : { spends };
       after = page.next;
     }
     return { spends };

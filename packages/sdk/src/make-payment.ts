@@ -1,9 +1,12 @@
 // The life of a payment, for the SDK, time-cli, the node's wallet and the faucet (docs/design/payments.md#paying-once).
-// Two invariants make at most one of its transactions final, whatever nodes, proxies and browsers do:
+// Three invariants make at most one of its transactions final, whatever nodes, proxies and browsers do:
 // - A transaction is saved before it is sent, and only if no other run of the payment has saved one first.
 // - The next transaction is signed only when a final transaction excludes the last one. A cancellation is signed
 //   earlier, but spends the last one's coins, and pays no receiver.
+// - A restore can undo any block, so a saved result counts only if the chain shows it now. A transaction is sent only
+//   once the chain excludes all others of its payment (docs/design/payments.md#restores).
 
+import { blockHashAt } from "./check-block.ts";
 import {
   type Delivered,
   type DeliveryTerms,
@@ -12,17 +15,18 @@ import {
   type PaymentRoute,
 } from "./deliver-transfer.ts";
 import type { Conflict } from "./find-conflict.ts";
-import type { FinalTransfer } from "./follow-transfer.ts";
+import { type FinalTransfer, pollOnce } from "./follow-transfer.ts";
 import type { PaymentResult } from "./internal/payment-result.ts";
+import type { Ancestry } from "./lost-ancestors.ts";
 import { isOperatingError, isPassing } from "./node-pool.ts";
 import type { SignedPayment } from "./signed-payment.ts";
 
 export interface PaymentState<T extends SignedPayment> {
-  /** The newest transaction. Every earlier one can never be final. */
+  /** The newest transaction. Every earlier one was excluded by a final transaction. */
   readonly transfer: T;
   /** If true, it is not submitted again, and none follows it. */
   readonly isCancelled: boolean;
-  /** Saved so that no node is needed to know the result again. */
+  /** The result that a run has seen. A restore may have undone it since. */
   readonly end?: FinalTransfer | Conflict | undefined;
 }
 
@@ -31,6 +35,11 @@ export interface PaymentJournal<T extends SignedPayment> {
   load(): Promise<PaymentState<T> | undefined>;
   /** False, and nothing is saved, if another run has saved since this one loaded or saved. */
   save(state: PaymentState<T>): Promise<boolean>;
+  /** The last state of each transaction that the payment has had, up to the last load or save. */
+  attempts?(): Promise<readonly PaymentState<T>[]>;
+  /** Keeps the `makers` of an attempt, for `ancestry`. */
+  saveMakers?(txid: string, makers: readonly string[]): Promise<void>;
+  readonly ancestry?: Ancestry;
 }
 
 export function memoryJournal<T extends SignedPayment>(transfer?: T): PaymentJournal<T> {
@@ -48,6 +57,8 @@ export interface Attempt<T> {
   readonly transfer: T;
   /** False if an equal payment from the same coins would be the same transaction. */
   readonly isDistinct: boolean;
+  /** The hex of the final transactions that created its coins. */
+  readonly makers?: readonly string[];
 }
 
 export interface PaymentPlan<T extends SignedPayment> extends Pick<DeliveryTerms, "until"> {
@@ -57,6 +68,8 @@ export interface PaymentPlan<T extends SignedPayment> extends Pick<DeliveryTerms
   readonly signCancellation?: ((transfer: T) => Promise<SignedPayment | undefined>) | undefined;
   /** Cancels the payment. */
   readonly cancels?: boolean;
+  /** Whether the payment was cancelled while `sign` ran. Its transaction is then never sent. */
+  readonly isWithdrawn?: () => boolean;
   /** Called before a transaction may leave this process. */
   readonly onDelivery?: (transfer: T) => void;
 }
@@ -66,7 +79,14 @@ export type { PaymentResult };
 /** Before a payment that has lost its coin again is built once more. */
 const REBUILD_MS = 100;
 
-function endOf(delivered: Exclude<Delivered, OpenDelivery>): FinalTransfer | Conflict {
+type End = FinalTransfer | Conflict;
+
+const heightOf = (end: End): number => ("height" in end ? end.height : end.conflictHeight);
+
+const isSame = (end: End, other: End | undefined): boolean =>
+  JSON.stringify(end) === JSON.stringify(other);
+
+function endOf(delivered: Exclude<Delivered, OpenDelivery>): End {
   return delivered.status === "final"
     ? { height: delivered.height, blockhash: delivered.blockhash }
     : { conflictTxid: delivered.conflictTxid, conflictHeight: delivered.conflictHeight };
@@ -78,6 +98,8 @@ class PaymentRun<T extends SignedPayment> {
   #state: PaymentState<T> | undefined;
   /** The newest transaction that this run has signed and saved. */
   #own: Attempt<T> | undefined;
+  /** The results that this run has seen on the chain, by txid. */
+  readonly #ends = new Map<string, End>();
 
   constructor(route: PaymentRoute, plan: PaymentPlan<T>) {
     this.#route = route;
@@ -96,12 +118,14 @@ class PaymentRun<T extends SignedPayment> {
   /** Undefined if the state has changed, and the payment goes on. */
   async #advance(state: PaymentState<T>): Promise<PaymentResult<T> | undefined> {
     const { cancels = false, sign } = this.#plan;
-    const { end, isCancelled } = state;
-    if (end !== undefined) this.#route.onFinal?.("height" in end ? end.height : end.conflictHeight);
+    const { isCancelled } = state;
+    const end = this.#ends.get(state.transfer.txid) ?? (await this.#stillFinal(state));
+    if (end !== undefined) this.#route.onFinal?.(heightOf(end));
     if (end !== undefined && !("conflictTxid" in end))
       return this.#result(state, { status: "final", wasKnown: false, ...end });
     if (cancels && !isCancelled) return await this.#cancel(state);
-    if (end === undefined) return await this.#deliver(state);
+    if (end === undefined)
+      return (await this.#excludeOthers(state)) ?? (await this.#deliver(state));
     const excluded = this.#result(state, { status: "conflict", ...end });
     if (isCancelled || sign === undefined) return excluded;
     if (this.#own !== undefined) await this.#route.pause(REBUILD_MS);
@@ -111,6 +135,45 @@ class PaymentRun<T extends SignedPayment> {
       if (isOperatingError(error) && !isPassing(error) && this.#route.leftMs() > 0) throw error;
       return excluded;
     });
+  }
+
+  /** Undefined in any doubt. The delivery then finds the result, and it reports a failure as an open payment. */
+  async #stillFinal({ transfer, end }: PaymentState<T>): Promise<FinalTransfer | undefined> {
+    if (end === undefined || "conflictTxid" in end) return undefined;
+    this.#plan.onDelivery?.(transfer);
+    const hash = await blockHashAt(this.#route.client, end.height).catch(() => undefined);
+    return hash === end.blockhash ? end : undefined;
+  }
+
+  /**
+   * If a restore has undone the conflict of an earlier transaction, that transaction is valid again, and is cancelled.
+   * Undefined if the chain excludes all others, so that the state's transaction may be sent.
+   */
+  async #excludeOthers(state: PaymentState<T>): Promise<PaymentResult<T> | undefined> {
+    const { journal, onDelivery } = this.#plan;
+    const { txid } = state.transfer;
+    if (this.#own?.transfer === state.transfer) return undefined;
+    const attempts = (await journal.attempts?.()) ?? [];
+    const others = attempts.filter(
+      ({ transfer }) => transfer.txid !== txid && !this.#ends.has(transfer.txid),
+    );
+    if (others.length === 0) return undefined;
+    onDelivery?.(state.transfer);
+    const seen = await pollOnce(this.#route.client, txid, 0).catch(() => undefined);
+    if (typeof seen === "object" && !(seen instanceof Error)) return undefined;
+    for (const [index, other] of others.entries()) {
+      const delivered = await this.#take({ ...other, isCancelled: true });
+      if (delivered.status === "open") return this.#result(state, { ...delivered, wasSeen: false });
+      if (delivered.status === "conflict") continue;
+      // Someone has submitted it, so it is the payment now, and the rest must go.
+      const paid = { ...other, isCancelled: state.isCancelled };
+      for (const rest of [...others.slice(index + 1), state]) {
+        const left = await this.#take({ ...rest, isCancelled: true });
+        if (left.status === "open") return this.#result(paid, delivered);
+      }
+      return await this.#finish(paid, delivered);
+    }
+    return undefined;
   }
 
   #result({ transfer, isCancelled }: PaymentState<T>, delivered: Delivered): PaymentResult<T> {
@@ -139,7 +202,10 @@ class PaymentRun<T extends SignedPayment> {
       if (this.#state?.transfer.txid === before?.transfer.txid) throw error;
       return undefined;
     }
-    if (await this.#save({ transfer: attempt.transfer, isCancelled: false })) this.#own = attempt;
+    const { transfer, makers = [] } = attempt;
+    if (makers.length > 0) await journal.saveMakers?.(transfer.txid, makers);
+    const isCancelled = this.#plan.isWithdrawn?.() ?? false;
+    if (await this.#save({ transfer, isCancelled })) this.#own = attempt;
     return undefined;
   }
 
@@ -148,27 +214,44 @@ class PaymentRun<T extends SignedPayment> {
     return undefined;
   }
 
-  async #deliver(state: PaymentState<T>): Promise<PaymentResult<T> | undefined> {
-    const { until, onDelivery, signCancellation } = this.#plan;
-    const { transfer, isCancelled } = state;
+  /** Delivers the state's transaction, or its cancellation. */
+  async #take({ transfer, isCancelled, end }: PaymentState<T>): Promise<Delivered> {
+    const { until, signCancellation, journal } = this.#plan;
     const isOwn = this.#own?.transfer === transfer;
-    onDelivery?.(transfer);
     const delivered = await deliverTransfer(this.#route, transfer, {
       until: isCancelled ? "final" : until,
       isResumed: !isOwn,
       checksNovelty: isOwn && this.#own?.isDistinct === false,
-      signCancellation: isCancelled ? async () => await signCancellation?.(transfer) : undefined,
+      signCancellation: isCancelled
+        ? async ({ ancestors }) => await signCancellation?.({ ...transfer, ancestors })
+        : undefined,
+      ancestry: journal.ancestry,
+      decidedHeight: end && heightOf(end),
     });
+    if (delivered.status === "conflict") this.#ends.set(transfer.txid, endOf(delivered));
+    return delivered;
+  }
+
+  async #deliver(state: PaymentState<T>): Promise<PaymentResult<T> | undefined> {
+    this.#plan.onDelivery?.(state.transfer);
+    const delivered = await this.#take(state);
     if (delivered.status === "open") return this.#result(state, delivered);
-    const ended = { ...state, end: endOf(delivered) };
-    if (delivered.status === "final") {
-      this.#route.onFinal?.(delivered.height);
-      // The chain has the result too, so a journal that fails here must not hide it.
-      await this.#plan.journal.save(ended).catch(() => false);
-      return this.#result(state, delivered);
-    }
-    await this.#save(ended);
+    if (delivered.status === "final") return await this.#finish(state, delivered);
+    const end = endOf(delivered);
+    if (!isSame(end, state.end)) await this.#save({ ...state, end });
     return undefined;
+  }
+
+  async #finish(
+    state: PaymentState<T>,
+    delivered: Delivered & { readonly status: "final" },
+  ): Promise<PaymentResult<T>> {
+    const end = endOf(delivered);
+    this.#route.onFinal?.(delivered.height);
+    // The chain has the result too, so a journal that fails here must not hide it.
+    if (!isSame(end, this.#state?.end))
+      await this.#plan.journal.save({ ...state, end }).catch(() => false);
+    return this.#result(state, delivered);
   }
 }
 

@@ -357,7 +357,7 @@ export interface Methods {
       address: string;
       /** Maximum payments to return */
       limit?: number;
-      /** Continue behind this `networkCursor` or `cursor`, or the last page's `next` */
+      /** Continue behind this `blockCursor`, `networkCursor` or `cursor`, or the last page's `next` */
       after?: string | null;
       /** asc lists the oldest first */
       order?: "asc" | "desc";
@@ -368,8 +368,10 @@ export interface Methods {
       payments: {
         /** Its position in the chain; pass it as `after` to continue */
         cursor: string;
-        /** The same with the network. Store this one: another network refuses it */
+        /** The same with the network. Another network refuses it */
         networkCursor: string;
+        /** The same with its block. Store this one: a chain that has lost the block refuses it. Absent if the node cannot read the block */
+        blockCursor?: string;
         /** A payout is a reward or a returned bond */
         kind: "transaction" | "payout" | "genesis";
         /** Transaction id; the id of a payout; the genesis hash */

@@ -9,6 +9,7 @@ import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import type { Endpoint } from "./endpoint.ts";
 import { postBatch } from "./internal/post-batch.ts";
+import { hasReplaced } from "./node/payment-schema.ts";
 import { pause } from "./pause.ts";
 import {
   outcomeOf,
@@ -28,6 +29,8 @@ const ChainSchema = z.object({
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
   blocks: z.int().min(0),
   bestblockhash: z.string().optional(),
+  timeMs: z.int().optional(),
+  baseHeight: z.int().optional(),
   caughtUp: z.boolean(),
 });
 export type Chain = z.output<typeof ChainSchema>;
@@ -36,6 +39,8 @@ export type Chain = z.output<typeof ChainSchema>;
 export class NetworkGuard {
   #genesisHash: string | undefined;
   #finalHeight = 0;
+  /** The highest block whose time is known. */
+  #highest = { height: 0, timeMs: Infinity };
 
   /** @param genesisHash default: that of the first node that responds. */
   constructor(genesisHash?: string) {
@@ -50,9 +55,18 @@ export class NetworkGuard {
     return this.#finalHeight;
   }
 
-  /** Calls that begin from now on take no result from a node below this height. */
-  noteFinal(height: number): void {
+  /** Calls that begin from now on take no result from a node below this height, until a restore has undone it. */
+  noteFinal(height: number, timeMs?: number): void {
     this.#finalHeight = Math.max(this.#finalHeight, height);
+    if (timeMs !== undefined && height > this.#highest.height) this.#highest = { height, timeMs };
+  }
+
+  /** Takes the head of a node of this network. If it shows a restore, the lost blocks are no longer waited for. */
+  noteHead({ blocks: height, timeMs }: Chain): void {
+    if (timeMs === undefined) return;
+    const isRestored = hasReplaced({ height, timeMs }, this.#highest);
+    if (isRestored) this.#finalHeight = Math.min(this.#finalHeight, height);
+    if (isRestored || height > this.#highest.height) this.#highest = { height, timeMs };
   }
 
   /** @throws CodedError CLI_CHAIN_MISMATCH. */
@@ -105,6 +119,7 @@ const failedCheck = ({ name }: Endpoint, { message }: Error): CodedError =>
 function checkedChain(result: unknown, { endpoint, guard }: CallContext): Chain {
   const chain = chainIn(result, endpoint.name);
   guard.requireNetwork(endpoint.name, chain);
+  guard.noteHead(chain);
   return chain;
 }
 
@@ -189,7 +204,7 @@ export function createNetworkClient(
       const timing = { ...options, timeoutMs: options.timeoutMs + waitOf(method, params) };
       for (let repeats = 0; ; repeats++) {
         const { chain, outcome } = await repeatWhileBusy((ms) => once(method, params, ms), timing);
-        const lag = lagOf(chain, method, outcome, height);
+        const lag = lagOf(chain, method, outcome, Math.min(height, guard.finalHeight));
         if (lag === undefined) {
           if (outcome instanceof RemoteError) throw outcome;
           return outcome.result;

@@ -14,6 +14,7 @@ import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { AddressList } from "./address-list.ts";
 import { rethrowAdvised, withAdvice } from "./advice.ts";
+import { anchoredBlocks, anchoredPayments, headMarkOf, type Origin } from "./anchored-position.ts";
 import {
   type Amount,
   checked,
@@ -24,15 +25,19 @@ import {
   UrlArgument,
   WAIT_FIELDS,
 } from "./arguments.ts";
+import { checkMark, listPayments } from "./check-block.ts";
 import { type Access, checkedHeaders } from "./endpoint.ts";
+import { codeOf } from "./error-code.ts";
 import { type Funding, requestFunds } from "./faucet-client.ts";
 import type { FinalTransfer } from "./follow-transfer.ts";
 import type { Methods } from "./methods.ts";
 import {
   AddressCursor,
+  type BlockMark,
   cursorOn,
   ListCursor,
   type ListedPayment,
+  markOf,
   type Payment,
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
@@ -60,7 +65,6 @@ import {
   type TrustedBlock,
 } from "./prove-finality.ts";
 import { retryFor } from "./retry-busy.ts";
-import { ask } from "./rpc-client.ts";
 import type { PreparedTransfer } from "./send-transfer.ts";
 import type { PayingKey } from "./signer.ts";
 import {
@@ -96,7 +100,7 @@ export interface BlocksOptions extends Wait {
 }
 
 export interface PaymentsOptions extends BlocksOptions {
-  /** Continue after the payment with this `networkCursor` or `cursor`. */
+  /** Continue after the payment with this `networkCursor`, `blockCursor` or `cursor`. */
   readonly after?: string | undefined;
 }
 
@@ -253,8 +257,8 @@ export class Network {
   }
 
   /** Later reads include this payment. */
-  #final<T extends { readonly height: number }>(payment: T): T {
-    this.#parts.pool.noteFinal(payment.height);
+  #final<T extends { readonly height: number; readonly timeMs?: number }>(payment: T): T {
+    this.#parts.pool.noteFinal(payment.height, payment.timeMs);
     return payment;
   }
 
@@ -284,7 +288,10 @@ export class Network {
     ...[params, wait = {}]: CallArguments<M>
   ): Promise<Methods[M]["result"]> {
     const client = this.#parts.pool.client(this.#budget(checked("the options", Waiting, wait)));
-    return (await client.call(method, params ?? {})) as Methods[M]["result"];
+    const given = params ?? {};
+    const result =
+      method === "listpayments" ? listPayments(client, given) : client.call(method, given);
+    return (await result) as Methods[M]["result"];
   }
 
   /** The final balance, in TIME. */
@@ -364,37 +371,42 @@ export class Network {
   }
 
   /** Asked at once, not at the first read of the iterator. */
-  #nextHeight(wait: Wait): Promise<number> {
-    const client = this.#parts.pool.client(this.#budget(wait));
-    const next = ask(client, "getblockcount", {}, z.int().min(0)).then((height) => height + 1);
+  #head(wait: Wait): Promise<BlockMark> {
+    const head = headMarkOf(this.#parts.pool.client(this.#budget(wait)));
     // The iterator reports the error.
-    this.#started = Promise.allSettled([this.#started, next]).then(() => undefined);
-    return next;
+    this.#started = Promise.allSettled([this.#started, head]).then(() => undefined);
+    return head;
   }
 
   #follow<T extends Topic, Event>(
     given: BlocksOptions,
-    from: (height: number) => Position<T, Event>,
+    from: (height: number, origin: Origin) => Position<T, Event>,
     seen = (event: Event): Event => event,
   ) {
     const stop = new AbortController();
     const signal = AbortSignal.any([stop.signal, given.signal ?? []].flat());
     const options = { ...given, signal };
-    const start = options.fromHeight ?? this.#nextHeight(options);
+    const start = options.fromHeight ?? this.#head(options);
     const following = { pool: this.#parts.pool, newBudget: () => this.#budget(options) };
     const events = async function* (): AsyncGenerator<Event, void> {
-      const height = await Promise.resolve(start).catch((error: unknown) => {
+      const origin = await Promise.resolve(start).catch((error: unknown) => {
         if (!signal.aborted) throw error;
       });
-      if (height === undefined) return;
-      for await (const event of subscribe(from(height), following)) yield seen(event);
+      if (origin === undefined) return;
+      const height = typeof origin === "number" ? origin : origin.height + 1;
+      for await (const event of subscribe(from(height, origin), following)) yield seen(event);
     };
     return interruptible(events(), stop);
   }
 
-  /** Every block, in order. Ends with `break`, return() or the signal; fails if no node serves it for `timeoutMs`. */
+  /**
+   * Every block, in order. Ends with `break`, return() or the signal; fails if no node serves it for `timeoutMs`.
+   * @throws CodedError CURSOR_UNDONE if a restore has undone a block that it has passed.
+   */
   blocks(options: BlocksOptions = {}): AsyncGenerator<EventOf<"blocks">, void> {
-    return this.#follow(checked("the options", Blocks, options), blocksFrom);
+    return this.#follow(checked("the options", Blocks, options), (height, origin) =>
+      anchoredBlocks(blocksFrom(height), origin),
+    );
   }
 
   /**
@@ -424,15 +436,50 @@ export class Network {
     );
   }
 
-  #followPayments<T extends Topic, Event extends Payment>(
+  #followPayments<T extends "address" | "addresses", Event extends Payment>(
     { after, ...options }: PaymentsOptions,
     from: (start: PaymentsStart) => Position<T, Event>,
   ): AsyncGenerator<Event, void> {
     const seen = (payment: Event): Event => this.#final(payment);
     if (after === undefined)
-      return this.#follow(options, (fromHeight) => from({ fromHeight }), seen);
+      return this.#follow(
+        options,
+        (fromHeight, origin) => anchoredPayments(from({ fromHeight }), origin),
+        seen,
+      );
     const start = { after: cursorOn(after, this.genesisHash) };
-    return this.#follow({ ...options, fromHeight: 0 }, () => from(start), seen);
+    return this.#follow(
+      { ...options, fromHeight: 0 },
+      () => anchoredPayments(from(start), markOf(after)),
+      seen,
+    );
+  }
+
+  /**
+   * Whether a restore has undone the block of a payment, by the `networkCursor` that payments() gave it.
+   * @throws CodedError SDK_USAGE if the cursor names no block; CURSOR_NETWORK; RPC_NOT_FOUND if all nodes have pruned it.
+   */
+  async isUndone(cursor: string, wait: Wait = {}): Promise<boolean> {
+    const { pool } = this.#parts;
+    const budget = this.#budget(checked("the options", Waiting, wait));
+    cursorOn(checked("the cursor", ListCursor, cursor), this.genesisHash);
+    const mark = markOf(cursor);
+    if (mark.hash === "" && mark.height > 0) {
+      const action = "Look for the payment's txid in listpayments.";
+      throw new CodedError("SDK_USAGE", `the cursor ${cursor} names no block`, { action });
+    }
+    try {
+      const isPruned = (error: unknown): boolean => codeOf(error) === "RPC_NOT_FOUND";
+      await pool.run(
+        ({ url }) => checkMark(pool.clientOf(url, budget.signal), mark),
+        budget,
+        isPruned,
+      );
+      return false;
+    } catch (error) {
+      if (codeOf(error) === "CURSOR_UNDONE") return true;
+      throw error;
+    }
   }
 
   /** The consensus steps of one node as they happen. Some are skipped. */

@@ -99,9 +99,9 @@ export class NodePool {
     return this.#endpoints[this.#index]?.name ?? "";
   }
 
-  /** Calls that begin from now on take no result from a node below this height. */
-  noteFinal(height: number): void {
-    this.#guard.noteFinal(height);
+  /** Calls that begin from now on take no result from a node below this height, until a restore has undone it. */
+  noteFinal(height: number, timeMs?: number): void {
+    this.#guard.noteFinal(height, timeMs);
   }
 
   endpointOf(url: string): Endpoint {

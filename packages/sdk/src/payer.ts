@@ -70,6 +70,14 @@ interface Call extends Budget {
   readonly callerSignal: AbortSignal | undefined;
 }
 
+/** A send that the store may not know yet. */
+interface Starting {
+  readonly idempotencyKey: string | undefined;
+  /** Resolves when its transaction is in the store, or the call has ended. */
+  readonly saved: PromiseWithResolvers<void>;
+  isCancelled: boolean;
+}
+
 /** A request that is under way when the time is over gets so much longer, so that a last lookup can respond. */
 const GRACE_MS = 1_000;
 /** Only the store knows whether an aborted call has an open payment, so it gets so much longer. */
@@ -126,6 +134,7 @@ export class Payer {
   readonly #turns = new AddressTurns();
   /** The transactions that calls are waiting for. Their coins are not offered to other payments. */
   readonly #open = new Map<object, SignedPayment & { readonly coins: readonly string[] }>();
+  readonly #starting = new Set<Starting>();
   /** By txid, the oldest first. A caller that has kept only the hex gets its ancestors from here. */
   readonly #recent = new Map<string, SignedPayment>();
 
@@ -239,6 +248,7 @@ export class Payer {
       const coins = decodePayment(transfer.hex).body.inputs.map(outPointText);
       this.#open.set(call, { ...transfer, coins });
       this.#remember(transfer);
+      plan.onDelivery?.(transfer);
     };
     try {
       return await makePayment(route, { ...plan, until: "final", onDelivery });
@@ -318,13 +328,21 @@ export class Payer {
         await this.#waitFor(Promise.all([turn.ready, this.#options.whenReady()]), call);
         return await this.#sign(order, call, claim);
       };
+      const starting = { idempotencyKey, saved: Promise.withResolvers<void>(), isCancelled: false };
+      this.#starting.add(starting);
       const plan = {
+        isWithdrawn: () => starting.isCancelled,
+        onDelivery: () => starting.saved.resolve(),
         journal:
           stored?.journal(this.#options.genesisHash, spending) ?? memoryJournal<PreparedTransfer>(),
         sign,
         signCancellation: (payment: SignedPayment) => this.#signCancellation(order, payment, call),
       };
-      const result = await this.#run(call, plan, endTurn).finally(endTurn);
+      const result = await this.#run(call, plan, endTurn).finally(() => {
+        endTurn();
+        this.#starting.delete(starting);
+        starting.saved.resolve();
+      });
       if (result.status !== "final") throw this.#failure(result, call, idempotencyKey);
       const { ancestors: _ancestors, ...facts } = result.transfer;
       return {
@@ -353,8 +371,23 @@ export class Payer {
     });
   }
 
+  /** Keeps the sends of this key from submitting what they are signing, and waits until there is a record to cancel. */
+  async #withdraw(idempotencyKey: string, call: Call): Promise<void> {
+    const sends = [...this.#starting].filter((send) => send.idempotencyKey === idempotencyKey);
+    for (const send of sends) send.isCancelled = true;
+    if (sends.length === 0 || (await this.#stored(idempotencyKey, call).read())) return;
+    await this.#waitFor(Promise.all(sends.map(({ saved }) => saved.promise)), call).catch(
+      (error: unknown) => {
+        if (codeOf(error) !== "PAYMENT_NOT_STARTED") throw error;
+        const reason = `the payment with the key ${idempotencyKey} still waits for its turn or its signer. This connection will not send it`;
+        throw new CodedError("PAYMENT_NOT_STARTED", reason, { details: { isCancelling: true } });
+      },
+    );
+  }
+
   cancel(order: CheckedCancel): Promise<Cancellation> {
     return this.#timed(order, async (call) => {
+      if (typeof order.payment === "string") await this.#withdraw(order.payment, call);
       const { journal, idempotencyKey } = await this.#find(order.payment, call);
       const result = await this.#run(call, {
         journal,

@@ -22,6 +22,8 @@ export interface OpenPayment {
   readonly replacedCode?: string;
   /** Set if its cancellation is under way. */
   readonly isCancelling?: true;
+  /** Set if the node has pruned the blocks below this height, which may hold the payment's result. */
+  readonly prunedBelow?: number;
 }
 
 /** Whether the payment of a failed call may still become final. */
@@ -44,7 +46,14 @@ interface Context {
 }
 
 function openError(
-  { transfer, wasSeen, problem, isStuck, isCancelled }: Result & { readonly status: "open" },
+  {
+    transfer,
+    wasSeen,
+    problem,
+    isStuck,
+    isCancelled,
+    prunedBelow,
+  }: Result & { readonly status: "open" },
   { idempotencyKey, when }: Context,
 ): CodedError {
   const { txid, hex, ancestors = [] } = transfer;
@@ -57,6 +66,7 @@ function openError(
     ...(lastError === undefined ? {} : { lastError }),
     ...(!wasSeen && problem instanceof RemoteError && { replacedCode: problem.code }),
     ...(isCancelled && { isCancelling: true }),
+    ...(prunedBelow !== undefined && { prunedBelow }),
   };
   const state = isCancelled
     ? `neither payment ${txid} nor its cancellation was seen to be final`
@@ -65,7 +75,11 @@ function openError(
       : `no node was seen to accept payment ${txid}`;
   const named = lastError === undefined ? "" : `${lastError}: `;
   const last = problem === undefined ? "" : ` The last error was ${named}${problem.message}`;
-  const message = `${state}${isStuck ? "" : ` ${when}`}. It may still become final.${last}`;
+  const outlook =
+    prunedBelow === undefined
+      ? "It may still become final."
+      : `It may be final in a block below ${prunedBelow}, which the node has pruned.`;
+  const message = `${state}${isStuck ? "" : ` ${when}`}. ${outlook}${last}`;
   const code = wasSeen ? "PAYMENT_PENDING" : "PAYMENT_UNKNOWN";
   return new CodedError(code, message, { details, cause: problem });
 }

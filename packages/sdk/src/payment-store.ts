@@ -13,6 +13,7 @@ import {
 import * as z from "zod";
 import type { Spending } from "./draft-transfer.ts";
 import { parseJson } from "./http-request.ts";
+import type { Ancestry } from "./lost-ancestors.ts";
 import type { PaymentJournal, PaymentState } from "./make-payment.ts";
 import type { PreparedTransfer } from "./send-transfer.ts";
 import { decodePayment } from "./signed-payment.ts";
@@ -76,18 +77,28 @@ function orderHashOf(spending: Spending): string {
   return toHex(sha256(new TextEncoder().encode(rows.join("\n"))));
 }
 
-function isIntact({ txid, hex }: PaymentRecord["transfer"]): boolean {
+/** Undefined if the hex is damaged. */
+function txidIn(hex: string): string | undefined {
   try {
-    return decodePayment(hex).txid === txid;
+    return decodePayment(hex).txid;
   } catch {
-    return false;
+    return undefined;
   }
+}
+
+function recordIn(text: string): PaymentRecord | undefined {
+  const record = RecordSchema.safeParse(parseJson(text)).data;
+  return record && txidIn(record.transfer.hex) === record.transfer.txid ? record : undefined;
 }
 
 /** This many entries are asked for at once. */
 const READ_AHEAD = 4;
 
 const claimName = (txid: string): string => `transaction/${txid}`;
+const makersName = (txid: string): string => `makers/${txid}`;
+
+/** Of the makers of one transaction. It is the hex of about 500 plain payments. */
+const MAX_MAKERS_CHARACTERS = 256 * 1024;
 
 const failure = (subject: string, reason: string, cause?: unknown): CodedError =>
   new CodedError("PAYMENT_STORE", `the record of ${subject}: ${reason}`, { cause });
@@ -102,9 +113,12 @@ async function guarded<T>(subject: string, use: () => Promise<T> | T): Promise<T
 
 function stateOf({ end, isCancelled }: PaymentRecord): string {
   if (end === undefined) return "may be final, or may still become final";
-  if ("height" in end) return `is final in block ${end.height}`;
+  if ("height" in end) return `was seen to be final in block ${end.height}`;
   return isCancelled ? "was cancelled" : "has paid nothing so far";
 }
+
+const OTHER_NETWORK =
+  "Nothing was paid now. Do not pay with another key or store yet: if this network is a successor of that one, its balances include every payment up to its starting block (docs/incidents/applications.md#on-a-successor). An unrelated network needs its own store.";
 
 /** The payment that has one idempotency key. Its methods throw CodedError PAYMENT_STORE or FORMAT_VERSION. */
 export class StoredPayment {
@@ -147,12 +161,49 @@ export class StoredPayment {
 
   #recordIn(name: string, text: string): PaymentRecord {
     refuseOtherVersion(name, STORED_FORMATS.payment, typeInJson(text));
-    const record = RecordSchema.safeParse(parseJson(text)).data;
-    if (record === undefined || !isIntact(record.transfer))
-      throw this.#failure(`the entry ${name} is damaged`);
+    const record = recordIn(text);
+    if (record === undefined) throw this.#failure(`the entry ${name} is damaged`);
     // A database that ignores letter case would return the entry of another key.
     if (record.idempotencyKey === this.#key) return record;
     throw this.#failure(`the entry ${name} is that of the key ${record.idempotencyKey}`);
+  }
+
+  /** The last state of each of its transactions, up to the last read. A lost or damaged entry is left out. */
+  async #attempts(): Promise<readonly PaymentRecord[]> {
+    const earlier: PaymentRecord[] = [];
+    for (let entry = 0; entry < this.#entries - 1; entry++) {
+      const record = recordIn((await this.#get(this.#nameOf(entry))) ?? "");
+      if (record !== undefined) earlier.push(record);
+    }
+    const records = this.#newest === undefined ? earlier : [...earlier, this.#newest];
+    return [...new Map(records.map((record) => [record.transfer.txid, record])).values()];
+  }
+
+  async #saveMakers(txid: string, makers: readonly string[]): Promise<void> {
+    let characters = 0;
+    const kept = makers.filter((hex) => (characters += hex.length) <= MAX_MAKERS_CHARACTERS);
+    if (kept.length > 0) await this.#add(makersName(txid), kept.join(" "));
+  }
+
+  async #recorded(txid: string): Promise<readonly string[]> {
+    const payment = await StoredPayment.ofTransaction(this.#store, txid);
+    if (payment === undefined) return [];
+    const own = (await payment.#attempts()).find(({ transfer }) => transfer.txid === txid);
+    const makers = (await this.#get(makersName(txid)))?.split(" ") ?? [];
+    const signed = own === undefined ? [] : [own.transfer.hex, ...(own.transfer.ancestors ?? [])];
+    return [...signed, ...makers].filter((hex) => txidIn(hex) !== undefined);
+  }
+
+  async #conditionsOf(txid: string): ReturnType<Ancestry["conditionsOf"]> {
+    const payment = await StoredPayment.ofTransaction(this.#store, txid);
+    if (payment === undefined) return [];
+    const newest = payment.#newest;
+    if (newest?.transfer.txid !== txid || newest.isCancelled) return undefined;
+    const others = (await payment.#attempts()).filter((record) => record !== newest);
+    const conflicts = others.flatMap(({ end }) =>
+      end && "conflictTxid" in end ? end.conflictTxid : [],
+    );
+    return conflicts.length === others.length ? conflicts : undefined;
   }
 
   /** False if a payment with another key has this transaction. Two equal payments would otherwise pay once. */
@@ -177,6 +228,12 @@ export class StoredPayment {
         return record;
       },
       save: (state) => this.#save(state, genesisHash, orderHash ?? this.#newest?.orderHash ?? ""),
+      attempts: () => this.#attempts(),
+      saveMakers: (txid, makers) => this.#saveMakers(txid, makers),
+      ancestry: {
+        recorded: (txid) => this.#recorded(txid),
+        conditionsOf: (txid) => this.#conditionsOf(txid),
+      },
     };
   }
 
@@ -184,8 +241,9 @@ export class StoredPayment {
     const { txid, amount, to, receivers } = record.transfer;
     const named = `the key ${this.#key} belongs to payment ${txid}`;
     if (record.genesisHash !== genesisHash) {
-      const reason = `${named} on the network with genesis ${record.genesisHash}, not ${genesisHash}`;
-      throw new CodedError("IDEMPOTENCY_MISMATCH", reason);
+      const reason = `${named} on the network with genesis ${record.genesisHash}, not ${genesisHash}. There it ${stateOf(record)}`;
+      const details = { txid, genesisHash: record.genesisHash };
+      throw new CodedError("IDEMPOTENCY_MISMATCH", reason, { details, action: OTHER_NETWORK });
     }
     if (record.orderHash === orderHash) return;
     const whom = receivers === undefined ? to : `${receivers} receivers`;

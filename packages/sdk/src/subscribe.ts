@@ -13,6 +13,7 @@ import {
   type PoolNode,
 } from "./node-pool.ts";
 import { pause } from "./pause.ts";
+import type { RpcClient } from "./rpc-client.ts";
 
 /** The position of a reader in a topic. */
 export interface Position<T extends Topic, Event = EventOf<T>> {
@@ -20,6 +21,10 @@ export interface Position<T extends Topic, Event = EventOf<T>> {
   params(): SubscribeParams & { readonly topic: T };
   /** Takes the place of `stream.opened()`, if the topic needs more than its parameters. */
   begin?(stream: EventStream<T>, url: string): Promise<void>;
+  /** Throws unless the node's chain has what the reader has read. It is called before the first event of each stream. */
+  check?(client: RpcClient): Promise<void>;
+  /** Fetches what `advance` needs for this event. If it throws, the stream ends before the event. */
+  prepare?(event: EventOf<T>, client: RpcClient): Promise<void>;
   /** Moves past the event, and returns it for the reader. Undefined, and no move, if it cannot be the next one. */
   advance(event: EventOf<T>): Event | undefined;
 }
@@ -132,8 +137,19 @@ export async function* subscribe<T extends Topic, Event>(
   const open = async ({ url, chain }: PoolNode) => {
     const options = { endpoint: pool.endpointOf(url), chain, signal };
     const stream = new EventStream<T>(position.params(), options);
-    await (position.begin?.(stream, url) ?? stream.opened());
-    return { url, stream };
+    const client: RpcClient = {
+      url,
+      call: (method, params) => pool.clientOf(url, signal, newBudget()).call(method, params),
+    };
+    try {
+      await (position.begin?.(stream, url) ?? stream.opened());
+      // Only now: a restore after this check also closes the stream.
+      await position.check?.(client);
+    } catch (error) {
+      stream.close();
+      throw error;
+    }
+    return { client, stream };
   };
   const isAborted = (): boolean => signal?.aborted === true;
   while (!isAborted()) {
@@ -141,13 +157,13 @@ export async function* subscribe<T extends Topic, Event>(
       if (!isAborted()) throw error;
     });
     if (opened === undefined) return;
-    const { url, stream } = opened;
-    const { error, hasWorked } = yield* eventsOf(stream, position, { url, isAborted });
+    const { client, stream } = opened;
+    const { error, hasWorked } = yield* eventsOf(stream, position, { client, isAborted });
     if (hasWorked) budget = newBudget();
     if (error === undefined) continue;
     if (!(isPassing(error) || isLocal(error)) || (budget.leftMs() <= 0 && !isAborted()))
       throw error;
-    pool.leave(url);
+    pool.leave(client.url);
     await pause(RECONNECT_MS, signal);
   }
 }
@@ -156,16 +172,21 @@ export async function* subscribe<T extends Topic, Event>(
 async function* eventsOf<T extends Topic, Event>(
   stream: EventStream<T>,
   position: Position<T, Event>,
-  { url, isAborted }: { readonly url: string; readonly isAborted: () => boolean },
+  { client, isAborted }: { readonly client: RpcClient; readonly isAborted: () => boolean },
 ): AsyncGenerator<
   Event | EventOf<T>,
   { readonly error: Error | undefined; readonly hasWorked: boolean }
 > {
-  const broken = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${url}: ${reason}`);
+  const broken = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${client.url}: ${reason}`);
   try {
     for (let hasWorked = false; ; hasWorked = true) {
       const next = await stream.next();
+      const failure =
+        "event" in next
+          ? await position.prepare?.(next.event, client).catch((error: Error) => error)
+          : undefined;
       if (isAborted()) return { error: undefined, hasWorked };
+      if (failure !== undefined) return { error: failure, hasWorked };
       if ("event" in next) {
         const event = position.advance(next.event);
         if (event === undefined || event === false)

@@ -3,12 +3,12 @@
 
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { plainCursorAt } from "@timecoin/sdk/internal/check-block";
 import { NetworkGuard } from "@timecoin/sdk/network-client";
 import {
   AddressCursor,
   AnyNodesPayment,
   Cursor,
-  cursorOn,
   type Payment,
 } from "@timecoin/sdk/node/payment-schema";
 import { ask, RemoteError } from "@timecoin/sdk/rpc-client";
@@ -24,8 +24,6 @@ const Page = z.looseObject({
   completeTo: z.int(),
   height: z.int(),
 });
-
-const Identity = z.object({ genesisHash: z.string() });
 
 function cursor(text: string): string {
   if (AddressCursor.safeParse(text.trim()).success) return text.trim();
@@ -47,7 +45,8 @@ function rowOf(payment: Omit<Payment, "networkCursor">) {
 
 function notesOf(page: z.output<typeof Page>): string[] {
   const { completeFrom, completeTo, height } = page;
-  const next = page.next && (page.payments.at(-1)?.networkCursor ?? page.next);
+  const last = page.payments.at(-1);
+  const next = page.next && (last?.blockCursor ?? last?.networkCursor ?? page.next);
   return [
     ...(next === null ? [] : [`there are more payments: continue with --after ${next}`]),
     ...(completeFrom === 0 ? [] : [`this node's history begins at height ${completeFrom}`]),
@@ -59,20 +58,18 @@ function notesOf(page: z.output<typeof Page>): string[] {
   ];
 }
 
-/** A node before version 0.2.0 knows no network in a cursor, so a guarded client checks that for it. */
+/** For an older node, the client checks the cursor. That takes several calls, which must all reach one network. */
 async function pageOf(io: CliIo, command: Command, params: { readonly after?: string }) {
   try {
     return await ask(clientOf(io, command), "listpayments", params, Page);
   } catch (error) {
-    const { after = "" } = params;
     const isRefused = error instanceof RemoteError && error.code === "RPC_INVALID_PARAMS";
-    if (!isRefused || !after.includes("@")) throw error;
+    if (!isRefused || params.after?.includes("@") !== true) throw error;
     const client = clientOf(io, command, undefined, new NetworkGuard());
-    const { genesisHash } = await ask(client, "getblockchaininfo", {}, Identity);
     return await ask(
       client,
       "listpayments",
-      { ...params, after: cursorOn(after, genesisHash) },
+      { ...params, after: await plainCursorAt(client, params.after) },
       Page,
     );
   }
@@ -92,7 +89,7 @@ export function addHistoryCommand(program: Command, io: CliIo): void {
     )
     .option(
       "--after <cursor>",
-      "continue behind the payment with this networkCursor or cursor",
+      "continue behind the payment with this blockCursor, networkCursor or cursor",
       cursor,
     )
     .addOption(

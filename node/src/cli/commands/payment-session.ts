@@ -43,6 +43,8 @@ const QUIET_MS = 5_000;
 const RERUN =
   "Run the same command again: with this --idempotency-key it waits for the same payment, and cannot pay twice. Or cancel it with time-cli cancel-payment --idempotency-key. Do not pay with another key.";
 const CANCEL_AGAIN = "Do not pay again yet. Run time-cli cancel-payment again.";
+const ASK_ARCHIVE =
+  "Do not pay again. Repeat the command with the --rpc-url of an archive, which keeps all blocks. Without an --idempotency-key, use time-cli resume-payment there.";
 
 type Facts = SignedPayment & { readonly to?: string; readonly receivers?: number };
 
@@ -129,7 +131,7 @@ export class PaymentSession {
     return new PaymentSession(io, command, options, nodeHash);
   }
 
-  /** A payment that is on record stays open, or final, while no node responds. */
+  /** A payment that is on record is open while no node responds. */
   static async resume(
     io: CliIo,
     command: Command,
@@ -261,7 +263,8 @@ export class PaymentSession {
     // The signed bytes belong in the result, not in the error.
     const { hex: _hex, ancestors: _ancestors, ...details } = error.details;
     const resume = idempotencyKey === undefined ? error.action : RERUN;
-    const action = result.isCancelled ? CANCEL_AGAIN : resume;
+    const again = result.isCancelled ? CANCEL_AGAIN : resume;
+    const action = result.prunedBelow === undefined ? again : ASK_ARCHIVE;
     return new CodedError(code, message + hintOf(result), { action, details });
   }
 }

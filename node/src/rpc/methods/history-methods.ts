@@ -16,7 +16,7 @@ const listPayments = defineMethod({
     address: addressParam.describe("TIME0… on testnets, TIME1… on mainnet"),
     limit: z.int().min(1).max(MAX_PAYMENTS).default(100).describe("Maximum payments to return"),
     after: AddressCursor.nullish().describe(
-      "Continue behind this `networkCursor` or `cursor`, or the last page's `next`",
+      "Continue behind this `blockCursor`, `networkCursor` or `cursor`, or the last page's `next`",
     ),
     order: z.enum(["asc", "desc"]).default("asc").describe("asc lists the oldest first"),
     fromHeight: z

@@ -68,7 +68,11 @@ it("gives each address its payments in one order, live, from any cursor and acro
     const alone = (await listOf(history, address)).map((one) => paymentView(api, one));
     const own = all.filter((one) => one.address === addressText(api, address));
     expect(own).toMatchObject(
-      alone.map((one) => ({ ...one, cursor: within(one), networkCursor: within(one) })),
+      alone.map(({ blockCursor: _blockCursor, ...one }) => ({
+        ...one,
+        cursor: within(one),
+        networkCursor: within(one),
+      })),
     );
   }
   const some = ADDRESSES.slice(1, 6).toReversed();

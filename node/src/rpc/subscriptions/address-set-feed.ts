@@ -4,7 +4,7 @@
 // first takes all addresses, and each later one only those that were paid since the one before it began.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { networkCursorOf, type Payment } from "@timecoin/sdk/node/payment-schema";
+import type { Payment } from "@timecoin/sdk/node/payment-schema";
 import { type EventOf, MAX_ADDRESSES } from "@timecoin/sdk/node/subscription-schema";
 import {
   addressName,
@@ -14,7 +14,7 @@ import {
   requireKept,
 } from "../../history/api.ts";
 import type { NodeApi } from "../node-api.ts";
-import { networkOf, paymentView, type StreamPosition } from "../payment-view.ts";
+import { cursorsOf, paymentView, type StreamPosition } from "../payment-view.ts";
 import { addressText, amounts, keyHashIn } from "../views.ts";
 import type { AddressWatch, Owner, Watcher } from "./address-watch.ts";
 import type { Feed, Pulled } from "./feed.ts";
@@ -147,8 +147,8 @@ export class AddressSetFeed implements Feed, Watcher {
 
   #eventOf({ view, name, party, change }: Loaded): EventOf<"addresses"> {
     const { api } = this.#options;
-    const cursor = networkCursorOf(`${view.cursor}:${party}`, networkOf(api));
+    const cursors = cursorsOf(api, `${view.cursor}:${party}`, view);
     const address = addressText(api, addressNamed(name));
-    return { address, ...view, cursor, networkCursor: cursor, ...amounts(change) };
+    return { address, ...view, cursor: cursors.networkCursor, ...cursors, ...amounts(change) };
   }
 }

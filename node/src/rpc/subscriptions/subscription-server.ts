@@ -17,7 +17,7 @@ import type { Log, Metrics } from "../../ports.ts";
 import { CallScheduler, sampled } from "../call-scheduler.ts";
 import { errorObject } from "../error-numbers.ts";
 import type { NodeApi } from "../node-api.ts";
-import { historyOf, historyQueryOf, startOf } from "../payment-view.ts";
+import { historyOf, historyQueryOf, requireOnChain, startOf } from "../payment-view.ts";
 import { AddressFeed } from "./address-feed.ts";
 import { AddressSetFeed } from "./address-set-feed.ts";
 import { AddressWatch } from "./address-watch.ts";
@@ -197,6 +197,7 @@ export class SubscriptionServer {
         return new AddressFeed(api, historyQueryOf(api, params));
       case "addresses": {
         const [start, history] = [startOf(api, params), historyOf(api)];
+        requireOnChain(api, params);
         const owner = { client, evict: () => connection.close("replaced") };
         return new AddressSetFeed({ api, history, start, watch: this.#addresses, owner });
       }

@@ -11,6 +11,8 @@ export interface OpenDelivery {
   readonly problem: Error | undefined;
   /** Whether it ended before its time, because the problem kept recurring and waiting does not help. */
   readonly isStuck: boolean;
+  /** Set if the node lacks the payment's coins, and has pruned the blocks below this height, which may hold the result. */
+  readonly prunedBelow?: number;
 }
 
 export type Delivered =

@@ -12,26 +12,78 @@ const NETWORK_DIGITS = 16;
 const PLACE = "(0|[1-9]\\d{0,14}):(0|[1-9]\\d{0,8})";
 const PARTY = ":(0|[1-9]\\d{0,8})";
 const NETWORK = `@[0-9a-f]{${NETWORK_DIGITS}}`;
+/** Of the block's hash, in a cursor. */
+const BLOCK_DIGITS = 16;
+/** .HASH.TIME of the payment's block. */
+const BLOCK = `\\.[0-9a-f]{${BLOCK_DIGITS}}\\.\\d{1,15}`;
+const CHAIN = `${NETWORK}(${BLOCK})?`;
 
 const cursorLike = (pattern: string, hint = "expected a cursor such as 120:3") =>
   z.string().regex(new RegExp(`^${pattern}$`), hint);
 
 /** HEIGHT:POSITION. The position counts the block's transactions, and then its payouts. */
 export const Cursor = cursorLike(PLACE);
-/** What continues the payments of one address: a cursor, with or without @NETWORK. */
+/** What continues the payments of one address: a cursor, with or without @NETWORK and its block. */
 export const AddressCursor = cursorLike(
-  `${PLACE}(${NETWORK})?`,
+  `${PLACE}(${CHAIN})?`,
   "expected the cursor of one address, such as 120:3 or 120:3@0123456789abcdef",
 );
 /** What continues those of a list. :PARTY counts the payment's addresses; without it, the whole payment is behind. */
-export const ListCursor = cursorLike(`${PLACE}(${PARTY})?(${NETWORK})?`);
+export const ListCursor = cursorLike(`${PLACE}(${PARTY})?(${CHAIN})?`);
 
 export const networkCursorOf = (cursor: string, genesisHash: string): string =>
   `${cursor}@${genesisHash.slice(0, NETWORK_DIGITS)}`;
 
+/** A block that a client has seen. A restore can replace it with another block of the same height. */
+export interface BlockMark {
+  readonly height: number;
+  /** Its hash, or the first digits. Empty if only the height is known. */
+  readonly hash: string;
+  /** The block is not newer than this. */
+  readonly timeMs: number;
+}
+
+/** The genesis is never replaced, so a cursor of height 0 needs only its network. */
+export const blockCursorOf = (
+  networkCursor: string,
+  { height, hash, timeMs }: BlockMark,
+): string =>
+  height === 0 ? networkCursor : `${networkCursor}.${hash.slice(0, BLOCK_DIGITS)}.${timeMs}`;
+
+/** What a cursor shows of its block. */
+export function markOf(cursor: string): BlockMark {
+  const [, hash = "", timeMs = Infinity] = cursor.split(".");
+  return { height: partsOf(cursor).height, hash, timeMs: Number(timeMs) };
+}
+
+/** A chain's newest block. */
+interface Head {
+  readonly height: number;
+  readonly timeMs: number;
+}
+
+/** Block times never fall, so a node that merely lags has no block that is both lower and newer. */
+export const hasReplaced = (head: Head, seen: Head): boolean =>
+  head.height <= seen.height && head.timeMs > seen.timeMs;
+
+/**
+ * @param hash that of the chain's block at the mark's height, if the node has one.
+ * @throws CodedError CURSOR_UNDONE; NODE_BEHIND if the chain is shorter, and may still get the block.
+ */
+export function refuseUndone(mark: BlockMark, head: Head, hash: string | undefined): void {
+  const { height } = mark;
+  if (hasReplaced(head, mark) || hash?.startsWith(mark.hash) === false) {
+    const reason = `block ${height} with the hash ${mark.hash} is not on this chain, which is at block ${head.height}. A restore has undone it`;
+    throw new CodedError("CURSOR_UNDONE", reason);
+  }
+  if (head.height >= height) return;
+  const reason = `the cursor is in block ${height}, and the chain ends at block ${head.height}. The node lags, or a restore has undone that block`;
+  throw new CodedError("NODE_BEHIND", reason);
+}
+
 /** The cursor without its network, as nodes of every version take it. @throws CodedError CURSOR_NETWORK. */
 export function cursorOn(cursor: string, genesisHash: string): string {
-  const [place = "", network = ""] = cursor.split("@");
+  const [place = "", network = ""] = cursor.split(/[@.]/);
   if (genesisHash.startsWith(network)) return place;
   const own = genesisHash.slice(0, NETWORK_DIGITS);
   throw new CodedError("CURSOR_NETWORK", `the cursor ${cursor} is not of this network, ${own}`);
@@ -57,8 +109,13 @@ export function compareCursors(first: string, second: string): number {
 export const PaymentSchema = z.object({
   cursor: Cursor.describe("Its position in the chain; pass it as `after` to continue"),
   networkCursor: cursorLike(PLACE + NETWORK).describe(
-    "The same with the network. Store this one: another network refuses it",
+    "The same with the network. Another network refuses it",
   ),
+  blockCursor: cursorLike(PLACE + CHAIN)
+    .optional()
+    .describe(
+      "The same with its block. Store this one: a chain that has lost the block refuses it. Absent if the node cannot read the block",
+    ),
   kind: z
     .enum(["transaction", "payout", "genesis"])
     .describe("A payout is a reward or a returned bond"),
@@ -100,6 +157,7 @@ export const ListedPaymentSchema = PaymentSchema.extend({
   address: z.string(),
   cursor: PartyCursor,
   networkCursor: PartyCursor,
+  blockCursor: cursorLike(PLACE + PARTY + CHAIN).optional(),
 });
 
 export type ListedPayment = z.output<typeof ListedPaymentSchema>;

@@ -13,7 +13,11 @@ export const HISTORY_ERRORS = {
   ),
   CURSOR_NETWORK: entry(
     "The cursor is from another network, such as a devnet before its reset.",
-    "Check which network the node serves. For a new network, discard the cursor and what was recorded with it, and start at height 0.",
+    "Check which network the node serves. For a new network, discard the cursor, and start at height 0. A successor chain has the old balances, so the sales up to its starting block stay paid (docs/incidents/applications.md#on-a-successor).",
+  ),
+  CURSOR_UNDONE: entry(
+    "The block of a cursor, or the last block that an iterator has read, is not on the chain. The chain was restored from a backup that ends below that block.",
+    "Take back the recorded payments whose cursors are undone, and continue after the newest cursor that is not (docs/incidents/applications.md).",
   ),
   SUBSCRIPTION_LIMIT: entry(
     "The node has rpc.maxSubscribers subscribers or follows rpc.maxSubscribedAddresses addresses, or a connection or a subscription is full.",

@@ -40,11 +40,11 @@ export const PAYMENT_ERRORS = {
   ),
   IDEMPOTENCY_MISMATCH: entry(
     "The idempotency key belongs to a payment with other receivers or amounts, or on another network.",
-    "This run paid nothing. A new --idempotency-key would pay every row again, so use one only for the rows that the earlier payment does not pay. Each network needs its own --payments-dir.",
+    "This run paid nothing. A new --idempotency-key would pay every row again, so use one only for the rows that the earlier payment does not pay. On a successor chain, the earlier payment may be in the balances already (docs/incidents/applications.md#on-a-successor).",
   ),
   IDEMPOTENCY_UNKNOWN: entry(
     "No payment is on record for this idempotency key, so there is nothing to cancel.",
-    "Check the key, and that --key and --payments-dir are those of the payment. Name a payment of the node's wallet by its txid.",
+    "Check the key, and that --key and --payments-dir are those of the payment. Name a payment of the node's wallet by its txid. A run that waits for its signer has no record yet: stop it, and cancel again.",
   ),
   SIGNER_FAILED: entry(
     "A signer callback failed, or returned no valid signature.",

@@ -1,0 +1,80 @@
+// Finds out whether a block that the client has seen is still on the node's chain. A restore from a backup replaces the
+// later blocks, and keeps the genesis (docs/design/payments.md#restores).
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import { codeOf } from "./error-code.ts";
+import { lightBlockAt } from "./follow-chain.ts";
+import { type Chain, chainIn } from "./network-client.ts";
+import {
+  AddressCursor,
+  type BlockMark,
+  cursorOn,
+  markOf,
+  refuseUndone,
+} from "./node/payment-schema.ts";
+import { ask, type RpcClient } from "./rpc-client.ts";
+
+const Hash = z.string().regex(/^[0-9a-f]{64}$/);
+
+export function unlessNotFound(error: unknown): undefined {
+  if (codeOf(error) !== "RPC_NOT_FOUND") throw error;
+  return undefined;
+}
+
+export const chainAt = async (client: RpcClient): Promise<Chain> =>
+  chainIn(await client.call("getblockchaininfo", {}), client.url);
+
+/** Undefined above the head, and if the node has pruned both the block and its header. */
+export async function blockHashAt(client: RpcClient, height: number): Promise<string | undefined> {
+  const hash = await ask(client, "getblockhash", { height }, Hash).catch(unlessNotFound);
+  if (hash !== undefined) return hash;
+  const kept = await lightBlockAt(client, height).catch(unlessNotFound);
+  return kept && toHex(blockHashOf(kept.header));
+}
+
+/**
+ * Returns the mark with its hash, as far as the node has that.
+ * @throws CodedError CURSOR_UNDONE or NODE_BEHIND; RPC_NOT_FOUND if the mark has a hash, and the node has pruned it.
+ */
+export async function checkMark(client: RpcClient, mark: BlockMark): Promise<BlockMark> {
+  const { height } = mark;
+  if (height === 0) return mark;
+  const { blocks, bestblockhash, timeMs = 0, baseHeight = 1 } = await chainAt(client);
+  const atHead = height === blocks ? bestblockhash : undefined;
+  const hash = height > blocks ? undefined : (atHead ?? (await blockHashAt(client, height)));
+  refuseUndone(mark, { height: blocks, timeMs }, hash);
+  if (hash !== undefined) return { height, hash, timeMs: Math.min(mark.timeMs, timeMs) };
+  if (mark.hash === "") return mark;
+  const reason = `${client.url} does not show block ${height}, so it cannot show that no restore has undone that block`;
+  // A load balancer may have asked another node for the hash.
+  throw new CodedError(height < baseHeight ? "RPC_NOT_FOUND" : "NODE_BEHIND", reason);
+}
+
+/** An older node refuses the longer forms of a cursor. This checks one for it, and returns the form that it takes. */
+export async function plainCursorAt(client: RpcClient, cursor: string): Promise<string> {
+  const plain = cursorOn(cursor, (await chainAt(client)).genesisHash);
+  await checkMark(client, markOf(cursor));
+  return plain;
+}
+
+/** Calls listpayments at a node of any version. */
+export async function listPayments(
+  client: RpcClient,
+  params: Readonly<Record<string, unknown>>,
+): Promise<unknown> {
+  try {
+    return await client.call("listpayments", params);
+  } catch (error) {
+    const { after } = params;
+    const isLong =
+      typeof after === "string" && AddressCursor.safeParse(after).success && after.includes("@");
+    if (codeOf(error) !== "RPC_INVALID_PARAMS" || !isLong) throw error;
+    return await client.call("listpayments", {
+      ...params,
+      after: await plainCursorAt(client, after),
+    });
+  }
+}
