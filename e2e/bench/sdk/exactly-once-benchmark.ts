@@ -1,4 +1,5 @@
-// sdk.exactly-once: the trials of e2e/process/exactly-once.test.ts with other seeds, and the SDK in this process.
+// sdk.exactly-once: the trials of e2e/process/exactly-once.test.ts with other seeds, and the SDK in this process. Then
+// payers and shops across restores.
 
 import * as sdk from "@timecoin/sdk";
 import { FaultProxy } from "../../tools/payments/fault-proxy.ts";
@@ -12,6 +13,7 @@ import {
   type TrialSetup,
 } from "../../tools/payments/payment-trial.ts";
 import { clientWithBug, PLANTED_BUGS } from "../../tools/payments/planted-bugs.ts";
+import { JOBS, RESTORE_VIOLATIONS, runRestores } from "../../tools/payments/restore-trial.ts";
 import { runScript } from "../../tools/payments/scripted-trial.ts";
 import { startTrialNetwork } from "../../tools/payments/trial-network.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
@@ -52,14 +54,34 @@ async function pay(setup: TrialSetup, say: Say, count: number): Promise<Measurem
   };
 }
 
+async function withRestores<T extends Measurement>(
+  paid: T,
+  say: Say,
+  rounds: number,
+  wallets: number,
+): Promise<T> {
+  const counts = await runRestores({ rounds, wallets, say });
+  const figures = [
+    figure("restores", counts.restores, exactly(rounds)),
+    figure("undone payments", counts["undone payments"], exactly(rounds * wallets * JOBS)),
+    ...RESTORE_VIOLATIONS.map((kind) =>
+      figure(`${kind} after a restore`, counts[kind], exactly(0)),
+    ),
+  ];
+  return { ...paid, figures: [...paid.figures, ...figures] };
+}
+
 export const EXACTLY_ONCE_BENCHMARK: Benchmark = {
   name: "sdk.exactly-once",
   target:
-    "10,000 payments: none paid twice, no result untrue, and each decided once the faults end",
-  what: "payments through a proxy with seeded faults, by clients that are aborted, killed and run again",
-  measure: (say, scale) => withSetup((setup) => pay(setup, say, Math.ceil(10_000 * scale))),
-  small: (say) =>
-    withSetup(async (setup) => {
+    "10,000 payments, and 1,000 that a restore undoes: none paid twice, no result untrue, each decided once the faults end, and no silent gap in a stream",
+  what: "payments through a proxy with seeded faults, by clients that are aborted, killed and run again; then payers and shops across 20 restores, with a pruned node",
+  measure: async (say, scale) => {
+    const paid = await withSetup((setup) => pay(setup, say, Math.ceil(10_000 * scale)));
+    return await withRestores(paid, say, Math.ceil(20 * scale), 10);
+  },
+  small: async (say) => {
+    const paid = await withSetup(async (setup) => {
       const measured = await pay(setup, say, 10);
       const [bug] = PLANTED_BUGS;
       const client = await clientWithBug(bug, setup.network);
@@ -69,5 +91,7 @@ export const EXACTLY_ONCE_BENCHMARK: Benchmark = {
         figure: violationFigure([verdict], bug.violation),
       };
       return { ...measured, control };
-    }),
+    });
+    return await withRestores(paid, say, 1, 4);
+  },
 };
