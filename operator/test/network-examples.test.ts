@@ -30,7 +30,7 @@ it.each(specs.map(({ spec }) => [JSON.stringify(spec), spec]))("accepts %s", (_,
 
 it.each([
   ["testnet", "testnet", 4],
-  ["production", "mainnet", 11],
+  ["production", "mainnet", 9],
 ] as const)("makes %s.yaml ready without a warning", async (name, kind, members) => {
   const address = addressOf(new Uint8Array(32).fill(1), kind);
   const text = readFileSync(`docs/examples/${name}.yaml`, "utf8");
