@@ -4995,6 +4995,26 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 10000
+                    continuous:
+                      description: Ships new blocks to the bucket every few seconds, so that a restore loses only seconds.
+                        {} turns it on
+                      type: object
+                      properties:
+                        interval:
+                          description: How often new blocks are shipped. Defaults to 5s
+                          type: string
+                          maxLength: 24
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^(0[hms] ?)*([1-9][0-9]{0,9}
+                                ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                                ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$')
+                              message: must be a duration such as 500ms, 1.5s, 1m30s or 1h
+                            - rule: "!self.matches(r'^(0[hms] ?)*([1-9][0-9]{0,9}
+                                ?ms|([1-9][0-9]{0,6}(\\.[0-9]{1,3})?|0\\.([1-9][0-9]{0,2}|0[1-9][0-\
+                                9]?|00[1-9])) ?[hms])( ?[0-9]{1,4}( ?ms|(\\.[0-9]{1,3})? ?[ms]))*$')
+                                || (duration(self.replace(' ', '')) >= duration('1s') &&
+                                duration(self.replace(' ', '')) <= duration('1m'))"
+                              message: must be between 1s and 1m
                     timeout:
                       description: How long a backup may take. Defaults to 6h
                       type: string
@@ -5194,15 +5214,20 @@ spec:
                         - rule: self.matches(r'^[0-9][0-9A-Za-z-]*$')
                           message: must be the id of a backup, as the status shows it
                     lastHash:
-                      description: The hash that the last block of that backup must have
+                      description: The hash that the last restored block must have
                       type: string
                       maxLength: 64
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[0-9a-f]{64}$')
                           message: must be 64 lowercase hex digits
+                    untilHeight:
+                      description: Leaves out the shipped blocks above this height, for example because an object is
+                        damaged
+                      type: integer
+                      minimum: 1
                     giveUpBlocksUntil:
-                      description: "Needed if the bucket has later blocks than backupId: the time of the newest, as the
-                        status shows it"
+                      description: "Needed if the bucket has later blocks than backupId or untilHeight: the time of the
+                        newest, as the status shows it"
                       type: string
                       maxLength: 40
                       format: date-time
@@ -6101,6 +6126,15 @@ spec:
                           type: integer
                           minimum: 0
                           description: Its size in the bucket
+                        fullHeight:
+                          description: "Set if it includes shipped blocks: the last height of the full backup. The other
+                            fields then describe the last shipped block"
+                          type: integer
+                          minimum: 0
+                        signer:
+                          description: Id of the node that it was made from
+                          type: string
+                          maxLength: 64
                         verifiedAt:
                           type: string
                           maxLength: 40
@@ -6114,6 +6148,50 @@ spec:
                         - firstHeight
                         - sizeBytes
                         - verifiedAt
+                    shipped:
+                      description: The last block that is known to be shipped. It is updated once a minute
+                      type: object
+                      properties:
+                        height:
+                          type: integer
+                          minimum: 0
+                          description: Height of its last block
+                        hash:
+                          type: string
+                          maxLength: 64
+                          description: Hash of that block
+                        blockTime:
+                          type: string
+                          maxLength: 40
+                          format: date-time
+                          description: Time of that block
+                      required:
+                        - height
+                        - hash
+                        - blockTime
+                    continuous:
+                      description: The state of spec.backup.continuous
+                      type: object
+                      properties:
+                        completeAt:
+                          type: string
+                          maxLength: 40
+                          format: date-time
+                          description: When the bucket last had every block, or shipping was due
+                        lagSeconds:
+                          type: integer
+                          minimum: 0
+                          description: The time since then. It is updated once a minute
+                        message:
+                          type: string
+                          maxLength: 1024
+                          description: Why no block is shipped at present
+                        makesFullBackup:
+                          description: The shipping pod makes a full backup
+                          type: boolean
+                      required:
+                        - completeAt
+                        - lagSeconds
                     failure:
                       description: The last failed backup, until a later one is verified
                       type: object
@@ -6197,6 +6275,15 @@ spec:
                           type: integer
                           minimum: 0
                           description: Its size in the bucket
+                        fullHeight:
+                          description: "Set if it includes shipped blocks: the last height of the full backup. The other
+                            fields then describe the last shipped block"
+                          type: integer
+                          minimum: 0
+                        signer:
+                          description: Id of the node that it was made from
+                          type: string
+                          maxLength: 64
                       required:
                         - id
                         - height
@@ -6208,6 +6295,21 @@ spec:
                       description: Hash of the fields that selected that backup
                       type: string
                       maxLength: 64
+                    candidate:
+                      description: In a shared bucket, the backup of this network that is read next
+                      type: object
+                      properties:
+                        id:
+                          type: string
+                          maxLength: 128
+                          description: Its id in the bucket
+                        foundBy:
+                          type: string
+                          maxLength: 64
+                          description: Hash of the fields and the image that found it
+                      required:
+                        - id
+                        - foundBy
                     otherSeries:
                       description: The series in the bucket that other networks of this chain have written
                       x-kubernetes-list-type: atomic

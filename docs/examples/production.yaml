@@ -74,6 +74,8 @@ spec:
     timeout: 168h
     # To store the keys too, encrypted, add your age recipient: docs/guides/kubernetes/store-keys.md.
     # keys: { recipients: [age1…] }
+    # Ships the blocks in between every 5 s.
+    continuous: {}
     # Change: your bucket, and a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
     bucket:
       endpoint: https://s3.example.org

@@ -453,6 +453,15 @@ export const CASES: readonly AlertCase[] = [
     { 14: [], 16: ["BackupFailing", "KeysNotSaved"], 18: [] },
   ),
   fires(
+    "blocks that are not shipped",
+    17,
+    gauges({
+      [condition("BackedUp", "False", "Lagging")]: 1,
+      [operator("backup_lag_seconds")]: (seconds, start) => seconds - start,
+    }),
+    { 4: [], 6: ["BackupLagging"], 16: ["BackupLagging"], 18: [] },
+  ),
+  fires(
     "a plan that nobody approves",
     17,
     gauges({

@@ -15,6 +15,7 @@ import {
 } from "@timecoin/operator/internal/desired/backup/bucket-pods";
 import { KEYS_FILE, keysPod } from "@timecoin/operator/internal/desired/backup/keys-pod";
 import { parseSavedMembers } from "@timecoin/operator/internal/desired/backup/saved-members";
+import { shippingPod } from "@timecoin/operator/internal/desired/backup/shipping";
 import { MEMBERS_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
 import { bucketPodFactsOf } from "@timecoin/operator/internal/observe/backup/bucket-pods";
 import {
@@ -25,13 +26,16 @@ import {
 import { genesisOf, healthyFacts } from "@timecoin/operator/test/facts-fixture";
 import { argsOf } from "@timecoin/operator/test/fake-bucket";
 import { KeysFetched } from "@timecoin/sdk/internal/node/stored-keys";
-import { BackupGenesis } from "@timecoin/sdk/node/backup";
+import { BackupGenesis, ShippingStatus } from "@timecoin/sdk/node/backup";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { freePort } from "../tools/processes/free-port.ts";
 import { TIMED } from "../tools/processes/local-network.ts";
+import { LoggedProgram } from "../tools/processes/logged-program.ts";
 import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
 import { type ServedChain, serveChain } from "../tools/processes/served-chain.ts";
 import { Progress } from "../tools/progress.ts";
 import { run } from "../tools/run-command.ts";
+import { waitFor } from "../tools/wait-for.ts";
 
 const RETAINED = 3;
 const KEYS = JSON.parse(readFileSync("fixtures/stored-keys-1.json", "utf8")) as { base64: string };
@@ -70,13 +74,14 @@ function partsOf(uid = "first") {
 }
 
 /** The credentials end with a newline, as after `echo | base64`. */
-async function runPod(pod: KubeObject, credentials = store.credentials) {
+function mount(pod: KubeObject, credentials = store.credentials) {
   const root = join(folder, `${++podCount}`);
   const files = {
     ...Object.fromEntries(
       Object.entries(credentials).map(([key, text]) => [`etc/bucket/${key}`, `${text}\n`]),
     ),
     "etc/timecoin/token": chain.token,
+    "etc/timecoin/token-val-0": chain.token,
     "etc/timecoin/members.json": pod.metadata.annotations?.[MEMBERS_ANNOTATION] ?? "",
   };
   for (const each of ["etc/bucket", "etc/timecoin", "dev", "var/lib/timecoin"])
@@ -86,6 +91,11 @@ async function runPod(pod: KubeObject, credentials = store.credentials) {
   const args = argsOf(pod).map((arg) =>
     arg.replace("=/", `=${root}/`).replace(/^--from=.*/, `--from=${chain.from.origin}`),
   );
+  return { root, args };
+}
+
+async function runPod(pod: KubeObject, credentials = store.credentials) {
+  const { root, args } = mount(pod, credentials);
   const options = { timeoutMs: 120_000, allowFailure: true };
   const { exitCode, stdout, stderr } = await run(process.execPath, [TIMED, ...args], options);
   const message = readFileSync(join(root, "dev/termination-log"), "utf8");
@@ -193,6 +203,27 @@ it("stores encrypted keys, which outlast the retention of backups, and fetches t
   expect(KeysFetched.parse(JSON.parse(log))).toEqual({
     files: [{ name: expect.stringMatching(/^first\//), base64: KEYS.base64 }],
   });
+});
+
+it("runs the shipping pod, which reports the block that a restore would reach", async () => {
+  const { context, access } = partsOf();
+  const genesis = { ...genesisOf(4), hash: chain.genesisHash };
+  const sources = [{ member: "val-0", nodeID: chain.nodeId }];
+  const { args } = mount(shippingPod(context, { continuous: {}, access, genesis, sources }));
+  const port = await freePort();
+  // The last value of a flag counts.
+  const local = ["--status-host=127.0.0.1", `--status-port=${port}`];
+  const pod = new LoggedProgram("shipping-pod", process.execPath, [TIMED, ...args, ...local]);
+  try {
+    const { height } = await waitFor("the pod reports a block", 60_000, async () => {
+      const status: unknown = await (await fetch(`http://127.0.0.1:${port}/status`)).json();
+      const { shipped } = ShippingStatus.parse(status);
+      return shipped === undefined ? { waiting: JSON.stringify(status) } : { done: shipped };
+    });
+    expect(height).toBe(chain.store.head()?.height);
+  } finally {
+    await pod.end("SIGKILL");
+  }
 });
 
 it("reports wrong credentials without repeating them", async () => {

@@ -403,7 +403,7 @@ groups:
       - alert: TimeCoinBackupFailing
         expr: |-
           (
-            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="BackedUp", status="False"})
+            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="BackedUp", status="False", reason!="Lagging"})
           )
           unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
         for: 15m
@@ -414,6 +414,20 @@ groups:
           summary: A backup is late or has failed, or old ones cannot be deleted.
           description: The backups of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} are not as its spec asks. Its condition BackedUp has the cause.
           runbook: docs/runbooks/backup-failing.md
+      - alert: TimeCoinBackupLagging
+        expr: |-
+          (
+            max by (namespace, timecoin_dev_network) (timecoin_operator_backup_lag_seconds{timecoin_dev_network!=""}) > 120
+          )
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+        for: 3m
+        labels:
+          severity: warning
+          area: operations
+        annotations:
+          summary: New blocks do not reach the bucket.
+          description: The bucket of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} is {{ $value | humanizeDuration }} behind its chain. Its status.backup.continuous has the cause.
+          runbook: docs/runbooks/backup-lagging.md
       - alert: TimeCoinKeysNotSaved
         expr: max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="KeysSaved", status="False"})
         for: 15m

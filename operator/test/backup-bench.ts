@@ -135,7 +135,8 @@ export class BackupBench {
       if (!name.endsWith("-keys")) continue;
       const pod = name.replace(/-keys$/, "-0");
       if (name.includes("-val-")) bench.cluster.lostStates.add(pod);
-      bench.cluster.behind.set(pod, bucket.stored.at(-1)?.backup.height ?? 0);
+      const newest = bucket.stored.at(-1)?.backup;
+      bench.cluster.behind.set(pod, newest ? bucket.shipped.intactEndOf(newest).height : 0);
     }
     bench.reapplyNetwork({ spec });
     bench.restart();

@@ -17,12 +17,11 @@ import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
 import { nodeContainerIn } from "../src/observe/object-facts.ts";
 import { FakeKeyStore } from "./fake-key-store.ts";
+import { FakeShipper, isShippingPod } from "./fake-shipper.ts";
 import type { OperatorBench } from "./operator-bench.ts";
+import { type BackupSource, ShippedObjects } from "./shipped-objects.ts";
 
 type Flags = Readonly<Record<string, string | undefined>>;
-
-/** What a backup records of the node that it is made from. */
-export type BackupSource = Omit<Backup, "id" | "series" | "createdAt" | "sizeBytes">;
 
 interface Stored {
   readonly backup: Backup;
@@ -37,11 +36,11 @@ export function argsOf({ spec }: KubeObject): string[] {
 
 const failure = (code: string): BackupFailed => ({ error: { code, message: "as the test asks" } });
 
-function seriesOf(stored: readonly Stored[]): BackupSeries[] {
+function seriesOf(stored: readonly Stored[], shipped: ShippedObjects): BackupSeries[] {
   const newest = new Map(stored.map((each) => [each.backup.series ?? "", each]));
   return [...newest].map(([name, { backup, note }]) => ({
     name,
-    newestBlockTime: backup.blockTime,
+    newestBlockTime: (shipped.after(backup).at(-1)?.last ?? backup).blockTime,
     newestVerifiedId: backup.id,
     backup,
     note,
@@ -52,6 +51,8 @@ export class FakeBucket {
   /** The oldest first. */
   stored: Stored[] = [];
   readonly keys: FakeKeyStore;
+  readonly shipped = new ShippedObjects();
+  readonly shipper: FakeShipper;
   readonly marks = new Map<string, string>();
   /** The arguments of every pod that has ended. */
   readonly runs: string[][] = [];
@@ -60,7 +61,7 @@ export class FakeBucket {
   /** Commands that start and do not end. */
   readonly slow = new Set<string>();
   refusesDeletion = false;
-  /** The commands behave as in 0.2.0, which reports no series. */
+  /** The commands behave as in 0.2.0, which reports no series and reads no shipped block. */
   isOldImage = false;
   #made = 0;
   readonly #bench: OperatorBench;
@@ -71,15 +72,25 @@ export class FakeBucket {
     this.#sourceAt = sourceAt ?? (() => this.#head());
     this.#bench = bench;
     this.keys = new FakeKeyStore(bench);
+    this.shipper = new FakeShipper({
+      bench,
+      shipped: this.shipped,
+      sourceAt: this.#sourceAt,
+      newestOf: (series) => this.stored.findLast(({ backup }) => backup.series === series)?.backup,
+      makeFull: (source, series, note) =>
+        this.add(source, series, { genesis: this.#genesis(), note }),
+      failure: () => this.failing.get("ship"),
+    });
   }
 
   pods(): KubeObject[] {
-    const all = this.#bench.fake.table.all(KINDS.Pod);
+    const all = this.#bench.fake.table.all(KINDS.Pod).filter((pod) => !isShippingPod(pod));
     return all.filter(({ metadata }) => metadata.labels?.[BUCKET_LABEL] !== undefined);
   }
 
   /** Runs each pod that may start. */
   turn(): void {
+    this.shipper.turn();
     for (const pod of this.pods()) {
       const hasEnded = JSON.stringify(pod.status ?? {}).includes("terminated");
       if (hasEnded || pod.spec?.["schedulingGates"] !== undefined) continue;
@@ -116,14 +127,21 @@ export class FakeBucket {
     }
     const found = ofChain.findLast(({ backup }) => backup.id === (id ?? backup.id));
     if (found === undefined) return failure("BACKUP_NOT_FOUND");
-    const { backup } = found;
+    const shipped = this.isOldImage ? new ShippedObjects() : this.shipped;
+    const point = shipped.pointOf(found.backup, command, flags);
+    if ("error" in point) return point;
+    const { backup, leftOut, note = found.note } = point;
     if ((flags["last-hash"] ?? backup.blockHash) !== backup.blockHash)
       return failure("BACKUP_UNPROVEN");
     const newestBlockTime = ofChain.at(-1)?.backup.blockTime ?? "";
-    const series = this.isOldImage ? {} : { series: seriesOf(ofChain) };
-    const output: BackupGenesis = { ...found, newestBlockTime, ...series };
+    const series = this.isOldImage ? {} : { series: seriesOf(ofChain, shipped) };
+    const output: BackupGenesis = { ...found, backup, note, newestBlockTime, ...series };
     if (command === "genesis") this.#bench.fake.logs.set(pod.metadata.name ?? "", output);
-    return { backup };
+    return { backup, leftOut };
+  }
+
+  #genesis(): string {
+    return this.#bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"] ?? "";
   }
 
   #head(): BackupSource {
@@ -157,9 +175,8 @@ export class FakeBucket {
   #create(pod: KubeObject, { series = "", keep, from = "" }: Flags): BackupCreated | BackupFailed {
     const source = this.#sourceAt(from);
     if (source === undefined) return failure("BACKUP_SOURCE_FAILED");
-    const genesis = this.#bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"] ?? "";
     const note = pod.metadata.annotations?.[MEMBERS_ANNOTATION] ?? "";
-    const backup = this.add(source, series, { genesis, note });
+    const backup = this.add(source, series, { genesis: this.#genesis(), note });
     if (keep === undefined) return { backup, provenBy: "Genesis" };
     const own = this.stored.filter((each) => each.backup.series === series);
     const old = this.refusesDeletion ? [] : own.slice(0, -Number(keep));
@@ -172,8 +189,8 @@ export class FakeBucket {
   #mark(flags: Flags, args: readonly string[]): object {
     const { name = "", holder = "", scope, "backups-until": limit = "" } = flags;
     const isLater = ({ backup }: Stored) =>
-      Date.parse(backup.blockTime) > Date.parse(limit) &&
-      !args.includes(`--ignore-series=${backup.series ?? ""}`);
+      Date.parse((this.shipped.after(backup).at(-1)?.last ?? backup).blockTime) >
+        Date.parse(limit) && !args.includes(`--ignore-series=${backup.series ?? ""}`);
     const isDivided = scope !== undefined && (this.marks.get(name) ?? "*") === "*";
     const key = isDivided ? `${name}.${scope}` : name;
     if (!this.marks.has(key) && this.stored.some(isLater)) return failure("BACKUP_CHAIN_WENT_ON");

@@ -93,6 +93,8 @@ export class OperatorBench {
   writesLeft = Number.POSITIVE_INFINITY;
   /** Called with the name of an object before the operator reads it from the API server. */
   beforeGet: (name: string) => void = () => undefined;
+  /** The response of the shipping pod. */
+  askShipper: NonNullable<ReconcileOptions["askShipper"]> = async () => undefined;
   /** The source of the operator's keys and nonces. */
   randomBytes = (sizeBytes: number): Uint8Array => new Uint8Array(randomBytes(sizeBytes));
   /** Advances with each reconcile. With the real clock, a busy machine would make the members' responses stale. */
@@ -374,6 +376,7 @@ export class OperatorBench {
         operatorClass: this.#operatorClass,
         isPossessed: verifyPossessionNative,
         connectSigner: this.cluster.signers.connect,
+        askShipper: (address) => this.askShipper(address),
         randomBytes: (sizeBytes) => this.randomBytes(sizeBytes),
       },
       { logger: this.logger, pauses: this.pauses, memory },

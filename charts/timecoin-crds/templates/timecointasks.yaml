@@ -132,12 +132,17 @@ spec:
                     - rule: self.matches(r'^[0-9][0-9A-Za-z-]*$')
                       message: must be the id of a backup, as the status shows it
                 lastHash:
-                  description: The hash that the last block of that backup must have
+                  description: The hash that the last restored block must have
                   type: string
                   maxLength: 64
                   x-kubernetes-validations:
                     - rule: self.matches(r'^[0-9a-f]{64}$')
                       message: must be 64 lowercase hex digits
+                untilHeight:
+                  description: Leaves out the shipped blocks above this height, for example because an object is
+                    damaged
+                  type: integer
+                  minimum: 1
                 newClaim:
                   description: A Restore deletes the member's claim and creates a new one, which may be on another
                     worker. A validator loses its sign state with the claim
@@ -212,6 +217,9 @@ spec:
                 - rule: "!(has(self.backupId) || has(self.lastHash)) || (has(self.source) && self.source == 'Bucket')"
                   message: only a Restore from Bucket takes backupId and lastHash
                   fieldPath: .source
+                - rule: "!has(self.untilHeight) || (has(self.source) && self.source == 'Bucket')"
+                  message: only a Restore from Bucket takes untilHeight
+                  fieldPath: .source
                 - rule: has(self.source) == (self.action == 'Restore')
                   message: Restore needs a source, and no other action takes one
                   fieldPath: .source
@@ -256,6 +264,10 @@ spec:
                     oldSelf.lastHash)
                   message: "only approvedPlan can be changed: delete the task and apply it again"
                   fieldPath: .lastHash
+                - rule: has(self.untilHeight) == has(oldSelf.untilHeight) && (!has(self.untilHeight) ||
+                    self.untilHeight == oldSelf.untilHeight)
+                  message: "only approvedPlan can be changed: delete the task and apply it again"
+                  fieldPath: .untilHeight
                 - rule: has(self.newClaim) == has(oldSelf.newClaim) && (!has(self.newClaim) || self.newClaim ==
                     oldSelf.newClaim)
                   message: "only approvedPlan can be changed: delete the task and apply it again"
@@ -422,6 +434,15 @@ spec:
                       type: integer
                       minimum: 0
                       description: Its size in the bucket
+                    fullHeight:
+                      description: "Set if it includes shipped blocks: the last height of the full backup. The other
+                        fields then describe the last shipped block"
+                      type: integer
+                      minimum: 0
+                    signer:
+                      description: Id of the node that it was made from
+                      type: string
+                      maxLength: 64
                   required:
                     - id
                     - height

@@ -456,7 +456,7 @@ alerts:
       alert: TimeCoinBackupFailing
       expr: |-
         (
-          max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="BackedUp", status="False"})
+          max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="BackedUp", status="False", reason!="Lagging"})
         )
         unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
       for: 15m
@@ -467,6 +467,22 @@ alerts:
         summary: A backup is late or has failed, or old ones cannot be deleted.
         description: The backups of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} are not as its spec asks. Its condition BackedUp has the cause.
         runbook: docs/runbooks/backup-failing.md
+  - rule:
+      alert: TimeCoinBackupLagging
+      expr: |-
+        (
+          max by (namespace, timecoin_dev_network) (timecoin_operator_backup_lag_seconds{$(scope)}) > $(threshold)
+        )
+        unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
+      for: 3m
+      labels:
+        severity: warning
+        area: operations
+      annotations:
+        summary: New blocks do not reach the bucket.
+        description: The bucket of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} is {{ $value | humanizeDuration }} behind its chain. Its status.backup.continuous has the cause.
+        runbook: docs/runbooks/backup-lagging.md
+    threshold: 120
   - rule:
       alert: TimeCoinKeysNotSaved
       expr: max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="KeysSaved", status="False"})

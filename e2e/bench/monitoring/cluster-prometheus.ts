@@ -32,6 +32,7 @@ function shortValues(): object {
     // These thresholds are the time for which the alert fires.
     TimeCoinTaskNeedsAttention: { threshold: 90 },
     TimeCoinExperimentFailed: { threshold: 45 },
+    TimeCoinBackupLagging: { threshold: 30 },
   };
   const schemaPath = fromRoot("charts/timecoin-operator/values.schema.json");
   const schema = JSON.parse(readFileSync(schemaPath, "utf8"));

@@ -34,8 +34,8 @@ export function missingImage(network: WatchedNetwork): Promise<void> {
 export function missingCredentials(network: WatchedNetwork): Promise<void> {
   const bucket = { endpoint: "https://s3.invalid", name: "chains", secretRef: { name: "none" } };
   return network.prove({
-    alerts: ["BackupFailing"],
-    cause: () => network.patch({ backup: { schedule: "0 * * * *", bucket } }),
+    alerts: ["BackupFailing", "BackupLagging"],
+    cause: () => network.patch({ backup: { schedule: "0 * * * *", continuous: {}, bucket } }),
     fix: () => network.patch({ backup: null }),
   });
 }

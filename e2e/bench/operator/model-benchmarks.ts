@@ -158,6 +158,9 @@ export const RECOVERY_FAULTS: Faults = {
     ],
   ],
   "a restore takes a partner's backup": [["plan/backup/choice.ts", "seriesOfOthers(input)", "[]"]],
+  "a restore leaves out the shipped blocks": [
+    ["plan/backup/restore.ts", "untilHeight: backup.height", "untilHeight: backup.fullHeight"],
+  ],
 };
 
 /** The features that a planted fault needs. Its trial skips the seeds without them, which saves several minutes. */
@@ -170,6 +173,7 @@ const NEEDED_FEATURES: Readonly<Record<string, readonly string[]>> = {
     "retention=true",
   ],
   "a restore takes a partner's backup": ["restore=true", "bucket=shared"],
+  "a restore leaves out the shipped blocks": ["restore=true", "others=none", "shipping=intact"],
 };
 
 interface Model {

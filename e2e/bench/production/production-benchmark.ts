@@ -76,9 +76,9 @@ async function recover(scene: Scene): Promise<SmallRun> {
   await journal.stage("delete the namespace", () => loseNamespace(scene));
   const height = await journal.stage("restore from the bucket", () => restore(scene));
   const balances = await journal.stage("compare the balances", async () => {
-    const atLoss = await wallet.hasRightBalances();
     wallet.forgetAbove(height);
-    return { atLoss, atBackup: await wallet.hasRightBalances() };
+    const withOneLess = await wallet.hasRightBalances(wallet.paid.slice(0, -1));
+    return { withOneLess, atBackup: await wallet.hasRightBalances() };
   });
   for (const member of unsaved)
     await underPayments(scene, `replace ${member}`, () => replaceValidator(scene, member));
@@ -95,8 +95,8 @@ async function recover(scene: Scene): Promise<SmallRun> {
       check("a new backup has every block", backup?.firstHeight === 1 && backup.height > height),
     ],
     control: {
-      fault: "the payments after the backup included",
-      figure: restoredBalances(balances.atLoss),
+      fault: "the last restored payment left out",
+      figure: restoredBalances(balances.withOneLess),
     },
   };
 }

@@ -81,11 +81,11 @@ export class Wallet {
     );
   }
 
-  /** Whether the chain has the recorded balances of the customer and of the shop. */
-  async hasRightBalances(): Promise<boolean> {
+  /** Whether the chain has the balances of the customer and of the shop that follow from these payments. */
+  async hasRightBalances(paid = this.paid): Promise<boolean> {
     const network = await this.#connect();
     let [own, ofShop] = [satoshiOf(SUPPLY), 0n];
-    for (const { to, amount, fee } of this.paid) {
+    for (const { to, amount, fee } of paid) {
       own -= satoshiOf(amount) + satoshiOf(fee);
       if (to === this.#shop) ofShop += satoshiOf(amount);
     }

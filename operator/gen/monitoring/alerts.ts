@@ -417,7 +417,16 @@ export const ALERTS = {
     summary: "A backup is late or has failed, or old ones cannot be deleted.",
     description: `The backups of ${IN_NETWORK} are not as its spec asks. Its condition BackedUp has the cause.`,
     for: "15m",
-    expr: [perNetwork(condition("network", "BackedUp", 'status="False"'))],
+    expr: [perNetwork(condition("network", "BackedUp", 'status="False"', 'reason!="Lagging"'))],
+  },
+  TimeCoinBackupLagging: {
+    severity: "warning",
+    area: "operations",
+    summary: "New blocks do not reach the bucket.",
+    description: `The bucket of ${IN_NETWORK} is {{ $value | humanizeDuration }} behind its chain. Its status.backup.continuous has the cause.`,
+    for: "3m",
+    threshold: { value: 120, meaning: "seconds since the bucket last had every block" },
+    expr: [`${perNetwork(operator("backup_lag_seconds"))} > ${THRESHOLD}`],
   },
   TimeCoinKeysNotSaved: {
     severity: "warning",

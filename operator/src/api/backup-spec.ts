@@ -7,6 +7,7 @@ import { dateTime, duration, type Rule, text } from "./schema-parts.ts";
 import { StoredKeysSpecSchema } from "./stored-keys.ts";
 
 export const DEFAULT_BACKUP_TIMEOUT = "6h";
+export const DEFAULT_SHIPPING_INTERVAL = "5s";
 export const MAX_BACKUP_MESSAGE = 1024;
 /** As many as `timed backup genesis` reports. */
 const MAX_SERIES = 100;
@@ -15,6 +16,14 @@ const MAX_SERIES = 100;
 export const STATEMENT = "OldValidatorsAreOffAndLaterBlocksAreLost";
 
 export type BucketSpec = z.output<typeof BucketSchema>;
+
+const ContinuousSchema = z.object({
+  interval: duration("1s", "1m")
+    .optional()
+    .describe(`How often new blocks are shipped. Defaults to ${DEFAULT_SHIPPING_INTERVAL}`),
+});
+
+export type ContinuousSpec = z.output<typeof ContinuousSchema>;
 
 export const BackupSpecSchema = z
   .object({
@@ -35,6 +44,9 @@ export const BackupSpecSchema = z
       .describe(
         "How many of this network's verified backups are kept. Older ones are deleted. If unset, none is",
       ),
+    continuous: ContinuousSchema.optional().describe(
+      "Ships new blocks to the bucket every few seconds, so that a restore loses only seconds. {} turns it on",
+    ),
     timeout: duration("1m", "168h")
       .optional()
       .describe(`How long a backup may take. Defaults to ${DEFAULT_BACKUP_TIMEOUT}`),
@@ -55,7 +67,14 @@ export const BACKUP_CHOICE = {
     .describe("Id of the backup in the bucket. Defaults to the newest verified one"),
   lastHash: text(64, /^[0-9a-f]{64}$/, "must be 64 lowercase hex digits")
     .optional()
-    .describe("The hash that the last block of that backup must have"),
+    .describe("The hash that the last restored block must have"),
+  untilHeight: z
+    .int()
+    .min(1)
+    .optional()
+    .describe(
+      "Leaves out the shipped blocks above this height, for example because an object is damaged",
+    ),
 };
 
 /** How long a request is valid after its `requestedAt`. */
@@ -76,7 +95,7 @@ export const RestoreSpecSchema = z
     giveUpBlocksUntil: dateTime
       .optional()
       .describe(
-        "Needed if the bucket has later blocks than backupId: the time of the newest, as the status shows it",
+        "Needed if the bucket has later blocks than backupId or untilHeight: the time of the newest, as the status shows it",
       ),
     bucket: BucketSchema.optional().describe("Where the backup is. Defaults to spec.backup.bucket"),
   })
@@ -107,6 +126,14 @@ export const StoredBackupSchema = z.object({
   blockTime: dateTime.describe("Time of that block"),
   firstHeight: z.int().min(0).describe("Height of its first block; 1 if it has all blocks"),
   sizeBytes: z.int().min(0).describe("Its size in the bucket"),
+  fullHeight: z
+    .int()
+    .min(0)
+    .optional()
+    .describe(
+      "Set if it includes shipped blocks: the last height of the full backup. The other fields then describe the last shipped block",
+    ),
+  signer: z.string().max(64).optional().describe("Id of the node that it was made from"),
 });
 
 export type StoredBackup = z.output<typeof StoredBackupSchema>;
@@ -121,6 +148,18 @@ export const BackupStatusSchema = z
     last: StoredBackupSchema.extend({ verifiedAt: dateTime.describe("When it was verified") })
       .optional()
       .describe("The last backup that was written and read back"),
+    shipped: StoredBackupSchema.pick({ height: true, hash: true, blockTime: true })
+      .optional()
+      .describe("The last block that is known to be shipped. It is updated once a minute"),
+    continuous: z
+      .object({
+        completeAt: dateTime.describe("When the bucket last had every block, or shipping was due"),
+        lagSeconds: z.int().min(0).describe("The time since then. It is updated once a minute"),
+        message: backupMessage("Why no block is shipped at present").optional(),
+        makesFullBackup: z.boolean().optional().describe("The shipping pod makes a full backup"),
+      })
+      .optional()
+      .describe("The state of spec.backup.continuous"),
     failure: z
       .object({
         time: dateTime.describe("When it failed"),
@@ -138,6 +177,10 @@ export const BackupStatusSchema = z
 
 export type BackupStatus = NonNullable<z.output<typeof BackupStatusSchema>>;
 
+/** A restore from the bucket reaches at least this height. */
+export const heightInBucket = (status: BackupStatus | undefined): number =>
+  Math.max(status?.last?.height ?? 0, status?.shipped?.height ?? 0);
+
 export const RESTORE_STATES = [
   "Restoring",
   "AwaitingStatement",
@@ -152,6 +195,13 @@ export const RestoreStatusSchema = z
     message: backupMessage("Its state for people, and the next step"),
     backup: StoredBackupSchema.optional().describe("The backup that is restored"),
     choice: z.string().max(64).optional().describe("Hash of the fields that selected that backup"),
+    candidate: z
+      .object({
+        id: z.string().max(128).describe("Its id in the bucket"),
+        foundBy: z.string().max(64).describe("Hash of the fields and the image that found it"),
+      })
+      .optional()
+      .describe("In a shared bucket, the backup of this network that is read next"),
     otherSeries: z
       .array(z.string().max(63))
       .max(MAX_SERIES)

@@ -259,10 +259,13 @@ export const NETWORK_CONDITIONS = {
     good: "True",
     reasons: {
       Verified: "The last backup was written and read back. status.backup.last describes it.",
-      NoBackupYet: "This network has not verified a backup in this bucket yet.",
+      NoBackupYet:
+        "This network has not verified a backup in this bucket yet, or has shipped no block yet.",
       Failed:
         "The last backup has failed, or cannot start, for example without its Secret. The message has the cause.",
       Late: "A scheduled backup is missing after a period of the schedule or after spec.backup.timeout, and after at least ten minutes.",
+      Lagging:
+        "spec.backup.continuous is set, and the bucket is more than a minute and one interval behind the chain. The message has the cause.",
       DeletionFailed: "The last backup is verified, but older ones could not be deleted.",
       InvalidSpec: "spec.backup.schedule names no time.",
       NotApplicable: "spec.backup is not set.",

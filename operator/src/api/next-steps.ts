@@ -305,9 +305,17 @@ export const NEXT_STEPS = {
   },
   UseNewestBackup: {
     meaning:
-      "Remove `backupId` and `lastHash` from `spec.restore`, unless the newest backup is damaged.",
+      "Remove `backupId`, `lastHash` and `untilHeight` from `spec.restore`, unless the newest backup is damaged.",
     guide: "incidents/restore-from-bucket.md",
-    text: () => "remove backupId and lastHash from spec.restore, to use the newest verified backup",
+    text: () =>
+      "remove backupId, lastHash and untilHeight from spec.restore, to use the newest verified backup",
+  },
+  SetUntilHeight: {
+    meaning:
+      "Set `spec.restore.untilHeight` to `value`. The shipped blocks above that height are left out.",
+    guide: "incidents/restore-from-bucket.md#if-a-shipped-object-is-damaged",
+    text: (_, { value }) =>
+      `set spec.restore.untilHeight to ${value}, which leaves out the later shipped blocks`,
   },
   GiveUpBlocks: {
     meaning:

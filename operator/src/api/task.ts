@@ -125,6 +125,11 @@ export const TaskSpecSchema = z
         fieldPath: ".source",
       },
       {
+        rule: "!has(self.untilHeight) || (has(self.source) && self.source == 'Bucket')",
+        message: "only a Restore from Bucket takes untilHeight",
+        fieldPath: ".source",
+      },
+      {
         rule: "has(self.source) == (self.action == 'Restore')",
         message: "Restore needs a source, and no other action takes one",
         fieldPath: ".source",

@@ -43,6 +43,8 @@ export const STS_ENDPOINT_ANNOTATION = "timecoin.dev/sts-endpoint";
 export const STS_AUDIENCE_ANNOTATION = "timecoin.dev/sts-audience";
 /** On a ServiceAccount: the proxy through which that token may travel. */
 export const STS_PROXY_ANNOTATION = "timecoin.dev/sts-proxy";
+/** On the pod that ships blocks, besides the label above: the name of its network. */
+export const SHIPPING_LABEL = "timecoin.dev/shipping-of";
 
 /** The hash of the last applied intent, by which drift is detected. */
 export const INTENT_ANNOTATION = "timecoin.dev/intent";
@@ -95,6 +97,9 @@ export const LAST_HASH_ANNOTATION = "timecoin.dev/last-hash";
 /** On the pod of a Backup task: which attempt of its task it is, and the validators that it stores (saved-members.ts). */
 export const ATTEMPT_ANNOTATION = "timecoin.dev/attempt";
 export const MEMBERS_ANNOTATION = "timecoin.dev/members";
+/** On the pod that ships blocks: its bucket and series, and the members that it reads from. */
+export const DESTINATION_ANNOTATION = "timecoin.dev/destination";
+export const SOURCES_ANNOTATION = "timecoin.dev/sources";
 /** On the last state of a chain that has ended: `HEIGHT:HASH` of its last block. */
 export const LAST_BLOCK_ANNOTATION = "timecoin.dev/last-block";
 

@@ -109,6 +109,10 @@ export const OBJECT_METRICS = {
   ),
   backup_height: gauge("Height of that backup's last block.", ...NETWORK_LABELS),
   backup_size_bytes: gauge("Size of that backup in the bucket.", ...NETWORK_LABELS),
+  backup_lag_seconds: gauge(
+    "With spec.backup.continuous, the time since the bucket last had every block. It is updated once a minute, and also grows without a shipping pod.",
+    ...NETWORK_LABELS,
+  ),
   member_condition: gauge(
     "Always 1; one series for each condition of a member.",
     ...MEMBER_LABELS,

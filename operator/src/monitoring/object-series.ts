@@ -89,7 +89,8 @@ function* networkSeries(parsed: ReturnType<typeof parseNetwork>): Generator<Seri
   yield ["network_observed_timestamp_seconds", pair, observed];
   yield ["network_suspended", pair, Number(spec.suspend)];
   yield ["network_paused", pair, Number(parsed.ok && parsed.network.spec.paused)];
-  const { last } = status.backup ?? {};
+  const { last, continuous } = status.backup ?? {};
+  if (continuous !== undefined) yield ["backup_lag_seconds", pair, continuous.lagSeconds];
   if (last !== undefined) {
     yield ["backup_verified_timestamp_seconds", pair, secondsOf(last.verifiedAt)];
     yield ["backup_height", pair, last.height];

@@ -1,5 +1,6 @@
 /** The command lines for saving keys, for restores and for tasks. */
 import { secondsOption } from "@timecoin/runtime/duration-option";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
 import { STATEMENT } from "../api/backup-spec.ts";
 import { type TaskSpec, TaskSpecSchema } from "../api/task.ts";
@@ -115,7 +116,7 @@ async function restore({
   dialog,
   findNetwork,
 }: CallContext): Promise<Output> {
-  const { member, source, claim, newClaim, backupId, lastHash } = flags;
+  const { member, source, claim, newClaim, backupId, lastHash, untilHeight } = flags;
   if ((source ?? member ?? claim ?? newClaim) === undefined)
     return await restoreNetwork(await findNetwork(), flags, dialog);
   const usage = (message: string): PluginError => new PluginError("PLUGIN_USAGE", message);
@@ -124,14 +125,15 @@ async function restore({
     throw usage("pass --member. Only --source Bucket without --new-claim restores all members");
   if ((source === "Backup") !== (claim !== undefined))
     throw usage("--source Backup needs --claim, and no other source takes it");
-  if (source !== "Bucket" && (backupId ?? lastHash) !== undefined)
-    throw usage("--backup-id and --last-hash need --source Bucket");
+  if (source !== "Bucket" && (backupId ?? lastHash ?? untilHeight) !== undefined)
+    throw usage("--backup-id, --last-hash and --until-height need --source Bucket");
   const fields = {
     ...(member !== undefined && { member }),
     ...(claim !== undefined && { backup: { claimName: claim } }),
     ...(newClaim && { newClaim }),
     ...(backupId !== undefined && { backupId }),
     ...(lastHash !== undefined && { lastHash }),
+    ...(untilHeight !== undefined && { untilHeight }),
   };
   return await runTask(
     await viewOf(kubectl, name),
@@ -244,8 +246,12 @@ const COMMANDS: readonly Row[] = [
       ),
       new Option("--last-hash <hash>", "the hash that the backup's last block must have"),
       new Option(
+        "--until-height <height>",
+        "leave out the shipped blocks above this height",
+      ).argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER)),
+      new Option(
         "--give-up-blocks-until <time>",
-        "the time of the bucket's newest block, if --backup-id is older",
+        "the time of the bucket's newest block, if --backup-id or --until-height is older",
       ),
       new Option(
         "--source <source>",

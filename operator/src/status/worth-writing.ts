@@ -112,7 +112,12 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
     balance: undefined,
     message: rest.faucet.ready ? "" : rest.faucet.message,
   },
-  backup: rest.backup,
+  // The last shipped block and the lag change every few seconds.
+  backup: rest.backup && {
+    ...rest.backup,
+    shipped: rest.backup.shipped !== undefined,
+    continuous: rest.backup.continuous && { isBusy: rest.backup.continuous.makesFullBackup },
+  },
   restore: rest.restore,
   storedKeys: rest.storedKeys,
   nextSteps: rest.nextSteps,

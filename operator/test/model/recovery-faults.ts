@@ -15,6 +15,13 @@ function lose({ world, judge }: RecoveryRun, names: string): void {
   judge.acceptLosses();
 }
 
+/** The last object, which the first command of a restore reads, or an earlier one, which only its check reads. */
+function damageShippedObject({ world, random }: RecoveryRun): void {
+  const { timelines } = world.kubelet.commands.bucket.shipped;
+  const object = timelines.at(-1)?.objects.at(-1 - random.below(2));
+  if (object !== undefined) object.isDamaged = true;
+}
+
 /** Seconds, or longer than the peers' retention, or longer than the operator's bound. */
 const outage = (run: RecoveryRun): Promise<boolean> =>
   run.runFor(pick(run.random, [0.2, 0.2, 4, 4, 11]) * MINUTE_MS);
@@ -55,7 +62,7 @@ export const FAULTS = {
   },
   async bucketOutage(run) {
     const { failing } = run.world.kubelet.commands.bucket;
-    for (const command of ["create", "genesis", "check", "restore", "mark"])
+    for (const command of ["create", "ship", "genesis", "check", "restore", "mark"])
       failing.set(command, "BUCKET_UNREACHABLE");
     await run.runFor(15_000);
     failing.clear();
@@ -74,6 +81,7 @@ export const FEATURE_EVENTS = {
   async loseNamespace(run) {
     const { world, random, judge } = run;
     lose(run, ".*");
+    if (run.features.shipping === "damaged") damageShippedObject(run);
     if (random.chance(500)) world.bench.restart();
     await world.runNodes(pick(random, [10, 240]), () => false);
     run.backUpPartner();

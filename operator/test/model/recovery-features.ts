@@ -24,18 +24,27 @@ const FEATURES = {
   keys: ["saved", "unsaved", "lost"],
 } as const;
 
-export type Features = {
-  readonly [Name in keyof typeof FEATURES]: (typeof FEATURES)[Name][number];
-};
+type Drawn = { readonly [Name in keyof typeof FEATURES]: (typeof FEATURES)[Name][number] };
 
-const isValid = ({ bucket, restore, others }: Features): boolean =>
+export interface Features extends Drawn {
+  /** spec.backup.continuous. With "damaged", a shipped object is damaged when the namespace is lost. */
+  readonly shipping: "none" | "intact" | "damaged";
+}
+
+/** The seed itself decides, so each combination of the other features comes with and without shipping. */
+function withShipping(drawn: Drawn, seed: number): Features {
+  if (drawn.bucket === "none" || seed % 2 === 0) return { ...drawn, shipping: "none" };
+  return { ...drawn, shipping: drawn.restore && seed % 4 === 1 ? "damaged" : "intact" };
+}
+
+const isValid = ({ bucket, restore, others }: Drawn): boolean =>
   !(restore && bucket === "none") && !(bucket === "shared" && others === "none");
 
-function validCombinations(): readonly Features[] {
+function validCombinations(): readonly Drawn[] {
   let all: readonly object[] = [{}];
   for (const [name, values] of Object.entries(FEATURES))
     all = all.flatMap((rest) => values.map((value) => ({ ...rest, [name]: value })));
-  return (all as readonly Features[]).filter(isValid);
+  return (all as readonly Drawn[]).filter(isValid);
 }
 
 const COMBINATIONS = validCombinations();
@@ -46,14 +55,15 @@ export function pick<T>(random: SeededRandom, items: readonly T[]): T {
   return item;
 }
 
-export const drawFeatures = (random: SeededRandom): Features => pick(random, COMBINATIONS);
+export const drawFeatures = (random: SeededRandom, seed: number): Features =>
+  withShipping(pick(random, COMBINATIONS), seed);
 
 const valuesOf = (features: Features): readonly string[] =>
   Object.entries(features).map(([name, value]) => `${name}=${value}`);
 
 /** Whether the history of this seed has all these values, such as "age=old". */
 export function drawsAll(seed: number, wanted: readonly string[]): boolean {
-  const drawn = valuesOf(drawFeatures(new SeededRandom(seed)));
+  const drawn = valuesOf(drawFeatures(new SeededRandom(seed), seed));
   return wanted.every((value) => drawn.includes(value));
 }
 
@@ -63,7 +73,12 @@ export function pairsOf(features: Features): readonly string[] {
   return values.flatMap((first, i) => values.slice(i + 1).map((second) => `${first} ${second}`));
 }
 
-export const validPairs = (): ReadonlySet<string> => new Set(COMBINATIONS.flatMap(pairsOf));
+export const validPairs = (): ReadonlySet<string> =>
+  new Set(
+    COMBINATIONS.flatMap((drawn) =>
+      [0, 1, 3].flatMap((seed) => pairsOf(withShipping(drawn, seed))),
+    ),
+  );
 
 export const RETAIN_BLOCKS = 150;
 export const BUCKET_SECRET = "s3";
@@ -91,6 +106,7 @@ export function specOf(features: Features): Partial<NetworkSpecInput> {
     name: "chains",
     secretRef: { name: BUCKET_SECRET },
   };
+  const continuous = features.shipping === "none" ? {} : { continuous: {} };
   const settings = { store: { snapshotEveryBlocks: RETAIN_BLOCKS / 3 } };
   return {
     chain: { id: "demo-1", profile: "Testnet", genesis: { create } },
@@ -102,7 +118,9 @@ export function specOf(features: Features): Partial<NetworkSpecInput> {
     ...(retention && { template: { storage: { retainBlocks: RETAIN_BLOCKS }, settings } }),
     ...(retention && !archive && { discardOldBlocksOf: "demo-1" }),
     ...(archive && { fullNodes: [{ name: "archive", replicas: 1, archive }] }),
-    ...(bucket !== "none" && { backup: { schedule: "0 2 * * *", keep: 2, bucket: place } }),
+    ...(bucket !== "none" && {
+      backup: { schedule: "0 2 * * *", keep: 2, ...continuous, bucket: place },
+    }),
     ...(others === "external" && { externalPeers: partners.flatMap(({ nodes }) => nodes) }),
     ...(others === "parties" && { consortium: { party: "north", partners } }),
   };

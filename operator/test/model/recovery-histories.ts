@@ -90,7 +90,7 @@ async function start(
   script?: Script,
 ): Promise<RecoveryRun> {
   const random = new SeededRandom(seed);
-  const features = script?.features ?? drawFeatures(random);
+  const features = script?.features ?? drawFeatures(random, seed);
   trace?.(JSON.stringify(features));
   const world = await RestoreWorld.start(specOf(features), { isOld: false, waitBlocks: 10 });
   const { bench } = world;

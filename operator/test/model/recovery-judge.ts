@@ -101,7 +101,9 @@ export class RecoveryJudge {
       .flatMap((name) => kubelet.volumeOf(name) ?? [])
       .flatMap(({ copies, setAside }) => [...copies.values(), ...setAside]);
     const { commands } = kubelet;
-    const inBucket = commands.bucket.stored.map(({ backup }) => commands.copyIn(backup));
+    const inBucket = commands.bucket.stored.map(({ backup }) =>
+      commands.copyIn(commands.bucket.shipped.intactEndOf(backup)),
+    );
     return [...onVolumes, ...inBucket, ...nodes.external.map(({ copy }) => copy)].filter(
       ({ head }) => head.height > 0 && descendsFrom(this.chain.newest, head),
     );

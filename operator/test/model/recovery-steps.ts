@@ -178,7 +178,9 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
     return changeRestore(run, { statement: STATEMENT });
   },
   ChooseBackup: (run) => changeRestore(run, { backupId: newestOwnBackup(run)?.id }),
-  UseNewestBackup: (run) => changeRestore(run, { backupId: undefined, lastHash: undefined }),
+  UseNewestBackup: (run) =>
+    changeRestore(run, { backupId: undefined, lastHash: undefined, untilHeight: undefined }),
+  SetUntilHeight: (run, { value }) => changeRestore(run, { untilHeight: Number(value) }),
   GiveUpBlocks: (run, { value }) => changeRestore(run, { giveUpBlocksUntil: value }),
   SetLastHash: (run) => changeRestore(run, { lastHash: newestOwnBackup(run)?.blockHash }),
   RestoreFromPartners: (run) =>

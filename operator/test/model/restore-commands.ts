@@ -6,9 +6,11 @@ import { rfc3339 } from "../../src/api/rfc3339.ts";
 import { CHECK_LABEL } from "../../src/desired/labels.ts";
 import type { JsonObject, KubeObject } from "../../src/kube/types.ts";
 import { objectIn, textIn } from "../../src/observe/object-facts.ts";
-import { argsOf, type BackupSource, FakeBucket } from "../fake-bucket.ts";
+import { argsOf, FakeBucket } from "../fake-bucket.ts";
 import { BANK_ADDRESS } from "../joint-chain.ts";
 import type { OperatorBench } from "../operator-bench.ts";
+import type { BackupSource } from "../shipped-objects.ts";
+import { descendsFrom } from "./restore-chain.ts";
 import { type Copy, type RestoreNode, Volume } from "./restore-node.ts";
 import type { RestoreNodes } from "./restore-nodes.ts";
 
@@ -49,6 +51,9 @@ export class RestoreCommands {
       const node = nodes.own.get(new URL(url).hostname);
       return node && node.exitCode === undefined ? sourceOf(node) : undefined;
     });
+    this.bucket.shipper.continues = (source, last) =>
+      source.firstHeight <= last.height + 1 &&
+      descendsFrom(this.copyIn(source).head, this.copyIn(last).head);
   }
 
   /** The blocks of a backup. */

@@ -21,6 +21,7 @@ import { fileIn } from "../../src/observe/keys/key-custody.ts";
 import { listIn, objectIn, textIn } from "../../src/observe/object-facts.ts";
 import { argsOf } from "../fake-bucket.ts";
 import { archivedHeightOf, retentionOf } from "../fake-disks.ts";
+import { isShippingPod } from "../fake-shipper.ts";
 import { isSignerPod, referenceIn } from "../fake-signers.ts";
 import type { OperatorBench } from "../operator-bench.ts";
 import { type Mounts, RestoreCommands } from "./restore-commands.ts";
@@ -67,7 +68,8 @@ export class RestoreKubelet {
   /** Starts the pods that can start, and connects the nodes to their signers. */
   startPods(): void {
     const { fake, cluster } = this.#bench;
-    const pods = fake.table.all(KINDS.Pod);
+    this.commands.bucket.shipper.turn();
+    const pods = fake.table.all(KINDS.Pod).filter((pod) => !isShippingPod(pod));
     for (const pod of pods)
       if (!this.started.has(pod.metadata.uid ?? "") && pod.spec?.["schedulingGates"] === undefined)
         this.#start(pod);

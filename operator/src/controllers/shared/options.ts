@@ -1,8 +1,10 @@
 /** The dependencies of all controllers: built once by the composition root, or by a test on the fake API server. */
 
+import type { ShippingStatus } from "@timecoin/sdk/node/backup";
 import type { Logger } from "pino";
 import type { RouteStatus } from "../../api/access-status.ts";
 import type { FaucetStatus } from "../../api/faucet-spec.ts";
+import type { Advice } from "../../api/next-steps.ts";
 import type { OperatorSettings } from "../../desired/context.ts";
 import type { Clock } from "../../kube/clock.ts";
 import type { EventInput } from "../../kube/events.ts";
@@ -15,6 +17,7 @@ import { lruCache } from "../../observe/lru.ts";
 import { NamespaceReader } from "../../observe/namespace-facts.ts";
 import type { ObserveOptions } from "../../observe/observation.ts";
 import { SignerAdmin, type SignerAdminOptions } from "../../observe/signers/signer-admin.ts";
+import type { ShippingFacts, ShippingRecord } from "../../plan/backup/shipping.ts";
 import type { Assessment } from "../../status/conditions.ts";
 import { StatusDebouncer } from "../../status/debouncer.ts";
 import { ProgressClock } from "../../status/progress-clock.ts";
@@ -49,6 +52,8 @@ export interface GivenOptions
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   /** Defaults to a TLS connection to the pod. */
   readonly connectSigner?: SignerAdminOptions["connect"];
+  /** Defaults to a request to the shipping pod at this address. */
+  readonly askShipper?: (address: string) => Promise<ShippingStatus | undefined>;
   /** Defaults to the pure JavaScript verifier. Tests pass the native one, which is 30 times faster. */
   readonly isPossessed?: ConstructorParameters<typeof GenesisReader>[0];
 }
@@ -69,6 +74,20 @@ export interface ReconcileOptions extends GivenOptions, ObserveOptions, BuildOpt
   readonly routeChecks: ReturnType<typeof lruCache<RouteCheck>>;
   /** The same for the Secrets of spec.backup.keys. */
   readonly keysChecks: ReturnType<typeof lruCache<KeysCheck>>;
+  /** The same for its shipping pod. */
+  readonly shippingChecks: ReturnType<typeof lruCache<ShippingCheck>>;
+}
+
+export interface ShippingCheck {
+  readonly inputs: string;
+  readonly destination: string;
+  /** Since when some member has had no pod. */
+  readonly podlessSinceMs: number | undefined;
+  readonly seen: ShippingFacts;
+  /** Newer than the stored status. */
+  readonly record: ShippingRecord;
+  /** Why the objects could not be written. */
+  readonly fault: Advice | undefined;
 }
 
 interface FaucetCheck {
@@ -89,6 +108,7 @@ interface KeysCheck {
 const MAX_KEYS_CHECKS = 2_000;
 const MAX_FAUCETS = 2_000;
 const MAX_ROUTES = 2_000;
+const MAX_SHIPPING_PODS = 2_000;
 
 export interface ReconcileClocks {
   /** Paces the retries of refused actions. */
@@ -126,6 +146,7 @@ export function reconcileOptionsOf(
     faucetChecks: lruCache(MAX_FAUCETS),
     routeChecks: lruCache(MAX_ROUTES),
     keysChecks: lruCache(MAX_KEYS_CHECKS),
+    shippingChecks: lruCache(MAX_SHIPPING_PODS),
   };
 }
 

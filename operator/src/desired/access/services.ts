@@ -15,7 +15,7 @@ import { adminPortOf, portsOf } from "../ports.ts";
 import { clientFilter } from "./rpc-access.ts";
 import { rpcSelector } from "./rpc-servers.ts";
 
-const HEADLESS = { type: "ClusterIP", clusterIP: "None", publishNotReadyAddresses: true };
+export const HEADLESS = { type: "ClusterIP", clusterIP: "None", publishNotReadyAddresses: true };
 
 /** `tcp` even for HTTP: Istio routes an HTTP port by the Host header, and a pod address there matches no Service. */
 export const podPort = (

@@ -29,8 +29,8 @@ import {
 import { formatSavedMembers } from "./saved-members.ts";
 
 export const BUCKET_CONTAINER = CONTAINER_NAME;
-const TOKEN_KEY = "token";
-const MEMBERS_FILE = "members.json";
+export const TOKEN_KEY = "token";
+export const MEMBERS_FILE = "members.json";
 /** The commands stream, so their memory does not depend on the size of the chain. */
 const REQUESTS = { cpu: "10m", memory: "96Mi" };
 const MEMORY_LIMIT = "256Mi";
@@ -40,7 +40,7 @@ const HEAP_MIB = 128;
 export const backupPodName = (network: string): string => `${network}-backup`;
 
 /** A token follows from the node key, so a member with a new key gets a new Secret. */
-const tokenName = (network: string, nodeID: string): string =>
+export const tokenName = (network: string, nodeID: string): string =>
   `${network}-backup-token-${nodeID.slice(0, 10)}`;
 
 /** The token permits only the export of that node's chain. */

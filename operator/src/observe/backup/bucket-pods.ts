@@ -1,12 +1,12 @@
 /** Reads the pods that run `timed backup`, and the one line of JSON that each leaves as its termination message. */
 import { parseJson } from "@timecoin/sdk/http";
-import { Backup, BackupFailed, Pruned } from "@timecoin/sdk/node/backup";
+import { Backup, BackupFailed, LastBlock, Pruned } from "@timecoin/sdk/node/backup";
 import { z } from "zod";
 import type { StoredBackup } from "../../api/backup-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { ATTEMPT_ANNOTATION, BUCKET_LABEL, MEMBERS_ANNOTATION } from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import type { BucketPodEnd, BucketPodFacts } from "../../plan/backup/facts.ts";
+import { type BucketPodEnd, type BucketPodFacts, INTACT_BLOCKS } from "../../plan/backup/facts.ts";
 import { listIn, objectIn, podFactsOf, textIn } from "../object-facts.ts";
 import type { Reflectors } from "../stores.ts";
 
@@ -16,21 +16,36 @@ const SIGNAL_EXITS: ReadonlySet<unknown> = new Set([137, 143]);
 
 export const storedBackupOf = (backup: Backup): StoredBackup => {
   const { id, height, blockHash: hash, blockTime, firstHeight, sizeBytes } = backup;
-  return { id, height, hash, blockTime: rfc3339(Date.parse(blockTime)), firstHeight, sizeBytes };
+  const { fullHeight, signer } = backup;
+  return {
+    id,
+    height,
+    hash,
+    blockTime: rfc3339(Date.parse(blockTime)),
+    firstHeight,
+    sizeBytes,
+    ...(fullHeight !== undefined && { fullHeight }),
+    // It comes from the bucket, and must fit into a status.
+    ...(/^[0-9a-f]{40}$/.test(signer) && { signer }),
+  };
 };
 
 const Report = z.object({
   error: BackupFailed.shape.error.optional(),
   backup: Backup.transform(storedBackupOf).optional(),
   oldChain: z.string().max(200).optional(),
+  leftOut: LastBlock.optional(),
   pruned: Pruned.optional(),
 });
 
 const oneLine = (text: string): string =>
   text.replaceAll(/\s+/g, " ").trim().slice(0, MAX_CAUSE_CHARS);
 
-const describe = ({ code, message }: BackupFailed["error"]): string =>
-  oneLine(`${code}: ${message}`);
+/** The keys of objects are long, and the end of a message says which blocks can still be restored. */
+function describe({ code, message }: BackupFailed["error"]): string {
+  const [end = ""] = INTACT_BLOCKS.exec(message) ?? [];
+  return `${oneLine(`${code}: ${message.replace(INTACT_BLOCKS, "")}`)}${end}`;
+}
 
 /** A failed deletion makes the exit code non-zero although the backup is verified, so the report decides. */
 function endOf(pod: KubeObject): BucketPodEnd | undefined {
@@ -39,20 +54,21 @@ function endOf(pod: KubeObject): BucketPodEnd | undefined {
   if (!("exitCode" in end) && pod.status?.["phase"] !== "Failed") return undefined;
   const atMs = Date.parse(textIn(end, "finishedAt") || (pod.metadata.creationTimestamp ?? ""));
   const text = textIn(end, "message");
-  const { error, backup, oldChain, pruned } = Report.safeParse(parseJson(text)).data ?? {};
+  const { error, backup, oldChain, leftOut, pruned } = Report.safeParse(parseJson(text)).data ?? {};
   if (error !== undefined) return { atMs, failure: { code: error.code, message: describe(error) } };
   if (backup !== undefined)
     return {
       atMs,
       backup,
       oldChain,
+      ...(leftOut && { leftOutHeight: leftOut.height }),
       ...(pruned?.failure && { deletionFailure: describe(pruned.failure) }),
     };
   if (end["exitCode"] === 0) return { atMs };
   const reason = textIn(pod.status, "reason") || textIn(end, "reason");
   const isStopped =
     reason !== "OOMKilled" && (!("exitCode" in end) || SIGNAL_EXITS.has(end["exitCode"]));
-  const hint = /unknown command/.test(text) ? ". The node image is too old for a bucket" : "";
+  const hint = /unknown (command|option)/.test(text) ? ". The node image is too old" : "";
   const detail = oneLine(text || textIn(pod.status, "message"));
   const message = `pod ${pod.metadata.name} has failed: ${reason} (${detail})${hint}`;
   return { atMs, failure: { code: isStopped ? "BACKUP_INTERRUPTED" : "", message } };

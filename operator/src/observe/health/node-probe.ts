@@ -219,7 +219,7 @@ export async function askFinality(
 
 const FinalitySchema = z.object({ transactions: z.int().min(0), waitedMs: z.int().min(0) });
 
-const urlOf = ({ address, port }: ProbeTarget, path: string): string =>
+export const urlOf = ({ address, port }: ProbeTarget, path: string): string =>
   `http://${address.includes(":") ? `[${address}]` : address}:${port}${path}`;
 
 /** The global `fetch` would load a second HTTP client. Each call has its own connection. */

@@ -25,7 +25,11 @@ const NORTH = seriesOf("north", 1, 0, 1);
 const EAST = seriesOf("east", 9, 3);
 
 /** The chosen id, or the first next step. The command has opened the backup of the first series. */
-function outcome(series: BackupSeries[], fields: Partial<RestoreSpec> = {}, keys = validator(1)) {
+function outcome(
+  series: BackupSeries[],
+  fields: Partial<RestoreSpec> = {},
+  keys = validator(1),
+): string | undefined {
   const { backup = expect.unreachable(), note } = series[0] ?? {};
   const choice = chooseBackup({
     facts: PARTY,
@@ -33,6 +37,14 @@ function outcome(series: BackupSeries[], fields: Partial<RestoreSpec> = {}, keys
     found: { backup, note, genesis: "", newestBlockTime: EAST.newestBlockTime, series },
     nodeIDs: new Set(keys.map(({ nodeID }) => nodeID)),
   });
+  if ("candidateId" in choice) {
+    const isNext = (each: BackupSeries) => Number(each.backup?.id === choice.candidateId);
+    return outcome(
+      series.toSorted((a, b) => isNext(b) - isNext(a)),
+      fields,
+      keys,
+    );
+  }
   return "backup" in choice ? choice.backup.id : choice.nextSteps[0]?.action;
 }
 

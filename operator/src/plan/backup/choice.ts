@@ -28,6 +28,11 @@ export interface Choice {
   readonly otherSeries: readonly string[];
 }
 
+/** The command reports the shipped blocks of only the backup that it has opened, so it must open this one. */
+export interface Candidate {
+  readonly candidateId: string;
+}
+
 /** An image before 0.3.0 reports only one backup. */
 export const seriesIn = ({
   series,
@@ -80,8 +85,14 @@ function seriesOfOthers({ facts, request, found, nodeIDs }: ChoiceInput): readon
 }
 
 /** The backup to restore, or why there is none. */
-export function chooseBackup(input: ChoiceInput): Choice | Advice {
+export function chooseBackup(input: ChoiceInput): Choice | Candidate | Advice {
   const { facts, request, found } = input;
+  if (found.series === undefined && facts.network.spec.backup?.continuous !== undefined)
+    return adviceOf(
+      facts,
+      "spec.backup.continuous is set, and only a node image of 0.3.0 or newer restores shipped blocks",
+      "ChangeImage",
+    );
   const otherSeries = seriesOfOthers(input).map(({ name }) => name);
   const own = seriesIn(found).filter(({ name }) => !otherSeries.includes(name));
   const id =
@@ -99,6 +110,7 @@ export function chooseBackup(input: ChoiceInput): Choice | Advice {
       `the newest backup of this network, ${id}, cannot be read`,
       "ChooseBackup",
     );
+  if (id !== found.backup.id) return { candidateId: id };
   const times = [backup.blockTime, ...own.map((each) => each.newestBlockTime)].map(Date.parse);
   const fault = whyNotThis(input, backup, rfc3339(Math.max(...times)));
   if (fault !== undefined) return fault;
@@ -145,8 +157,15 @@ function whyNotThis(
     statement,
     requestedAt,
     backupId,
+    untilHeight,
     giveUpBlocksUntil = "",
   } = request;
+  if (lastHash !== backup.blockHash && backup.fullHeight !== undefined)
+    return advice(
+      `shipped blocks follow backup ${backup.id}, and the last, ${backup.height}, does not have the hash of spec.restore.lastHash`,
+      nextStep(facts.network, "UseNewestBackup"),
+      nextStep(facts.network, "SetUntilHeight", { value: `${backup.fullHeight}` }),
+    );
   if (lastHash !== backup.blockHash)
     return adviceOf(
       facts,
@@ -159,12 +178,21 @@ function whyNotThis(
       facts,
       `the bucket has a block of ${newest}, so validators were running after spec.restore.requestedAt`,
     );
-  const isOlder = backupId !== undefined && Date.parse(backup.blockTime) < Date.parse(newest);
+  const isOlder =
+    untilHeight !== undefined ||
+    (backupId !== undefined && Date.parse(backup.blockTime) < Date.parse(newest));
   // The consent names the newest block, so a consent that has stayed in Git does not cover later backups.
   if (!isOlder || Date.parse(giveUpBlocksUntil) === Date.parse(newest)) return undefined;
+  const giveUp = nextStep(facts.network, "GiveUpBlocks", { value: newest });
+  // Removing untilHeight would lead back to the damaged object that it avoids.
+  if (untilHeight !== undefined)
+    return advice(
+      `spec.restore.untilHeight ends the restore at ${rfc3339(Date.parse(backup.blockTime))}, and the bucket has blocks until ${newest}. Remove that field unless an object is damaged`,
+      giveUp,
+    );
   return advice(
     `backup ${backup.id} ends at ${rfc3339(Date.parse(backup.blockTime))}, and the bucket has later blocks`,
     nextStep(facts.network, "UseNewestBackup"),
-    nextStep(facts.network, "GiveUpBlocks", { value: newest }),
+    giveUp,
   );
 }

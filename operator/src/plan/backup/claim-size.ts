@@ -19,7 +19,9 @@ export function claimSizeFor(
   const { grow } = templateOf(spec, subject.member).storage;
   if (backup === undefined || grow === undefined) return size;
   const blocks = backup.height - backup.firstHeight + 1;
-  const share = Math.min(1, (retainBlocksOf(spec, subject.member) || blocks) / blocks);
+  // The size is that of the full backup. Shipped blocks count as much as its own.
+  const measured = (backup.fullHeight ?? backup.height) - backup.firstHeight + 1;
+  const share = Math.min(blocks, retainBlocksOf(spec, subject.member) || blocks) / measured;
   const neededBytes = quantityBytes(quantityText(DISK_BYTES_PER_BYTE * share * backup.sizeBytes));
   return largerOf(size, Math.min(neededBytes, quantityBytes(grow.max)));
 }

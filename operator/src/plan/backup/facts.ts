@@ -48,10 +48,19 @@ export interface BucketPodEnd {
   readonly failure?: { readonly code: string; readonly message: string };
   /** The backup that it has written, checked, restored or chosen. */
   readonly backup?: StoredBackup;
+  /** The last of the shipped blocks that it has left out. */
+  readonly leftOutHeight?: number;
   readonly deletionFailure?: string;
   /** The folder in which a restore has set the old chain aside. */
   readonly oldChain?: string | undefined;
 }
+
+/** How `timed backup` ends the message about a missing or damaged shipped object. */
+export const INTACT_BLOCKS = /\. This fault does not affect the blocks up to (\d{1,15})/;
+
+/** The height up to which a restore works in spite of this failure; undefined if the failure names none. */
+export const intactHeightIn = (failure: string): string | undefined =>
+  INTACT_BLOCKS.exec(failure)?.[1];
 
 /** How long a pod may wait for a worker or its image. */
 const START_MS = 300_000;

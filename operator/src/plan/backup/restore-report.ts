@@ -9,6 +9,7 @@ import {
 } from "../../api/next-steps.ts";
 import type { Facts } from "../facts.ts";
 import { isShared } from "../keys/external-validators.ts";
+import { intactHeightIn } from "./facts.ts";
 
 /** `status.restore`, and what the network's conditions need to know besides. */
 export interface RestoreReport extends RestoreStatus {
@@ -66,13 +67,32 @@ const BACKUP_FAULTS: Readonly<Record<string, readonly NextAction[]>> = {
   RULES_UNSUPPORTED: ["ChangeImage"],
 };
 
+/** The steps for a damaged backup. In a shared bucket, only backupId makes sure that the height is of the network's own. */
+function stepsFor(
+  facts: Facts,
+  cause: string,
+  actions: readonly NextAction[],
+): readonly NextStep[] {
+  const { network } = facts;
+  const value = intactHeightIn(cause);
+  const mayBeOfPartner = isShared(network) && network.spec.restore?.backupId === undefined;
+  const steps = actions.map((action) => nextStep(network, action));
+  if (value === undefined) return steps;
+  const until = nextStep(network, "SetUntilHeight", { value });
+  return [nextStep(network, "RepairBucket"), ...(mayBeOfPartner ? steps : []), until];
+}
+
 /** For a pod that reads the genesis or writes a mark. `code` is "" if the command has reported none. */
 export function podFault(facts: Facts, code: string, failure: string): Advice {
   const cause = `${failure}. It is tried again`;
-  if (code === "BACKUP_NOT_FOUND" && facts.network.spec.restore?.backupId === undefined)
+  const { backupId, untilHeight } = facts.network.spec.restore ?? {};
+  if (code === "BACKUP_NOT_FOUND" && untilHeight !== undefined)
+    return adviceOf(facts, cause, "ChooseBackup", "UseNewestBackup");
+  if (code === "BACKUP_NOT_FOUND" && backupId === undefined)
     return adviceOf(facts, cause, "RepairBucket", ...withoutBackup(facts));
   if (code.startsWith("BUCKET_")) return adviceOf(facts, cause, "RepairBucket");
-  return adviceOf(facts, cause, ...(BACKUP_FAULTS[code] ?? ["Investigate", "ChangeImage"]));
+  const actions = BACKUP_FAULTS[code] ?? ["Investigate", "ChangeImage"];
+  return advice(cause, ...stepsFor(facts, cause, actions));
 }
 
 /** For a task that has failed or was refused. The restore creates a deleted task again. */
@@ -85,7 +105,10 @@ export function taskFault(
   const [, actions = []] =
     Object.entries(BACKUP_FAULTS).find(([code]) => cause.includes(`${code}:`)) ?? [];
   // Only another choice of the backup replaces a task, and only if that task has ended.
-  const choices = state.reason === "Refused" && !actions.includes("ChangeImage") ? actions : [];
-  const steps = choices.map((action) => nextStep(facts.network, action));
+  const hasChoice = state.reason === "Refused" && !actions.includes("ChangeImage");
+  // A repaired bucket needs a new task, which is the last step.
+  const steps = hasChoice
+    ? stepsFor(facts, cause, actions).filter(({ action }) => action !== "RepairBucket")
+    : [];
   return advice(cause, ...steps, nextStep(facts.network, "DeleteTask", { object: task }));
 }

@@ -61,9 +61,16 @@ const REFUSED_MARKS: Readonly<Record<string, string>> = {
   BACKUP_CHAIN_WENT_ON: "the old validators have decided blocks after spec.restore.requestedAt",
 };
 
+export interface GenesisRead {
+  readonly pod: string;
+  readonly choice: string;
+  /** Covers the choice and the image. */
+  readonly intent: string;
+}
+
 export type RestoreAction =
   | { readonly kind: "StartPod"; readonly command: RestoreCommand }
-  | { readonly kind: "ReadGenesis"; readonly pod: string; readonly choice: string }
+  | ({ readonly kind: "ReadGenesis" } & GenesisRead)
   | { readonly kind: "CreateTask"; readonly name: string; readonly spec: TaskFields }
   | { readonly kind: "Approve"; readonly task: TaskRun }
   | { readonly kind: "CheckRotations" };
@@ -132,14 +139,15 @@ function hasContinued({ facts, findings }: RestoreInput, backup: StoredBackup): 
   return findings.quorate.status === "True" && (height ?? 0) > backup.height;
 }
 
-function restored(facts: Facts, { id, height }: StoredBackup): RestoreStep {
+function restored(facts: Facts, { id, height, fullHeight }: StoredBackup): RestoreStep {
   const { network } = facts;
   const trusted = network.spec.consortium?.trustedBlock ?? provenOf(facts).trustedBlock;
   const trust =
     needsLightClient(facts) && trusted === undefined
       ? ". If status.chain.trustedBlock stays empty, set spec.consortium.trustedBlock: new members, repairs and pruning need a trusted block"
       : "";
-  const message = `the chain is restored from backup ${id} of height ${height}. You can remove spec.restore${trust}`;
+  const shipped = fullHeight === undefined ? "" : `, and the shipped blocks up to ${height}`;
+  const message = `the chain is restored from backup ${id} of height ${fullHeight ?? height}${shipped}. You can remove spec.restore${trust}`;
   const status = restoreReport(facts, "Restored", { message });
   return network.lastBlock === undefined ? { status, act: { kind: "CheckRotations" } } : { status };
 }
@@ -163,11 +171,13 @@ const isOwn = (run: TaskRun, action: TaskSpec["action"]): boolean =>
   run.isOwned && run.spec.action === action;
 
 /** A change of one of these selects the backup again, until the members have its blocks. */
-function choiceOf({ network }: Facts, { backupId, lastHash, requestedAt }: RestoreSpec): string {
+function choiceOf({ network }: Facts, request: RestoreSpec): string {
+  const { backupId, lastHash, requestedAt, untilHeight } = request;
   const bucket = restoreBucketOf(network);
   const { uid, spec } = network;
   const place = [bucket && bucketUrlOf(bucket), spec.expectedGenesisHash];
-  return intentHash([uid, place, backupId ?? "", lastHash ?? "", requestedAt]).slice(0, 10);
+  const end = untilHeight === undefined ? [] : [untilHeight];
+  return intentHash([uid, place, backupId ?? "", lastHash ?? "", requestedAt, ...end]).slice(0, 10);
 }
 
 function whyExpired(facts: Facts, request: RestoreSpec): Advice | undefined {
@@ -177,10 +187,18 @@ function whyExpired(facts: Facts, request: RestoreSpec): Advice | undefined {
   return renewal(facts, `spec.restore.requestedAt ${fault}`);
 }
 
-export const genesisCommand = (name: string, backupId: string | undefined): RestoreCommand => ({
+export const genesisCommand = (
+  name: string,
+  backupId: string | undefined,
+  untilHeight?: number,
+): RestoreCommand => ({
   name,
   command: "genesis",
-  flags: ["--json", ...(backupId === undefined ? [] : [`--id=${backupId}`])],
+  flags: [
+    "--json",
+    ...(backupId === undefined ? [] : [`--id=${backupId}`]),
+    ...(untilHeight === undefined ? [] : [`--until-height=${untilHeight}`]),
+  ],
 });
 
 /** What keeps the marks of networks apart that share a bucket. An image before 0.3.0 lacks these flags. */
@@ -236,14 +254,17 @@ function choosing(input: RestoreInput): RestoreStep {
   if (facts.genesis.state === "Invalid") return notAccepted(input);
   const choice = choiceOf(facts, request);
   // A newer image may report more, so it gets a new pod.
-  const intent = intentHash([choice, imageOf(facts.network, "restore")]);
-  const name = `${facts.network.name}-genesis-${intent.slice(0, 10)}`;
+  const intent = intentHash([choice, imageOf(facts.network, "restore")]).slice(0, 10);
+  const { candidate } = facts.network.status.restore ?? {};
+  const id = request.backupId ?? (candidate?.foundBy === intent ? candidate.id : undefined);
+  const suffix = id === request.backupId ? intent : intentHash([intent, id ?? ""]).slice(0, 10);
+  const name = `${facts.network.name}-genesis-${suffix}`;
   const doing = "reading the genesis from the bucket";
   return (
-    commandStep(input, genesisCommand(name, request.backupId), doing) ?? {
+    commandStep(input, genesisCommand(name, id, request.untilHeight), doing) ?? {
       ...restoring(facts, doing),
       pods: [name],
-      act: { kind: "ReadGenesis", pod: name, choice },
+      act: { kind: "ReadGenesis", pod: name, choice, intent },
     }
   );
 }
@@ -313,10 +334,16 @@ function filling(input: RestoreInput, backup: StoredBackup): RestoreStep {
   if (task === undefined) {
     const { lastHash } = request;
     const spec = { action: "Restore", source: "Bucket", backupId: backup.id } as const;
+    // The task ends at the block whose validators are known, and an image that reads no shipped block fails.
+    const hasEnd = (backup.fullHeight ?? request.untilHeight) !== undefined;
     const act = {
       kind: "CreateTask",
       name,
-      spec: { ...spec, ...(lastHash && { lastHash }) },
+      spec: {
+        ...spec,
+        ...(lastHash && { lastHash }),
+        ...(hasEnd && { untilHeight: backup.height }),
+      },
     } as const;
     return { ...restoring(facts, `creating task ${name}`), task: name, act };
   }

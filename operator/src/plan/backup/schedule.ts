@@ -7,6 +7,7 @@ import {
   type BackupStatus,
   DEFAULT_BACKUP_TIMEOUT,
   MAX_BACKUP_MESSAGE,
+  type StoredBackup,
 } from "../../api/backup-spec.ts";
 import type { ConditionState } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
@@ -37,15 +38,22 @@ export interface BackupDecision {
 export const timeoutMsOf = ({ timeout = DEFAULT_BACKUP_TIMEOUT }: BackupSpec): number =>
   durationMs(timeout);
 
+/** @param ofShipper the last full backup that the shipping pod has made. */
 export function planBackups(
   facts: Facts,
   spec: BackupSpec,
   tasks: readonly TaskRun[],
+  ofShipper?: StoredBackup,
 ): BackupDecision {
   const { network, nowMs } = facts;
   const runs = tasks.filter((each) => each.spec.action === "Backup");
   const hold = whyNoBackups(facts);
-  const recorded = recordOf(network.status.backup, bucketUrlOf(spec.bucket), runs);
+  const recorded = recordOf(
+    network.status.backup,
+    spec,
+    runs,
+    ofShipper && { ...ofShipper, verifiedAt: rfc3339(nowMs) },
+  );
   // Any other hold counts towards Late, so that backups cannot stop unnoticed.
   const isExpected = !network.spec.suspend && !awaitsGenesis(network);
   const { since = isExpected ? rfc3339(nowMs) : undefined, ...results } = recorded;
@@ -68,9 +76,11 @@ const later = (a: string | undefined, b: string | undefined): boolean =>
 /** The stored status, updated with the tasks. What it says about another bucket is dropped. */
 function recordOf(
   stored: BackupStatus | undefined,
-  bucket: string,
+  spec: BackupSpec,
   runs: readonly TaskRun[],
+  ofShipper: BackupStatus["last"],
 ): Omit<BackupStatus, "nextRunAt"> {
+  const bucket = bucketUrlOf(spec.bucket);
   const before: BackupStatus = stored?.bucket === bucket ? stored : { bucket };
   let { last, failure, deletionFailure, lastRunAt } = before;
   for (const run of runs) {
@@ -86,9 +96,15 @@ function recordOf(
       failure = { time, message: message.slice(0, MAX_BACKUP_MESSAGE) };
     }
   }
+  // An id begins with the time of its last block.
+  if (ofShipper !== undefined && ofShipper.id > (last?.id ?? "")) last = ofShipper;
+  const { shipped, continuous } = before;
+  const isShipped = spec.continuous !== undefined || !later(last?.blockTime, shipped?.blockTime);
   return {
     bucket,
     ...(last && { last }),
+    ...(shipped && isShipped && { shipped }),
+    ...(spec.continuous && continuous && { continuous }),
     ...(failure && later(failure.time, last?.verifiedAt) && { failure }),
     ...(deletionFailure && { deletionFailure }),
     ...(before.since && { since: before.since }),

@@ -23,6 +23,17 @@ export function whyNoBackups(facts: Facts): string | undefined {
   return isCopy ? "all validators have lost their sign states" : undefined;
 }
 
+export const isComplete = (facts: Facts, subject: MemberFacts): boolean =>
+  keepsAllBlocks(facts, subject) && !lacksOldBlocks(facts, subject);
+
+/**
+ * Lower is better. A pruned backup is proven by the node key of its source, and a validator's is the one that gets
+ * saved. So the lowest block decides nothing among pruned members: their backups keep one signer.
+ */
+export const rankOf = (facts: Facts, subject: MemberFacts): number =>
+  (isComplete(facts, subject) ? Number(isValidator(subject)) : 2 + Number(!isValidator(subject))) +
+  (lacksOldBlocks(facts, subject) ? 2 : 0);
+
 export interface Source {
   readonly subject: MemberFacts;
   /** It lacks blocks that the network is meant to keep, so its backup must not replace one that has them. */
@@ -36,22 +47,18 @@ export interface Source {
 export function sourceOf(facts: Facts, isPatient: boolean): Source | { readonly wait: string } {
   const { network } = facts;
   const members = facts.members.filter((each) => !lacksKey(facts, each));
-  const isComplete = (each: MemberFacts) =>
-    keepsAllBlocks(facts, each) && !lacksOldBlocks(facts, each);
   const replaced = members.find(({ workload, pod }) => workload && (pod?.deleting ?? true));
   if (isPatient && replaced !== undefined)
     return { wait: `it waits until ${replaced.member.name} has a pod` };
-  // A pruned backup is proven by the node key of its source, and a validator's is the one that gets saved. So the
-  // lowest block decides nothing among pruned members: their backups keep one signer.
   const rank = (each: MemberFacts) =>
-    (isComplete(each) ? Number(isValidator(each)) : 2 + Number(!isValidator(each))) +
-    (lacksOldBlocks(facts, each) ? 2 : 0) +
-    (each.pod?.templateHash === each.wanted?.templateHash ? 0 : 0.5);
+    rankOf(facts, each) + (each.pod?.templateHash === each.wanted?.templateHash ? 0 : 0.5);
   const [subject] = members
     .filter((each) => mayServe(facts, each))
     .toSorted((a, b) => rank(a) - rank(b));
   if (subject === undefined) return { wait: "it waits for a member that is ready and has blocks" };
-  const archive = isComplete(subject) ? undefined : members.find(isComplete);
+  const archive = isComplete(facts, subject)
+    ? undefined
+    : members.find((each) => isComplete(facts, each));
   if (isPatient && archive !== undefined)
     return { wait: `it waits for ${archive.member.name}, which keeps all blocks` };
   // If no member has the old blocks any more, the earlier backups are their last copy.
@@ -59,7 +66,7 @@ export function sourceOf(facts: Facts, isPatient: boolean): Source | { readonly 
   return { subject, isSubstitute };
 }
 
-function mayServe(facts: Facts, subject: MemberFacts): boolean {
+export function mayServe(facts: Facts, subject: MemberFacts): boolean {
   const { member, pod, identity } = subject;
   const { disruptions = [], task } = facts.network.status;
   const isStopping =

@@ -109,7 +109,9 @@ function withoutPod({ facts, task, runs, pod }: UploadInput, spec: BackupSpec): 
     return isInUse ? running(`it waits for pod ${pod.name} of another task`) : removing(pod);
   }
   const { startTime = "", retriedAt = startTime } = task.status;
-  const wait = whyNoBackups(facts);
+  // A member sends its chain to one backup at a time.
+  const isBusy = facts.network.status.backup?.continuous?.makesFullBackup === true;
+  const wait = isBusy ? "it waits for the full backup of the shipping pod" : whyNoBackups(facts);
   const source = wait
     ? { wait }
     : sourceOf(facts, facts.nowMs - Date.parse(retriedAt) < PATIENCE_MS);

@@ -1,5 +1,6 @@
 /** Chooses the repair that can work now, from the blocks that the members and the bucket still have. */
 
+import { heightInBucket } from "../../api/backup-spec.ts";
 import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { retainBlocksOf, startFromOf } from "../../desired/storage/retention.ts";
 import { type Facts, hasCorruptStore, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
@@ -17,7 +18,7 @@ import {
   unreadMembers,
 } from "./chain-copy.ts";
 import { healthOf, lostStates, reportedQuorate, validResponse } from "./health.ts";
-import { canGiveUpBlocks } from "./lost-blocks.ts";
+import { canGiveUpBlocks, hasGivenUpBlocks } from "./lost-blocks.ts";
 import { toleratedFaults } from "./quorum.ts";
 import { lacksTrustedBlock, provenOf } from "./trusted-block.ts";
 
@@ -44,7 +45,11 @@ export function sourceFor(facts: Facts, subject: MemberFacts): "Peers" | "PeerSn
   if (!hasPeer && status.backup?.last !== undefined) return "Bucket";
   // A member that syncs from restored peers would wait for the trusted block, which is lost.
   const { height = 0 } = healthOf(facts);
-  if (height === status.backup?.last?.height && awaitsRepairs(facts)) return "Bucket";
+  const { last, shipped } = status.backup ?? {};
+  const isRestored =
+    height === last?.height ||
+    (shipped !== undefined && height < (provenOf(facts).decidedHeight ?? 0));
+  if (isRestored && awaitsRepairs(facts)) return "Bucket";
   if (lowest === undefined)
     return othersOf(facts) > 0 && startFromOf(spec, subject.member) === "Snapshot"
       ? "PeerSnapshot"
@@ -52,7 +57,7 @@ export function sourceFor(facts: Facts, subject: MemberFacts): "Peers" | "PeerSn
   if (lowest <= 1) return "Peers";
   const isQuorate = reportedQuorate(facts, healthOf(facts)).status === "True";
   if (isQuorate && retainBlocksOf(spec, subject.member) > 0) return "PeerSnapshot";
-  const canCatchUp = (status.backup?.last?.height ?? 0) + 1 >= lowest;
+  const canCatchUp = heightInBucket(status.backup) + 1 >= lowest;
   return canCatchUp ? "Bucket" : "PeerSnapshot";
 }
 
@@ -68,7 +73,7 @@ function stepWithCopy(
     (each) => cannotStart(facts, each) && copyStateOf(facts, each) === "None",
   );
   if (height === 0 && unread !== undefined) return snapshotStep(facts, unread);
-  const copy = copyWith(facts, Math.max(height, facts.network.status.backup?.last?.height ?? 0));
+  const copy = copyWith(facts, Math.max(height, heightInBucket(facts.network.status.backup)));
   return copy && nextStep(facts.network, action, { member: subject.member.name, ...copy });
 }
 
@@ -115,6 +120,11 @@ export function stepsForLostClaims(
   ];
 }
 
+function stepsToContinue(facts: Facts): readonly NextStep[] {
+  const value = facts.network.status.chain?.genesisHash;
+  return canGiveUpBlocks(facts) ? [nextStep(facts.network, "ContinueFromBackup", { value })] : [];
+}
+
 /** The steps that fetch blocks which no running member has; undefined if no PVC and no backup can have any. */
 function laterBlocksAdvice(
   facts: Facts,
@@ -129,7 +139,8 @@ function laterBlocksAdvice(
       `${cause}. The PVC of ${unread.member.name} may have blocks above ${height}`,
       ...stepsToRead(facts, unread),
     );
-  const inBucket = network.status.backup?.last?.height ?? 0;
+  // The statement also gives up shipped blocks that cannot be read.
+  const inBucket = hasGivenUpBlocks(facts) ? 0 : heightInBucket(network.status.backup);
   // If no PVC has data, one task restores all members from the bucket.
   const hasData = facts.members.some((each) => mayHaveBlocks(facts, each));
   const source =
@@ -140,6 +151,7 @@ function laterBlocksAdvice(
     advice(
       `${cause}. Only a backup has blocks above ${height}`,
       nextStep(network, "RestoreMember", { member: member.name, ...source }),
+      ...(network.status.backup?.shipped === undefined ? [] : stepsToContinue(facts)),
     )
   );
 }
@@ -168,9 +180,7 @@ export function lostQuorumAdvice(facts: Facts, cause: string): Advice | undefine
   if (decidedHeight > height)
     return orElse(
       `${cause}. Block ${decidedHeight} was decided, and the members have blocks only up to ${height}`,
-      ...(canGiveUpBlocks(facts)
-        ? [nextStep(network, "ContinueFromBackup", { value: network.status.chain?.genesisHash })]
-        : []),
+      ...stepsToContinue(facts),
       nextStep(network, "StartSuccessor", { value: "acceptLostBlocks" }),
     );
   const recover = nextStep(network, "RecoverQuorum");

@@ -58,13 +58,18 @@ export async function backUp(view: View): Promise<Output> {
 }
 
 export function backupLines({ backup, restore }: TimeCoinNetwork["status"]) {
-  const { last, nextRunAt } = backup ?? {};
+  const { last, nextRunAt, shipped, continuous } = backup ?? {};
   const size = last && `${(last.sizeBytes / 2 ** 20).toFixed(1)} MiB`;
   return [
     ["backup", last && `height ${last.height}, ${size}, verified at ${last.verifiedAt}`],
     ["backup id", last?.id],
     ["backup hash", last?.hash],
     ["next backup", nextRunAt],
+    ["shipped", shipped && `up to height ${shipped.height} of ${shipped.blockTime}`],
+    [
+      "backup lag",
+      continuous && [`${continuous.lagSeconds} s`, continuous.message ?? []].flat().join("; "),
+    ],
     [
       "restore",
       restore?.state === "Restored" || restore?.state === "NotNeeded" ? restore.message : undefined,

@@ -156,9 +156,12 @@ export async function listBackups(
       `${(sizeBytes / 2 ** 20).toFixed(1)} MiB`,
     ],
   );
-  const problems = value.backups.flatMap(({ id, problem }) =>
-    problem ? [`${id}: ${problem.message}`] : [],
-  );
+  const problems = value.backups.flatMap(({ id, problem, shipped }) => [
+    ...(problem ? [`${id}: ${problem.message}`] : []),
+    ...(shipped
+      ? [`${id}: shipped blocks follow, up to ${shipped.height} of ${shipped.blockTime}`]
+      : []),
+  ]);
   return {
     value,
     lines: [...columns([["ID", "STATE", "BLOCKS", "LAST BLOCK AT", "SIZE"], ...rows]), ...problems],

@@ -18,7 +18,7 @@ import { conditionIn, NETWORKS, networkBy } from "../view.ts";
 import { type IdentityFlags, prepareFetch } from "./fetch-keys.ts";
 import { bucketChainOf } from "./read-bucket.ts";
 
-const CHOICES = ["backupId", "lastHash", "giveUpBlocksUntil"] as const;
+const CHOICES = ["backupId", "lastHash", "untilHeight", "giveUpBlocksUntil"] as const;
 
 export interface RestoreFlags
   extends Waiting,

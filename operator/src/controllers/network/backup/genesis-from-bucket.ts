@@ -14,7 +14,8 @@ import { genesisName, keysName, validatorNamed, withNextKey } from "../../../des
 import { KINDS } from "../../../kube/kinds.ts";
 import { storedBackupOf } from "../../../observe/backup/bucket-pods.ts";
 import { chooseBackup, seriesIn, validatorsIn } from "../../../plan/backup/choice.ts";
-import { adviceOf, renewal } from "../../../plan/backup/restore-report.ts";
+import type { GenesisRead } from "../../../plan/backup/restore.ts";
+import { adviceOf, renewal, restoreReport } from "../../../plan/backup/restore-report.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { createOnce } from "../../shared/bucket-objects.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
@@ -54,19 +55,27 @@ async function readChoice(options: ReconcileOptions, { facts }: NetworkView, pod
   const nodeIDs = await ownNodeIDs(options, facts, found);
   const choice = chooseBackup({ facts, request, found, nodeIDs });
   if ("nextSteps" in choice) throw new AdvisedError(choice);
+  if ("candidateId" in choice) return choice;
   const { backup, members, otherSeries } = choice;
   const genesis = { text, hash, firstClaims: {}, ...members };
-  return { backup: storedBackupOf(backup), genesis, otherSeries: [...otherSeries] };
+  const isOldImage = found.series === undefined;
+  return { backup: storedBackupOf(backup), genesis, otherSeries: [...otherSeries], isOldImage };
 }
 
 export async function genesisFromBucket(
   options: ReconcileOptions,
   view: NetworkView,
   object: NetworkObject,
-  { pod, choice }: { readonly pod: string; readonly choice: string },
+  { pod, choice, intent }: GenesisRead,
 ): Promise<RestoreStatus> {
   const { network, genesis: present } = view.facts;
-  const { backup, genesis, otherSeries } = await readChoice(options, view, pod);
+  const read = await readChoice(options, view, pod);
+  if ("candidateId" in read) {
+    const { candidateId: id } = read;
+    const report = restoreReport(view.facts, "Restoring", { message: `reading backup ${id}` });
+    return { ...report, candidate: { id, foundBy: intent } };
+  }
+  const { backup, genesis, otherSeries, isOldImage } = read;
   const configMap = genesisConfigMap(contextOf(options, view), genesis);
   const isCreated = await createOnce(options, KINDS.ConfigMap, configMap);
   // A genesis that is there may have the validators of another time.
@@ -76,7 +85,10 @@ export async function genesisFromBucket(
     const metadata = { annotations: { [ROSTER_ANNOTATION]: genesis.rosterText } };
     await options.http.mergePatch({ ...ref, name: genesisName(network.name) }, { metadata });
   }
-  const message = `backup ${backup.id} is being restored. Its last block ${backup.height} is of ${backup.blockTime}, and has the hash ${backup.hash}`;
+  const caution = isOldImage
+    ? ". This node image would not see blocks that were shipped later"
+    : "";
+  const message = `backup ${backup.id} is being restored. Its last block ${backup.height} is of ${backup.blockTime}, and has the hash ${backup.hash}${caution}`;
   const event = { type: "Normal", reason: "BackupChosen", action: "Restore" } as const;
   options.events.record({ regarding: object, ...event, note: message });
   return {

@@ -10,6 +10,7 @@ import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 
 const PLAIN: Features = {
+  shipping: "none",
   signers: "none",
   retention: false,
   archive: false,
@@ -69,6 +70,33 @@ it("continues from a backup with keys in Vault, but not on a statement from befo
   });
   expect(steps).toMatch(/^RestoreBackup, ContinueFromBackup \w+, RecoverQuorum$/);
 });
+
+it.each([
+  [false, /^RestoreBackup, (ContinueFromBackup \w+, )?RecoverQuorum$/],
+  [true, /^RecoverQuorum$/],
+])(
+  "continues from the shipped blocks after all PVCs are lost (damaged: %s)",
+  async (isDamaged, expected) => {
+    const steps = await stepsAfter({ bucket: "own", shipping: "intact" }, async (run) => {
+      await run.runFor(2 * MINUTE_MS);
+      FAULTS.loseValidatorClaims(run);
+      if (!isDamaged) return;
+      const { shipped } = run.world.kubelet.commands.bucket;
+      const [intact, damaged] = shipped.timelines[0]?.objects.slice(-3) ?? [];
+      Object.assign(damaged ?? {}, { isDamaged: true });
+      run.judge.acceptLosses();
+      const untilHeight = intact?.last.height;
+      const name = run.createTask({ action: "Restore", source: "Bucket", untilHeight });
+      await run.runFor(MINUTE_MS, () => approve(run, name));
+      await run.runFor(MINUTE_MS);
+      // The first step would fail at the damaged object again.
+      await run.runFor(10 * MINUTE_MS, () => run.status.nextSteps?.length === 2);
+      expect(run.status.nextSteps?.[1]?.action).toBe("ContinueFromBackup");
+      await STEPS.ContinueFromBackup(run, run.status.nextSteps?.[1] ?? {});
+    });
+    expect(steps).toMatch(expected);
+  },
+);
 
 it("continues a restore whose deleted task has filled some PVCs", async () => {
   await stepsAfter({ bucket: "own", others: "external" }, async (run) => {

@@ -21,15 +21,35 @@ import { dataMount, type PodContext, taskPod } from "../task-pod.ts";
 import { copyPlacement } from "./copy-placement.ts";
 import { publicKeyOf } from "./restore.ts";
 
+interface Choice {
+  readonly id: string | undefined;
+  readonly hash: string | undefined;
+  readonly untilHeight: number | undefined;
+  readonly signer?: string | undefined;
+}
+
+const endingWith = ({ id, hash, height, fullHeight }: StoredBackup): Choice => ({
+  id,
+  hash,
+  untilHeight: fullHeight === undefined ? undefined : height,
+});
+
 /**
  * The copy must end with the block that was checked. The check of a known backup takes the hash from the network's
- * status, which whoever can write to the bucket cannot change.
+ * status, which whoever can write to the bucket cannot change. That hash would leave out shipped blocks, so a backup
+ * that may have them is known by its signer instead.
  */
-function choiceOf({ network }: Facts, { spec, status }: TimeCoinTask) {
-  if (status.backup !== undefined) return status.backup;
+function choiceOf({ network }: Facts, { spec, status }: TimeCoinTask): Choice {
+  if (status.backup !== undefined) return endingWith(status.backup);
   const last = ownBackupOf(network, spec);
-  const id = spec.backupId ?? last?.id;
-  return { id, hash: spec.lastHash ?? (id === last?.id ? last?.hash : undefined) };
+  const { backupId: id = last?.id, lastHash: hash, untilHeight } = spec;
+  if (last === undefined || id !== last.id) return { id, hash, untilHeight };
+  const isShipping =
+    (network.spec.backup?.continuous ?? network.status.backup?.shipped) !== undefined;
+  const isOpenEnded = isShipping && last === network.status.backup?.last;
+  return isOpenEnded || (hash ?? untilHeight) !== undefined
+    ? { id, hash, untilHeight, signer: last.signer }
+    : endingWith(last);
 }
 
 /** The newest backup in the task's bucket that the status knows. The bucket's own newest may be a partner's. */
@@ -51,15 +71,17 @@ function mayPrune(facts: Facts, { spec }: TimeCoinTask): boolean {
 }
 
 function argsOf(facts: Facts, task: TimeCoinTask, { subject, isCheck }: Job): readonly string[] {
-  const { id, hash } = choiceOf(facts, task);
+  const { id, hash, untilHeight, signer } = choiceOf(facts, task);
   const flags = [
     ...(id === undefined ? [] : [`--id=${id}`]),
     ...(hash === undefined ? [] : [`--last-hash=${hash}`]),
+    ...(untilHeight === undefined ? [] : [`--until-height=${untilHeight}`]),
   ];
   const known = facts.members.flatMap(({ identity }) =>
-    identity.state === "Present" ? [identity.identity] : [],
+    identity.state === "Present" ? [identity.identity.nodeID] : [],
   );
-  if (isCheck) return [...flags, ...known.map(({ nodeID }) => `--signer=${nodeID}`)];
+  const signers = new Set(signer === undefined ? known : [...known, signer]);
+  if (isCheck) return [...flags, ...[...signers].map((nodeID) => `--signer=${nodeID}`)];
   const { member } = subject;
   const retainBlocks = mayPrune(facts, task) ? retainBlocksOf(facts.network.spec, member) : 0;
   const publicKey = publicKeyOf(facts, subject);

@@ -15,7 +15,7 @@ import { TerminalError } from "../../../kube/controller/controller.ts";
 import { bucketPodsOf } from "../../../observe/backup/bucket-pods.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
 import { resultOrNothing } from "../../../observe/membership/validator-list.ts";
-import type { BucketPodFacts } from "../../../plan/backup/facts.ts";
+import { type BucketPodFacts, intactHeightIn } from "../../../plan/backup/facts.ts";
 import type { MemberFacts } from "../../../plan/facts.ts";
 import { healthOf, quorateState } from "../../../plan/health/health.ts";
 import { guardsOldBlocks, keepsAllBlocks } from "../../../plan/storage/copies.ts";
@@ -115,14 +115,44 @@ function next(input: Input, subjects: Subjects): Step {
   );
 }
 
+function withWayOn(failure: string): string {
+  const height = intactHeightIn(failure);
+  if (height === undefined) return failure;
+  return `${failure}. Put the object back and repeat the task, or leave out the later blocks with untilHeight ${height}`;
+}
+
+/** Why the backup ends before the last shipped block, although the task does not ask for that. */
+function whyTooShort(
+  { facts, task }: Input,
+  { id, height, blockTime }: StoredBackup,
+  leftOutHeight: number | undefined,
+): string | undefined {
+  const { untilHeight, backupId } = task.spec;
+  if (untilHeight !== undefined) return undefined;
+  const orElse = `or leave out the later blocks with untilHeight ${height}`;
+  if (leftOutHeight !== undefined && task.spec.lastHash !== undefined)
+    return `lastHash names block ${height}, and blocks are shipped up to ${leftOutHeight}. Remove lastHash, ${orElse}`;
+  const { shipped } = facts.network.status.backup ?? {};
+  // A running chain has always shipped more since the check, and gives the member those blocks.
+  const isRunning = quorateState(facts, healthOf(facts)).status === "True";
+  if (shipped === undefined || backupId !== undefined || isRunning) return undefined;
+  return shipped.height > height && shipped.blockTime >= blockTime
+    ? `backup ${id} ends at block ${height}, and blocks were shipped up to ${shipped.height}. Use a node image of 0.3.0 or newer, name a newer backup in backupId, ${orElse}`
+    : undefined;
+}
+
 function checking(input: Input, subject: MemberFacts): Step {
   const { facts, task, findings } = input;
   const job = checkJob(task, subject);
-  const { backup, failure } = endOf(findings.pods, job.name) ?? {};
-  const step = runJobs(input, "CheckBucket", [job], (cause) => aborted(failure?.message ?? cause));
+  const { backup, failure, leftOutHeight } = endOf(findings.pods, job.name) ?? {};
+  const step = runJobs(input, "CheckBucket", [job], (cause) =>
+    aborted(withWayOn(failure?.message ?? cause)),
+  );
   if (step !== undefined) return step;
   if (findings.otherHistory !== undefined) return aborted(findings.otherHistory);
   if (backup === undefined) return aborted(`pod ${job.name} has reported no backup`);
+  const shortfall = whyTooShort(input, backup, leftOutHeight);
+  if (shortfall !== undefined) return aborted(shortfall);
   const { member, backupId } = task.spec;
   const needsAll = member !== undefined && keepsAllBlocks(facts, subject) && guardsOldBlocks(facts);
   if (needsAll && backupId === undefined && backup.firstHeight > 1)

@@ -137,10 +137,11 @@ function restoreText(
   };
 }
 
-const describeChoice = ({ backupId }: TaskSpec): string =>
-  backupId === undefined
-    ? "the newest verified backup in the bucket"
-    : `backup ${backupId} in the bucket`;
+function describeChoice({ backupId, untilHeight }: TaskSpec): string {
+  const backup = backupId === undefined ? "the newest verified backup" : `backup ${backupId}`;
+  const end = untilHeight === undefined ? "" : `, and leave out any block above ${untilHeight}`;
+  return `${backup} in the bucket${end}`;
+}
 
 /** Members cannot sync from a pruned backup, and a halted chain makes no snapshot. So each gets the backup itself. */
 export function restoreOfAll(facts: Facts, spec: TaskSpec): Proposal {
