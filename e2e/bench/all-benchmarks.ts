@@ -8,6 +8,7 @@ import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
 import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
 import { BACKUP_BENCHMARK } from "./clusters/backup.ts";
 import { CLUSTER_CONSORTIUM } from "./clusters/consortium.ts";
+import { CONTINUOUS_BACKUP } from "./clusters/continuous-backup.ts";
 import { DISK_FULL_BENCHMARK } from "./clusters/disk-full.ts";
 import { CLUSTER_GITOPS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
@@ -63,6 +64,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CLUSTER_GITOPS,
   CLUSTER_RESTORE,
   BACKUP_BENCHMARK,
+  CONTINUOUS_BACKUP,
   PRODUCTION_BENCHMARK,
   CLUSTER_UPGRADE,
   CLUSTER_CONSORTIUM,

@@ -84,6 +84,7 @@ const MEASUREMENTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "operator.starved", minutes: 20 },
   { name: "operator.changes", minutes: 20 },
   { name: "ops.year", minutes: 25 },
+  { name: "ops.continuous-backup", minutes: 20 },
   { name: "stress.fifty", minutes: 45 },
   { name: "stress.hundred-validators", minutes: 25 },
   { name: "net.soak", minutes: 60 },
