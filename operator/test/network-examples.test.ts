@@ -6,6 +6,7 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import type { NetworkSpecInput } from "../src/api/network-spec.ts";
+import { newAgeIdentity } from "./age-identity.ts";
 import { networkOf } from "./facts-fixture.ts";
 import { OperatorBench } from "./operator-bench.ts";
 
@@ -15,18 +16,24 @@ const pages = globSync([
   "docs/guides/{kubernetes,standalone,production,consortium,applications}/*.md",
 ]).map((path) => readFileSync(path, "utf8"));
 const blocks = pages.flatMap((page) => [...page.matchAll(/```yaml\n([\s\S]*?)```/g)]);
+// A real recipient in a guide could be copied, and nobody could then open the stored keys.
+const { recipient } = await newAgeIdentity();
 const specs = blocks
-  .map(([, text = ""]) => parse(text) as { readonly kind?: string; readonly spec?: object })
+  .map(([, text = ""]) => text.replace("AGE_RECIPIENT", recipient))
+  .map((text) => parse(text) as { readonly kind?: string; readonly spec?: object })
   .filter(
     ({ kind, spec }) => spec !== undefined && (kind ?? "TimeCoinNetwork") === "TimeCoinNetwork",
   );
 
 it("finds examples", () => expect(specs.length).toBeGreaterThan(2));
 
-it.each(specs.map(({ spec }) => [JSON.stringify(spec), spec]))("accepts %s", (_, spec) => {
-  // The schemas drop unknown fields, so the output must contain all of the input.
-  expect(asTexts(networkOf({ spec: spec ?? {} }).spec)).toMatchObject(asTexts(spec));
-});
+it.each(specs.map(({ spec }) => [JSON.stringify(spec).replace(recipient, "age1…"), spec]))(
+  "accepts %s",
+  (_, spec) => {
+    // The schemas drop unknown fields, so the output must contain all of the input.
+    expect(asTexts(networkOf({ spec: spec ?? {} }).spec)).toMatchObject(asTexts(spec));
+  },
+);
 
 it.each([
   ["testnet", "testnet", 4],
