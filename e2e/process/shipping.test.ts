@@ -19,6 +19,7 @@ import {
 } from "@timecoin/node/internal/backup/shipped/shipped-object";
 import { Shipper } from "@timecoin/node/internal/backup/shipped/shipper";
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
+import { intactHeightIn } from "@timecoin/operator/internal/plan/backup/facts";
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
@@ -229,7 +230,10 @@ describe("a restore", () => {
       await harm((await shippedKeys())[[2, 5, 6].indexOf(intact)] ?? "");
       const action = expect.stringContaining(`--until-height ${intact}.`);
       const refusal = { ...error, action };
-      await expect(reached()).rejects.toMatchObject(refusal);
+      const thrown: unknown = await reached().catch((cause: unknown) => cause);
+      expect(thrown).toMatchObject(refusal);
+      // The operator takes its next step from the message.
+      expect(intactHeightIn(String(thrown))).toBe(`${intact}`);
       await expect(restoreFromBucket(repository(), { dataDir })).rejects.toMatchObject(refusal);
       expect([readdirSync(dataDir), (await storedIn(dataDir)).head?.height]).toEqual([files, 3]);
       expect(await reached({ untilHeight: intact })).toMatchObject({ height: intact });
