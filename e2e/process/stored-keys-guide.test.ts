@@ -45,7 +45,7 @@ it("stores keys that age opens, and restores a lost namespace with the identity"
   await world.reach("Verified");
   expect(await plugin(check)).toMatch(/^0 [^]*the bucket has 4 of 4 validator keys/);
 
-  writeFileSync(inFolder("keys.age"), bucket.keys.files.at(-1)?.base64 ?? "", "base64");
+  writeFileSync(inFolder("stored.age"), bucket.keys.files.at(-1)?.base64 ?? "", "base64");
   await shell(blocksOf("store-keys", "Open a file with age")[0]);
   expect(JSON.parse(readFileSync(inFolder("keys.json"), "utf8"))).toHaveProperty("kind", "List");
   expect(await plugin("check-keys $NETWORK --file $KEYS")).toMatch(/^0 [^]*4 of 4/);

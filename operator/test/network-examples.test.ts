@@ -19,7 +19,7 @@ const blocks = pages.flatMap((page) => [...page.matchAll(/```yaml\n([\s\S]*?)```
 // A real recipient in a guide could be copied, and nobody could then open the stored keys.
 const { recipient } = await newAgeIdentity();
 const specs = blocks
-  .map(([, text = ""]) => text.replace("AGE_RECIPIENT", recipient))
+  .map(([, text = ""]) => text.replace("YOUR-RECIPIENT", recipient))
   .map((text) => parse(text) as { readonly kind?: string; readonly spec?: object })
   .filter(
     ({ kind, spec }) => spec !== undefined && (kind ?? "TimeCoinNetwork") === "TimeCoinNetwork",
