@@ -230,7 +230,10 @@ it("lets a node refuse a cursor whose block is undone, below and above its heigh
   expect(check(kept?.blockCursor)).not.toThrow();
 });
 
-describe("at a node of 0.2.0, which knows no block in a cursor", () => {
+describe.each([
+  ["of 0.2.0, which knows no block in a cursor", false],
+  ["that refuses a cursor above its head", true],
+])("at a node %s", (_what, refusesLater) => {
   /** Each connection gets the payments that the chain has after its start, and no later ones. */
   async function serve(): Promise<WebSocketServer> {
     const server = new WebSocketServer({ host: "127.0.0.1", port: 0 });
@@ -240,6 +243,11 @@ describe("at a node of 0.2.0, which knows no block in a cursor", () => {
           text.toString(),
         ).params;
         const send = (message: object): void => socket.send(JSON.stringify(message));
+        if (refusesLater && Number.parseInt(after, 10) > node.api.head().height)
+          return send({
+            id: 1,
+            error: { code: -1, message: "", data: { code: "NODE_BEHIND", action: "" } },
+          });
         send({ id: 1, result: { subscription: 1, genesisHash: network.genesisHash } });
         for (const { blockCursor: _, ...data } of paymentsOfChain())
           if (data.height >= fromHeight)

@@ -2,6 +2,7 @@
 // event that the reader got. So blocks and payments come in order, each once, and none is missed.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { codeOf } from "./error-code.ts";
 import { EventStream } from "./event-stream.ts";
 import { compareCursors, networkCursorOf, type Payment } from "./node/payment-schema.ts";
 import type { EventOf, SubscribeParams, Topic } from "./node/subscription-schema.ts";
@@ -141,12 +142,16 @@ export async function* subscribe<T extends Topic, Event>(
       url,
       call: (method, params) => pool.clientOf(url, signal, newBudget()).call(method, params),
     };
+    let isOpen = false;
     try {
       await (position.begin?.(stream, url) ?? stream.opened());
+      isOpen = true;
       // Only now: a restore after this check also closes the stream.
       await position.check?.(client);
     } catch (error) {
       stream.close();
+      // The node gets the cursor without its block, so it cannot know whether it lags or was restored.
+      if (!isOpen && codeOf(error) === "NODE_BEHIND") await position.check?.(client);
       throw error;
     }
     return { client, stream };
