@@ -1085,8 +1085,11 @@ describe("the commands, on a validator that prunes and takes payments,", () => {
       genesis: network.genesisText,
       note: "four validators\n",
     });
-    const refused = await timed([...creating(), "--note-file", at("node-key.json")]);
-    expect(BackupFailed.parse(refused.report).error).toEqual(failure("CLI_USAGE", "holds a key"));
+    writeFileSync(at("identity"), "# created: today\nAGE-SECRET-KEY-1QQQQ\n");
+    for (const secret of ["node-key.json", "identity"]) {
+      const { report } = await timed([...creating(), "--note-file", at(secret)]);
+      expect(BackupFailed.parse(report).error).toEqual(failure("CLI_USAGE", "holds a key"));
+    }
   });
 
   it("remove their objects on a signal", async () => {

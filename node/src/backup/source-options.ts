@@ -60,7 +60,7 @@ export function noteOf({ noteFile }: SeriesFlags): string | undefined {
   if (note === undefined) return undefined;
   if (Buffer.byteLength(note) > MAX_NOTE_BYTES)
     throw usage(`${noteFile} has more than ${MAX_NOTE_BYTES} bytes`);
-  if (/timecoin\/(ed25519|wallet|sign-state)|PRIVATE KEY-----/.test(note))
+  if (/timecoin\/(ed25519|wallet|sign-state)|PRIVATE KEY-----|AGE-SECRET-KEY-/i.test(note))
     throw usage(
       `${noteFile} holds a key, a wallet or a sign state, which must not go into a bucket`,
     );
