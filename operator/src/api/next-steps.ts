@@ -310,12 +310,19 @@ export const NEXT_STEPS = {
     text: () =>
       "remove backupId, lastHash and untilHeight from spec.restore, to use the newest verified backup",
   },
+  PutObjectBack: {
+    meaning:
+      "Put the missing or damaged object back into the bucket. If `object` names a task, then delete that task.",
+    guide: "incidents/restore-from-bucket.md#if-a-shipped-object-is-damaged",
+    text: (_, { object }) =>
+      `put the object back, for example from an earlier version in the bucket${object === undefined ? "" : `, and delete task ${object}`}`,
+  },
   SetUntilHeight: {
     meaning:
       "Set `spec.restore.untilHeight` to `value`. The shipped blocks above that height are left out.",
     guide: "incidents/restore-from-bucket.md#if-a-shipped-object-is-damaged",
     text: (_, { value }) =>
-      `set spec.restore.untilHeight to ${value}, which leaves out the later shipped blocks`,
+      `set spec.restore.untilHeight to ${value}, or repeat the plugin's restore with --until-height ${value}. That leaves out the later shipped blocks`,
   },
   GiveUpBlocks: {
     meaning:

@@ -116,7 +116,10 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   backup: rest.backup && {
     ...rest.backup,
     shipped: rest.backup.shipped !== undefined,
-    continuous: rest.backup.continuous && { isBusy: rest.backup.continuous.makesFullBackup },
+    continuous: rest.backup.continuous && {
+      isBusy: rest.backup.continuous.makesFullBackup,
+      hasProblem: rest.backup.continuous.message !== undefined,
+    },
   },
   restore: rest.restore,
   storedKeys: rest.storedKeys,

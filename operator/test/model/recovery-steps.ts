@@ -98,6 +98,7 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   FreeDisk: nothingIsBroken,
   RepairSigner: nothingIsBroken,
   RepairBucket: nothingIsBroken,
+  PutObjectBack: nothingIsBroken,
   Investigate: nothingIsBroken,
   StopDuplicate: nothingIsBroken,
   // The chain has the newest rules, its treasury is saved, and no key is imported.

@@ -72,6 +72,7 @@ function stepsFor(
   facts: Facts,
   cause: string,
   actions: readonly NextAction[],
+  task?: string,
 ): readonly NextStep[] {
   const { network } = facts;
   const value = intactHeightIn(cause);
@@ -79,7 +80,8 @@ function stepsFor(
   const steps = actions.map((action) => nextStep(network, action));
   if (value === undefined) return steps;
   const until = nextStep(network, "SetUntilHeight", { value });
-  return [nextStep(network, "RepairBucket"), ...(mayBeOfPartner ? steps : []), until];
+  const repair = nextStep(network, "PutObjectBack", task === undefined ? {} : { object: task });
+  return [repair, ...(mayBeOfPartner ? steps : []), until];
 }
 
 /** For a pod that reads the genesis or writes a mark. `code` is "" if the command has reported none. */
@@ -106,9 +108,6 @@ export function taskFault(
     Object.entries(BACKUP_FAULTS).find(([code]) => cause.includes(`${code}:`)) ?? [];
   // Only another choice of the backup replaces a task, and only if that task has ended.
   const hasChoice = state.reason === "Refused" && !actions.includes("ChangeImage");
-  // A repaired bucket needs a new task, which is the last step.
-  const steps = hasChoice
-    ? stepsFor(facts, cause, actions).filter(({ action }) => action !== "RepairBucket")
-    : [];
+  const steps = hasChoice ? stepsFor(facts, cause, actions, task) : [];
   return advice(cause, ...steps, nextStep(facts.network, "DeleteTask", { object: task }));
 }

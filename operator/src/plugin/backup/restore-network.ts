@@ -48,12 +48,12 @@ function checkRestorable(network: TimeCoinNetwork): string {
   return bucketUrlOf(bucket);
 }
 
-async function askForStatement(dialog: Dialog, backup: string): Promise<typeof STATEMENT> {
+async function askForStatement(dialog: Dialog, lastBlock: string): Promise<typeof STATEMENT> {
   dialog.show([
-    `The validators will sign again, after the last block of ${backup}.`,
+    `The validators will sign again, after ${lastBlock}.`,
     "The operator cannot check these two facts:",
     "  1. No other node runs with these validator keys, and none ever will.",
-    "  2. You give up all blocks after the backup, although their payments were final.",
+    "  2. You give up all later blocks, although their payments were final.",
   ]);
   if (await dialog.confirm("Are both true?")) return STATEMENT;
   throw new PluginError(
@@ -172,8 +172,12 @@ export async function restoreNetwork(
   if (flags.print) return printed(manifestOf(source, draft));
   const isNew = !isUnderWay(network, flags);
   if (isNew) await submit(source, draft, "--dry-run=server");
-  const backup = `${draft.restore.backupId ?? "the newest verified backup"} in ${bucket}`;
-  const statement = isNew && (flags.statement ?? (await askForStatement(dialog, backup)));
+  const { backupId = "the newest verified backup", untilHeight } = draft.restore;
+  const lastBlock =
+    untilHeight === undefined
+      ? `the last block of ${backupId} in ${bucket}, or the last block that was shipped after that backup`
+      : `block ${untilHeight} from ${bucket}`;
+  const statement = isNew && (flags.statement ?? (await askForStatement(dialog, lastBlock)));
   const file = saved ?? (await fetchKeys?.());
   if (file !== undefined) {
     // The operator takes the genesis from the backup, with the validators of the backup's time.

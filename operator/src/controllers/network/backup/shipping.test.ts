@@ -170,11 +170,12 @@ it("ends before a damaged object only if the request names the height and the lo
   const [intact, damaged] = objects().slice(-3);
   Object.assign(damaged ?? {}, { isDamaged: true });
   const request = await loseCluster();
-  const stepAfter = async (action: string) => {
-    await world.until(() => world.nextActions()[0] === action);
-    return world.status().nextSteps?.[0]?.value;
+  const stepAfter = async (action: string, index = 0) => {
+    await world.until(() => world.nextActions()[index] === action);
+    return world.status().nextSteps?.[index]?.value;
   };
-  const untilHeight = Number(await stepAfter("SetUntilHeight"));
+  const untilHeight = Number(await stepAfter("SetUntilHeight", 1));
+  expect(world.nextActions()[0]).toBe("PutObjectBack");
   expect(untilHeight).toBe(intact?.last.height);
   request({ untilHeight });
   const giveUpBlocksUntil = await stepAfter("GiveUpBlocks");
