@@ -434,6 +434,13 @@ describe("the server", () => {
     expect(policy).not.toContain("unsafe");
   });
 
+  it("passes on what an iterator needs to continue below the head", async () => {
+    const relayed = await connect(new URL(rpc, url).href);
+    const blocks = relayed.blocks({ fromHeight: 2 });
+    expect((await blocks.next()).value).toMatchObject({ height: 2 });
+    await blocks.return();
+  });
+
   it("passes on only its list of reads", async () => {
     for (const { name: method } of RPC_METHODS) {
       const isListed = (READ_METHODS as readonly string[]).includes(method);

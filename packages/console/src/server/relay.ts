@@ -22,6 +22,8 @@ export const READ_METHODS = [
   "getvalidators",
   "getevidence",
   "getrules",
+  // The SDK's iterators call it after each new connection.
+  "getblockhash",
 ] as const;
 
 const Call = z.object({
