@@ -6148,6 +6148,55 @@ spec:
                         - firstHeight
                         - sizeBytes
                         - verifiedAt
+                    lastComplete:
+                      description: "Set while the last backup lacks old blocks: the newest backup that has block 1"
+                      type: object
+                      properties:
+                        id:
+                          type: string
+                          maxLength: 128
+                          description: Its id in the bucket
+                        height:
+                          type: integer
+                          minimum: 0
+                          description: Height of its last block
+                        hash:
+                          type: string
+                          maxLength: 64
+                          description: Hash of that block
+                        blockTime:
+                          type: string
+                          maxLength: 40
+                          format: date-time
+                          description: Time of that block
+                        firstHeight:
+                          type: integer
+                          minimum: 0
+                          description: Height of its first block; 1 if it has all blocks
+                        sizeBytes:
+                          type: integer
+                          minimum: 0
+                          description: Its size in the bucket
+                        fullHeight:
+                          description: "Set if it includes shipped blocks: the last height of the full backup. The other
+                            fields then describe the last shipped block"
+                          type: integer
+                          minimum: 0
+                        signer:
+                          description: Id of the node that it was made from
+                          type: string
+                          maxLength: 64
+                        shippedHeight:
+                          description: Shipped blocks follow it up to here
+                          type: integer
+                          minimum: 0
+                      required:
+                        - id
+                        - height
+                        - hash
+                        - blockTime
+                        - firstHeight
+                        - sizeBytes
                     shipped:
                       description: The last block that is known to be shipped. It is updated once a minute
                       type: object

@@ -148,6 +148,11 @@ export const BackupStatusSchema = z
     last: StoredBackupSchema.extend({ verifiedAt: dateTime.describe("When it was verified") })
       .optional()
       .describe("The last backup that was written and read back"),
+    lastComplete: StoredBackupSchema.extend({
+      shippedHeight: z.int().min(0).optional().describe("Shipped blocks follow it up to here"),
+    })
+      .optional()
+      .describe("Set while the last backup lacks old blocks: the newest backup that has block 1"),
     shipped: StoredBackupSchema.pick({ height: true, hash: true, blockTime: true })
       .optional()
       .describe("The last block that is known to be shipped. It is updated once a minute"),

@@ -73,6 +73,16 @@ export function planBackups(
 const later = (a: string | undefined, b: string | undefined): boolean =>
   Date.parse(a ?? "") > Date.parse(b ?? rfc3339(0));
 
+function newestComplete({
+  last,
+  lastComplete,
+  shipped,
+}: BackupStatus): BackupStatus["lastComplete"] {
+  if (last === undefined || last.firstHeight > 1) return lastComplete;
+  const { verifiedAt: _, ...backup } = last;
+  return { ...backup, ...(shipped && { shippedHeight: shipped.height }) };
+}
+
 /** The stored status, updated with the tasks. What it says about another bucket is dropped. */
 function recordOf(
   stored: BackupStatus | undefined,
@@ -99,10 +109,12 @@ function recordOf(
   // An id begins with the time of its last block.
   if (ofShipper !== undefined && ofShipper.id > (last?.id ?? "")) last = ofShipper;
   const { shipped, continuous } = before;
+  const lastComplete = (last?.firstHeight ?? 1) > 1 ? newestComplete(before) : undefined;
   const isShipped = spec.continuous !== undefined || !later(last?.blockTime, shipped?.blockTime);
   return {
     bucket,
     ...(last && { last }),
+    ...(lastComplete && { lastComplete }),
     ...(shipped && isShipped && { shipped }),
     ...(spec.continuous && continuous && { continuous }),
     ...(failure && later(failure.time, last?.verifiedAt) && { failure }),

@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { BackupBench, HOUR_MS, HOURLY, type Spec } from "../../../../test/backup-bench.ts";
+import { FakeDisks } from "../../../../test/fake-disks.ts";
 import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 import { KINDS } from "../../../kube/kinds.ts";
@@ -323,15 +324,30 @@ it("restores one member after an approval, but not from a history that was given
   await world.until(() => tasks.state().startsWith("Unsafe"));
 });
 
-it("gives an archive a pruned backup only if the task names it", async () => {
-  const { bench, bucket, tasks } = world;
-  const fullNodes = [{ name: "old", replicas: 1, archive: true }];
-  await backUp({ template: { storage: { retainBlocks: 4_000 } }, fullNodes });
-  Object.assign(bucket.stored[0]?.backup ?? {}, { firstHeight: 2 });
-  tasks.apply({ action: "Restore", source: "Bucket", member: "old-0" });
-  await world.until(() => tasks.state().startsWith("AwaitingApproval"));
-  tasks.approve();
-  await world.until(() => tasks.state().startsWith("Refused"));
-  expect(tasks.state()).toContain("begins at block 2, and old-0 is to keep all blocks");
-  expect(bench.cluster.evicted).not.toContain("demo-old-0-0");
-});
+it.each([
+  { prunedBlocks: 0, takes: 0, text: /hash \w+(\. The old|$)/ },
+  { prunedBlocks: 500, takes: 1, text: /That backup has no blocks below 2/ },
+])(
+  "gives an archive the newest backup with block 1 if it can catch up from there: %o",
+  async ({ prunedBlocks, takes, text }) => {
+    const { bench, bucket, tasks } = world;
+    const disks = new FakeDisks(bench);
+    const fullNodes = [{ name: "old", replicas: 1, archive: true }];
+    await backUp({ template: { storage: { retainBlocks: 4_000 } }, fullNodes });
+    const add = bucket.add.bind(bucket);
+    bucket.add = (source, ...rest) => add({ ...source, firstHeight: 2 }, ...rest);
+    world.skip(HOUR_MS);
+    await world.until(() => world.status().backup?.last?.firstHeight === 2);
+    const complete = bucket.stored[0]?.backup ?? expect.unreachable();
+    expect(world.status().backup?.lastComplete?.id).toBe(complete.id);
+    for (const member of ["val-0", "val-1", "val-2", "val-3"])
+      disks.volumeOf(member).lowestBlock = complete.height + 1 + prunedBlocks;
+    await world.turns(2);
+    tasks.apply({ action: "Restore", source: "Bucket", member: "old-0" });
+    await world.until(() => tasks.state().startsWith("AwaitingApproval"));
+    tasks.approve();
+    await world.until(() => tasks.state().startsWith("Done"));
+    expect(tasks.state()).toContain(`old-0 has backup ${bucket.stored[takes]?.backup.id}`);
+    expect(tasks.state()).toMatch(text);
+  },
+);

@@ -2,7 +2,6 @@
 
 import type { StoredBackup } from "../../../api/backup-spec.ts";
 import type { Manifest } from "../../../api/manifest.ts";
-import type { TimeCoinNetwork } from "../../../api/network.ts";
 import type { TaskSpec, TimeCoinTask } from "../../../api/task.ts";
 import {
   type BucketAccess,
@@ -14,7 +13,8 @@ import { BUCKET_LABEL } from "../../../desired/labels.ts";
 import { templateOf } from "../../../desired/member/member-template.ts";
 import { DATA_FOLDER } from "../../../desired/member/paths.ts";
 import { discardsOldBlocks, retainBlocksOf } from "../../../desired/storage/retention.ts";
-import type { Facts } from "../../../plan/facts.ts";
+import type { Facts, MemberFacts } from "../../../plan/facts.ts";
+import { backupFor } from "../../../plan/health/repairs.ts";
 import { keepsAllBlocks } from "../../../plan/storage/copies.ts";
 import type { Job } from "../action.ts";
 import { dataMount, type PodContext, taskPod } from "../task-pod.ts";
@@ -39,28 +39,29 @@ const endingWith = ({ id, hash, height, fullHeight }: StoredBackup): Choice => (
  * status, which whoever can write to the bucket cannot change. That hash would leave out shipped blocks, so a backup
  * that may have them is known by its signer instead.
  */
-function choiceOf({ network }: Facts, { spec, status }: TimeCoinTask): Choice {
+function choiceOf(facts: Facts, { spec, status }: TimeCoinTask, subject: MemberFacts): Choice {
   if (status.backup !== undefined) return endingWith(status.backup);
-  const last = ownBackupOf(network, spec);
+  const { network } = facts;
+  const last = ownBackupOf(facts, spec, subject);
   const { backupId: id = last?.id, lastHash: hash, untilHeight } = spec;
   if (last === undefined || id !== last.id) return { id, hash, untilHeight };
   const isShipping =
     (network.spec.backup?.continuous ?? network.status.backup?.shipped) !== undefined;
-  const isOpenEnded = isShipping && last === network.status.backup?.last;
+  const isOpenEnded = isShipping && last !== network.status.restore?.backup;
   return isOpenEnded || (hash ?? untilHeight) !== undefined
     ? { id, hash, untilHeight, signer: last.signer }
     : endingWith(last);
 }
 
 /** The newest backup in the task's bucket that the status knows. The bucket's own newest may be a partner's. */
-function ownBackupOf(
-  { spec, status }: TimeCoinNetwork,
-  { member }: TaskSpec,
-): StoredBackup | undefined {
-  if (spec.restore?.bucket !== undefined)
-    return member === undefined ? undefined : status.backup?.last;
+function ownBackupOf(facts: Facts, task: TaskSpec, subject: MemberFacts): StoredBackup | undefined {
+  const { spec, status } = facts.network;
+  const isForAll = task.member === undefined;
+  const isDefault = !isForAll && (task.backupId ?? task.lastHash ?? task.untilHeight) === undefined;
+  const own = isDefault ? backupFor(facts, subject) : status.backup?.last;
+  if (spec.restore?.bucket !== undefined) return isForAll ? undefined : own;
   const isRestored = spec.restore !== undefined && status.restore?.hasData === true;
-  return status.backup?.last ?? (isRestored ? status.restore?.backup : undefined);
+  return own ?? (isRestored ? status.restore?.backup : undefined);
 }
 
 /** The claim of a member that prunes may be too small for all blocks. But some member must keep them. */
@@ -71,7 +72,7 @@ function mayPrune(facts: Facts, { spec }: TimeCoinTask): boolean {
 }
 
 function argsOf(facts: Facts, task: TimeCoinTask, { subject, isCheck }: Job): readonly string[] {
-  const { id, hash, untilHeight, signer } = choiceOf(facts, task);
+  const { id, hash, untilHeight, signer } = choiceOf(facts, task, subject);
   const flags = [
     ...(id === undefined ? [] : [`--id=${id}`]),
     ...(hash === undefined ? [] : [`--last-hash=${hash}`]),

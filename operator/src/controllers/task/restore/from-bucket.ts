@@ -142,7 +142,7 @@ function whyTooShort(
 }
 
 function checking(input: Input, subject: MemberFacts): Step {
-  const { facts, task, findings } = input;
+  const { task, findings } = input;
   const job = checkJob(task, subject);
   const { backup, failure, leftOutHeight } = endOf(findings.pods, job.name) ?? {};
   const step = runJobs(input, "CheckBucket", [job], (cause) =>
@@ -153,17 +153,11 @@ function checking(input: Input, subject: MemberFacts): Step {
   if (backup === undefined) return aborted(`pod ${job.name} has reported no backup`);
   const shortfall = whyTooShort(input, backup, leftOutHeight);
   if (shortfall !== undefined) return aborted(shortfall);
-  const { member, backupId } = task.spec;
-  const needsAll = member !== undefined && keepsAllBlocks(facts, subject) && guardsOldBlocks(facts);
-  if (needsAll && backupId === undefined && backup.firstHeight > 1)
-    return aborted(
-      `backup ${backup.id} begins at block ${backup.firstHeight}, and ${member} is to keep all blocks. Name a backup that has block 1 in backupId, or this one to go without the old blocks`,
-    );
   return running(`backup ${backup.id} is valid`, { step: "Stopping", backup });
 }
 
 function copying(input: Input, subjects: Subjects): Step {
-  const { task, findings } = input;
+  const { facts, task, findings } = input;
   const jobs = subjects.map((subject) => claimJob(task, subject));
   const step = runJobs(input, "CopyFromBucket", jobs, (cause, { name }) =>
     failed(
@@ -174,8 +168,11 @@ function copying(input: Input, subjects: Subjects): Step {
   const { backup } = task.status;
   const members = named(input.plan.members, "has", "have");
   const [aside] = jobs.flatMap(({ name }) => endOf(findings.pods, name)?.oldChain ?? []);
+  const isArchive = guardsOldBlocks(facts) && subjects.some((each) => keepsAllBlocks(facts, each));
+  const first = backup?.firstHeight ?? 1;
+  const lack = isArchive && first > 1 ? `. That backup has no blocks below ${first}` : "";
   return worked(
-    `${members} backup ${backup?.id}, whose last block ${backup?.height} has the hash ${backup?.hash}${aside === undefined ? "" : `. The old chain is in ${aside}`}`,
+    `${members} backup ${backup?.id}, whose last block ${backup?.height} has the hash ${backup?.hash}${lack}${aside === undefined ? "" : `. The old chain is in ${aside}`}`,
   );
 }
 

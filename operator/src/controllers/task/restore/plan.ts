@@ -17,6 +17,7 @@ import { healthOf, quorateState, validResponse } from "../../../plan/health/heal
 import { toleratedFaults } from "../../../plan/health/quorum.ts";
 import { trustedBlocksOf } from "../../../plan/health/trusted-block.ts";
 import { isReportedHalted, mayHaveBlocks } from "../../../plan/permits/tasks.ts";
+import { guardsOldBlocks, keepsAllBlocks } from "../../../plan/storage/copies.ts";
 import type { Proposal } from "../action.ts";
 import { backupFault, type ClaimFindings } from "../backup-claim.ts";
 import type { MemberInput } from "../member-plan.ts";
@@ -101,6 +102,10 @@ function restoreText(
     Peers: `Start ${name}. It takes every block from the other members.`,
     PeerSnapshot: `Start ${name}. It takes the newest state from the other members, and no old blocks. Where they have no snapshot yet, it takes every block.`,
   }[source];
+  const older =
+    spec.backupId === undefined && keepsAllBlocks(facts, subject) && guardsOldBlocks(facts)
+      ? ` If that backup lacks block 1, take the newest backup that has it, provided that ${name} can catch up from there.`
+      : "";
   const lostState = `${name} does not know what its key has signed. It signs again ten blocks after it has caught up. If a third of the validators wait like this, the chain halts.`;
   const oldChain =
     keepsOldChain === true
@@ -112,7 +117,7 @@ function restoreText(
   return {
     steps: [
       ...(source === "Backup" ? [`Check the backup in claim ${backup?.claimName}.`] : []),
-      ...(source === "Bucket" ? [`Check ${describeChoice(spec)}.`] : []),
+      ...(source === "Bucket" ? [`Check ${describeChoice(spec)}.${older}`] : []),
       `Stop ${name}.`,
       keepsClaim
         ? `Replace the chain on ${data}. All else on it stays, a sign state too.`
