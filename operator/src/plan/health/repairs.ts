@@ -1,12 +1,11 @@
 /** Chooses the repair that can work now, from the blocks that the members and the bucket still have. */
 
-import { heightInBucket, type StoredBackup } from "../../api/backup-spec.ts";
+import { heightInBucket } from "../../api/backup-spec.ts";
 import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { retainBlocksOf, startFromOf } from "../../desired/storage/retention.ts";
 import { type Facts, hasCorruptStore, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { othersOf } from "../keys/external-validators.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
-import { guardsOldBlocks, keepsAllBlocks } from "../storage/copies.ts";
 import {
   awaitsRepairs,
   cannotStart,
@@ -24,23 +23,13 @@ import { toleratedFaults } from "./quorum.ts";
 import { lacksTrustedBlock, provenOf } from "./trusted-block.ts";
 
 /** The lowest block that the member can get from a peer; undefined if no peer's blocks are known. */
-function lowestPeerBlock(facts: Facts, subject: MemberFacts): number | undefined {
+export function lowestPeerBlock(facts: Facts, subject: MemberFacts): number | undefined {
   const lowest = facts.members
     .filter(({ member, pod }) => member.name !== subject.member.name && pod?.running === true)
     .flatMap((each) => validResponse(facts, each, STALE_MS) ?? [])
     .filter((response) => response.height > 0 && response.lowestPeerBlock === undefined)
     .map(({ lowestBlock = 1 }) => lowestBlock);
   return subject.response?.lowestPeerBlock ?? (lowest.length > 0 ? Math.min(...lowest) : undefined);
-}
-
-/** An archive takes an older backup that has block 1, if its peers still have the blocks after that backup. */
-export function backupFor(facts: Facts, subject: MemberFacts): StoredBackup | undefined {
-  const { last, lastComplete } = facts.network.status.backup ?? {};
-  if (lastComplete === undefined || !keepsAllBlocks(facts, subject) || !guardsOldBlocks(facts))
-    return last;
-  const reached = Math.max(lastComplete.height, lastComplete.shippedHeight ?? 0);
-  const needed = lowestPeerBlock(facts, subject);
-  return needed !== undefined && reached + 1 >= needed ? lastComplete : last;
 }
 
 /** The source for a Restore of this member. A snapshot has no old blocks, so it is the last choice for an archive. */

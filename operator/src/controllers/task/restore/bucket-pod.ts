@@ -14,8 +14,8 @@ import { templateOf } from "../../../desired/member/member-template.ts";
 import { DATA_FOLDER } from "../../../desired/member/paths.ts";
 import { discardsOldBlocks, retainBlocksOf } from "../../../desired/storage/retention.ts";
 import type { Facts, MemberFacts } from "../../../plan/facts.ts";
-import { backupFor } from "../../../plan/health/repairs.ts";
-import { keepsAllBlocks } from "../../../plan/storage/copies.ts";
+import { lowestPeerBlock } from "../../../plan/health/repairs.ts";
+import { guardsOldBlocks, keepsAllBlocks } from "../../../plan/storage/copies.ts";
 import type { Job } from "../action.ts";
 import { dataMount, type PodContext, taskPod } from "../task-pod.ts";
 import { copyPlacement } from "./copy-placement.ts";
@@ -62,6 +62,16 @@ function ownBackupOf(facts: Facts, task: TaskSpec, subject: MemberFacts): Stored
   if (spec.restore?.bucket !== undefined) return isForAll ? undefined : own;
   const isRestored = spec.restore !== undefined && status.restore?.hasData === true;
   return own ?? (isRestored ? status.restore?.backup : undefined);
+}
+
+/** An archive takes an older backup that has block 1, if its peers still have the blocks after that backup. */
+function backupFor(facts: Facts, subject: MemberFacts): StoredBackup | undefined {
+  const { last, lastComplete } = facts.network.status.backup ?? {};
+  if (lastComplete === undefined || !keepsAllBlocks(facts, subject) || !guardsOldBlocks(facts))
+    return last;
+  const reached = Math.max(lastComplete.height, lastComplete.shippedHeight ?? 0);
+  const needed = lowestPeerBlock(facts, subject);
+  return needed !== undefined && reached + 1 >= needed ? lastComplete : last;
 }
 
 /** The claim of a member that prunes may be too small for all blocks. But some member must keep them. */
