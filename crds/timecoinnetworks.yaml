@@ -355,6 +355,176 @@ spec:
                                 required:
                                   - address
                                   - amount
+                            copyOf:
+                              description: A backup of another chain. The genesis takes its unspent outputs, in addition to
+                                allocations, and its active rules. No vote or payment of the copy is
+                                valid on the original
+                              type: object
+                              properties:
+                                genesisHash:
+                                  type: string
+                                  maxLength: 64
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[0-9a-f]{64}$')
+                                      message: must be 64 lowercase hex digits
+                                  description: The status.chain.genesisHash of the original
+                                bucket:
+                                  type: object
+                                  properties:
+                                    endpoint:
+                                      type: string
+                                      maxLength: 255
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
+                                          message: must be a URL without a path or a user, e.g. https://s3.eu-west-1.amazonaws.com
+                                      description: URL of the S3 service
+                                    name:
+                                      type: string
+                                      maxLength: 63
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[a-z0-9][a-z0-9.-]+[a-z0-9]$')
+                                          message: must be the name of a bucket, without s3:// or a path
+                                      description: Name of the bucket, which must exist
+                                    prefix:
+                                      description: Folder in the bucket. Each chain has a folder below it, named by its genesis hash
+                                      type: string
+                                      maxLength: 200
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[A-Za-z0-9_][A-Za-z0-9_.-]*(\/[A-Za-z0-9_][A-Za-z0-9_.-]*)*\/?$')
+                                          message: must be folder names separated by slashes, e.g. timecoin/production
+                                    region:
+                                      description: Region of the bucket. Defaults to that of an AWS endpoint, or else us-east-1
+                                      type: string
+                                      maxLength: 32
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^[A-Za-z0-9_-]+$')
+                                          message: must be a region, e.g. eu-west-1
+                                    addressStyle:
+                                      description: Whether the bucket's name is in the path or in the host. Defaults to Virtual on
+                                        amazonaws.com, and otherwise Path
+                                      type: string
+                                      enum:
+                                        - Path
+                                        - Virtual
+                                    secretRef:
+                                      description: Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally
+                                        AWS_SESSION_TOKEN, ca.crt, PROXY_USERNAME and
+                                        PROXY_PASSWORD. With webIdentity, only the last three are
+                                        used
+                                      type: object
+                                      properties:
+                                        name:
+                                          type: string
+                                          maxLength: 253
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
+                                              message: must be the name of a Secret
+                                          description: Name of the Secret
+                                      required:
+                                        - name
+                                    webIdentity:
+                                      description: Logs in with the token of a ServiceAccount instead of an access key. Needs a node image
+                                        of 0.3.0
+                                      type: object
+                                      properties:
+                                        roleArn:
+                                          type: string
+                                          maxLength: 2048
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^arn:[!-~]+$')
+                                              message: must be the ARN of a role, e.g. arn:aws:iam::111122223333:role/backups
+                                          description: The role that the pods assume
+                                        stsEndpoint:
+                                          type: string
+                                          maxLength: 255
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
+                                              message: must be a URL without a path or a user, e.g. https://sts.eu-west-1.amazonaws.com
+                                          description: URL of the STS service, which exchanges the token for temporary credentials
+                                        serviceAccountName:
+                                          type: string
+                                          maxLength: 253
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
+                                              message: must be the name of a ServiceAccount
+                                          description: An existing ServiceAccount for the pods that use the bucket. Its annotation
+                                            timecoin.dev/sts-endpoint must equal stsEndpoint
+                                        audience:
+                                          description: Audience of the token. Defaults to sts.amazonaws.com. Any other must also be in the
+                                            ServiceAccount's annotation timecoin.dev/sts-audience
+                                          type: string
+                                          maxLength: 253
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[!-~]+$')
+                                              message: must be a name such as sts.amazonaws.com
+                                            - rule: "!self.contains('kubernetes.default')"
+                                              message: must not be an audience of the Kubernetes API
+                                      required:
+                                        - roleArn
+                                        - stsEndpoint
+                                        - serviceAccountName
+                                    proxy:
+                                      description: URL of an HTTP proxy for all requests to the bucket and to STS. With webIdentity, it
+                                        must also be in the ServiceAccount's annotation
+                                        timecoin.dev/sts-proxy. Needs a node image of 0.3.0
+                                      type: string
+                                      maxLength: 255
+                                      x-kubernetes-validations:
+                                        - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
+                                          message: must be a URL without a path or a user, e.g. http://proxy.example.com:3128
+                                    serverSideEncryption:
+                                      description: Asks the store to encrypt each upload, if the bucket's policy demands that. Needs a
+                                        node image of 0.3.0
+                                      type: object
+                                      properties:
+                                        algorithm:
+                                          type: string
+                                          enum:
+                                            - AES256
+                                            - aws:kms
+                                          description: AES256 for the store's own keys (SSE-S3), or aws:kms for a key in KMS
+                                        kmsKeyId:
+                                          description: The key in KMS, as the bucket's policy names it. Defaults to the store's choice
+                                          type: string
+                                          maxLength: 2048
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^[!-~]+$')
+                                              message: must be the ARN, id or alias of a key
+                                      required:
+                                        - algorithm
+                                      x-kubernetes-validations:
+                                        - rule: "!has(self.kmsKeyId) || self.algorithm == 'aws:kms'"
+                                          message: kmsKeyId needs the algorithm aws:kms
+                                          fieldPath: .kmsKeyId
+                                  required:
+                                    - endpoint
+                                    - name
+                                  x-kubernetes-validations:
+                                    - rule: has(self.secretRef) || has(self.webIdentity)
+                                      message: set secretRef or webIdentity
+                                  description: Where the original's backups are. The operator only reads it
+                                backupId:
+                                  description: Id of the backup in the bucket. Defaults to the newest verified one
+                                  type: string
+                                  maxLength: 128
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[0-9][0-9A-Za-z-]*$')
+                                      message: must be the id of a backup, as the status shows it
+                                lastHash:
+                                  description: The hash that the last copied block must have
+                                  type: string
+                                  maxLength: 64
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[0-9a-f]{64}$')
+                                      message: must be 64 lowercase hex digits
+                                untilHeight:
+                                  description: Leaves out the shipped blocks above this height, for example because an object is
+                                    damaged
+                                  type: integer
+                                  minimum: 1
+                              required:
+                                - genesisHash
+                                - bucket
                             lastState:
                               description: The last state of a chain that a RecoverQuorum task has ended. The genesis takes its
                                 balances, in addition to allocations, and its parameters
@@ -569,6 +739,13 @@ spec:
                         !self.genesis.create.faultInjection
                       message: faultInjection is not allowed on Mainnet
                       fieldPath: .genesis.create.faultInjection
+                    - rule: "!has(self.genesis.create.copyOf) || self.profile != 'Mainnet'"
+                      message: "a copy is for tests: set profile to Testnet or Devnet"
+                      fieldPath: .profile
+                    - rule: "!has(self.genesis.create.copyOf) || !(has(self.genesis.create.lastState) ||
+                        has(self.genesis.create.externalValidators))"
+                      message: copyOf cannot be combined with lastState or externalValidators
+                      fieldPath: .genesis.create.copyOf
                 expectedGenesisHash:
                   description: The status.chain.genesisHash of the chain that this network must continue. Set it once
                     the chain exists. In an empty cluster the operator then creates no keys and no
@@ -5644,6 +5821,7 @@ spec:
                     self.chain.genesis.create.externalValidators.size() : 0) == 0 &&
                     !has(self.chain.genesis.create.blockInterval) &&
                     !has(self.chain.genesis.create.lastState) &&
+                    !has(self.chain.genesis.create.copyOf) &&
                     !(has(self.chain.genesis.create.faultInjection) &&
                     self.chain.genesis.create.faultInjection) &&
                     !(has(self.chain.genesis.create.admissionKey) ||
@@ -5658,6 +5836,7 @@ spec:
                     self.chain.genesis.create.externalValidators.size() : 0) == 0 &&
                     !has(self.chain.genesis.create.blockInterval) &&
                     !has(self.chain.genesis.create.lastState) &&
+                    !has(self.chain.genesis.create.copyOf) &&
                     !(has(self.chain.genesis.create.faultInjection) &&
                     self.chain.genesis.create.faultInjection) &&
                     !(has(self.chain.genesis.create.admissionKey) ||
@@ -5753,6 +5932,35 @@ spec:
                         trusts it
                       type: string
                       maxLength: 90
+                copiedFrom:
+                  description: The chain with whose state this one began, for a copy or a successor
+                  type: object
+                  properties:
+                    genesisHash:
+                      type: string
+                      maxLength: 64
+                      description: Genesis hash of that chain
+                    height:
+                      type: integer
+                      minimum: 0
+                      description: Height of the block after which the state was taken
+                    blockHash:
+                      type: string
+                      maxLength: 64
+                      description: Hash of that block
+                    backupId:
+                      description: Id of the backup, if one was read
+                      type: string
+                      maxLength: 128
+                    blockTime:
+                      description: Time of that block, if a backup was read
+                      type: string
+                      maxLength: 40
+                      format: date-time
+                  required:
+                    - genesisHash
+                    - height
+                    - blockHash
                 rules:
                   description: The chain's rules, and the vote on spec.rules. Absent until there is a genesis
                   type: object

@@ -55,6 +55,16 @@ const AWAITING_GENESIS = {
     "spec.chain.genesis.awaited is set, and from is not. No member starts until this party accepts a genesis. The message has the commands.",
 } as const;
 
+const COPYING = {
+  Copying:
+    "A pod reads the state that spec.chain.genesis.create.copyOf or lastState names. The genesis is created afterwards.",
+} as const;
+
+const COPY_FAILED = {
+  CopyFailed:
+    "The state that spec.chain.genesis.create.copyOf or lastState names cannot be read. The message has the cause. The operator retries, and the spec can be corrected in place.",
+} as const;
+
 const PAUSED = { Paused: "spec.paused blocks all changes by the operator." } as const;
 
 const NOT_APPLICABLE = { NotApplicable: "The condition does not apply." } as const;
@@ -71,6 +81,8 @@ export const NETWORK_CONDITIONS = {
       Ready: "The network matches its spec and decides blocks.",
       Creating: "The members are starting for the first time.",
       ...AWAITING_GENESIS,
+      ...COPYING,
+      ...COPY_FAILED,
       ...RESTORING,
       ...RESTORE_FAULTS,
       ...SUSPENSION,
@@ -137,6 +149,8 @@ export const NETWORK_CONDITIONS = {
       Complete: "The operator has nothing to change. Ready says whether the network works.",
       Creating: "The members are starting for the first time.",
       ...AWAITING_GENESIS,
+      ...COPYING,
+      ...COPY_FAILED,
       Preparing:
         "A new image is being pulled and checked on the members' workers, or the image is checking new settings.",
       RollingOut: "Members are being replaced, one at a time.",
@@ -293,6 +307,7 @@ export const NETWORK_CONDITIONS = {
         "Progressing",
         "Creating",
         "AwaitingGenesis",
+        "Copying",
         "Preparing",
         "RollingOut",
         "RunningTask",
@@ -353,7 +368,7 @@ export const NETWORK_CONDITIONS = {
         "TreasuryMissing",
         "TreasuryEmpty",
       ),
-      ...same("Ready", "AwaitingStatement", "RestoreFailed"),
+      ...same("Ready", "AwaitingStatement", "RestoreFailed", "CopyFailed"),
       NoProgress:
         "The network is not Ready, and has made no progress for ten minutes, or for one minute if only a person can remove the cause. A Ready network also gets this reason if a join or an exit has been blocked for ten minutes. The operator keeps trying. A network that is suspended, paused, in an experiment or waiting for its genesis does not get this reason.",
       DataAtRisk: "A change is pending, and DisruptionBlocked names data that must be saved first.",

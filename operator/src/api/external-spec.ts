@@ -91,7 +91,7 @@ const CREATE = "self.chain.genesis.create";
 const EXTERNALS = `(has(${CREATE}.externalValidators) ? ${CREATE}.externalValidators.size() : 0)`;
 const HAS_ADMISSION = `(has(${CREATE}.admissionKey) || has(${CREATE}.openToAll) || has(${CREATE}.maxSilentBlocks))`;
 const HAS_FAULTS = `(has(${CREATE}.faultInjection) && ${CREATE}.faultInjection)`;
-const CREATES_NOTHING = `(${CREATE}.allocations.size() + ${EXTERNALS} == 0 && !has(${CREATE}.blockInterval) && !has(${CREATE}.lastState) && !${HAS_FAULTS} && !${HAS_ADMISSION} && ${CREATE}.emptyBlockInterval == '1s')`;
+const CREATES_NOTHING = `(${CREATE}.allocations.size() + ${EXTERNALS} == 0 && !has(${CREATE}.blockInterval) && !has(${CREATE}.lastState) && !has(${CREATE}.copyOf) && !${HAS_FAULTS} && !${HAS_ADMISSION} && ${CREATE}.emptyBlockInterval == '1s')`;
 
 /** Rules over the whole spec. The API server always defaults `create`, so its presence means nothing. */
 export const EXTERNAL_RULES: readonly Rule[] = [

@@ -10,6 +10,7 @@ import { ADMISSION_FIELDS, AdmissionsSchema, OPEN_OR_ADMITTED } from "./admissio
 import { AllocationSchema } from "./allocation-spec.ts";
 import { BackupSpecSchema, RESTORE_RULES, RestoreSpecSchema } from "./backup-spec.ts";
 import { ConsortiumSchema } from "./consortium-spec.ts";
+import { COPY_RULES, CopyOfSchema } from "./copy-spec.ts";
 import {
   EXTERNAL_RULES,
   ExternalPeersSchema,
@@ -108,6 +109,7 @@ const GenesisCreateSchema = z
       .default([])
       .describe("The initial coins of the chain")
       .meta({ "x-kubernetes-list-type": "atomic" }),
+    copyOf: CopyOfSchema,
     lastState: LastStateRefSchema,
     externalValidators: ExternalValidatorsSchema,
     ...ADMISSION_FIELDS,
@@ -130,6 +132,7 @@ const CHAIN_RULES = rules(
     message: "faultInjection is not allowed on Mainnet",
     fieldPath: ".genesis.create.faultInjection",
   },
+  ...COPY_RULES,
 );
 
 const ChainSchema = z

@@ -9,6 +9,7 @@ import { BackupStatusSchema, RestoreStatusSchema } from "./backup-spec.ts";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp, NETWORK_CONDITIONS } from "./conditions.ts";
 import { ConsortiumStatusSchema } from "./consortium-status.ts";
+import { CopiedFromSchema } from "./copy-spec.ts";
 import { FaucetStatusSchema } from "./faucet-spec.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
 import { NextStepsSchema } from "./next-steps.ts";
@@ -88,6 +89,7 @@ export const NetworkStatusSchema = z.object({
     })
     .optional()
     .describe("The chain, as its members report it. Once this is set, spec.chain is immutable"),
+  copiedFrom: CopiedFromSchema,
   rules: RulesStatusSchema.optional().describe(
     "The chain's rules, and the vote on spec.rules. Absent until there is a genesis",
   ),
