@@ -19,6 +19,7 @@ interface RunOptions {
   readonly validators: number;
   readonly seed?: number;
   readonly out?: string;
+  readonly timed?: string;
 }
 
 /** A reason may quote Prometheus, which must not be able to control the terminal. */
@@ -33,9 +34,9 @@ export function runOutputOf(report: Report, directory: string): object {
 
 async function run(io: CliIo, file: string, command: Command): Promise<void> {
   const { runChaos } = await import("../../devnet/chaos/run-command.ts");
-  const { validators, seed, out } = command.opts<RunOptions>();
+  const { validators, seed, out, timed } = command.opts<RunOptions>();
   const say = (line: string): void => io.err(`==> ${line}\n`);
-  const options = { ...io, file, validators, seed, out, say };
+  const options = { ...io, file, validators, seed, out, timed, say };
   const { report, directory } = await runChaos(options).catch((error: unknown) => {
     if (error instanceof CodedError) throw error;
     // Exit code 1 is reserved for a Failed verdict.
@@ -88,6 +89,10 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     )
     .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
     .option("--out <directory>", "report directory; defaults to a new one under chaos-reports")
+    .option(
+      "--timed <path>",
+      "the build to run instead of this one: its timed.js, or its directory",
+    )
     .action((file: string, _options: RunOptions, command: Command) => run(io, file, command));
   chaos
     .command("validate")

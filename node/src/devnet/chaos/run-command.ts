@@ -7,6 +7,7 @@ import { readExperiment, reportDirectory } from "@timecoin/chaos/experiment-file
 import type { Report, RunName } from "@timecoin/chaos/verdict/report";
 import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
+import { timedProgramOf } from "../timed-program.ts";
 import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
 
 export interface ChaosRunOptions {
@@ -17,6 +18,8 @@ export interface ChaosRunOptions {
   /** The report directory; a new one under chaos-reports if absent. */
   readonly out: string | undefined;
   readonly timedEntry: string;
+  /** The user's path of a build that replaces `timedEntry`. */
+  readonly timed?: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly nowMs: () => number;
@@ -28,12 +31,16 @@ export interface ChaosRunResult {
   readonly directory: string;
 }
 
+function argumentOf(file: string): string {
+  const path = relative(".", file) || ".";
+  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+}
+
 /** The command that repeats this run, in the form in which the user invoked the program. */
-function replayOf({ file, validators, env }: ChaosRunOptions, seed: number): string {
+function replayOf({ file, validators, env, timed }: ChaosRunOptions, seed: number): string {
   const program = env.npm_lifecycle_event === "time-cli" ? "npm run -s time-cli --" : "time-cli";
-  const path = relative(".", file);
-  const argument = /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
-  return `${program} chaos run ${argument} --devnet --validators ${validators} --seed ${seed}`;
+  const builds = timed === undefined ? "" : ` --timed ${argumentOf(timed)}`;
+  return `${program} chaos run ${argumentOf(file)} --devnet --validators ${validators} --seed ${seed}${builds}`;
 }
 
 const DEVNET = "devnet";
@@ -50,10 +57,12 @@ function removePassedReport(directory: string): void {
 
 /** @throws CodedError for the file, the experiment or the devnet. A Failed verdict is not an error. */
 export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult> {
-  const { validators, timedEntry, env, randomBytes, say } = options;
+  const { validators, timed, env, randomBytes, say } = options;
   if (options.out !== undefined) removePassedReport(options.out);
   const { name, spec: written } = await readExperiment(options.file, options.seed);
   const spec = { ...written, seed: options.seed ?? written.seed };
+  const timedEntry =
+    timed === undefined ? options.timedEntry : (await timedProgramOf(timed, env)).entry;
   const startedAt = new Date(options.nowMs()).toISOString();
   const directory = resolve(options.out ?? reportDirectory(name, startedAt));
   const devnet = join(directory, DEVNET);

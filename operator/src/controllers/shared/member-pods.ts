@@ -8,7 +8,13 @@ import { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { MEMBER_LABEL } from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import { podAddressOf, workloadFactsOf } from "../../observe/object-facts.ts";
+import {
+  nodeContainerOf,
+  podAddressOf,
+  podFactsOf,
+  textIn,
+  workloadFactsOf,
+} from "../../observe/object-facts.ts";
 import { childrenOf, type Reflectors } from "../../observe/stores.ts";
 
 const State = z
@@ -43,7 +49,13 @@ export function memberPods(
 ): RunnerRequest["pods"] {
   const entries = [...childrenOf(reflectors, "Pod", network).values()].map((pod) => {
     const { uid = "", labels = {} } = pod.metadata;
-    const reported: MemberPod = { uid, address: podAddressOf(pod), ...endsOf(pod, "timed") };
+    const reported: MemberPod = {
+      uid,
+      address: podAddressOf(pod),
+      ...endsOf(pod, "timed"),
+      image: podFactsOf(pod).image,
+      imageID: textIn(nodeContainerOf(pod), "imageID"),
+    };
     return [labels[MEMBER_LABEL] ?? "", reported] as const;
   });
   return Object.fromEntries(entries);

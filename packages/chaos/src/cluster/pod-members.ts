@@ -55,6 +55,10 @@ export class PodMembers implements MemberHost {
     return this.#pods?.[name]?.address;
   }
 
+  imageOf(name: string): string | undefined {
+    return this.#pods?.[name]?.image;
+  }
+
   /** Records the pods that the operator reports. Restarts before the first report are ignored. */
   observe({ pods, withoutReplica, validators = [] }: Omit<RunnerRequest, "order">): void {
     const known = this.#pods ?? pods;

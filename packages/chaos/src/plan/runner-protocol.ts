@@ -48,6 +48,9 @@ const MemberPod = z.object({
   /** How often its container has exited, and the last exit. */
   ends: z.int(),
   lastEnd: z.string(),
+  /** The image of its node's container, and what the kubelet has resolved it to. */
+  image: z.string().optional(),
+  imageID: z.string().optional(),
 });
 export type MemberPod = z.output<typeof MemberPod>;
 

@@ -99,6 +99,13 @@ export interface ChangeFacts {
   readonly isFinished: boolean;
 }
 
+/** A part of an Upgrade step: before the first member is stopped, until all run the new build, and after that. */
+export interface Stage {
+  readonly name: "old" | "mixed" | "new";
+  readonly startedAtMs: number;
+  readonly endedAtMs: number;
+}
+
 export interface StepFacts {
   readonly name: string;
   /** Starts at 1. */
@@ -112,6 +119,8 @@ export interface StepFacts {
   readonly prediction: Prediction;
   readonly injections: readonly Injection[];
   readonly change?: ChangeFacts | undefined;
+  /** Only for an Upgrade. In order and without gaps. A failed upgrade lacks the stages that it did not reach. */
+  readonly stages?: readonly Stage[] | undefined;
   /** Duration of each view change under the faults; empty if the chain was allowed to halt. */
   readonly viewChangesMs: readonly number[];
   /** Age of the round that was open at the end: it had produced no block, and no quorum had left it. */
