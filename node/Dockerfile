@@ -41,7 +41,7 @@ LABEL org.opencontainers.image.title="timed" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"
 # glibc keeps memory for each thread apart, 5 MiB that a daemon does not need.
-ENV NODE_ENV=production BUILD_VERSION=${VERSION} MALLOC_ARENA_MAX=2
+ENV NODE_ENV=production BUILD_VERSION=${VERSION} TIMED_BUILD_COMMIT=${REVISION} MALLOC_ARENA_MAX=2
 WORKDIR /app
 COPY --from=build /src/node/package.json ./package.json
 COPY --from=build /src/node/dist ./dist

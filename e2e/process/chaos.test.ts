@@ -108,6 +108,9 @@ it.concurrent("passes the tutorial's experiment, which kills the leader three ti
   expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([kill, kill, kill]);
   expect(report.load.final).toBeGreaterThan(100);
   expect(read("junit.xml")).toContain('failures="0" errors="0"');
+  expect(stdout).toMatch(
+    /^build: \d+\.\d+\.\d+.*\nhardware: .* GiB, .*\nsettings: validators 4, /m,
+  );
   expect(read("chart.svg")).toContain("</svg>");
   expect(read("report.html")).toContain("<title>leader-crash: Passed</title>");
   expect(stdout).toMatch(/^step crash 3: process Kill at node-\d: proved$/m);

@@ -44,7 +44,7 @@ import { Refusals } from "../rpc/refusals.ts";
 
 import { backupRoute } from "./backup/backup-route.ts";
 
-import { buildVersion } from "./build-version.ts";
+import { buildCommit, buildVersion } from "./build-version.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
 import { checkDataFormats } from "./data-formats.ts";
 import { ArchivedHeight } from "./disk/archived-height.ts";
@@ -357,12 +357,12 @@ function assemble(
   const signers = new RecentSigners({ ...ports, ...genesis.parameters, chain, peers });
   const turns = new ChainTurns(chain, genesis.parameters.emptyBlockIntervalMs);
   const sync = syncStateOf(node, opened);
-  const version = buildVersion(env);
+  const [version, commit] = [buildVersion(env), buildCommit(env)];
   metrics.gauge("build_info", 1, { version, chain_id: genesis.chainId });
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };
   const status = (): NodeStatus =>
     nodeStatus(
-      { ...about, ...node, signers, turns, sync, remoteKeys: opened.remoteKeys },
+      { ...about, ...node, commit, signers, turns, sync, remoteKeys: opened.remoteKeys },
       processStatus(opened, lifecycle, upkeep),
     );
   const stopping = lifecycle.stopping.signal;

@@ -55,6 +55,7 @@ export function rulesOf(state: Pick<ValidatorState, "rules">): NonNullable<NodeS
 
 export interface StatusOptions {
   readonly version: string;
+  readonly commit?: string | undefined;
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
   readonly nodeId: string;
@@ -101,6 +102,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
   const { round, step, context } = driver.core;
   return {
     version: options.version,
+    ...(options.commit === undefined ? {} : { commit: options.commit }),
     chainId: genesis.chainId,
     genesisHash: toHex(options.genesisHash),
     height: head.height,

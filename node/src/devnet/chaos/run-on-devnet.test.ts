@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -25,7 +26,7 @@ const runIn = (folder: string, step: object = STEP) => {
     directory: folder,
     timedEntry: "nothing is to be started",
     env: {},
-    randomBytes: (sizeBytes) => new Uint8Array(sizeBytes),
+    randomBytes,
     say: () => undefined,
     signals: { stop: signal, now: signal },
   });
@@ -52,4 +53,11 @@ it("refuses a folder below /proc", async () => {
 it("refuses a fault via Chaos Mesh", async () => {
   const faults = [{ target: { count: 1 }, partition: {}, via: "ChaosMesh" }];
   await expect(runIn(directory, { ...STEP, faults })).rejects.toThrow("has no Chaos Mesh");
+});
+
+it("gives up as soon as a node exits at its start", async () => {
+  await expect(runIn(join(directory, "devnet"))).rejects.toMatchObject({
+    code: "DEVNET_NO_BLOCK",
+    message: expect.stringContaining("node-1 ended with exit code 1") as string,
+  });
 });

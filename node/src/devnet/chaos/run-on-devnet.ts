@@ -6,6 +6,7 @@ import { dirname } from "node:path";
 import { requireRules } from "@timecoin/chaos/alert-watch";
 import type { ChaosNetwork } from "@timecoin/chaos/chaos-network";
 import { runExperiment } from "@timecoin/chaos/experiment-run";
+import { withTested } from "@timecoin/chaos/internal/live/with-tested";
 import { ChainReader } from "@timecoin/chaos/live/chain-reader";
 import { LiveNetwork } from "@timecoin/chaos/live/live-network";
 import type { UrlOf } from "@timecoin/chaos/live/member-host";
@@ -38,11 +39,13 @@ import { choosePorts } from "../devnet-ports.ts";
 import { heldStarter, type StarterOptions } from "../node-starter.ts";
 import { limitForAllMs } from "../shared-machine.ts";
 import { DevnetMembers } from "./devnet-members.ts";
+import { sourceCommitOf } from "./source-commit.ts";
 
 const FIRST_BLOCK_MS = 120_000;
 const STOP_TIMEOUT_MS = 10_000;
 const ACCOUNTS = 1;
 const AMOUNT = "10000000";
+const LOG_LEVEL = "info";
 
 export interface DevnetRunOptions extends StarterOptions {
   readonly spec: ExperimentSpec;
@@ -96,7 +99,7 @@ function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): Devne
     peerName: needsNames(options.spec) ? "localhost" : undefined,
     accounts: ACCOUNTS,
     amount: AMOUNT,
-    logLevel: "info",
+    logLevel: LOG_LEVEL,
     parameters: { faultInjection: true },
     randomBytes,
     nowMs: Date.now(),
@@ -134,6 +137,20 @@ function writeTargets(file: string, { nodes }: DevnetPlan): void {
   writeFileSync(file, `${JSON.stringify(targets, null, 2)}\n`);
 }
 
+/** @throws CodedError DEVNET_NO_BLOCK, at once if a node exits. */
+async function startMembers(processes: DevnetMembers, { nodes }: DevnetPlan, stop: AbortSignal) {
+  const exited = new AbortController();
+  const start = (name: string) => {
+    const node = processes.start(name);
+    void node.exited.then(() => exited.abort());
+    return node;
+  };
+  const limitMs = limitForAllMs(FIRST_BLOCK_MS, nodes.length);
+  await reachFirstBlock(nodes, start, limitMs, AbortSignal.any([stop, exited.signal]));
+  const [crash] = processes.crashes;
+  if (crash !== undefined) throw new CodedError("DEVNET_NO_BLOCK", crash);
+}
+
 async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Observations> {
   const { directory, spec, say, signals } = options;
   const genesis = orThrow(parseGenesis(readFileSync(devnetPaths(directory).genesis, "utf8")));
@@ -142,8 +159,7 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   const { targets } = devnetPaths(directory);
   try {
     say(`starting ${plan.nodes.length} validators`);
-    const limitMs = limitForAllMs(FIRST_BLOCK_MS, plan.nodes.length);
-    await reachFirstBlock(plan.nodes, (name) => processes.start(name), limitMs, signals.stop);
+    await startMembers(processes, plan, signals.stop);
     if (spec.alerts !== undefined) {
       writeTargets(targets, plan);
       say(`scrape targets for Prometheus: ${targets}`);
@@ -154,14 +170,13 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     const live = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
     const network = options.mutate?.(live) ?? live;
     const alertSource = spec.alerts && new PrometheusAlerts(spec.alerts);
-    return await runExperiment({
-      spec,
-      network,
-      alertSource,
-      clock: SYSTEM_CLOCK,
-      stop: signals.stop,
-      say,
-    });
+    const origin = { commit: sourceCommitOf(options.timedEntry) };
+    const setup = { settings: { logLevel: LOG_LEVEL } };
+    return await withTested(
+      { place: "Devnet", members, urlOf, genesis, setup, originOf: () => origin },
+      () =>
+        runExperiment({ spec, network, alertSource, clock: SYSTEM_CLOCK, stop: signals.stop, say }),
+    );
   } finally {
     rmSync(targets, { force: true });
     const out = (text: string): void => say(text.trimEnd().replace(/^==> /, ""));

@@ -1,7 +1,12 @@
 // Both controllers on the fake API server. The tests play the Job controller and the runner.
 import { randomBytes, randomUUID } from "node:crypto";
 import { gunzipSync } from "node:zlib";
-import type { RunnerAnswer, RunnerRequest, RunResult } from "@timecoin/chaos/plan/runner-protocol";
+import {
+  Assignment,
+  type RunnerAnswer,
+  type RunnerRequest,
+  type RunResult,
+} from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { VAULT } from "../../../test/fake-signers.ts";
 import { NAMESPACE } from "../../../test/kube-harness.ts";
@@ -112,6 +117,34 @@ async function startRunner(): Promise<void> {
   await beats(1);
   expect(reasonOf("Complete")).toBe("Running");
 }
+
+it("gives the runner the members' settings and hardware, without names of workers or variables", async () => {
+  bench.cluster.schedule = () => "ip-10-0-0-7";
+  const labels = { "node.kubernetes.io/instance-type": "m7g.large" };
+  const status = {
+    capacity: { cpu: "2", memory: "8Gi" },
+    nodeInfo: { operatingSystem: "linux", architecture: "arm64" },
+  };
+  const metadata = { name: "ip-10-0-0-7", uid: randomUUID(), labels };
+  const object = { apiVersion: "v1", kind: "Node", metadata, status };
+  bench.fake.table.put({ kind: KINDS.Node, object, ownership: new Map() });
+  const env = [{ name: "API_TOKEN", value: "private" }];
+  await untilJob({ template: { settings: { mempool: { maxTxs: 7_000 } }, env } });
+  const assignment = runnerTemplate().metadata.annotations?.["timecoin.dev/assignment"] ?? "";
+  expect(Assignment.parse(JSON.parse(assignment)).setup).toMatchObject({
+    settings: { "val.settings.mempool.maxTxs": 7_000, "val.resources.limits.memory": "512Mi" },
+    workers: [
+      {
+        model: "m7g.large",
+        cores: 2,
+        memoryBytes: 2 ** 33,
+        platform: "linux/arm64",
+        members: ["val-0", "val-1", "val-2", "val-3"],
+      },
+    ],
+  });
+  expect(assignment).not.toMatch(/ip-10|private/);
+});
 
 it("with signers, kills only the node, and brings it back", async () => {
   await untilJob({ validators: { replicas: 4, signer: { vault: VAULT } } });

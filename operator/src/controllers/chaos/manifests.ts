@@ -101,12 +101,19 @@ export function runnerPolicy(context: BuildContext, chaos: TimeCoinChaos): Manif
 export function runnerJob(
   context: BuildContext,
   chaos: TimeCoinChaos,
-  { members, limitMs }: Pick<Assignment, "members"> & { readonly limitMs: number },
+  { members, setup, limitMs }: Pick<Assignment, "members" | "setup"> & { readonly limitMs: number },
 ): Manifest {
   const { name, namespace, writtenSpec: spec } = chaos;
   const metadata = runnerMetadata(chaos);
   const { labels, annotations: given } = podMetadataOf(context, chaos);
-  const assignment: Assignment = { name, namespace, network: context.network.name, spec, members };
+  const assignment: Assignment = {
+    name,
+    namespace,
+    network: context.network.name,
+    spec,
+    members,
+    setup,
+  };
   const annotations = { ...given, [ASSIGNMENT_ANNOTATION]: JSON.stringify(assignment) };
   return {
     apiVersion: "batch/v1",

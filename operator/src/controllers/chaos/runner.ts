@@ -30,6 +30,7 @@ import { keepMeshObjects, meshObjects, meshStateOf } from "./chaos-mesh.ts";
 import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
 import { storeReport } from "./report.ts";
 import type { ChaosOptions, Run } from "./run.ts";
+import { setupOf } from "./setup.ts";
 import { finished, inconclusive, type RunState, refused, unfinished } from "./states.ts";
 
 const POLL_TIMEOUT_MS = 5_000;
@@ -78,7 +79,8 @@ export async function startRunner(
   const ignoreExisting = (error: unknown): void => {
     if (!isAlreadyExists(error)) throw error;
   };
-  const job = runnerJob(context, chaos, { members, limitMs: permitMsOf(spec) });
+  const setup = await setupOf(options, network, names);
+  const job = runnerJob(context, chaos, { members, setup, limitMs: permitMsOf(spec) });
   await options.backoff.run(actionOf("start the runner", chaos), async () => {
     await tryPodOf(http, job).catch((error: unknown) => {
       // A full quota may have capacity again in a moment.

@@ -13,6 +13,7 @@ import { LiveNetwork } from "../live/live-network.ts";
 import type { UrlOf } from "../live/member-host.ts";
 import { NodeFaults } from "../live/node-faults.ts";
 import { PrometheusAlerts } from "../live/prometheus-alerts.ts";
+import { withTested } from "../live/with-tested.ts";
 import { checkPlan } from "../plan/check-plan.ts";
 import type { Member } from "../plan/member.ts";
 import { experimentOf } from "../plan/parse-experiment.ts";
@@ -160,8 +161,13 @@ export class ClusterRunner {
     const onStart = (seenSoFar: () => SeenSoFar): void => {
       this.#timeline = () => timelineSoFar(name, spec, seenSoFar());
     };
+    const originOf = (member: string) => ({ image: this.#pods.imageOf(member) });
+    const { setup } = this.#assignment;
     try {
-      const seen = await runExperiment({ spec, network, clock, alertSource, onStart, ...hooks });
+      const seen = await withTested(
+        { place: "Cluster", members, urlOf: this.#urlOf, genesis: this.#genesis, setup, originOf },
+        () => runExperiment({ spec, network, clock, alertSource, onStart, ...hooks }),
+      );
       return resultOf(reportFilesOf(run, spec, seen));
     } finally {
       await network.returnLoadCoins(AbortSignal.timeout(RETURN_MS)).catch((error: unknown) => {

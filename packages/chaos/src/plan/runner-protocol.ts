@@ -5,6 +5,7 @@
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import * as z from "zod";
 import { Change } from "./changes.ts";
+import { Setup } from "./tested.ts";
 
 export const RUNNER_PORT = 8080;
 /** A GET of this path on that port returns the timeline so far, as JSON. An older runner refuses it. */
@@ -30,6 +31,7 @@ export const Assignment = z.object({
   network: z.string().optional(),
   /** The spec of the TimeCoinChaos object, as it is stored. */
   spec: z.unknown(),
+  setup: Setup.optional(),
   members: z.array(
     z.object({
       name: z.string(),

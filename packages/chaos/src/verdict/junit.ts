@@ -3,6 +3,7 @@
 
 import { type Check, figureOf, whyUnmeasured } from "./check.ts";
 import { type Markup, markup } from "./markup.ts";
+import { testedProperties } from "./page/tested-section.ts";
 import type { Report } from "./report.ts";
 import { faultLines, loadLines } from "./summary.ts";
 
@@ -53,7 +54,7 @@ export function junitOf(report: Report): string {
   const timestamp = startedAt.slice(0, "2026-01-01T00:00:00".length);
   return markup`<?xml version="1.0" encoding="UTF-8"?>
 <testsuite name="${name}" tests="${all.length}" failures="${count("failure")}" errors="${count("error")}" time="${seconds(durationMs)}" timestamp="${timestamp}">
-${all.map((one) => caseXml(report, one))}
+${testedProperties(report.tested)}${all.map((one) => caseXml(report, one))}
   <system-out>run it again: ${replay}</system-out>
 </testsuite>
 `.source;

@@ -4,6 +4,7 @@
 import type { Change } from "../plan/changes.ts";
 import type { Member } from "../plan/member.ts";
 import type { Prediction } from "../plan/prediction.ts";
+import type { Tested } from "../plan/tested.ts";
 
 /** A change in one member's height. */
 export interface HeightSeen {
@@ -202,6 +203,8 @@ export interface AlertFacts {
 }
 
 export interface Observations {
+  /** No check depends on it. */
+  readonly tested?: Tested;
   /** At the end of the run. */
   readonly members: readonly Member[];
   /** When each height was first seen at any member. */

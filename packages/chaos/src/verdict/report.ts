@@ -104,6 +104,7 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
   return {
     ...run,
     ...verdict,
+    ...(seen.tested && { tested: seen.tested }),
     durationMs: round(seen.endedAtMs),
     members: seen.members,
     steps: seen.steps.map((step) => ({

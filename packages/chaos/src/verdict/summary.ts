@@ -5,6 +5,8 @@ import { formatDuration } from "@timecoin/runtime/pure/duration";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import * as z from "zod";
 import { someOf } from "../plan/describe.ts";
+import { Tested } from "../plan/tested.ts";
+import { testedLines } from "./tested.ts";
 
 const MAX_NAMES = 4;
 /** More would push the verdict off the screen. */
@@ -53,6 +55,7 @@ type ProvedStep = z.output<typeof ProvedStep>;
 
 /** The part of a report that a summary needs. */
 export const Summary = z.object({
+  tested: Tested.optional(),
   load: LoadCounts.nullable(),
   steps: z.array(ProvedStep).readonly(),
 });
@@ -145,9 +148,9 @@ export function faultLines(steps: readonly ProvedStep[], most: number): readonly
   return leftOut === 0 ? lines : [...lines, `${leftOut} more faults are in report.json`];
 }
 
-/** The faults and the load, each followed by an empty line. */
-export const summaryLines = ({ steps, load }: Summary): readonly string[] =>
-  [faultLines(steps, MAX_TERMINAL_FAULTS), loadLines(load)].flatMap((lines) =>
+/** The faults, the load and what was tested, each followed by an empty line. */
+export const summaryLines = ({ steps, load, tested }: Summary): readonly string[] =>
+  [faultLines(steps, MAX_TERMINAL_FAULTS), loadLines(load), testedLines(tested)].flatMap((lines) =>
     lines.length === 0 ? [] : [...lines, ""],
   );
 

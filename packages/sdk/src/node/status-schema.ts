@@ -17,6 +17,12 @@ export const SyncState = z.enum(["starting", "catchingUp", "caughtUp"]);
 
 export const NodeStatusSchema = z.object({
   version: z.string().describe("Version of the program"),
+  commit: z
+    .string()
+    .optional()
+    .describe(
+      "Git commit that the image was built from, with -dirty if it had uncommitted changes; absent if it is unknown",
+    ),
   chainId: z.string().describe("Name of the chain"),
   genesisHash: hash("Identity of the network"),
   height: whole("Last committed height; 0 before the first block"),

@@ -51,6 +51,8 @@ tr.bad,tr.open{background:var(--tint)}
 .meter .used{fill:var(--bar)}
 .bad .meter .used{fill:var(--bad)}
 .halves{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,380px),1fr));gap:0 40px;align-items:start}
+summary{margin:8px;cursor:pointer;font-weight:600}
+details .halves{padding:0 8px}
 pre{margin:10px 0 0;padding:12px 14px;background:var(--page);border-radius:6px;font:13px/1.5 ui-monospace,monospace;white-space:pre-wrap;overflow-wrap:anywhere;user-select:all}
 @media screen and (max-width:840px){
 .wide,.wide tbody{display:block;min-width:0}

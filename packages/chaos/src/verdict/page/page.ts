@@ -15,6 +15,7 @@ import {
   scrolling,
   type Tone,
 } from "./tables.ts";
+import { testedSection } from "./tested-section.ts";
 
 const MAX_REASONS = 20;
 
@@ -127,6 +128,7 @@ export function pageOf(report: Report): string {
       faultTable(report),
     ),
     loadSection(report),
+    testedSection(report.tested),
     section(
       "Run it again",
       "The same seed selects the same members, except for the leader.",
