@@ -10,14 +10,21 @@ import { type AddressNetwork, decodeAddress, encodeAddress } from "./crypto/addr
 import { sha256 } from "./crypto/hash.ts";
 import { isTorsionFree, type PossessionCheck, verifyPossession } from "./crypto/pure-keys.ts";
 import { encodeGenesis0, Genesis0FileSchema, parametersOfFormat0 } from "./genesis/genesis-0.ts";
-import { encodeGenesis } from "./genesis/genesis-encoding.ts";
+import { encodeGenesis, encodeWithState } from "./genesis/genesis-encoding.ts";
 import {
   type GenesisFile,
   GenesisFileSchema,
   type ParsedGenesisFile,
 } from "./genesis/genesis-file.ts";
+import { stateFileOf, stateOf } from "./genesis/inherited-state.ts";
+import { firstSupplyOf } from "./genesis/ledger-start.ts";
 import { possessionContext } from "./genesis/possession.ts";
-import type { Genesis, GenesisAllocation, GenesisProfile } from "./genesis/types.ts";
+import type {
+  Genesis,
+  GenesisAllocation,
+  GenesisProfile,
+  InheritedState,
+} from "./genesis/types.ts";
 import { DEFAULT_EVIDENCE_AGE_MS } from "./ledger/params.ts";
 import type { HashHex } from "./types/chain.ts";
 import { fail, ok, type Result } from "./types/errors.ts";
@@ -37,12 +44,13 @@ export type {
   GenesisParameters,
   GenesisProfile,
   GenesisValidator,
+  InheritedState,
 } from "./genesis/types.ts";
 
 export { validatorSetOf } from "./genesis/validator-set.ts";
 export { FAST_VALIDATORS } from "./types/limits.ts";
 
-/** 256 validators and 4,096 allocations fit four times over. */
+/** 256 validators, 4,096 allocations and 4,096 chunks of a state fit three times over. */
 const MAX_GENESIS_CHARACTERS = 4 * 1024 * 1024;
 
 /**
@@ -62,7 +70,7 @@ const MAX_REASONS = 5;
 /**
  * `type` names the file's format, which implies the first version of the rules. Format 1 is written without it,
  * because nodes of the rules-1 build refuse the field. The files of the rules-0 build have none either: see
- * parseGenesisFor().
+ * parseGenesisFor(). A file with a state has one format under all rules.
  */
 const TypedSchema = z.looseObject({ type: z.string(), parameters: z.looseObject({}).optional() });
 const OfRules0Schema = z.object({ parameters: z.object({ rulesVersion: z.literal(0) }) });
@@ -77,9 +85,13 @@ function withoutType(value: unknown): Result<unknown, "GENESIS_INVALID"> {
   const typed = TypedSchema.safeParse(value);
   if (!typed.success) return ok(value);
   const { type, ...fields } = typed.data;
+  if (type === STORED_FORMATS.genesisWithState)
+    return "state" in fields
+      ? ok(fields)
+      : fail("GENESIS_INVALID", `state: is missing from a file of type ${type}`);
   const rulesVersion = RULES_OF_TYPE.get(type);
   if (rulesVersion === undefined) {
-    const otherVersion = whyOtherVersion(STORED_FORMATS.genesis, type);
+    const otherVersion = whyOtherVersion(STORED_FORMATS.genesisWithState, type);
     return otherVersion === undefined
       ? ok(value)
       : fail("GENESIS_INVALID", `genesis: ${otherVersion}`);
@@ -139,7 +151,7 @@ export function parseAsFormat0(
 ): Genesis | undefined {
   const value = jsonValueOf(input);
   if (!value.ok || typeof value.value !== "object" || value.value === null) return undefined;
-  if ("type" in value.value) return undefined;
+  if ("type" in value.value || "state" in value.value) return undefined;
   const parsed = parseGenesis({ ...value.value, type: STORED_FORMATS.genesis0 }, isPossessed);
   return parsed.ok ? parsed.value : undefined;
 }
@@ -162,16 +174,18 @@ export function parseGenesisFor(
 /** A genesis before its validators have keys. */
 export type GenesisPlan = Omit<GenesisFile, "validators">;
 const GenesisPlanSchema = GenesisFileSchema.omit({ validators: true });
+const Genesis0PlanSchema = Genesis0FileSchema.omit({ validators: true });
 
 /** Validates the parameters and allocations for this number of validators, as parseGenesis will once the keys exist. */
 export function checkGenesisPlan(
   plan: GenesisPlan,
   validators: number,
 ): Result<undefined, "GENESIS_INVALID"> {
-  const parsed = GenesisPlanSchema.safeParse(plan);
+  const isFormat0 = OfRules0Schema.safeParse(plan).success;
+  const parsed = (isFormat0 ? Genesis0PlanSchema : GenesisPlanSchema).safeParse(plan);
   const faults = parsed.success ? [] : schemaFaults(parsed.error);
   if (parsed.success) {
-    allocationsOf(parsed.data, faults);
+    coinsOf(parsed.data, faults);
     checkParameters(parsed.data, validators, faults);
     admissionKeyOf(parsed.data, faults);
   }
@@ -196,7 +210,9 @@ function genesisOf(file: ParsedGenesisFile, faults: string[]): Genesis {
   const { rulesVersion = 1, maxEvidenceAgeMs, ...parameters } = file.parameters;
   const minBlockMs = minBlockMsOf(file, file.validators.length);
   const genesis: Genesis = {
-    ...file,
+    chainId: file.chainId,
+    profile: file.profile,
+    timeMs: file.timeMs,
     nonce: fromHex(file.nonce, 32),
     parameters: {
       ...(rulesVersion === 1 ? {} : { rulesVersion }),
@@ -216,7 +232,7 @@ function genesisOf(file: ParsedGenesisFile, faults: string[]): Genesis {
       possession: fromHex(validator.possession, 64),
       nodePossession: fromHex(validator.nodePossession, 64),
     })),
-    allocations: allocationsOf(file, faults),
+    ...coinsOf(file, faults),
   };
   checkParameters(file, file.validators.length, faults);
   checkSum(genesis, faults);
@@ -274,9 +290,18 @@ function checkParameters(file: ParsedPlan, validators: number, faults: string[])
   }
 }
 
+function coinsOf(file: ParsedPlan, faults: string[]): Pick<Genesis, "allocations" | "state"> {
+  const state = file.state && stateOf(file.state, faults);
+  const coins = { allocations: allocationsOf(file, faults), ...(state && { state }) };
+  if (firstSupplyOf(coins) > MAX_SATOSHI) {
+    const sum = state === undefined ? "the sum" : "the sum with the state";
+    faults.push(`allocations: ${sum} is more than ${formatTime(MAX_SATOSHI)} TIME`);
+  }
+  return coins;
+}
+
 function allocationsOf(file: ParsedPlan, faults: string[]): GenesisAllocation[] {
   const allocations: GenesisAllocation[] = [];
-  let sum = 0n;
   // An account often has hundreds of coins.
   const decoded = new Map<string, ReturnType<typeof decodeAddress>>();
   for (const [i, { address, amount }] of file.allocations.entries()) {
@@ -286,24 +311,18 @@ function allocationsOf(file: ParsedPlan, faults: string[]): GenesisAllocation[] 
     const value = parseTime(amount);
     if (!value.ok) faults.push(`allocations[${i}].amount: ${value.reason}`);
     else if (value.value === 0n) faults.push(`allocations[${i}].amount: is zero`);
-    if (keyHash.ok && value.ok) {
-      allocations.push({ address: keyHash.value, amount: value.value });
-      sum += value.value;
-    }
-  }
-  if (sum > MAX_SATOSHI) {
-    faults.push(`allocations: the sum is more than ${formatTime(MAX_SATOSHI)} TIME`);
+    if (keyHash.ok && value.ok) allocations.push({ address: keyHash.value, amount: value.value });
   }
   return allocations;
 }
 
 /** The sum of allocations is already checked. This adds the bonds. */
-function checkSum({ allocations, validators, parameters }: Genesis, faults: string[]): void {
+function checkSum(genesis: Genesis, faults: string[]): void {
+  const { validators, parameters } = genesis;
   const bonds = validators
     .filter(({ owner }) => owner !== undefined)
     .reduce((all, { tier = "Bronze" }) => all + bondOfTier(tier, parameters.validatorBond), 0n);
-  const sum = allocations.reduce((all, { amount }) => all + amount, 0n);
-  if (bonds > 0n && sum + bonds > MAX_SATOSHI)
+  if (bonds > 0n && firstSupplyOf(genesis) + bonds > MAX_SATOSHI)
     faults.push(
       `allocations: with the validators' bonds more than ${formatTime(MAX_SATOSHI)} TIME`,
     );
@@ -346,7 +365,7 @@ function checkPossession(
 
 /** genesis.json with every field spelled out; parseGenesis of it gives the same genesis. */
 export function formatGenesis(genesis: Genesis): string {
-  const { parameters } = genesis;
+  const { parameters, state } = genesis;
   const file: GenesisFile = {
     chainId: genesis.chainId,
     profile: genesis.profile,
@@ -374,10 +393,24 @@ export function formatGenesis(genesis: Genesis): string {
       amount: formatTime(amount),
     })),
   };
-  return `${JSON.stringify(withType(file), null, 2)}\n`;
+  const typed = withType(file);
+  return `${JSON.stringify(state ? withState(typed, state, parameters) : typed, null, 2)}\n`;
 }
 
-function withType(file: GenesisFile): GenesisFile & { readonly type?: string } {
+type TypedFile = GenesisFile & { readonly type?: string };
+
+function withState(
+  file: TypedFile,
+  state: InheritedState,
+  { rulesVersion = 1 }: Genesis["parameters"],
+): TypedFile {
+  const parameters = { rulesVersion, ...file.parameters };
+  const type = { type: STORED_FORMATS.genesisWithState };
+  // The type comes first in the file, and replaces that of the rules.
+  return { ...type, ...file, ...type, parameters, state: stateFileOf(state) };
+}
+
+function withType(file: GenesisFile): TypedFile {
   const { parameters = {} } = file;
   if (parameters.rulesVersion === 0)
     return { type: STORED_FORMATS.genesis0, ...file, parameters: parametersOfFormat0(parameters) };
@@ -385,8 +418,8 @@ function withType(file: GenesisFile): GenesisFile & { readonly type?: string } {
 }
 
 /** SHA-256 of the genesis domain and the SSZ of all fields: the network's identity. 32 bytes. */
-export const genesisHashOf = (genesis: Genesis): Uint8Array =>
-  sha256(
-    DOMAINS.genesis,
-    (genesis.parameters.rulesVersion === 0 ? encodeGenesis0 : encodeGenesis)(genesis),
-  );
+export function genesisHashOf(genesis: Genesis): Uint8Array {
+  const encode = genesis.parameters.rulesVersion === 0 ? encodeGenesis0 : encodeGenesis;
+  const hash = sha256(DOMAINS.genesis, encode(genesis));
+  return genesis.state ? sha256(DOMAINS.genesis, encodeWithState(hash, genesis.state)) : hash;
+}

@@ -15,7 +15,7 @@ import type { Genesis } from "./types.ts";
 const ENCODING_VERSION = 2;
 
 /** The chain mints nothing and admits nobody until its validators vote for that. */
-const FIXED_PARAMETERS = {
+export const FIXED_PARAMETERS = {
   validatorBond: 1_000n * SATOSHI_PER_TIME,
   minValidators: 4,
   setChangesPerEpoch: 1,

@@ -14,16 +14,23 @@ import {
   uint64Big,
 } from "../codec/schemas.ts";
 import { evidenceAgeMsOf } from "../ledger/horizons.ts";
-import { MAX_ALLOCATIONS, MAX_CHAIN_ID_BYTES, MAX_VALIDATORS } from "../types/limits.ts";
+import {
+  MAX_ALLOCATIONS,
+  MAX_CHAIN_ID_BYTES,
+  MAX_STATE_CHUNKS,
+  MAX_VALIDATORS,
+} from "../types/limits.ts";
 import { BONDS_OF_TIER } from "../types/tiers.ts";
 import { MAX_NAME_BYTES } from "./genesis-file.ts";
-import type { Genesis, GenesisProfile } from "./types.ts";
+import type { Genesis, GenesisProfile, InheritedState } from "./types.ts";
 
 const GENESIS_VERSION = 4;
 /** Used only if a validator is above Bronze, so that every other genesis keeps its hash. */
 const TIERED_VERSION = 5;
 /** For chains that begin with rules version 2 or later. */
 const VERSIONED_VERSION = 6;
+/** For a genesis with a state, under any rules. */
+const INHERITING_VERSION = 7;
 
 const PROFILE_NUMBER: Readonly<Record<GenesisProfile, number>> = {
   Mainnet: 1,
@@ -123,3 +130,23 @@ export function encodeGenesis(genesis: Genesis): Uint8Array {
     ? TieredSchema.serialize({ version: TIERED_VERSION, ...fields, bonds })
     : GenesisSchema.serialize({ version: GENESIS_VERSION, ...fields });
 }
+
+const InheritingSchema = new ContainerType({
+  version: uint16,
+  ownHash: bytes32,
+  genesisHash: bytes32,
+  height: uint64,
+  blockHash: bytes32,
+  outputs: uint64,
+  supply: uint64Big,
+  chunks: new ListCompositeType(bytes32, MAX_STATE_CHUNKS),
+});
+
+/** `ownHash` is the hash that the genesis would have without its state. */
+export const encodeWithState = (ownHash: Uint8Array, state: InheritedState): Uint8Array =>
+  InheritingSchema.serialize({
+    version: INHERITING_VERSION,
+    ownHash,
+    ...state,
+    chunks: [...state.chunks],
+  });

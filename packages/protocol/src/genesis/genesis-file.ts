@@ -9,6 +9,7 @@ import {
   MAX_BLOCK_TXS,
   MAX_CHAIN_ID_BYTES,
   MAX_GENESIS_DURATION_MS,
+  MAX_STATE_CHUNKS,
   MAX_TX_BYTES,
   MAX_VALIDATORS,
   MIN_EVIDENCE_AGE_BLOCKS,
@@ -70,6 +71,15 @@ const ParametersSchema = z.strictObject({
   faultInjection: z.boolean().default(false),
 });
 
+export const InheritedStateSchema = z.strictObject({
+  genesisHash: hex(32),
+  height: z.int().min(1),
+  blockHash: hex(32),
+  outputs: z.int().min(0),
+  supply: timeAmount,
+  chunks: z.array(hex(32)).max(MAX_STATE_CHUNKS),
+});
+
 export const GenesisFileSchema = z.strictObject({
   chainId: z
     .string()
@@ -101,6 +111,7 @@ export const GenesisFileSchema = z.strictObject({
   allocations: z
     .array(z.strictObject({ address: z.string(), amount: timeAmount }))
     .max(MAX_ALLOCATIONS),
+  state: InheritedStateSchema.optional(),
 });
 
 /** genesis.json as a program writes it; every parameter may be left to its default. */

@@ -1,10 +1,13 @@
 // The ledger's parameters and the state before block 1, derived from the genesis.
 
+import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
 import { LtHash } from "../crypto/lthash.ts";
+import { firstRemainderOf } from "../ledger/inheritance.ts";
 import type { LedgerParams } from "../ledger/params.ts";
 import { stateRootOf, utxoElement } from "../ledger/state-root.ts";
 import { genesisValidatorState } from "../ledger/validator-state.ts";
+import type { Height, OutPoint, Satoshi } from "../types/chain.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { firstRuleState } from "../types/rules.ts";
 import { bondOfTier } from "../types/tiers.ts";
@@ -13,9 +16,40 @@ import type { Genesis } from "./types.ts";
 import { validatorSetOf } from "./validator-set.ts";
 
 export const ledgerParamsOf = (
-  { parameters, timeMs }: Pick<Genesis, "parameters" | "timeMs">,
+  { parameters, timeMs, state }: Pick<Genesis, "parameters" | "timeMs" | "state">,
   genesisHash: Uint8Array,
-): LedgerParams => ({ genesisHash, genesisTimeMs: timeMs, ...parameters });
+): LedgerParams => ({
+  genesisHash,
+  genesisTimeMs: timeMs,
+  ...parameters,
+  ...(state && { stateChunks: state.chunks }),
+});
+
+/** The number of blocks that pay out the inherited state. Balances are complete from this height on. */
+export const stateBlocksOf = ({ state }: Pick<Genesis, "state">): Height =>
+  state?.chunks.length ?? 0;
+
+/** The sum of the outputs before block 1. */
+export const firstSupplyOf = ({
+  allocations,
+  state,
+}: Pick<Genesis, "allocations" | "state">): Satoshi =>
+  allocations.reduce((sum, { amount }) => sum + amount, state?.supply ?? 0n);
+
+/** The output at this outpoint before block 1: an allocation, or all inherited coins as one. */
+export function genesisOutput(
+  { allocations, state }: Genesis,
+  genesisHash: Uint8Array,
+  outPoint: OutPoint,
+): Utxo | undefined {
+  if (equalBytes(outPoint.txid, genesisHash)) {
+    const coin = allocations[outPoint.index];
+    return coin && { outPoint, value: coin.amount, address: coin.address, height: 0 };
+  }
+  return state !== undefined && equalBytes(outPoint.txid, state.blockHash)
+    ? firstRemainderOf(state)[outPoint.index]
+    : undefined;
+}
 
 export interface GenesisState {
   readonly utxos: readonly Utxo[];
@@ -33,19 +67,20 @@ function withBonds(members: readonly Member[], { validators, parameters }: Genes
 }
 
 /**
- * The state before block 1. Allocation i is the output (genesis hash, i) at height 0. Bonds come on top of the
- * allocations.
+ * The state before block 1. Allocation i is the output (genesis hash, i) at height 0. Bonds and inherited coins
+ * come on top of the allocations.
  */
 export function genesisState(genesis: Genesis, genesisHash: Uint8Array): GenesisState {
-  const utxos = genesis.allocations.map(({ address, amount }, index) => ({
+  const utxos: Utxo[] = genesis.allocations.map(({ address, amount }, index) => ({
     outPoint: { txid: genesisHash, index },
     value: amount,
     address,
     height: 0,
   }));
+  if (genesis.state !== undefined) utxos.push(...firstRemainderOf(genesis.state));
   const accumulator = LtHash.empty();
   for (const utxo of utxos) accumulator.add(utxoElement(utxo));
-  const supply = utxos.reduce((sum, { value }) => sum + value, 0n);
+  const supply = firstSupplyOf(genesis);
   const founders = genesisValidatorState(validatorSetOf(genesis), genesisHash);
   const { rulesVersion = 1 } = genesis.parameters;
   const validatorState = {

@@ -1,13 +1,14 @@
 // A validated genesis, with bytes and numbers instead of text.
 
 import type { LedgerParams } from "../ledger/params.ts";
-import type { Satoshi, UnixMs } from "../types/chain.ts";
+import type { Height, Satoshi, UnixMs } from "../types/chain.ts";
 import type { Tier } from "../types/tiers.ts";
 
 export type GenesisProfile = "Mainnet" | "Testnet" | "Devnet";
 
 /** The same on every node. A vote can replace some of them: see paramsAfter(). */
-export interface GenesisParameters extends Omit<LedgerParams, "genesisHash" | "genesisTimeMs"> {
+export interface GenesisParameters
+  extends Omit<LedgerParams, "genesisHash" | "genesisTimeMs" | "stateChunks"> {
   /** Minimum time between blocks while transactions are pending. */
   readonly minBlockMs: number;
   readonly precisionMs: number;
@@ -35,6 +36,21 @@ export interface GenesisAllocation {
   readonly amount: Satoshi;
 }
 
+/** The coins of another chain after one of its blocks, which the first blocks of this chain pay out. */
+export interface InheritedState {
+  /** 32 bytes: that of the other chain. */
+  readonly genesisHash: Uint8Array;
+  readonly height: Height;
+  /** 32 bytes. */
+  readonly blockHash: Uint8Array;
+  /** The number of coins. */
+  readonly outputs: number;
+  /** Their sum. */
+  readonly supply: Satoshi;
+  /** The txRoot of block 1, 2 and so on. */
+  readonly chunks: readonly Uint8Array[];
+}
+
 export interface Genesis {
   readonly chainId: string;
   readonly profile: GenesisProfile;
@@ -44,4 +60,5 @@ export interface Genesis {
   readonly parameters: GenesisParameters;
   readonly validators: readonly GenesisValidator[];
   readonly allocations: readonly GenesisAllocation[];
+  readonly state?: InheritedState | undefined;
 }

@@ -13,6 +13,7 @@ import { type BlockEffects, BlockState } from "./block-state.ts";
 import { type BlockErrorCode, checkHeader } from "./check-header.ts";
 import { endBlock } from "./end-block.ts";
 import { convict, evidenceRootOf } from "./evidence.ts";
+import { applyChunk } from "./inheritance.ts";
 import { refuseLatePrecommits } from "./late-precommits.ts";
 import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
 import type { RewardedBlock } from "./rewards.ts";
@@ -49,23 +50,14 @@ export function applyBlock(
   genesisRules: TxRules,
 ): Result<AppliedBlock, BlockErrorCode> {
   const rules = rulesAfter(head, genesisRules);
-  const { header, transactions, lastCommit, latePrecommits } = block;
+  const { header, lastCommit, latePrecommits } = block;
   const headerCheck = checkHeader(block, head);
   if (!headerCheck.ok) return headerCheck;
-  const maxTxs = rules.params.maxBlockTxs;
-  if (transactions.length > maxTxs) {
-    return fail("BLOCK_TOO_LARGE", `${transactions.length} transactions, at most ${maxTxs}`);
-  }
-  const identified = transactions.map(identify);
-  const sizeBytes = identified.reduce((sum, tx) => sum + tx.sizeBytes, 0);
-  const maxBytes = maxBlockBytesOf(rules.params, header.round);
-  if (sizeBytes > maxBytes) {
-    return fail(
-      "BLOCK_TOO_LARGE",
-      `${sizeBytes} bytes, at most ${maxBytes} in round ${header.round}`,
-    );
-  }
-  if (!equalBytes(header.txRoot, txRootOf(identified, rules))) {
+  const chunk = rules.params.stateChunks?.[head.height];
+  const identified =
+    chunk === undefined ? identifyPayments(block, rules.params) : identifyChunk(block, chunk);
+  if (!identified.ok) return identified;
+  if (!equalBytes(header.txRoot, txRootOf(identified.value, rules))) {
     return fail("BLOCK_TX_ROOT", "its transactions are not those of its root");
   }
   const culprits = checkEvidence(block, head, rules);
@@ -73,18 +65,42 @@ export function applyBlock(
   const state = new BlockState(view, header.height);
   const { params } = rules;
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
-  const applied = applyTransactions(identified, { state, members }, rules);
+  const applied =
+    chunk === undefined
+      ? applyTransactions(identified.value, { state, members }, rules)
+      : applyChunk(identified.value, state);
   if (!applied.ok) return applied;
   const { timestampMs, proposer } = header;
   const onHead = { head, lastCommit, latePrecommits, timestampMs, proposer };
   const effects = effectsOf(onHead, { state, members }, params);
   return equalBytes(header.stateRoot, effects.stateRoot)
-    ? ok(appliedBlock(header, identified, effects))
+    ? ok(appliedBlock(header, identified.value, effects))
     : fail(
         "BLOCK_STATE_ROOT",
         `state root ${toHex(header.stateRoot)}, computed ${toHex(effects.stateRoot)}`,
       );
 }
+
+type Identified = Result<readonly IdentifiedTx[], BlockErrorCode>;
+
+function identifyPayments({ header, transactions }: Block, params: LedgerParams): Identified {
+  const maxTxs = params.maxBlockTxs;
+  if (transactions.length > maxTxs) {
+    return fail("BLOCK_TOO_LARGE", `${transactions.length} transactions, at most ${maxTxs}`);
+  }
+  const identified = transactions.map(identify);
+  const sizeBytes = identified.reduce((sum, tx) => sum + tx.sizeBytes, 0);
+  const maxBytes = maxBlockBytesOf(params, header.round);
+  return sizeBytes > maxBytes
+    ? fail("BLOCK_TOO_LARGE", `${sizeBytes} bytes, at most ${maxBytes} in round ${header.round}`)
+    : ok(identified);
+}
+
+/** The genesis has fixed these transactions, so no limit on their size applies. */
+const identifyChunk = ({ header, transactions }: Block, chunk: Uint8Array): Identified =>
+  equalBytes(header.txRoot, chunk)
+    ? ok(transactions.map(identify))
+    : fail("BLOCK_TX_ROOT", "it does not hold the chunk of the state that the genesis names");
 
 function checkEvidence(
   { header, evidence, latePrecommits = [] }: Block,

@@ -10,6 +10,7 @@ import type {
   Certificate,
   LatePrecommit,
   Round,
+  Transaction,
   UnixMs,
 } from "../types/chain.ts";
 import { invariant } from "../types/errors.ts";
@@ -20,12 +21,14 @@ import { type AppliedBlock, appliedBlock, effectsOf, txRootOf } from "./apply-bl
 import { BlockMembers } from "./block-members.ts";
 import { BlockState } from "./block-state.ts";
 import { convict, evidenceRootOf, selectEvidence } from "./evidence.ts";
+import { applyChunk } from "./inheritance.ts";
 import { selectLatePrecommits } from "./late-precommits.ts";
 import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
 import type { UtxoView } from "./utxo-view.ts";
 import {
   type CheckedTransaction,
   findSpent,
+  identify,
   rulesAfter,
   type TxRules,
 } from "./validate-transaction.ts";
@@ -43,6 +46,8 @@ export interface BlockDraft {
   readonly timestampMs: UnixMs;
   /** As the mempool selected them, parents first. They are valid under the parameters of this block. */
   readonly candidates: readonly CheckedTransaction[];
+  /** Needed while the chain pays out an inherited state. The block then holds this chunk, and no candidate. */
+  readonly stateChunk?: readonly Transaction[] | undefined;
   /** Candidates. Only those that the block may carry are included. */
   readonly evidence: readonly Evidence[];
   /** Candidates too. They need not be verified. */
@@ -76,7 +81,10 @@ export function buildBlock(draft: BlockDraft, genesisRules: TxRules): BuiltBlock
   const state = new BlockState(view, height);
   const { params } = rules;
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
-  const { included, refused } = include(draft, { state, members }, params);
+  const { included, refused } =
+    params.stateChunks?.[head.height] === undefined
+      ? include(draft, { state, members }, params)
+      : includeChunk(draft, state);
   const latePrecommits = selectLatePrecommits(head, draft.latePrecommits ?? [], rules);
   const effects = effectsOf({ ...draft, latePrecommits }, { state, members }, params);
   const header: BlockHeader = {
@@ -102,6 +110,12 @@ export function buildBlock(draft: BlockDraft, genesisRules: TxRules): BuiltBlock
     ...(latePrecommits.length > 0 && { latePrecommits }),
   };
   return { block, applied: appliedBlock(header, included, effects), refused };
+}
+
+function includeChunk({ stateChunk }: BlockDraft, state: BlockState) {
+  const included = stateChunk?.map(identify);
+  invariant(included !== undefined && applyChunk(included, state).ok, "a leader has its chunk");
+  return { included, refused: [] };
 }
 
 /** Applies to `state` every candidate whose inputs are unspent and that fits the round's limits. */

@@ -44,6 +44,8 @@ export interface LedgerParams {
   readonly rewardSlotMs: number;
   /** The start of the first reward slot. */
   readonly genesisTimeMs: UnixMs;
+  /** The txRoot of each block that pays out an inherited state, from block 1 on (inheritance.ts). */
+  readonly stateChunks?: readonly Uint8Array[] | undefined;
 }
 
 export const DEFAULT_EVIDENCE_AGE_MS = 7 * 86_400_000;

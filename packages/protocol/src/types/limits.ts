@@ -50,6 +50,9 @@ export const MAX_PEER_ADDRESSES = 64;
 export const MAX_PEER_ADDRESS_BYTES = 300;
 export const MAX_CHAIN_ID_BYTES = 48;
 export const MAX_ALLOCATIONS = 4_096;
+/** The chunks of an inherited state, each of which is the body of one block. */
+export const MAX_STATE_CHUNKS = 4_096;
+export const STATE_CHUNK_TXS = 16;
 /** An unspent output in a chunk of a snapshot: txid, index, value, address, height. */
 export const OUTPUT_RECORD_BYTES = 72;
 export const MAX_CHUNK_OUTPUTS = 8_192;

@@ -1,0 +1,16 @@
+// A chunk of an inherited state, as a file holds it: the SSZ list of its transactions.
+
+import { ListCompositeType, type ValueOf } from "@chainsafe/ssz";
+import type { Transaction } from "../types/chain.ts";
+import { MAX_BLOCK_BYTES, STATE_CHUNK_TXS } from "../types/limits.ts";
+import { decodeSsz } from "./decode.ts";
+import { TransactionSchema } from "./schemas.ts";
+
+const ChunkSchema = new ListCompositeType(TransactionSchema, STATE_CHUNK_TXS);
+
+export const encodeStateChunk = (chunk: readonly Transaction[]): Uint8Array =>
+  ChunkSchema.serialize(chunk as ValueOf<typeof ChunkSchema>);
+
+/** @throws CodedError CODEC_MALFORMED, CODEC_TOO_LARGE. */
+export const decodeStateChunk = (bytes: Uint8Array): readonly Transaction[] =>
+  decodeSsz(ChunkSchema, bytes, "chunk of a state", MAX_BLOCK_BYTES);

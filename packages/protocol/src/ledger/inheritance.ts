@@ -1,0 +1,94 @@
+// How a chain inherits the coins of another chain (docs/reference/protocol.md#inherited-state). Before block 1 they are
+// one output, the remainder, at an address that has no key. Each transaction of the first blocks spends the remainder
+// without a signature or a fee, and pays some owners and a new remainder. The genesis names the txRoot of each of those
+// blocks, so no other transaction is exempt. Afterwards the coins are ordinary outputs of ordinary blocks.
+
+import { txidOf, witnessIdOf } from "../crypto/ids.ts";
+import { merkleRoot } from "../crypto/merkle.ts";
+import type { OutPoint, Satoshi, Transaction, TxOutput } from "../types/chain.ts";
+import { fail, invariant, ok, type Result } from "../types/errors.ts";
+import type { Utxo } from "../types/ledger.ts";
+import { MAX_TX_OUTPUTS, STATE_CHUNK_TXS } from "../types/limits.ts";
+import type { BlockState } from "./block-state.ts";
+import { TX_VERSION } from "./params.ts";
+import { findSpent, type IdentifiedTx } from "./validate-transaction.ts";
+
+const NOBODY = new Uint8Array(20);
+
+export interface StateSource {
+  /** 32 bytes: the block of the other chain after which the state was taken. */
+  readonly blockHash: Uint8Array;
+  readonly supply: Satoshi;
+}
+
+/**
+ * One output, or none if nothing is inherited. Its txid cannot be the genesis hash, which covers the transaction that
+ * spends it.
+ */
+export const firstRemainderOf = ({ blockHash, supply }: StateSource): Utxo[] =>
+  supply === 0n
+    ? []
+    : [{ outPoint: { txid: blockHash, index: 0 }, value: supply, address: NOBODY, height: 0 }];
+
+/** What the genesis lists for a chunk: the txRoot of its block. */
+export const chunkHashOf = (chunk: readonly Transaction[]): Uint8Array =>
+  merkleRoot(chunk.map(witnessIdOf));
+
+const sumOf = (coins: readonly TxOutput[]): Satoshi =>
+  coins.reduce((sum, { value }) => sum + value, 0n);
+
+/** Applies transactions whose root the genesis names. Whatever it names, they can only split a coin. */
+export function applyChunk(
+  chunk: readonly IdentifiedTx[],
+  state: BlockState,
+): Result<undefined, "BLOCK_TRANSACTION"> {
+  for (const [i, identified] of chunk.entries()) {
+    const { inputs, outputs, payload } = identified.tx.body;
+    const spent = findSpent(identified.tx, state);
+    const isSplit = inputs.length === 1 && payload.length === 0;
+    if (!isSplit || !spent.ok || sumOf(spent.value) !== sumOf(outputs))
+      return fail("BLOCK_TRANSACTION", `transaction ${i} does not split the inherited coins`);
+    state.apply({ ...identified, fee: 0n }, spent.value);
+  }
+  return ok(undefined);
+}
+
+/** Turns coins into chunks, and holds one chunk at a time. The same coins in the same order give the same chunks. */
+export class ChunkMaker {
+  #remainder: OutPoint;
+  #unpaid: Satoshi;
+  readonly #outputs: TxOutput[] = [];
+  readonly #chunk: Transaction[] = [];
+
+  constructor({ blockHash, supply }: StateSource) {
+    this.#remainder = { txid: blockHash, index: 0 };
+    this.#unpaid = supply;
+  }
+
+  /** Every coin has been added, and the last chunk has been returned. */
+  get isFinished(): boolean {
+    return this.#unpaid === 0n;
+  }
+
+  /** Returns the chunk that this coin completes. The coin that exhausts the supply completes the last one. */
+  add({ value, address }: TxOutput): readonly Transaction[] | undefined {
+    invariant(
+      value > 0n && value <= this.#unpaid,
+      "the coins have values, which sum to the supply",
+    );
+    this.#unpaid -= value;
+    this.#outputs.push({ value, address });
+    if (this.isFinished || this.#outputs.length === MAX_TX_OUTPUTS - 1) this.#endTransaction();
+    if (!this.isFinished && this.#chunk.length < STATE_CHUNK_TXS) return undefined;
+    return this.#chunk.splice(0);
+  }
+
+  #endTransaction(): void {
+    const outputs = this.#outputs.splice(0);
+    if (!this.isFinished) outputs.push({ value: this.#unpaid, address: NOBODY });
+    const inputs = [this.#remainder];
+    const body = { version: TX_VERSION, inputs, outputs, payload: new Uint8Array(0) };
+    this.#chunk.push({ body, witnesses: [] });
+    this.#remainder = { txid: txidOf(body), index: outputs.length - 1 };
+  }
+}
