@@ -527,6 +527,62 @@ spec:
                               message: needs exactly one of process, network, latency, partition, clock, disk, dns, stress,
                                 byzantine
                         description: Faults that are active at the same time
+                      slo:
+                        description: Limits of this step, in place of those of the experiment
+                        type: object
+                        properties:
+                          blockIntervalP99:
+                            description: 99th percentile of the block interval
+                            type: string
+                            maxLength: 24
+                            pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                              ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                              ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                          finalityP50:
+                            description: Median time from sending a payment to its finality
+                            type: string
+                            maxLength: 24
+                            pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                              ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                              ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                          finalityP99:
+                            description: 99th percentile of the time from sending a payment to its finality
+                            type: string
+                            maxLength: 24
+                            pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                              ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                              ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                          minPaymentsPerSecond:
+                            description: "Least throughput: payments that must become final per second"
+                            type: integer
+                            minimum: 1
+                          viewChange:
+                            description: Longest time from the start of a round that fails until a quorum is in the next
+                            type: string
+                            maxLength: 24
+                            pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                              ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                              ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                          noProgress:
+                            description: Longest time without a block
+                            type: string
+                            maxLength: 24
+                            pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                              ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                              ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                          catchUp:
+                            description: Longest time for a member to recover after a fault
+                            type: string
+                            maxLength: 24
+                            pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                              ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                              ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                          slowdownPercent:
+                            description: How much longer the median time to finality may be than in the baseline, or in the
+                              first stage of the step
+                            type: integer
+                            minimum: 0
+                            maximum: 10000
                     required:
                       - name
                       - for
@@ -576,6 +632,10 @@ spec:
                       pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
                         ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
                         ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                    minPaymentsPerSecond:
+                      description: "Least throughput: payments that must become final per second"
+                      type: integer
+                      minimum: 1
                     viewChange:
                       description: Longest time from the start of a round that fails until a quorum is in the next
                       type: string
@@ -604,6 +664,13 @@ spec:
                       description: Allowed number of payments that were accepted but never became final
                       type: integer
                       minimum: 0
+                    scope:
+                      description: "Step, if absent: each step must meet the percentiles and the throughput by itself.
+                        Run: only the whole run must, with its baseline"
+                      type: string
+                      enum:
+                        - Step
+                        - Run
                 alerts:
                   description: Prometheus alerts that the faults must and must not cause; the run is Failed otherwise
                   type: object
@@ -939,6 +1006,10 @@ spec:
                         type: string
                         maxLength: 1024
                         description: Allowed value
+                      baseline:
+                        type: string
+                        maxLength: 1024
+                        description: For a check of a step, the same figure in the baseline
                       note:
                         type: string
                         maxLength: 1024

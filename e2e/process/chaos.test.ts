@@ -166,7 +166,8 @@ it.concurrent("delays, cuts off and freezes members, proves their alerts, and fa
   const report = reportIn("bad");
   expect([report.outcome, status], stderr).toEqual(["Failed", 1]);
   expect(report.checks.filter(({ result }) => result !== "Pass")).toMatchObject([
-    { name: expect.stringMatching(/finality/i) as string },
+    ...["far", "cut", "frozen"].map((step) => ({ name: `FinalityP99 during ${step}` })),
+    { name: "FinalityP99" },
   ]);
   expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([
     { kind: "network", hasBitten: true },

@@ -62,6 +62,16 @@ const late = inPayments(({ dueAtMs }) => ({ dueAtMs: dueAtMs - LATE_MS }));
 const stalled = ({ endedAtMs }: Observations) => ({ endedAtMs: endedAtMs + LATE_MS });
 const afterTheEnd = inSteps(() => ({ startedAtMs: LATE_MS, endedAtMs: 2 * LATE_MS }));
 
+/** No payment is in a block, and no block comes after this step has begun. */
+const stalledIn = (step: string) => (seen: Observations) => {
+  const fromMs = seen.steps.find(({ name }) => name === step)?.startedAtMs ?? 0;
+  return {
+    ...stalled(seen),
+    ...inPayments(({ txid }) => ({ txid: `not ${txid}` }))(seen),
+    head: seen.head.filter(({ atMs }) => atMs < fromMs),
+  };
+};
+
 type Change = readonly [
   check: string,
   what: string,
@@ -101,6 +111,15 @@ export const CHANGES: readonly Change[] = [
     "the chain is halted",
     (seen) => ({ ...stalled(seen), head: seen.head.slice(0, 2) }),
   ],
+  ...["crash", "roll"].flatMap((step) =>
+    ["BlockIntervalP99", "FinalityP50", "FinalityP99"].map(
+      (check): Change => [
+        `${check} during ${step}`,
+        "the chain halts in the step",
+        stalledIn(step),
+      ],
+    ),
+  ),
   ["Progress during crash", "no block comes in the step", afterTheEnd],
   ["Progress during roll", "no block comes in the step", afterTheEnd],
   ["Recovery", "no block comes after the step", afterTheEnd],

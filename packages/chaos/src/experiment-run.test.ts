@@ -250,10 +250,11 @@ describe("the view change", () => {
   const checkOf = async (...given: Parameters<typeof run>) =>
     (await run(...given)).verdict.checks.find(({ name }) => name === "ViewChange");
 
-  it("is measured within the step, and shown beside the bound of its links", async () => {
+  it("is measured within the step, and shown beside the bounds for a killed and a silent leader", async () => {
     expect(await checkOf({ slo: { viewChange: "1s" } })).toMatchObject({
       result: "Pass",
-      observed: "300ms (3 one-way delays are 750ms)",
+      observed: "300ms",
+      note: expect.stringMatching(/killed leader takes at least 250ms, and a silent leader 750ms$/),
       samples: 1,
     });
   });

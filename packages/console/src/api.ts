@@ -188,6 +188,7 @@ export interface Experiment {
     readonly result: "Pass" | "Fail" | "NotMeasured";
     readonly observed: string;
     readonly limit: string;
+    readonly baseline?: string | undefined;
     readonly note?: string | undefined;
   }[];
 }

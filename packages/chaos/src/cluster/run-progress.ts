@@ -75,11 +75,12 @@ function shownChecks(checks: readonly Check[]): readonly Check[] {
 export const resultOf = ({ report, files }: ReportFiles): RunResult => ({
   verdict: report.outcome,
   reasons: [...report.reasons],
-  checks: shownChecks(report.checks).map(({ name, result, observed, limit, note }) => ({
+  checks: shownChecks(report.checks).map(({ name, result, observed, limit, baseline, note }) => ({
     name,
     result,
     observed: observed.slice(0, MAX_TEXT),
     limit,
+    ...(baseline === undefined ? {} : { baseline }),
     ...(note === undefined ? {} : { note: note.slice(0, MAX_TEXT) }),
   })),
   injected: injectedOf(report.steps),

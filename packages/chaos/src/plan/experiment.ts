@@ -11,6 +11,7 @@ import { exactlyOne } from "./exactly-one.ts";
 import { FaultShapes, type ProcessAction } from "./fault-shapes.ts";
 import { MAX_REGIONS, mapFault, RegionName, Regions } from "./regions.ts";
 import { Schedule } from "./schedule.ts";
+import { ServiceLevels, StepLevels, unreachableLevels } from "./service-levels.ts";
 
 export { withPlainDurations } from "./duration.ts";
 
@@ -137,6 +138,7 @@ const Step = z.strictObject({
     "A change made while the faults are active. The step ends when the change completes, which must be within `for`. Rollout: all members restart in turn. Join: adds a validator. Leave: removes the one that joined last",
   ),
   faults: z.array(Fault).min(1).max(MAX_FAULTS).describe("Faults that are active at the same time"),
+  slo: StepLevels.optional().describe("Limits of this step, in place of those of the experiment"),
 });
 export type Step = z.output<typeof Step>;
 
@@ -203,23 +205,6 @@ export const Load = z.strictObject({
 });
 export type Load = z.output<typeof Load>;
 
-const ServiceLevels = z.strictObject({
-  blockIntervalP99: duration("99th percentile of the block interval").optional(),
-  finalityP50: duration("Median time from sending a payment to its finality").optional(),
-  finalityP99: duration(
-    "99th percentile of the time from sending a payment to its finality",
-  ).optional(),
-  viewChange: duration(
-    "Longest time from the start of a round that fails until a quorum is in the next",
-  ).optional(),
-  noProgress: duration("Longest time without a block").prefault("15s"),
-  catchUp: duration("Longest time for a member to recover after a fault").prefault("60s"),
-  lostTransactions: z
-    .int()
-    .min(0)
-    .default(0)
-    .describe("Allowed number of payments that were accepted but never became final"),
-});
 export type ServiceLevels = z.output<typeof ServiceLevels>;
 
 /** The minimum length of a run, excluding funding, recovery and checks. */
@@ -277,10 +262,7 @@ export const ExperimentSpec = z
       refuse(`steps.${ejecting}`, "can eject validators, so it must be the last one, and run once");
     if (spec.steps.some((step) => step.for > MAX_STEP_MS))
       refuse("steps", "one is longer than 50 minutes");
-    for (const name of ["finalityP50", "finalityP99"] as const) {
-      if (spec.load === undefined && spec.slo[name] !== undefined)
-        refuse(`slo.${name}`, "needs a load: without payments there is nothing to measure");
-    }
+    for (const [path, reason] of unreachableLevels(spec)) refuse(path, reason);
     for (const [position, { faults }] of spec.steps.entries()) {
       for (const [index, { target, latency, byzantine }] of faults.entries()) {
         const { role, powerPercent, size, leader, regions } = target;

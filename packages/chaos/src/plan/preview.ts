@@ -19,6 +19,7 @@ import {
 import type { Member } from "./member.ts";
 import type { Experiment } from "./parse-experiment.ts";
 import { type Prediction, predict } from "./prediction.ts";
+import { levelTexts } from "./service-levels.ts";
 import { inRegions } from "./targets.ts";
 
 const MAX_NAMES = 6;
@@ -232,9 +233,10 @@ function alertsText({ prometheus, firing, silent, fireWithin, clearWithin }: Ale
 export function previewLines(preview: Preview): readonly string[] {
   const { name, seed, place, validators, steps, notes, experiment } = preview;
   const { baseline, deadline, load, recovery, alerts, schedule } = experiment;
-  const { lostTransactions, ...times } = experiment.slo;
-  const limits = Object.entries({ ...times, recovery: recovery.within }).flatMap(([level, ms]) =>
-    ms === undefined ? [] : [`${level} ${formatDuration(ms)}`],
+  const { lostTransactions, scope, ...levels } = experiment.slo;
+  const limits = [...levelTexts(levels), `recovery ${formatDuration(recovery.within)}`];
+  const ownLimits = experiment.steps.flatMap(({ name: step, slo }) =>
+    slo === undefined ? [] : [`limits of ${step}: ${levelTexts(slo).join(", ")}`],
   );
   const settings = {
     network: `${validators} validators ${place === "Devnet" ? "on a devnet" : "in a cluster"}, of which ${faultyPower(validators)} may fail`,
@@ -243,6 +245,7 @@ export function previewLines(preview: Preview): readonly string[] {
     time: `${formatDuration(preview.plannedMs)} with a baseline of ${formatDuration(baseline)}, plus recoveries; deadline ${formatDuration(deadline)}`,
     load: load === undefined ? "none" : `${load.ratePerSecond} payments a second`,
     limits: [...limits, `lostTransactions ${lostTransactions}`].join(", "),
+    ...(scope && { scope }),
     ...(alerts && { alerts: alertsText(alerts) }),
   };
   const repeatOf = (step: PlannedStep): number =>
@@ -255,6 +258,7 @@ export function previewLines(preview: Preview): readonly string[] {
     "",
     ...formatForPeople(settings).split("\n"),
     ...formatForPeople(rows).trimEnd().split("\n"),
+    ...(ownLimits.length === 0 ? [] : ["", ...ownLimits]),
     ...(notes.length === 0 ? [] : ["", ...notes.map((note) => `note: ${note}`)]),
   ];
 }

@@ -150,6 +150,7 @@ export const RunVerdict = z.object({
     result: z.enum(["Pass", "Fail", "NotMeasured"]).describe("Result of the check"),
     observed: text("Observed value"),
     limit: text("Allowed value"),
+    baseline: text("For a check of a step, the same figure in the baseline").optional(),
     note: text("What the observed value leaves out, or what else explains it").optional(),
   }),
 });

@@ -15,6 +15,15 @@ export interface Check {
   readonly note?: string;
   /** For a time: the observed value divided by the limit. */
   readonly shareOfLimit?: number;
+  /** The step that it judges, if it judges only one. */
+  readonly step?: string;
+  readonly stage?: string;
+  /** The same figure in the baseline. */
+  readonly baseline?: string;
+  /** For a longest time of the whole run: the steps or stages that exceeded the limit. */
+  readonly missedIn?: readonly string[];
+  /** Only if it is NotMeasured because it has fewer samples than this. */
+  readonly neededSamples?: number;
 }
 
 /** A check that passes if there are no violations. */
@@ -26,13 +35,23 @@ export const noneOf = (name: string, faults: readonly string[], samples: number)
   samples,
 });
 
-/** The observed value with its note. */
-export const figureOf = ({
+/** The observed value with its baseline and its note. */
+export function figureOf({
   observed,
+  baseline,
   note,
-}: Pick<Check, "observed"> & { readonly note?: string | undefined }): string =>
-  note === undefined ? observed : `${observed} (${note})`;
+}: Pick<Check, "observed"> & {
+  readonly baseline?: string | undefined;
+  readonly note?: string | undefined;
+}): string {
+  const remarks = [baseline && `baseline ${baseline}`, note].filter((one) => one !== undefined);
+  return remarks.length === 0 ? observed : `${observed} (${remarks.join("; ")})`;
+}
 
 /** Why a NotMeasured check is inconclusive. */
-export const whyUnmeasured = ({ samples, observed }: Check): string =>
-  samples === 0 ? "there were no samples" : `${observed}, which proves nothing in this run`;
+export function whyUnmeasured({ samples, observed, neededSamples, step }: Check): string {
+  if (samples === 0) return "there were no samples";
+  if (neededSamples === undefined) return `${observed}, which proves nothing in this run`;
+  const longer = step === undefined ? "baseline" : "step";
+  return `${observed} from only ${samples} of the ${neededSamples} samples that a pass needs. Make the ${longer} longer`;
+}

@@ -143,6 +143,8 @@ const MUTATIONS: readonly (readonly [check: string, mutate: () => Observations])
     },
   ],
   ["FinalityP99", () => withPayment("tx 14", { dueAtMs: 5_000 })],
+  ["FinalityP99 during crash", () => withPayment("tx 14", { dueAtMs: 5_000 })],
+  ["BlockIntervalP99 during crash", () => ({ ...good, head: good.head.slice(0, 10) })],
   [
     "CatchUp",
     () => {
@@ -217,6 +219,7 @@ describe("the verdict", () => {
     const verdict = judge(SPEC, withPayment("tx 9", { txid: "refused", isAccepted: false }));
     expect(verdict.reasons).toEqual([
       "ValidAccepted: 1: refused (no answer), allowed 0",
+      expect.stringMatching(/^FinalityP99 during crash: .*never became final/),
       expect.stringMatching(
         /^FinalityP99: \d+ms \(payments that never became final .*: 1\), allowed 3s$/,
       ),

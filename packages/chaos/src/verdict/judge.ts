@@ -95,7 +95,13 @@ const excused = (check: Check): Check =>
   check.result === "Fail" ? { ...check, result: "NotMeasured" } : check;
 
 /** These checks cover the whole run minus the halts that its steps allow, so they need every step's record. */
-const NEED_ALL_STEPS = new Set(["NoProgress", "BlockIntervalP99", "FinalityP50", "FinalityP99"]);
+const NEED_ALL_STEPS = new Set([
+  "NoProgress",
+  "BlockIntervalP99",
+  "FinalityP50",
+  "FinalityP99",
+  "Throughput",
+]);
 
 /** These checks can fail on the blocks that were read, but pass only on all blocks. */
 const NEED_ALL_BLOCKS = new Set([

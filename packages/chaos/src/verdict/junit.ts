@@ -4,6 +4,7 @@
 import { type Check, figureOf, whyUnmeasured } from "./check.ts";
 import { type Markup, markup } from "./markup.ts";
 import { testedProperties } from "./page/tested-section.ts";
+import { periodLines } from "./period-text.ts";
 import type { Report } from "./report.ts";
 import { faultLines, loadLines } from "./summary.ts";
 
@@ -40,8 +41,13 @@ function checkCase(check: Check): Case {
     : { ...passed, problem: { tag: "error", reasons: [whyUnmeasured(check)] } };
 }
 
-function experimentCase({ outcome, reasons, steps, load, durationMs }: Report): Case {
-  const output = [outcome, ...loadLines(load), ...faultLines(steps, MAX_FAULT_LINES)];
+function experimentCase({ outcome, reasons, steps, periods, load, durationMs }: Report): Case {
+  const output = [
+    outcome,
+    ...periodLines(periods),
+    ...loadLines(load),
+    ...faultLines(steps, MAX_FAULT_LINES),
+  ];
   const whole = { name: "experiment", timeMs: durationMs, output };
   return outcome === "Inconclusive" ? { ...whole, problem: { tag: "error", reasons } } : whole;
 }

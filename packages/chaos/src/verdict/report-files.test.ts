@@ -127,7 +127,12 @@ it("counts every offered payment exactly once", () => {
 
 it("shows the proofs and the load in a terminal", () => {
   expect(summaryLines(reportFilesOf(RUN, SPEC, halted).report).join("\n")).toMatchInlineSnapshot(`
-    "step too-many: process Kill at node-2, node-4: proved
+    "step      result  payments  finality p50  finality p99  final/s  blocks  interval p50  interval p99
+    baseline  -       10        1s            1s            1        10      1s            1s
+    too-many  Pass    20        11s           21s           0        1       21s           21s
+    * too-many may halt the chain, so only its own limits apply to its figures.
+
+    step too-many: process Kill at node-2, node-4: proved
       members that answer: 2 of 2 before, 0 of 2 during, 2 of 2 after
 
     load: 34 offered = 34 final

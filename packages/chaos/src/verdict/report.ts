@@ -5,6 +5,8 @@ import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Verdict } from "./judge.ts";
 import type { HeightSeen, LoadFacts, Observations, SeenSoFar } from "./observations.ts";
 import { type BlocksSeen, fateOf } from "./payments.ts";
+import type { Period } from "./period.ts";
+import { periodsOf } from "./period-figures.ts";
 import { blockTimes, haltsOf } from "./timeline.ts";
 
 /** Identifies a run, and how to repeat it. */
@@ -101,6 +103,10 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
 /** The object of report.json. */
 export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations, verdict: Verdict) {
   const { unreadBlocks = [] } = seen;
+  // Optional, because the report of an older runner lacks it.
+  const bySteps: { periods?: readonly Period[] } = {
+    periods: periodsOf(spec, seen, verdict.checks),
+  };
   return {
     ...run,
     ...verdict,
@@ -112,6 +118,7 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
       startedAtMs: round(step.startedAtMs),
       endedAtMs: round(step.endedAtMs),
     })),
+    ...bySteps,
     load: seen.load === undefined ? null : loadSummary(seen, seen.load),
     ...(unreadBlocks.length === 0 ? {} : { unreadBlocks }),
     halts: haltsOf(seen, spec),

@@ -1,63 +1,133 @@
 // Service level checks. Progress is required while a quorum remains. Otherwise the chain may halt until the faults are
-// cleared, and must resume soon after. Pure.
+// cleared, and must resume soon after. A check of the whole run leaves out the steps that have their own limit. Pure.
 
 import { formatDuration } from "@timecoin/runtime/pure/duration";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { ExperimentSpec } from "../plan/experiment.ts";
+import type { StepLevels } from "../plan/service-levels.ts";
 import type { Check } from "./check.ts";
+import { firstFew } from "./first-few.ts";
+import {
+  type Level,
+  NO_PROGRESS,
+  noted,
+  PERCENTILES,
+  qualified,
+  throughput,
+  within,
+} from "./limits.ts";
 import type { Observations, StepFacts } from "./observations.ts";
-import { fateOf } from "./payments.ts";
-import { allowedHalts, blockTimes, lengthOutside, resumedAtMs, type Span } from "./timeline.ts";
+import { type Part, Samples, waitsOutside } from "./samples.ts";
+import { StepJudge } from "./step-checks.ts";
+import { lengthOutside, resumedAtMs, type Span } from "./timeline.ts";
 
-/** Compares a time with its limit. */
-function within(name: string, observedMs: number, limitMs: number, samples: number): Check {
-  const isMeasured = samples > 0;
-  const hasFigure = isMeasured && Number.isFinite(observedMs);
-  return {
-    name,
-    result: isMeasured ? (observedMs <= limitMs ? "Pass" : "Fail") : "NotMeasured",
-    observed: hasFigure ? formatDuration(observedMs) : isMeasured ? "never" : "nothing",
-    limit: formatDuration(limitMs),
-    samples,
-    ...(hasFigure ? { shareOfLimit: observedMs / limitMs } : {}),
-  };
+interface RunContext {
+  readonly seen: Observations;
+  readonly spec: ExperimentSpec;
+  readonly samples: Samples;
 }
 
-/** The intervals between these times. */
-const waitsOf = (times: readonly number[]): readonly Span[] =>
-  times.slice(1).map((toMs, position) => ({ fromMs: times[position] ?? toMs, toMs }));
+const ownLevels = ({ spec }: RunContext, step: string): StepLevels =>
+  spec.steps.find(({ name }) => name === step)?.slo ?? {};
 
-interface Level {
-  readonly name: string;
-  /** The quantile that is checked. */
-  readonly share: number;
-  /** Undefined if the experiment does not ask for this check. */
-  readonly limitMs: number | undefined;
-  /** What else sets its figure apart from a similar one in the report. */
-  readonly remark?: string | undefined;
+/** The steps with a limit of their own, each until its members were back. */
+function spansWithOwn(run: RunContext, key: keyof StepLevels): readonly Span[] {
+  return run.seen.steps
+    .filter(({ name }) => ownLevels(run, name)[key] !== undefined)
+    .map(({ injectedFromMs, startedAtMs, endedAtMs, backMs }) => ({
+      fromMs: injectedFromMs ?? startedAtMs,
+      toMs: endedAtMs + Math.max(0, ...Object.values(backMs).map((waitMs) => waitMs ?? 0)),
+    }));
 }
 
 /** Checks a quantile of the waits minus the allowed halts. If those make a difference, the note has the whole figure. */
-function levelOf(
-  { name, share, limitMs, remark }: Level,
-  waits: readonly Span[],
-  halts: readonly Span[],
-): readonly Check[] {
+function ofWholeRun(run: RunContext, { name, key, of, share }: Level): readonly Check[] {
+  const { spec, samples } = run;
+  const limitMs = spec.slo[key];
   if (limitMs === undefined) return [];
+  const waits = waitsOutside(samples[of], spansWithOwn(run, key));
   const without = (spans: readonly Span[]): number =>
     quantile(
       waits.map((wait) => lengthOutside(wait, spans)),
       share,
     );
-  const check = within(name, without(halts), limitMs, waits.length);
+  const check = within(name, without(samples.halts), limitMs, waits.length);
   const whole = formatDuration(without([]));
-  const notes = [
-    ...(waits.length === 0 || whole === check.observed
-      ? []
-      : [`without allowed halts; ${whole} with them`]),
-    ...(remark === undefined ? [] : [remark]),
-  ];
-  return [notes.length === 0 ? check : { ...check, note: notes.join("; ") }];
+  const isWhole = waits.length === 0 || whole === check.observed;
+  const explained = isWhole ? check : noted(check, `without allowed halts; ${whole} with them`);
+  const open = waits.filter(({ isOpen }) => isOpen).length;
+  return [qualified(explained, of, { open, hasUnknown: samples.hasUnknown })];
+}
+
+/** With scope Run: from the first payment to the last, without the allowed halts. */
+function throughputOfWholeRun(run: RunContext): readonly Check[] {
+  const { seen, spec, samples } = run;
+  const least = spec.slo.minPaymentsPerSecond;
+  if (least === undefined || spec.slo.scope !== "Run") return [];
+  const payments = seen.load?.payments ?? [];
+  const endMs = payments.at(-1)?.dueAtMs ?? 0;
+  const skipped = [...samples.halts, ...spansWithOwn(run, "minPaymentsPerSecond")];
+  const parts: Part[] = [];
+  let fromMs = payments[0]?.dueAtMs ?? 0;
+  const end = { fromMs: endMs, toMs: endMs };
+  for (const span of [...skipped, end].toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const toMs = Math.min(span.fromMs, endMs);
+    if (toMs > fromMs) parts.push({ fromMs, toMs, mayHalt: false });
+    fromMs = Math.max(fromMs, span.toMs);
+  }
+  return [throughput(samples.lengthsIn(parts), least, samples.hasUnknown)];
+}
+
+/** A longest time cannot be diluted, so one check covers all steps. If it fails, it names the steps. */
+function located({ samples }: RunContext, check: Check, missedIn: readonly string[]): Check {
+  if (missedIn.length === 0) return check;
+  const marked = { ...check, missedIn };
+  return samples.stretches.length > 1 ? noted(marked, `in step ${firstFew(missedIn)}`) : marked;
+}
+
+function noProgress(run: RunContext): readonly Check[] {
+  const { spec, samples } = run;
+  const missedIn = samples.stretches
+    .filter(({ step }) => step?.slo?.noProgress === undefined)
+    .filter(({ parts }) => {
+      const { gaps } = samples.lengthsIn(parts.filter(({ mayHalt }) => !mayHalt));
+      return gaps.some((gapMs) => gapMs > spec.slo.noProgress);
+    })
+    .map(({ name }) => name);
+  return ofWholeRun(run, NO_PROGRESS).map((check) => located(run, check, missedIn));
+}
+
+/** A longest time that each step reports. */
+interface Longest {
+  /** Undefined if the experiment does not ask for this check. */
+  readonly limitMs: number | undefined;
+  /** The key of a step's own limit, and the word that joins the names of the check and the step. */
+  readonly own?: readonly [key: "viewChange" | "catchUp", word: string];
+  readonly checkOf: (steps: readonly StepFacts[], limitMs: number) => Check;
+}
+
+function longest(
+  run: RunContext,
+  steps: readonly StepFacts[],
+  { limitMs, own, checkOf }: Longest,
+): readonly Check[] {
+  const groups = [...Map.groupBy(steps, ({ name }) => name)].map(([step, runs]) => ({
+    step,
+    runs,
+    ownMs: own && ownLevels(run, step)[own[0]],
+  }));
+  const ofSteps = groups.flatMap(({ step, runs, ownMs }) => {
+    if (ownMs === undefined) return [];
+    const check = checkOf(runs, ownMs);
+    return [{ ...check, name: `${check.name} ${own?.[1]} ${step}`, step }];
+  });
+  const rest = groups.filter(({ ownMs }) => ownMs === undefined);
+  if (limitMs === undefined || (rest.length === 0 && groups.length > 0)) return ofSteps;
+  const missedIn = rest.flatMap(({ step, runs }) =>
+    checkOf(runs, limitMs).result === "Fail" ? [step] : [],
+  );
+  const restRuns = rest.flatMap(({ runs }) => runs);
+  return [located(run, checkOf(restRuns, limitMs), missedIn), ...ofSteps];
 }
 
 /** A block seen this soon after a fault starts may have been decided before it. */
@@ -71,63 +141,68 @@ const blocksDuring = ({ head }: Observations, step: StepFacts): number => {
   return Math.max(0, heightAt(step.endedAtMs) - heightAt(fromMs));
 };
 
-/** A step without a block fails only if it was longer than the limit; a shorter one is NotMeasured. */
-function progressDuring(seen: Observations, steps: readonly StepFacts[], limitMs: number): Check {
-  const counts = steps.map((step) => blocksDuring(seen, step));
-  const idle = steps.filter((_, position) => counts[position] === 0);
+/**
+ * All repetitions of a step together. A step without a block fails only if it was longer than the limit; a shorter one
+ * is NotMeasured.
+ */
+function progressDuring(run: RunContext, step: string, runs: readonly StepFacts[]): Check {
+  const limitMs = ownLevels(run, step).noProgress ?? run.spec.slo.noProgress;
+  const counts = runs.map((one) => blocksDuring(run.seen, one));
+  const idle = runs.filter((_, position) => counts[position] === 0);
   const isLate = idle.some(({ startedAtMs, endedAtMs }) => endedAtMs - startedAtMs >= limitMs);
   const fewest = Math.min(...counts);
   return {
-    name: `Progress during ${steps[0]?.name}`,
+    name: `Progress during ${step}`,
     result: idle.length === 0 ? "Pass" : isLate ? "Fail" : "NotMeasured",
     observed: fewest === 1 ? "1 block" : `${fewest} blocks`,
     limit: "1 block or more",
-    samples: steps.length,
+    samples: runs.length,
+    step,
   };
 }
 
-/** All repetitions of a step together. */
-function progressChecks(seen: Observations, limitMs: number): readonly Check[] {
-  const live = seen.steps.filter(({ prediction }) => prediction === "SafeAndLive");
+function progressChecks(run: RunContext): readonly Check[] {
+  const live = run.seen.steps.filter(({ prediction }) => prediction === "SafeAndLive");
   const byName = Map.groupBy(live, ({ name }) => name);
-  return [...byName.values()].map((steps) => progressDuring(seen, steps, limitMs));
+  return [...byName].map(([step, runs]) => progressDuring(run, step, runs));
 }
 
 /** The chain must resume after faults that may halt it. */
-function resumed(seen: Observations, limitMs: number): readonly Check[] {
+function resumed(run: RunContext): readonly Check[] {
+  const { seen, spec } = run;
   const halting = seen.steps.filter(({ prediction }) => prediction === "SafeMayHalt");
   if (halting.length === 0) return [];
-  const waits = halting.map(
-    (step) => (resumedAtMs(seen, step) ?? Number.POSITIVE_INFINITY) - step.endedAtMs,
-  );
-  return [within("Recovery", Math.max(...waits), limitMs, waits.length)];
+  const checkOf: Longest["checkOf"] = (steps, limitMs) => {
+    const waits = steps.map(
+      (step) => (resumedAtMs(seen, step) ?? Number.POSITIVE_INFINITY) - step.endedAtMs,
+    );
+    return within("Recovery", Math.max(...waits), limitMs, waits.length);
+  };
+  return longest(run, halting, { limitMs: spec.recovery.within, checkOf });
 }
 
-function catchUp({ steps, isStopped }: Observations, limitMs: number): Check {
+function catchUp({ seen, spec }: RunContext, steps: readonly StepFacts[], limitMs: number): Check {
   const waits = steps.flatMap(({ backMs }) => Object.entries(backMs));
   const away = waits.filter(([, waitMs]) => waitMs === undefined).map(([name]) => name);
   const longestMs = Math.max(0, ...waits.map(([, waitMs]) => waitMs ?? 0));
-  const check = within("CatchUp", longestMs, limitMs, waits.length);
+  // The run never waits longer than `recovery.within`.
+  const check = within("CatchUp", longestMs, Math.min(limitMs, spec.recovery.within), waits.length);
   if (away.length === 0) return check;
   const { name, limit, samples } = check;
-  return {
-    name,
-    limit,
-    samples,
-    result: "Fail",
-    observed: isStopped ? "not waited for" : `${[...new Set(away)].join(", ")} did not come back`,
-  };
+  const names = [...new Set(away)].join(", ");
+  const observed = seen.isStopped ? "not waited for" : `${names} did not come back`;
+  return { name, limit, samples, result: "Fail", observed };
 }
 
-/** No leader-based protocol replaces a silent leader in less than three one-way delays (docs/concepts/consensus.md). */
-const MIN_DELAYS = 3;
+/** Less is the noise of a local network. */
+const NOTABLE_DELAY_MS = 10;
 
 /**
- * Checks the longest view change, and shows the lower bound that its step's latency sets. An open round that exceeds
- * the limit counts as a view change.
+ * Checks the longest view change. An open round that exceeds the limit counts as one. The delay of its step sets no
+ * single lower bound, because validators wait for a silent leader, and not for one whose links have closed
+ * (docs/concepts/consensus.md).
  */
-function viewChange({ steps }: Observations, limitMs: number | undefined): readonly Check[] {
-  if (limitMs === undefined) return [];
+function viewChange(steps: readonly StepFacts[], limitMs: number): Check {
   const all = steps.flatMap(({ viewChangesMs, openRoundMs = 0, oneWayMs }) =>
     [...viewChangesMs, ...(openRoundMs > limitMs ? [openRoundMs] : [])].map((tookMs) => ({
       tookMs,
@@ -139,52 +214,34 @@ function viewChange({ steps }: Observations, limitMs: number | undefined): reado
   const unreported = new Set(steps.flatMap(({ roundsUntold = [] }) => roundsUntold));
   if (check.result === "Pass" && unreported.size > 0) {
     const observed = `${check.observed} without the rounds of ${[...unreported].join(", ")}`;
-    return [{ ...check, result: "NotMeasured", observed }];
+    return { ...check, result: "NotMeasured", observed };
   }
-  if (oneWayMs < 1) return [check];
-  const bound = `${MIN_DELAYS} one-way delays are ${formatDuration(MIN_DELAYS * oneWayMs)}`;
-  return [{ ...check, observed: `${check.observed} (${bound})` }];
-}
-
-function finality(seen: Observations, halts: readonly Span[], spec: ExperimentSpec) {
-  const { load } = seen;
-  if (load === undefined) return [];
-  const { final, waiting, unknown } = fateOf(seen, load);
-  // Include pending payments, or a network that rejects most payments would look fast.
-  const all = [...final, ...waiting.map((one) => ({ ...one, finalAtMs: seen.endedAtMs }))];
-  const waits = all.map(({ dueAtMs, finalAtMs }) => ({ fromMs: dueAtMs, toMs: finalAtMs }));
-  const remark =
-    waiting.length === 0
-      ? undefined
-      : `payments that never became final count until the end: ${waiting.length}`;
-  const check = (name: string, share: number, limitMs: number | undefined): readonly Check[] =>
-    levelOf({ name, share, limitMs, remark }, waits, halts).map((level) =>
-      // Payments in unread blocks could move a quantile either way.
-      unknown.length === 0 ? level : { ...level, result: "NotMeasured" },
-    );
-  return [
-    ...check("FinalityP50", 0.5, spec.slo.finalityP50),
-    ...check("FinalityP99", 0.99, spec.slo.finalityP99),
-  ];
+  if (oneWayMs < NOTABLE_DELAY_MS) return check;
+  const [one, three] = [oneWayMs, 3 * oneWayMs].map(formatDuration);
+  const note = `if all links have the measured delay, replacing a killed leader takes at least ${one}, and a silent leader ${three}`;
+  return noted(check, note);
 }
 
 export function serviceChecks(seen: Observations, spec: ExperimentSpec): readonly Check[] {
-  const { slo, recovery } = spec;
-  const halts = allowedHalts(seen, recovery.within);
-  const gaps = waitsOf([...seen.head.map(({ atMs }) => atMs), seen.endedAtMs]);
-  const waits = waitsOf([...blockTimes(seen).values(), seen.endedAtMs]);
+  const samples = new Samples(seen, spec);
+  const run = { seen, spec, samples };
+  const judge = new StepJudge(samples, spec);
   return [
-    ...progressChecks(seen, slo.noProgress),
-    ...levelOf({ name: "NoProgress", share: 1, limitMs: slo.noProgress }, gaps, halts),
-    ...levelOf(
-      { name: "BlockIntervalP99", share: 0.99, limitMs: slo.blockIntervalP99 },
-      waits,
-      halts,
-    ),
-    ...resumed(seen, recovery.within),
-    // The run never waits longer than `recovery.within`.
-    catchUp(seen, Math.min(slo.catchUp, recovery.within)),
-    ...viewChange(seen, slo.viewChange),
-    ...finality(seen, halts, spec),
+    ...progressChecks(run),
+    ...samples.stretches.flatMap((stretch) => judge.judge(stretch).checks),
+    ...noProgress(run),
+    ...resumed(run),
+    ...longest(run, seen.steps, {
+      limitMs: spec.slo.catchUp,
+      own: ["catchUp", "after"],
+      checkOf: (steps, limitMs) => catchUp(run, steps, limitMs),
+    }),
+    ...longest(run, seen.steps, {
+      limitMs: spec.slo.viewChange,
+      own: ["viewChange", "during"],
+      checkOf: viewChange,
+    }),
+    ...PERCENTILES.flatMap((level) => ofWholeRun(run, level)),
+    ...throughputOfWholeRun(run),
   ];
 }

@@ -6,6 +6,8 @@ import { formatForPeople } from "@timecoin/runtime/pure/print";
 import * as z from "zod";
 import { someOf } from "../plan/describe.ts";
 import { Tested } from "../plan/tested.ts";
+import { Period } from "./period.ts";
+import { periodLines } from "./period-text.ts";
 import { testedLines } from "./tested.ts";
 
 const MAX_NAMES = 4;
@@ -58,6 +60,7 @@ export const Summary = z.object({
   tested: Tested.optional(),
   load: LoadCounts.nullable(),
   steps: z.array(ProvedStep).readonly(),
+  periods: z.array(Period).readonly().optional(),
 });
 export type Summary = z.output<typeof Summary>;
 
@@ -148,28 +151,34 @@ export function faultLines(steps: readonly ProvedStep[], most: number): readonly
   return leftOut === 0 ? lines : [...lines, `${leftOut} more faults are in report.json`];
 }
 
-/** The faults, the load and what was tested, each followed by an empty line. */
-export const summaryLines = ({ steps, load, tested }: Summary): readonly string[] =>
-  [faultLines(steps, MAX_TERMINAL_FAULTS), loadLines(load), testedLines(tested)].flatMap((lines) =>
-    lines.length === 0 ? [] : [...lines, ""],
-  );
+/** The steps' figures, the faults, the load and what was tested, each followed by an empty line. */
+export const summaryLines = ({ steps, periods, load, tested }: Summary): readonly string[] =>
+  [
+    periodLines(periods),
+    faultLines(steps, MAX_TERMINAL_FAULTS),
+    loadLines(load),
+    testedLines(tested),
+  ].flatMap((lines) => (lines.length === 0 ? [] : [...lines, ""]));
 
 interface CheckRow {
   readonly name: string;
   readonly result: string;
   readonly observed: string;
   readonly limit: string;
+  readonly baseline?: string | undefined;
   readonly note?: string | undefined;
 }
 
 /** The table of checks, then their notes, each followed by an empty line. */
 export function checkLines(checks: readonly CheckRow[]): readonly string[] {
   if (checks.length === 0) return [];
-  const rows = checks.map(({ name: check, result, observed, limit: allowed, note }) => ({
+  const hasBaseline = checks.some(({ baseline }) => baseline !== undefined);
+  const rows = checks.map(({ name: check, result, observed, limit: allowed, baseline, note }) => ({
     check,
     result,
     observed: note === undefined ? observed : `${observed} *`,
     allowed,
+    ...(hasBaseline ? { baseline: baseline ?? "" } : {}),
   }));
   const notes = checks.flatMap(({ name, note }) =>
     note === undefined ? [] : `* ${name}: ${note}`,

@@ -18,6 +18,7 @@ import {
   timeTicks,
   WIDTH,
 } from "./axes.ts";
+import { CHART_STYLE } from "./chart-style.ts";
 import { alertPanel, faultPanel, spanOfStep } from "./lanes.ts";
 import { finalityPanel, heightPanel, intervalPanel } from "./plots.ts";
 
@@ -25,39 +26,6 @@ const HEADING = 32;
 const GAP = 18;
 const TIME_AXIS = 26;
 const TITLE = 64;
-
-const STYLE = markup`<style>
-.tl{--paper:#fff;--ink:#1b2230;--soft:#586274;--grid:#e1e5ec;--step:#fbe3b8;--shade:#b8700912;--fault:#b87009;--line:#1f62c9;--final:#0b7d73;--halt:#c22e3b;--alert:#7a3fc4;font:12px system-ui,sans-serif;fill:var(--soft)}
-@media (prefers-color-scheme:dark){.tl{--paper:#171b23;--ink:#e7eaf0;--soft:#9ea8b9;--grid:#2c3340;--step:#57401a;--shade:#f0b04f12;--fault:#e6a743;--line:#74aaff;--final:#4fd0c0;--halt:#ff8590;--alert:#bd96f7}}
-.tl-paper{fill:var(--paper)}
-.tl-name{font-size:18px}
-.tl-name,.tl-title{font-weight:600;fill:var(--ink)}
-.tl-title{font-size:13px}
-.tl-label,.tl-tick{text-anchor:end}
-.tl-label,.tl-on-step{fill:var(--ink)}
-.tl-time{text-anchor:middle}
-.tl-note{font-size:11px;stroke:var(--paper);stroke-width:4;stroke-linejoin:round;paint-order:stroke}
-.tl-grid{fill:none;stroke:var(--grid)}
-.tl-shade{fill:var(--shade)}
-.tl-step{fill:var(--step)}
-.tl-hit{fill:var(--fault)}
-.tl-back{fill:var(--paper);stroke:var(--fault)}
-.tl-line{fill:none;stroke:var(--line);stroke-width:1.6;stroke-linejoin:round}
-.tl-limit{fill:none;stroke:var(--ink);stroke-dasharray:5 4}
-.tl-dot{stroke:var(--final);stroke-width:4.5;stroke-linecap:round}
-.tl-whisker{fill:none;stroke:var(--final)}
-.tl-halt{fill:url(#tl-hatch);stroke:var(--halt);stroke-opacity:.5}
-.tl-hatch{stroke:var(--halt);stroke-opacity:.3;stroke-width:1.5}
-.tl-plate{fill:var(--paper);stroke:var(--halt)}
-.tl-halt-text{fill:var(--halt);font-weight:600;text-anchor:middle}
-.tl-firing{fill:var(--alert)}
-.tl-pending{fill:var(--paper);stroke:var(--alert)}
-.tl-unknown{fill:url(#tl-dots)}
-</style>
-<defs>
-<pattern id="tl-hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="tl-hatch" d="M3 0v7"/></pattern>
-<pattern id="tl-dots" width="4" height="4" patternUnits="userSpaceOnUse"><circle cx="2" cy="2" r="1"/></pattern>
-</defs>`;
 
 function legendOf({ keys }: Panel): Content {
   let left = LEFT;
@@ -96,7 +64,7 @@ function drawing(report: Timeline, title: Content, titleHeight: number): Markup 
   );
   const height = bottom + TIME_AXIS + 4;
   return markup`<svg xmlns="http://www.w3.org/2000/svg" class="tl" viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="Timeline of ${report.name}: ${panels.map((panel) => panel.title).join(", ")}">
-${STYLE}
+${CHART_STYLE}
 <rect class="tl-paper" width="${WIDTH}" height="${height}"/>
 ${[title, drawn, times]}
 <text x="12" y="${bottom + 20}">time of the run</text>

@@ -56,9 +56,32 @@ function stepRow({ steps }: Timeline, x: Scale): Content {
   ]);
 }
 
+/** Undefined if no step has stages. */
+function stageRow({ steps }: Timeline, x: Scale): Content {
+  const stages = steps.flatMap((step) => step.stages ?? []);
+  if (stages.length === 0) return undefined;
+  const marks = stages.map(({ name, startedAtMs, endedAtMs }) => {
+    const { left, width } = extentOf({ fromMs: startedAtMs, toMs: endedAtMs }, x);
+    return markup`${bars("tl-step", [{ left, width }], 1, 18)}<path class="tl-edge" d="M${left} 1v18"/><text class="tl-on-step" x="${left + 5}" y="14">${fitted(name, width - 8)}<title>${name}</title></text>`;
+  });
+  return row(1, "stage", "Stages", marks);
+}
+
+/** The members that a step stopped or froze. The report of an older runner names only the kind of a fault. */
+const downIn = ({ injections }: Step): ReadonlySet<string> =>
+  new Set(
+    injections
+      .filter(
+        ({ kind, fault = "" }) => kind === "process" || /^disk (Wipe|Damage|Full)/.test(fault),
+      )
+      .flatMap(({ members }) => members),
+  );
+
 interface Group {
   readonly names: readonly string[];
   readonly steps: readonly Step[];
+  /** Those of the steps in which its members were down. */
+  readonly down: ReadonlySet<Step>;
 }
 
 /** Includes a member that joined and left again. Members that no fault hit come last in a large network. */
@@ -69,11 +92,17 @@ function groupsOf({ members, steps }: Timeline): readonly Group[] {
   ];
   const positionsOf = (name: string) =>
     hit.flatMap((set, position) => (set.has(name) ? [position] : []));
+  const down = steps.map(downIn);
   const keyOf = (name: string): string =>
-    names.length > MAX_SINGLE_ROWS ? positionsOf(name).join() : name;
+    names.length > MAX_SINGLE_ROWS
+      ? positionsOf(name)
+          .map((position) => `${position} ${down[position]?.has(name)}`)
+          .join()
+      : name;
   const groups = [...Map.groupBy(names, keyOf).values()].map((same) => ({
     names: same,
     steps: steps.filter((_, position) => hit[position]?.has(same[0] ?? "")),
+    down: new Set(steps.filter((_, position) => down[position]?.has(same[0] ?? ""))),
   }));
   const firstHitMs = (group: Group): number => group.steps[0]?.startedAtMs ?? Number.MAX_VALUE;
   return names.length > MAX_SINGLE_ROWS
@@ -82,7 +111,7 @@ function groupsOf({ members, steps }: Timeline): readonly Group[] {
 }
 
 function memberRow(
-  { names, steps }: Group,
+  { names, steps, down }: Group,
   position: number,
   { durationMs }: Timeline,
   x: Scale,
@@ -93,7 +122,8 @@ function memberRow(
   });
   const label = someOf(names, names.length === 2 ? 2 : 1);
   return row(position, label, someOf(names, names.length), [
-    bars("tl-hit", extentsOf(steps.map(spanOfStep), x), 4, BAR),
+    bars("tl-hit", extentsOf(steps.filter((step) => !down.has(step)).map(spanOfStep), x), 4, BAR),
+    bars("tl-down", extentsOf([...down].map(spanOfStep), x), 4, BAR),
     bars("tl-back", extentsOf(recoveries, x), 7, BAR / 2),
   ]);
 }
@@ -101,19 +131,23 @@ function memberRow(
 export function faultPanel(report: Timeline, x: Scale): Panel {
   const groups = groupsOf(report);
   const isShared = groups.some(({ names }) => names.length > 1);
+  const stages = stageRow(report, x);
+  const firstRow = stages === undefined ? 1 : 2;
   return {
     title: "Faults",
     keys: [
-      boxKey("tl-hit", "hit by a fault"),
+      boxKey("tl-hit", "running with a fault"),
+      boxKey("tl-down", "stopped or frozen"),
       {
         sample: markup`<rect class="tl-back" y="2" width="20" height="6"/>`,
         text: isShared ? "until the row's last member is back" : "until it is back",
       },
     ],
-    height: (groups.length + 1) * ROW,
+    height: (groups.length + firstRow) * ROW,
     body: [
       stepRow(report, x),
-      groups.map((group, index) => memberRow(group, index + 1, report, x)),
+      stages,
+      groups.map((group, index) => memberRow(group, index + firstRow, report, x)),
     ],
   };
 }

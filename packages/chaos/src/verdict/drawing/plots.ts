@@ -4,7 +4,7 @@
 import { formatDuration } from "@timecoin/runtime/pure/duration";
 import { type Content, markup } from "../markup.ts";
 import type { Timeline } from "../report.ts";
-import type { Halt } from "../timeline.ts";
+import type { Halt, Span } from "../timeline.ts";
 import {
   type Axis,
   bars,
@@ -23,6 +23,7 @@ import {
   type Scale,
   tenths,
 } from "./axes.ts";
+import { spanOfStep } from "./lanes.ts";
 
 const HEIGHT = 104;
 const ROUNDING_MS = 1;
@@ -88,13 +89,47 @@ export function heightPanel(report: Timeline, x: Scale): Panel {
   };
 }
 
-const limitLine = (y: number): Content =>
-  markup`<path class="tl-limit" d="M${LEFT} ${y}H${RIGHT}"/>`;
+type LimitKey = "noProgress" | "finalityP99";
 
-const limitKey = (name: string, limitMs: number, { halts }: Timeline): Key => {
-  const except = halts.some(({ isAllowed }) => isAllowed) ? ", without allowed halts" : "";
-  return lineKey("tl-limit", `${name} limit: ${formatDuration(limitMs)}${except}`);
+/** The limit over the run's time: the experiment's, except in the steps that have their own. */
+function limitsOf({ steps, experiment, durationMs }: Timeline, key: LimitKey) {
+  const limits: (Span & { readonly limitMs: number })[] = [];
+  const sharedMs = experiment.slo[key];
+  let fromMs = 0;
+  const shareUntil = (toMs: number): void => {
+    if (sharedMs !== undefined) limits.push({ fromMs, toMs, limitMs: sharedMs });
+  };
+  for (const step of steps) {
+    const limitMs = experiment.steps.find(({ name }) => name === step.name)?.slo?.[key];
+    if (limitMs === undefined) continue;
+    shareUntil(spanOfStep(step).fromMs);
+    limits.push({ ...spanOfStep(step), limitMs });
+    fromMs = step.endedAtMs;
+  }
+  shareUntil(durationMs);
+  return limits;
+}
+
+type Limits = ReturnType<typeof limitsOf>;
+
+const limitLine = (limits: Limits, x: Scale, y: Scale): Content => {
+  const lines = [...Map.groupBy(limits, ({ limitMs }) => limitMs)].flatMap(([limitMs, spans]) =>
+    extentsOf(spans, x).map(({ left, width }) => `M${left} ${y(limitMs)}H${tenths(left + width)}`),
+  );
+  return lines.length > 0 && markup`<path class="tl-limit" d="${lines.join("")}"/>`;
 };
+
+const valuesOf = (limits: Limits): readonly number[] => [
+  ...new Set(limits.map(({ limitMs }) => limitMs)),
+];
+
+function limitKeys(name: string, limits: Limits, { halts }: Timeline): readonly Key[] {
+  const [limitMs, ...others] = valuesOf(limits);
+  if (limitMs === undefined) return [];
+  const value = others.length === 0 ? `: ${formatDuration(limitMs)}` : " of each step";
+  const except = halts.some(({ isAllowed }) => isAllowed) ? ", without allowed halts" : "";
+  return [lineKey("tl-limit", `${name} limit${value}${except}`)];
+}
 
 /** For each column of pixels, the longest interval that touches it. */
 function levelsOf(times: readonly number[], x: Scale): ReadonlyMap<number, number> {
@@ -115,7 +150,8 @@ export function intervalPanel(report: Timeline, x: Scale): Panel {
   const times = blockTimesOf(report);
   const levels = levelsOf(halts.at(-1)?.toMs === durationMs ? [...times, durationMs] : times, x);
   const limitMs = experiment.slo.noProgress;
-  const axis = logAxis([...levels.values(), limitMs], HEIGHT);
+  const limits = limitsOf(report, "noProgress");
+  const axis = logAxis([...levels.values(), ...valuesOf(limits)], HEIGHT);
   const steps = [...levels]
     .filter(([column, ms]) => levels.get(column + 1) !== ms)
     .map(([column, ms]) => `V${axis.y(ms)}H${column + 1}`)
@@ -125,13 +161,13 @@ export function intervalPanel(report: Timeline, x: Scale): Panel {
     title: "Block interval",
     keys: [
       lineKey("tl-line", "longest time between two blocks (log scale)"),
-      limitKey("NoProgress", limitMs, report),
+      ...limitKeys("NoProgress", limits, report),
     ],
     height: HEIGHT,
     body: [
       haltBands(report, x),
       gridOf(axis),
-      limitLine(axis.y(limitMs)),
+      limitLine(limits, x, axis.y),
       markup`<path class="tl-line" d="${start}${steps}"/>`,
     ],
   };
@@ -139,7 +175,7 @@ export function intervalPanel(report: Timeline, x: Scale): Panel {
 
 /** Undefined if no payment became final. */
 export function finalityPanel(report: Timeline, x: Scale): Panel | undefined {
-  const { series, halts, experiment } = report;
+  const { series, halts } = report;
   if (series.finality.length === 0) return undefined;
   // A point stands for the second that begins at its time.
   const leftOf = (atMs: number): number => x(outsideHalts(atMs, halts));
@@ -152,9 +188,9 @@ export function finalityPanel(report: Timeline, x: Scale): Panel | undefined {
     medianMs: Math.max(...points.map(({ ms }) => ms)),
     longestMs: Math.max(...points.map(({ maxMs }) => maxMs)),
   }));
-  const limitMs = experiment.slo.finalityP99;
+  const limits = limitsOf(report, "finalityP99");
   const valuesMs = marks.flatMap(({ medianMs, longestMs }) => [medianMs, longestMs]);
-  const axis = logAxis([...valuesMs, ...(limitMs === undefined ? [] : [limitMs])], HEIGHT);
+  const axis = logAxis([...valuesMs, ...valuesOf(limits)], HEIGHT);
   const dots = marks.map(({ left, medianMs }) => `M${left} ${axis.y(medianMs)}h0`);
   const whiskers = marks.map(
     ({ left, medianMs, longestMs }) => `M${left} ${axis.y(medianMs)}V${axis.y(longestMs)}m-2 0h4`,
@@ -170,13 +206,13 @@ export function finalityPanel(report: Timeline, x: Scale): Panel | undefined {
         sample: markup`<path class="tl-whisker" d="M14 11V0m-3 0h6"/>`,
         text: "longest (log scale)",
       },
-      ...(limitMs === undefined ? [] : [limitKey("FinalityP99", limitMs, report)]),
+      ...limitKeys("FinalityP99", limits, report),
     ],
     height: HEIGHT,
     body: [
       haltBands(report, x),
       gridOf(axis),
-      limitMs !== undefined && limitLine(axis.y(limitMs)),
+      limitLine(limits, x, axis.y),
       markup`<path class="tl-whisker" d="${whiskers.join("")}"/><path class="tl-dot" d="${dots.join("")}"/>`,
     ],
   };

@@ -1,7 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuite name="a &lt;run&gt;" tests="20" failures="2" errors="0" time="29.100" timestamp="2026-01-01T00:00:00">
+<testsuite name="a &lt;run&gt;" tests="21" failures="2" errors="0" time="29.100" timestamp="2026-01-01T00:00:00">
   <testcase classname="a &lt;run&gt;" name="experiment" time="29.100">
     <system-out>Failed
+step      result       payments  finality p50  finality p99  final/s  blocks  interval p50  interval p99
+baseline  -            2         1s            1s            1        2       1s            1s
+crash     NotMeasured  9         1s            1s            0.4      20      1s            1s
+* crash is too short to pass FinalityP50, FinalityP99 by itself, which takes 10 payments or 5 blocks. Its samples count in the whole run.
 load: 13 offered = 11 final + 1 superseded + 1 invalid
 finality of final payments, halts included: p50 1s, p99 1s, max 1s
 step crash: process Kill at node-2: proved
@@ -41,17 +45,20 @@ run it again: again</failure>
   <testcase classname="a &lt;run&gt;" name="Progress during crash" time="0.000">
     <system-out>observed 20 blocks, allowed 1 block or more; samples: 1</system-out>
   </testcase>
+  <testcase classname="a &lt;run&gt;" name="BlockIntervalP99 during crash" time="0.000">
+    <system-out>observed 1s (baseline 1s), allowed 2s; samples: 20</system-out>
+  </testcase>
   <testcase classname="a &lt;run&gt;" name="NoProgress" time="0.000">
     <system-out>observed 1s, allowed 15s; samples: 30</system-out>
-  </testcase>
-  <testcase classname="a &lt;run&gt;" name="BlockIntervalP99" time="0.000">
-    <system-out>observed 1s, allowed 2s; samples: 30</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="CatchUp" time="0.000">
     <system-out>observed 4050ms, allowed 1m; samples: 4</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="ViewChange" time="0.000">
-    <system-out>observed 300ms (3 one-way delays are 750ms), allowed 1s; samples: 1</system-out>
+    <system-out>observed 300ms (if all links have the measured delay, replacing a killed leader takes at least 250ms, and a silent leader 750ms), allowed 1s; samples: 1</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="BlockIntervalP99" time="0.000">
+    <system-out>observed 1s, allowed 2s; samples: 30</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="FinalityP50" time="0.000">
     <system-out>observed 1s, allowed 2s; samples: 11</system-out>

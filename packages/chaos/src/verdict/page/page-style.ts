@@ -41,6 +41,8 @@ tr.bad,tr.open{background:var(--tint)}
 .name{display:inline-block;min-width:160px;padding-right:6px}
 .meaning{display:inline-block;color:var(--soft);font-size:12.5px;font-weight:400}
 .limit{width:14%}
+.scroll .ladder{min-width:0;max-width:640px}
+.after{margin-top:10px}
 .fault{min-width:170px;max-width:300px}
 .more td{border-top:0;padding-top:0}
 .number{text-align:right;white-space:nowrap}
@@ -67,6 +69,7 @@ pre{margin:10px 0 0;padding:12px 14px;background:var(--page);border-radius:6px;f
 .wide .end{order:-1}
 .wide .name,.wide .meaning{display:block}
 .wide .metric{flex-basis:100%}
+.periods tr>.number{flex-basis:calc(50% - 8px)}
 .wide tr:has(.end):not(:has(.metric))::before{content:"";flex-basis:100%}
 .wide [data-label]::before{content:attr(data-label) " ";color:var(--soft);font-size:12.5px}
 }

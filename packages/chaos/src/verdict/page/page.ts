@@ -6,6 +6,7 @@ import { timelineOf } from "../drawing/chart.ts";
 import { type Content, type Markup, markup } from "../markup.ts";
 import type { Report } from "../report.ts";
 import { PAGE_STYLE } from "./page-style.ts";
+import { periodSection } from "./period-section.ts";
 import {
   checkTable,
   counted,
@@ -40,10 +41,13 @@ function headerOf({ name, members, seed, startedAt, durationMs }: Report): Marku
   return markup`<header><p class="soft">TimeCoin chaos experiment</p><h1>${name}</h1><p class="soft">${facts.join(" · ")}</p></header>`;
 }
 
-function verdictOf({ outcome, reasons, checks }: Report): Markup {
+function verdictOf({ outcome, reasons, checks, periods = [] }: Report): Markup {
+  const short = periods.filter(({ tooFewFor }) => tooFewFor !== undefined).length;
+  const unjudged =
+    short === 0 ? "" : ` ${plural(short, "step")} had too few samples to be judged alone.`;
   const failed = checks.filter(({ result }) => result === "Fail").length;
   const meaning = {
-    Passed: `All ${checks.length} checks held. Every fault had its effect and ended.`,
+    Passed: `All ${checks.length} checks held. Every fault had its effect and ended.${unjudged}`,
     Failed: `${failed} of ${checks.length} checks failed.`,
     Inconclusive: "No check is known to have failed, but the run proves nothing.",
   }[outcome];
@@ -120,6 +124,7 @@ export function pageOf(report: Report): string {
     headerOf(report),
     verdictOf(report),
     figuresOf(report),
+    periodSection(report),
     section("Timeline", "As the runner saw it. The times of the faults are shaded.", timeline),
     section("Checks", "Each observed value against its limit.", checkTable(report)),
     section(

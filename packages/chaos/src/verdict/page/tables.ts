@@ -66,6 +66,8 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   ViewChange: "Longest time in a failed round",
   FinalityP50: "Time to finality, median",
   FinalityP99: "Time to finality, 99th percentile",
+  Throughput: "Payments that became final",
+  Slowdown: "Growth of the median time to finality",
   Healed: "Faults whose damage remained",
   ChangeFinished: "Changes that ran out of time",
   AllMembersAnswer: "Members that no longer respond",
@@ -81,11 +83,12 @@ const RESULTS = {
   Pass: { tone: "good", word: "Pass", rank: 2 },
 } as const;
 
-function checkRow({ name, result, observed, limit, samples, note, shareOfLimit }: Check): Markup {
+function checkRow(check: Check): Markup {
+  const { name, result, observed, limit, samples, baseline, note, shareOfLimit } = check;
   const { tone, word } = RESULTS[result];
   return markup`<tr class="${tone}"><td class="end">${resultOf(tone, word)}</td>
 <th scope="row" class="text lead"><span class="name">${name}</span> <span class="meaning">${MEANINGS[name.split(" ")[0] ?? ""]}</span></th>
-<td class="text" data-label="Observed">${observed}${note !== undefined && markup`<small>${note}</small>`}</td><td class="limit" data-label="Limit">${limit}</td>
+<td class="text" data-label="Observed">${observed}${baseline !== undefined && markup`<small>baseline ${baseline}</small>`}${note !== undefined && markup`<small>${note}</small>`}</td><td class="limit" data-label="Limit">${limit}</td>
 <td class="whole" data-label="Limit used">${shareOfLimit !== undefined && markup`${meter(shareOfLimit)}${percent(shareOfLimit)}`}</td>
 <td class="number soft" data-label="Samples">${counted(samples)}</td></tr>`;
 }

@@ -108,7 +108,7 @@ function Timeline({ url, name }: { readonly url: string; readonly name: string }
 function Checks({ checks }: Pick<Experiment, "checks">): JSX.Element {
   return (
     <Table label="Checks" columns={["Result", "Check", "Observed", "Limit"]} isWrapped>
-      {checks.map(({ name, meaning, result, observed, limit, note }) => (
+      {checks.map(({ name, meaning, result, observed, limit, baseline, note }) => (
         <tr key={name} class={result === "Fail" ? "bad" : undefined}>
           <td class="key">
             <State tone={RESULTS[result][0]}>{RESULTS[result][1]}</State>
@@ -117,7 +117,8 @@ function Checks({ checks }: Pick<Experiment, "checks">): JSX.Element {
             {name} <small>{meaning}</small>
           </th>
           <td class="text" data-label="Observed">
-            {observed} {note && <small>{note}</small>}
+            {observed} {baseline && <small>baseline {baseline}</small>}{" "}
+            {note && <small>{note}</small>}
           </td>
           <td class="text" data-label="Limit">
             {limit}

@@ -1,0 +1,43 @@
+// A period of a report: the baseline, a step with all its repetitions, or one stage of a step. Pure.
+
+import * as z from "zod";
+
+/** A figure from fewer samples can miss a limit, but never passes. */
+export const MIN_PAYMENTS = 10;
+export const MIN_BLOCKS = 5;
+
+/** The times are null if there are no samples. */
+const Figures = z.object({
+  samples: z.number(),
+  p50: z.number().nullable(),
+  p90: z.number().nullable(),
+  p99: z.number().nullable(),
+  max: z.number().nullable(),
+});
+export type Figures = z.output<typeof Figures>;
+
+export const Period = z.object({
+  name: z.string(),
+  /** Absent for the baseline. A step may have the name "baseline" too. */
+  step: z.string().optional(),
+  stage: z.string().optional(),
+  repetitions: z.number(),
+  durationMs: z.number(),
+  /** The step removed the quorum. Its figures include the halt. */
+  mayHalt: z.boolean(),
+  /** The one-way delay that the step added to every link between validators. */
+  delayMs: z.number().optional(),
+  finalityMs: Figures,
+  blockIntervalMs: Figures,
+  /** Counts the payments that became final during the period; null without a load. */
+  paymentsPerSecond: z.number().nullable(),
+  /** Absent if the period is not judged by itself. */
+  result: z.enum(["Pass", "Fail", "NotMeasured"]).optional(),
+  /** The checks that it has too few samples for. Its samples count in those checks of the whole run. */
+  tooFewFor: z.array(z.string()).readonly().optional(),
+});
+export type Period = z.output<typeof Period>;
+
+/** Examples: "crash", "upgrade (mixed)". */
+export const periodName = (step: string, stage?: string): string =>
+  stage === undefined ? step : `${step} (${stage})`;
