@@ -2,7 +2,17 @@
 // a time. Other test files would slow the blocks that their verdicts judge.
 
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -95,11 +105,21 @@ function chaos(text: string, out: string, environment = "") {
 const reportIn = (out: string): Report =>
   JSON.parse(readFileSync(join(directory, out, "report.json"), "utf8")) as Report;
 
-it.concurrent("passes the tutorial's experiment, which kills the leader three times", async () => {
+/** Saves the guide's program where it finds the SDK. */
+function savedApplication(): string {
+  const guide = readFileSync(fromRoot("docs/guides/testing/application.md"), "utf8");
+  writeFileSync(join(directory, "pay.mjs"), /^```js\n(.*?)^```$/ms.exec(guide)?.[1] ?? "");
+  symlinkSync(fromRoot("node_modules"), join(directory, "node_modules"));
+  return join(directory, "pay.mjs");
+}
+
+it.concurrent("passes the tutorial's experiment, which kills the leader three times, with the guide's application", async () => {
   const [block = ""] = blocksOf("guides/testing/tutorial.md", "Run an experiment on a devnet");
-  const { status, stdout, stderr } = await run(
-    block.trim().replace("npm run -s time-cli --", CLI),
-    "good",
+  expect(blocksOf("guides/testing/application.md", "On a devnet")).toEqual([
+    `${block.trim()} -- node pay.mjs\n`,
+  ]);
+  const { status, stdout, stderr } = await shell(
+    `${block.trim().replace("npm run -s time-cli --", CLI)} --out '${join(directory, "good")}' -- '${process.execPath}' '${savedApplication()}'`,
   );
   const read = (name: string): string => readFileSync(join(directory, "good", name), "utf8");
   const report = reportIn("good");
@@ -111,6 +131,9 @@ it.concurrent("passes the tutorial's experiment, which kills the leader three ti
   expect(stdout).toMatch(
     /^build: \d+\.\d+\.\d+.*\nhardware: .* GiB, .*\nsettings: validators 4, /m,
   );
+  expect(stdout).toMatch(/^Application +Pass +exit code 0 /m);
+  for (const text of [stdout, read("junit.xml"), read("report.html")])
+    expect(text).toMatch(/the shop has all [1-9]\d+ payments/);
   expect(read("chart.svg")).toContain("</svg>");
   expect(read("report.html")).toContain("<title>leader-crash: Passed</title>");
   expect(stdout).toMatch(/^step crash 3: process Kill at node-\d: proved$/m);
@@ -206,6 +229,14 @@ it.concurrent("prints the plan of the tutorial's experiment", async () => {
 it.concurrent("starts nothing for an experiment that it refuses", async () => {
   const { status, stderr } = await chaos(EXPERIMENT.replace("count: 1", "count: 2"), "refused");
   expect([status, stderr]).toEqual([2, expect.stringContaining("CHAOS_QUORUM")]);
+  const line = `${CLI} chaos run e2e/scenarios/leader-crash.yaml --devnet --out '${join(directory, "refused")}'`;
+  await using taken = createServer().listen(0, "127.0.0.1");
+  await once(taken, "listening");
+  for (const [words, code] of [
+    ["-- no-such-program --json", "error CHAOS_COMMAND"],
+    [`--base-port ${(taken.address() as AddressInfo).port}`, "PORT_IN_USE"],
+  ] as const)
+    expect((await shell(`${line} ${words}`)).stderr).toContain(code);
   expect(existsSync(join(directory, "refused"))).toBe(false);
 });
 

@@ -119,7 +119,9 @@ const usageMessage = (complaints: readonly string[], error: CommanderError): str
 /** Runs one command line (without the program's own name) and gives the exit code. */
 export async function runCli(args: readonly string[], io: CliIo, version: string): Promise<number> {
   // Commander prints its own complaint; with --json it is held back and printed as JSON.
-  const isJson = args.includes("--json");
+  const isJson = args
+    .slice(0, args.includes("--") ? args.indexOf("--") : undefined)
+    .includes("--json");
   const complaints: string[] = [];
   const complain = (text: string): void => void (isJson ? complaints.push(text) : io.err(text));
   const program = createProgram(io, version, complain);

@@ -3,6 +3,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { REPORT_FILES, reportDirectory } from "@timecoin/chaos/experiment-file";
+import {
+  type ApplicationFacts,
+  applicationLines,
+  withApplication,
+} from "@timecoin/chaos/internal/verdict/application";
+import type { Report } from "@timecoin/chaos/verdict/report";
+import { filesOf, type ReportFiles } from "@timecoin/chaos/verdict/report-files";
 import { checkLines, Summary, summaryLines } from "@timecoin/chaos/verdict/summary";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { parseJson } from "@timecoin/sdk/http";
@@ -57,20 +64,67 @@ function savedFile(directory: string | null, name: string): string | undefined {
     : undefined;
 }
 
-export function showVerdict({ name, spec, status }: TimeCoinChaos, directory: string | null) {
-  const { verdict: outcome = "Inconclusive", checks = [] } = status;
-  const reasons = outcome === "Passed" ? [] : [conditionIn(status, "Passed")?.message];
+/** What only the plugin knows about a run. */
+export interface Additions {
+  readonly application: ApplicationFacts | undefined;
+  readonly replay: string | undefined;
+}
+
+/**
+ * Makes the report's files again with the additions, and returns false if it cannot: report.json was too large for the
+ * ConfigMap, or is from a runner of another version.
+ */
+function amendReport(directory: string, { application, replay }: Additions): boolean {
+  let files: ReportFiles["files"];
+  try {
+    const stored = JSON.parse(readFileSync(join(directory, "report.json"), "utf8")) as Report;
+    const report = { ...stored, replay: replay ?? stored.replay };
+    files = filesOf(application === undefined ? report : withApplication(report, application));
+  } catch {
+    return false;
+  }
+  clearReport(directory);
+  for (const file of REPORT_FILES) onDisk(() => writeFileSync(join(directory, file), files[file]));
+  return true;
+}
+
+function verdictOf({ status }: TimeCoinChaos, application: ApplicationFacts | undefined) {
+  const { verdict: outcome = "Inconclusive", checks = [], injection = [] } = status;
+  const reasons = outcome === "Passed" ? [] : [conditionIn(status, "Passed")?.message ?? ""];
+  if (application === undefined) return { outcome, reasons, checks };
+  const steps = [{ injections: injection.map(({ cleared }) => ({ isCleared: cleared })) }];
+  const { steps: _, ...verdict } = withApplication(
+    { outcome, reasons, checks, steps },
+    application,
+  );
+  return verdict;
+}
+
+export function showVerdict(chaos: TimeCoinChaos, saved: string | null, additions: Additions) {
+  const { name, spec } = chaos;
+  const { application, replay } = additions;
+  const isAmended = saved !== null && (application ?? replay) && amendReport(saved, additions);
+  // A report without the application's check could say Passed of a run that failed.
+  const isMisleading = saved !== null && application !== undefined && isAmended !== true;
+  if (isMisleading) clearReport(saved);
+  const directory = isMisleading ? null : saved;
+  const verdict = verdictOf(chaos, application);
+  const { outcome, reasons, checks } = verdict;
   const [json, page] = [savedFile(directory, "report.json"), savedFile(directory, "report.html")];
   const summary = Summary.safeParse(json && parseJson(readFileSync(json, "utf8"))).data;
+  const none = isMisleading
+    ? "none, because the runner's report is too large or of another version, and cannot take the application's check"
+    : "none";
   return {
     exitCode: VERDICT_CODES[outcome],
-    value: { name, seed: spec?.seed, outcome, reasons, checks, directory },
+    value: { name, seed: spec?.seed, ...verdict, directory },
     lines: [
       `${name}: ${outcome}`,
       ...reasons.map((reason) => `  ${reason}`),
       ...(checks.length === 0 ? [] : ["", ...checkLines(checks)]),
       ...(summary === undefined ? [] : summaryLines(summary)),
-      `report: ${directory ?? "none"}`,
+      ...applicationLines(application),
+      `report: ${directory ?? none}`,
       ...(page === undefined ? [] : [`open:   ${page}`]),
     ],
   };

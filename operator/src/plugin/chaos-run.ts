@@ -4,12 +4,16 @@
  */
 import { setTimeout } from "node:timers/promises";
 import { type Experiment, readExperiment } from "@timecoin/chaos/experiment-file";
+import { Application } from "@timecoin/chaos/internal/application/application";
+import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/internal/verdict/application";
+import type { ApplicationCommand } from "@timecoin/runtime/internal/application-options";
 import { type StopSignals, stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { API_VERSION } from "../api/network.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { withoutHistory } from "../observe/task/run-record.ts";
 import { permitMsOf } from "../plan/permits/experiments.ts";
+import { withApplicationOn } from "./chaos-application.ts";
 import { clearReport, saveReport, showVerdict } from "./chaos-report.ts";
 import { PluginError } from "./errors.ts";
 import type { Kubectl } from "./kubectl.ts";
@@ -22,29 +26,69 @@ const MAX_FAILURES = 30;
 
 export interface ChaosRun {
   readonly kubectl: Kubectl;
+  /** The same cluster, with another namespace. */
+  readonly kubectlIn: (namespace: string) => Kubectl;
   readonly progress: (line: string) => void;
   readonly seed?: number;
   readonly out?: string;
   readonly replace?: true;
+  readonly basePort?: number;
+  readonly application?: ApplicationCommand | undefined;
 }
+
+/** What belongs to one call of the plugin, and not to the experiment's object. */
+export interface Sitting {
+  readonly signals: StopSignals;
+  readonly application: Application | undefined;
+  /** Replaces the runner's command for repeating the run. */
+  readonly replay: string | undefined;
+}
+
+/** @throws CodedError CHAOS_COMMAND. */
+export const applicationOf = ({ application, progress }: ChaosRun, signals: StopSignals) =>
+  application && new Application({ ...application, env: process.env, say: progress, signals });
 
 /** Returns every verdict, including Failed. Throws only if there is none. */
 export async function runChaos(file: string, run: ChaosRun) {
   if (run.out !== undefined) clearReport(run.out);
   const experiment = await readExperiment(file, run.seed);
+  const seed = String(run.seed ?? experiment.spec.seed);
+  const again = ["kubectl", "timecoin", "chaos", "run", file, "--seed", seed, "--replace"];
   const signals = stopOnSignals();
   try {
-    const created = await create(run, experiment);
-    run.progress(`created experiment ${created.namespace}/${created.name}; Ctrl-C aborts it`);
-    const limitMs = experiment.spec.deadline + permitMsOf(experiment.spec);
-    const chaos = await follow(run, created, { ...signals, endMs: performance.now() + limitMs });
-    return showVerdict(chaos, await saveReport(run.kubectl, chaos, run.out));
+    const application = applicationOf(run, signals);
+    const replay = application && commandLineOf([...again, ...applicationWordsOf(run.application)]);
+    return await runToVerdict(experiment, run, { signals, application, replay });
   } finally {
     signals.release();
   }
 }
 
-async function create(run: ChaosRun, { name, spec, written }: Experiment): Promise<TimeCoinChaos> {
+export async function runToVerdict(experiment: Experiment, run: ChaosRun, sitting: Sitting) {
+  const { signals, application, replay } = sitting;
+  const work = async (): Promise<TimeCoinChaos> => {
+    if (signals.stop.aborted) throw new PluginError("PLUGIN_STOPPED", "no experiment was created");
+    const created = await create(run, experiment);
+    run.progress(`created experiment ${created.namespace}/${created.name}; Ctrl-C aborts it`);
+    const limitMs = experiment.spec.deadline + permitMsOf(experiment.spec);
+    return await follow(run, created, sitting, performance.now() + limitMs);
+  };
+  const workBeside = async (running: Application): Promise<TimeCoinChaos> => {
+    // An experiment that the API server refuses must not start the application.
+    const { namespace } = await create(run, experiment, "--dry-run=server");
+    const [kubectl, network] = [run.kubectlIn(namespace), experiment.spec.networkRef?.name];
+    return await withApplicationOn({ kubectl, network, basePort: run.basePort }, running, work);
+  };
+  const chaos = await (application === undefined ? work() : workBeside(application));
+  const directory = await saveReport(run.kubectl, chaos, run.out);
+  return showVerdict(chaos, directory, { application: application?.facts, replay });
+}
+
+async function create(
+  run: ChaosRun,
+  { name, spec, written }: Experiment,
+  ...flags: readonly string[]
+): Promise<TimeCoinChaos> {
   const { metadata } = written;
   const input = JSON.stringify({
     apiVersion: API_VERSION,
@@ -52,7 +96,8 @@ async function create(run: ChaosRun, { name, spec, written }: Experiment): Promi
     metadata: withoutHistory(metadata),
     spec: { ...written.spec, seed: run.seed ?? spec.seed },
   });
-  const send = () => run.kubectl.run(["create", "--filename=-", "--output=json"], { input });
+  const send = () =>
+    run.kubectl.run(["create", "--filename=-", "--output=json", ...flags], { input });
   const response = await send().catch(async (error: unknown) => {
     if (!String(error).includes("(AlreadyExists)")) throw error;
     await deleteEarlier(run, metadata);
@@ -94,7 +139,8 @@ async function deleteEarlier(run: ChaosRun, named: Named): Promise<void> {
 async function follow(
   run: ChaosRun,
   { name, namespace, uid }: TimeCoinChaos,
-  { stop, now, endMs }: StopSignals & { readonly endMs: number },
+  { signals: { stop, now }, application }: Sitting,
+  endMs: number,
 ): Promise<TimeCoinChaos> {
   const lost = (why: string) => new PluginError("PLUGIN_NO_VERDICT", `experiment ${name} ${why}`);
   const abort = JSON.stringify({ metadata: { uid }, spec: { abort: true } });
@@ -107,6 +153,7 @@ async function follow(
       const lines = progressOf(chaos.status);
       for (const line of lines) if (!printed.includes(line)) run.progress(line);
       printed = lines;
+      if (chaos.status.step !== undefined) application?.noteStep(chaos.status.step.name);
       if (chaos.status.verdict !== undefined) return chaos;
       if (stop.aborted && chaos.spec?.abort !== true) {
         await call(run, "patch", chaos, ["--type=merge", `--patch=${abort}`]);

@@ -74,6 +74,14 @@ export const PLUGIN_ERRORS = {
     "The experiment was created, but the plugin could not follow it to its end. It may still be running.",
     "`kubectl get tcx` shows whether it still exists. Deleting it ends it. Check that the operator is running.",
   ),
+  PLUGIN_STOPPED: entry(
+    "The command was stopped before its experiment began. No fault was started.",
+    "Repeat the command.",
+  ),
+  PLUGIN_FORBIDDEN: entry(
+    "You lack permissions that the command needs. Nothing was created.",
+    "Ask for the permissions in the message. The built-in role `edit` has them.",
+  ),
   PLUGIN_INCOMPLETE: entry(
     "The log level of some pods could not be read or changed. The output has the reason for each; the others were done.",
     "Run the command again once these pods run. It needs the permission to forward their ports.",

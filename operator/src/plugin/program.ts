@@ -2,6 +2,10 @@
 import { inspect } from "node:util";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
+import {
+  addApplicationOptions,
+  applicationCommandOf,
+} from "@timecoin/runtime/internal/application-options";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError, Option } from "commander";
@@ -11,7 +15,7 @@ import { podName } from "../desired/names.ts";
 import { backUp } from "./backup/backup.ts";
 import { fence, hold, promote, restart, resume } from "./changes.ts";
 import { exitCodeWithoutVerdict } from "./chaos-report.ts";
-import { runChaos } from "./chaos-run.ts";
+import { type ChaosRun, runChaos } from "./chaos-run.ts";
 import { type ChaosValidation, validateChaos } from "./chaos-validate.ts";
 import { completionsOf } from "./completion.ts";
 import { addConsole } from "./console/console-command.ts";
@@ -254,11 +258,32 @@ function addChaosRun(chaos: Command, io: PluginIo, end: { exitCode: number }): v
       "directory for the report; defaults to a new one under chaos-reports",
     )
     .option("--replace", "delete a finished experiment of the same name, with its report");
-  command.action(async (file: string) => {
+  addVerdictAction(command, io, end, runChaos);
+}
+
+/** The action of a command that ends with the verdict of an experiment, and may run the user's application. */
+function addVerdictAction(
+  command: Command,
+  io: PluginIo,
+  end: { exitCode: number },
+  work: (argument: string, run: ChaosRun) => Promise<Output & { exitCode: number }>,
+): void {
+  addApplicationOptions(command).option(
+    "--base-port <port>",
+    "first local port of your application's RPC URLs; defaults to free ports",
+    wholeNumber(1, 64_000),
+  );
+  command.action(async (argument: string) => {
     const given = command.optsWithGlobals<CommandOptions>();
-    const progress = (line: string) => io.err(textOf([`==> ${line}`]));
+    const run = {
+      ...given,
+      kubectl: io.connect(given),
+      kubectlIn: (namespace: string) => io.connect({ ...given, namespace }),
+      progress: (line: string) => io.err(textOf([`==> ${line}`])),
+      application: applicationCommandOf(command),
+    };
     try {
-      const verdict = await runChaos(file, { ...given, kubectl: io.connect(given), progress });
+      const verdict = await work(argument, run);
       io.out(outputText(verdict, given));
       end.exitCode = verdict.exitCode;
     } catch (error) {

@@ -4,6 +4,10 @@
 import { join } from "node:path";
 import type { Report } from "@timecoin/chaos/verdict/report";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import {
+  addApplicationOptions,
+  applicationCommandOf,
+} from "@timecoin/runtime/internal/application-options";
 import { printable } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
@@ -19,6 +23,7 @@ interface RunOptions {
   readonly validators: number;
   readonly seed?: number;
   readonly out?: string;
+  readonly basePort?: number;
   readonly timed?: string;
 }
 
@@ -33,10 +38,11 @@ export function runOutputOf(report: Report, directory: string): object {
 }
 
 async function run(io: CliIo, file: string, command: Command): Promise<void> {
+  const application = applicationCommandOf(command);
   const { runChaos } = await import("../../devnet/chaos/run-command.ts");
-  const { validators, seed, out, timed } = command.opts<RunOptions>();
+  const { validators, seed, basePort, out, timed } = command.opts<RunOptions>();
   const say = (line: string): void => io.err(`==> ${line}\n`);
-  const options = { ...io, file, validators, seed, out, timed, say };
+  const options = { ...io, file, validators, seed, basePort, application, out, timed, say };
   const { report, directory } = await runChaos(options).catch((error: unknown) => {
     if (error instanceof CodedError) throw error;
     // Exit code 1 is reserved for a Failed verdict.
@@ -45,12 +51,14 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
   });
   const { name, outcome, reasons, checks, replay } = report;
   const { checkLines, summaryLines } = await import("@timecoin/chaos/verdict/summary");
+  const { applicationLines } = await import("@timecoin/chaos/internal/verdict/application");
   const text = textOf([
     `${name}: ${outcome}`,
     ...reasons.map((reason) => `  ${reason}`),
     "",
     ...checkLines(checks),
     ...summaryLines(report),
+    ...applicationLines(report.application),
     `report: ${directory}`,
     `open:   ${join(directory, "report.html")}`,
     `again:  ${replay}`,
@@ -76,7 +84,7 @@ const FILE_HELP =
 
 export function addChaosCommands(program: Command, io: CliIo): void {
   const chaos = program.command("chaos").description("experiments with faults, and a verdict");
-  chaos
+  const runCommand = chaos
     .command("run")
     .description("run an experiment; exit code 0 means Passed, 1 Failed, 2 Inconclusive")
     .argument("<file>", FILE_HELP)
@@ -93,7 +101,12 @@ export function addChaosCommands(program: Command, io: CliIo): void {
       "--timed <path>",
       "the build to run instead of this one: its timed.js, or its directory",
     )
-    .action((file: string, _options: RunOptions, command: Command) => run(io, file, command));
+    .option(
+      "--base-port <port>",
+      "first port of the range to use; defaults to a free range",
+      wholeNumber(1, 64_000),
+    );
+  addApplicationOptions(runCommand).action((file: string) => run(io, file, runCommand));
   chaos
     .command("validate")
     .description("check an experiment and print its plan; starts nothing, and needs no network")

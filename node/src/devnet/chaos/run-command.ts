@@ -4,8 +4,11 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { readExperiment, reportDirectory } from "@timecoin/chaos/experiment-file";
+import { Application } from "@timecoin/chaos/internal/application/application";
+import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/internal/verdict/application";
 import type { Report, RunName } from "@timecoin/chaos/verdict/report";
 import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-files";
+import type { ApplicationCommand } from "@timecoin/runtime/internal/application-options";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { timedProgramOf } from "../timed-program.ts";
 import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
@@ -17,6 +20,8 @@ export interface ChaosRunOptions {
   readonly seed: number | undefined;
   /** The report directory; a new one under chaos-reports if absent. */
   readonly out: string | undefined;
+  readonly basePort?: number | undefined;
+  readonly application?: ApplicationCommand | undefined;
   readonly timedEntry: string;
   /** The user's path of a build that replaces `timedEntry`. */
   readonly timed?: string | undefined;
@@ -66,12 +71,21 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
   const startedAt = new Date(options.nowMs()).toISOString();
   const directory = resolve(options.out ?? reportDirectory(name, startedAt));
   const devnet = join(directory, DEVNET);
-  const run: RunName = { name, seed: spec.seed, startedAt, replay: replayOf(options, spec.seed) };
+  const replay = `${replayOf(options, spec.seed)} ${commandLineOf(applicationWordsOf(options.application))}`;
+  const run: RunName = { name, seed: spec.seed, startedAt, replay: replay.trimEnd() };
   const signals = stopOnSignals();
   try {
+    const application =
+      options.application && new Application({ ...options.application, env, say, signals });
     const network = { spec, validators, directory: devnet, timedEntry, env, randomBytes };
-    const seen = await runOnDevnet({ ...network, say, signals });
-    const { report, files } = reportFilesOf(run, spec, seen);
+    const seen = await runOnDevnet({
+      ...network,
+      basePort: options.basePort,
+      application,
+      say,
+      signals,
+    });
+    const { report, files } = reportFilesOf(run, spec, seen, application?.facts);
     for (const file of REPORT_FILES) writeFileSync(join(directory, file), files[file]);
     // The logs are needed only after a failure.
     if (report.outcome === "Passed") removeDevnet(devnet);

@@ -5,7 +5,9 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { dirname } from "node:path";
 import { requireRules } from "@timecoin/chaos/alert-watch";
 import type { ChaosNetwork } from "@timecoin/chaos/chaos-network";
-import { runExperiment } from "@timecoin/chaos/experiment-run";
+import { type BegunStep, runExperiment } from "@timecoin/chaos/experiment-run";
+import type { Application } from "@timecoin/chaos/internal/application/application";
+import { fundNewKey } from "@timecoin/chaos/internal/application/funded-key";
 import { withTested } from "@timecoin/chaos/internal/live/with-tested";
 import { ChainReader } from "@timecoin/chaos/live/chain-reader";
 import { LiveNetwork } from "@timecoin/chaos/live/live-network";
@@ -55,6 +57,10 @@ export interface DevnetRunOptions extends StarterOptions {
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly say: (line: string) => void;
   readonly signals: Pick<StopSignals, "stop" | "now">;
+  /** Without it, the first free range of ports. */
+  readonly basePort?: number | undefined;
+  /** Runs from before the baseline until it ends after the faults. */
+  readonly application?: Application | undefined;
   /** Wraps the network, so that a benchmark can test whether the verdict detects a planted failure. */
   readonly mutate?: (network: ChaosNetwork) => ChaosNetwork;
 }
@@ -152,7 +158,7 @@ async function startMembers(processes: DevnetMembers, { nodes }: DevnetPlan, sto
 }
 
 async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Observations> {
-  const { directory, spec, say, signals } = options;
+  const { directory, spec, say, signals, application } = options;
   const genesis = orThrow(parseGenesis(readFileSync(devnetPaths(directory).genesis, "utf8")));
   const keys = readKeyFile(devnetPaths(directory).accountKey(plan.accounts[0]?.name ?? ""));
   const processes = new DevnetMembers(heldStarter(directory, plan, options));
@@ -169,15 +175,26 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     const reader = new ChainReader(genesis, members);
     const live = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
     const network = options.mutate?.(live) ?? live;
+    if (application !== undefined && !signals.stop.aborted) {
+      const urls = plan.nodes.map(rpcUrlOf);
+      await application.start({ urls, ...(await fundNewKey(urls, keys.seed)) });
+    }
     const alertSource = spec.alerts && new PrometheusAlerts(spec.alerts);
     const origin = { commit: sourceCommitOf(options.timedEntry) };
     const setup = { settings: { logLevel: LOG_LEVEL } };
-    return await withTested(
+    const listener = {
+      began: ({ name }: BegunStep) => application?.noteStep(name),
+      ended: () => undefined,
+    };
+    const hooks = { stop: signals.stop, say, listener };
+    const seen = await withTested(
       { place: "Devnet", members, urlOf, genesis, setup, originOf: () => origin },
-      () =>
-        runExperiment({ spec, network, alertSource, clock: SYSTEM_CLOCK, stop: signals.stop, say }),
+      () => runExperiment({ spec, network, alertSource, clock: SYSTEM_CLOCK, ...hooks }),
     );
+    await application?.finish();
+    return seen;
   } finally {
+    await application?.stop();
     rmSync(targets, { force: true });
     const out = (text: string): void => say(text.trimEnd().replace(/^==> /, ""));
     await processes.stop({ stopTimeoutMs: STOP_TIMEOUT_MS, stopNow: signals.now, out });
@@ -212,7 +229,7 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
   }
   const { nodes, claim } = await choosePorts(
     validators,
-    undefined,
+    options.basePort,
     needsNames(spec) ? "shared" : undefined,
   );
   try {

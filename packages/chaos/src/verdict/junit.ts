@@ -1,6 +1,7 @@
 // Writes the verdict as junit.xml: one test case per check, and one for the experiment. An inconclusive result is an
 // error, so that no pipeline turns green by mistake. Pure.
 
+import { APPLICATION_CHECK } from "./application.ts";
 import { type Check, figureOf, whyUnmeasured } from "./check.ts";
 import { type Markup, markup } from "./markup.ts";
 import { testedProperties } from "./page/tested-section.ts";
@@ -16,7 +17,12 @@ interface Case {
   /** Only the experiment takes time. CI systems add the cases up, and all checks look at that same run. */
   readonly timeMs: number;
   readonly output: readonly string[];
-  readonly problem?: { readonly tag: "failure" | "error"; readonly reasons: readonly string[] };
+  readonly problem?: {
+    readonly tag: "failure" | "error";
+    readonly reasons: readonly string[];
+    /** The end of the application's output. */
+    readonly printed?: readonly string[];
+  };
 }
 
 const seconds = (durationMs: number): string => (durationMs / 1_000).toFixed(3);
@@ -25,19 +31,21 @@ function caseXml({ name: suite, replay }: Report, { name, timeMs, output, proble
   // GitLab shows only this content: neither the attribute nor the suite's system-out.
   const element =
     problem &&
-    markup`    <${problem.tag} message="${problem.reasons.join("; ")}">${[...problem.reasons, `run it again: ${replay}`]}</${problem.tag}>\n`;
+    markup`    <${problem.tag} message="${problem.reasons.join("; ")}">${[...problem.reasons, ...(problem.printed ?? []), `run it again: ${replay}`]}</${problem.tag}>\n`;
   return markup`  <testcase classname="${suite}" name="${name}" time="${seconds(timeMs)}">
 ${element}    <system-out>${output}</system-out>
   </testcase>`;
 }
 
-function checkCase(check: Check): Case {
+function checkCase(check: Check, { application }: Report): Case {
   const { name, result, limit, samples } = check;
   const figures = `${figureOf(check)}, allowed ${limit}`;
-  const passed = { name, timeMs: 0, output: [`observed ${figures}; samples: ${samples}`] };
+  const printed = name === APPLICATION_CHECK ? (application?.output ?? []) : [];
+  const output = [`observed ${figures}; samples: ${samples}`, ...printed];
+  const passed = { name, timeMs: 0, output };
   if (result === "Pass") return passed;
   return result === "Fail"
-    ? { ...passed, problem: { tag: "failure", reasons: [figures] } }
+    ? { ...passed, problem: { tag: "failure", reasons: [figures], printed } }
     : { ...passed, problem: { tag: "error", reasons: [whyUnmeasured(check)] } };
 }
 
@@ -54,7 +62,7 @@ function experimentCase({ outcome, reasons, steps, periods, load, durationMs }: 
 
 export function junitOf(report: Report): string {
   const { name, replay, startedAt, durationMs, checks } = report;
-  const all = [experimentCase(report), ...checks.map(checkCase)];
+  const all = [experimentCase(report), ...checks.map((check) => checkCase(check, report))];
   const count = (tag: string): number => all.filter(({ problem }) => problem?.tag === tag).length;
   // The schema of JUnit has neither fractions nor a zone in a timestamp.
   const timestamp = startedAt.slice(0, "2026-01-01T00:00:00".length);

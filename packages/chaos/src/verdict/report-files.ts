@@ -1,6 +1,7 @@
 // The verdict and its report files, for both a directory and a ConfigMap. Pure.
 
 import type { ExperimentSpec } from "../plan/experiment.ts";
+import { type ApplicationFacts, withApplication } from "./application.ts";
 import { chartOf } from "./drawing/chart.ts";
 import { judge } from "./judge.ts";
 import { junitOf } from "./junit.ts";
@@ -15,14 +16,21 @@ export interface ReportFiles {
   readonly files: Readonly<Record<(typeof REPORT_FILES)[number], string>>;
 }
 
-export function reportFilesOf(run: RunName, spec: ExperimentSpec, seen: Observations): ReportFiles {
-  const verdict = judge(spec, seen);
-  const report = reportOf(run, spec, seen, verdict);
-  const files = {
-    "junit.xml": junitOf(report),
-    "report.json": `${JSON.stringify(report, null, 2)}\n`,
-    "chart.svg": chartOf(report),
-    "report.html": pageOf(report),
-  };
-  return { report, files };
+/** Every file is a function of report.json, so a reader of that file can make the others again. */
+export const filesOf = (report: Report): ReportFiles["files"] => ({
+  "junit.xml": junitOf(report),
+  "report.json": `${JSON.stringify(report, null, 2)}\n`,
+  "chart.svg": chartOf(report),
+  "report.html": pageOf(report),
+});
+
+export function reportFilesOf(
+  run: RunName,
+  spec: ExperimentSpec,
+  seen: Observations,
+  application?: ApplicationFacts,
+): ReportFiles {
+  const ofNetwork = reportOf(run, spec, seen, judge(spec, seen));
+  const report = application === undefined ? ofNetwork : withApplication(ofNetwork, application);
+  return { report, files: filesOf(report) };
 }

@@ -2,6 +2,7 @@
 
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { ExperimentSpec } from "../plan/experiment.ts";
+import type { ApplicationFacts } from "./application.ts";
 import type { Verdict } from "./judge.ts";
 import type { HeightSeen, LoadFacts, Observations, SeenSoFar } from "./observations.ts";
 import { type BlocksSeen, fateOf } from "./payments.ts";
@@ -128,7 +129,7 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
   };
 }
 
-export type Report = ReturnType<typeof reportOf>;
+export type Report = ReturnType<typeof reportOf> & { readonly application?: ApplicationFacts };
 
 /** The part of a report that the timeline shows. */
 export type Timeline = Pick<

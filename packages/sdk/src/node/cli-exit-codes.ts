@@ -57,6 +57,7 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   CHAOS_TARGET: "usage",
   CHAOS_QUORUM: "usage",
   CHAOS_ALERTS: "usage",
+  CHAOS_COMMAND: "usage",
   ADMIN_TOKEN_FILE: "file",
   ADMIN_IDENTITY: "unreachable",
   ADMIN_UNREACHABLE: "unreachable",

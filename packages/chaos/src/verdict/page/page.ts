@@ -1,6 +1,7 @@
 // report.html: the verdict, the timeline and the tables on one page. It has no script and loads nothing, and its
 // content security policy enforces both. It is a function of report.json alone. Pure.
 
+import { commandLineOf } from "../application.ts";
 import { clockText, roughText } from "../drawing/axes.ts";
 import { timelineOf } from "../drawing/chart.ts";
 import { type Content, type Markup, markup } from "../markup.ts";
@@ -118,6 +119,17 @@ function loadSection({ load, experiment }: Report): Content {
   );
 }
 
+function applicationSection({ application }: Report): Content {
+  if (application === undefined) return false;
+  const { command, output } = application;
+  const lines = [`$ ${commandLineOf(command)}`, ...output];
+  return section(
+    "Application",
+    "Its command, and the end of its output.",
+    markup`<pre>${lines}</pre>`,
+  );
+}
+
 export function pageOf(report: Report): string {
   const timeline = scrolling("Timeline", timelineOf(report));
   const body = [
@@ -134,6 +146,7 @@ export function pageOf(report: Report): string {
     ),
     loadSection(report),
     testedSection(report.tested),
+    applicationSection(report),
     section(
       "Run it again",
       "The same seed selects the same members, except for the leader.",

@@ -71,6 +71,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   Healed: "Faults whose damage remained",
   ChangeFinished: "Changes that ran out of time",
   AllMembersAnswer: "Members that no longer respond",
+  Application: "How the command of your application ended",
   NoCrash: "Members that exited by themselves",
   AlertFires: "The faults must make it fire",
   AlertClears: "It must stop firing after the faults",

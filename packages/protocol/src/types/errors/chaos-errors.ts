@@ -23,6 +23,10 @@ export const CHAOS_ERRORS = {
     "The experiment's Prometheus cannot be reached, rejects its matchers, or has no working rule for an alert that it names. No fault was started.",
     "Check alerts.prometheus and the names against the Alerts page of that Prometheus. In a cluster, its NetworkPolicy must admit the runner.",
   ),
+  CHAOS_COMMAND: entry(
+    "The command of your application cannot be started. No fault was started.",
+    "After --, name a program in PATH or the path of an executable file, and each argument as a word of its own. For pipes or variables, use sh -c '…'.",
+  ),
   LOAD_MAINNET: entry(
     "Load on Mainnet pays its fees with real coins. Nothing was paid.",
     "Use a testnet or a devnet, or accept the stated cost with --allow-mainnet.",
