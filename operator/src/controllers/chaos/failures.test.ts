@@ -143,6 +143,18 @@ it("a Job that cannot be deleted after the verdict is reported, and deleted once
   expect(bench.names("Job")).toEqual([]);
 });
 
+it("a key that an older runner refuses is blamed on the node image", async () => {
+  await untilRunning();
+  const message = 'CHAOS_EXPERIMENT: steps.0: Unrecognized key: "slo"';
+  response = { ...RUNNING, error: { isRefusal: true, message } };
+  await beats(2);
+  expect(statusOf().verdict).toBe("Inconclusive");
+  expect(statusOf().conditions?.find(({ type }) => type === "Accepted")).toMatchObject({
+    reason: "InvalidExperiment",
+    message: expect.stringMatching(/node image, which is too old .*"slo"/) as string,
+  });
+});
+
 it("a refused eviction of a member is not sent at every reconcile", async () => {
   await untilRunning();
   bench.forbid("evict", /pods/);

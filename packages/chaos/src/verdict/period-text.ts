@@ -43,7 +43,7 @@ export const periodNotes = (periods: readonly Period[]): readonly string[] =>
     ...(tooFewFor === undefined
       ? []
       : [
-          `${name} is too short to pass ${tooFewFor.join(", ")} by itself, which takes ${MIN_PAYMENTS} payments or ${MIN_BLOCKS} blocks. Its samples count in the whole run.`,
+          `${name} has too few samples to pass ${tooFewFor.join(", ")} by itself: finality needs ${MIN_PAYMENTS}, and the block interval ${MIN_BLOCKS}. Its samples count in the whole run.`,
         ]),
   ]);
 

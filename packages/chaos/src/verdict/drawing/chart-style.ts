@@ -2,7 +2,8 @@
 
 import { markup } from "../markup.ts";
 
-export const CHART_STYLE = markup`<style>
+/** Without the patterns, whose ids may be in a page only once. */
+export const CHART_RULES = markup`<style>
 .tl{--paper:#fff;--ink:#1b2230;--soft:#586274;--grid:#e1e5ec;--step:#fbe3b8;--shade:#b8700912;--fault:#b87009;--line:#1f62c9;--final:#0b7d73;--halt:#c22e3b;--alert:#7a3fc4;font:12px system-ui,sans-serif;fill:var(--soft)}
 @media (prefers-color-scheme:dark){.tl{--paper:#171b23;--ink:#e7eaf0;--soft:#9ea8b9;--grid:#2c3340;--step:#57401a;--shade:#f0b04f12;--fault:#e6a743;--line:#74aaff;--final:#4fd0c0;--halt:#ff8590;--alert:#bd96f7}}
 .tl-paper{fill:var(--paper)}
@@ -32,7 +33,9 @@ export const CHART_STYLE = markup`<style>
 .tl-firing{fill:var(--alert)}
 .tl-pending{fill:var(--paper);stroke:var(--alert)}
 .tl-unknown{fill:url(#tl-dots)}
-</style>
+</style>`;
+
+export const CHART_STYLE = markup`${CHART_RULES}
 <defs>
 <pattern id="tl-hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="tl-hatch" d="M3 0v7"/></pattern>
 <pattern id="tl-cross" width="6" height="6" patternUnits="userSpaceOnUse"><rect class="tl-paper" width="6" height="6"/><path class="tl-cross" d="M0 0l6 6M6 0L0 6"/></pattern>

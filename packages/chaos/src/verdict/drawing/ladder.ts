@@ -4,7 +4,7 @@
 import { type Markup, markup } from "../markup.ts";
 import type { Period } from "../period.ts";
 import { LETTER_WIDTH, multiples, roughText, roundStep, tenths } from "./axes.ts";
-import { CHART_STYLE } from "./chart-style.ts";
+import { CHART_RULES } from "./chart-style.ts";
 
 const [WIDTH, HEIGHT] = [440, 280];
 const [LEFT, RIGHT, TOP, BOTTOM] = [52, WIDTH - 28, 56, HEIGHT - 42];
@@ -64,7 +64,7 @@ export function ladderOf(periods: readonly Period[]): Markup | undefined {
       markup`<g><title>${name}: median ${roughText(p50)}, p99 ${roughText(p99)}</title><path class="tl-whisker" d="M${x(delayMs)} ${y(p50)}V${y(p99)}m-4 0h8"/><circle class="tl-dot" cx="${x(delayMs)}" cy="${y(p50)}" r="1.5"/></g>`,
   );
   return markup`<svg xmlns="http://www.w3.org/2000/svg" class="tl ladder" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="Finality against delay. The table of the steps has the figures.">
-${CHART_STYLE}
+${CHART_RULES}
 <rect class="tl-paper" width="${WIDTH}" height="${HEIGHT}"/>
 <text class="tl-title" x="8" y="16">Finality against delay</text>
 <circle class="tl-dot" cx="${LEFT}" cy="35" r="1.5"/><text x="${LEFT + 12}" y="39">median</text>

@@ -5,7 +5,7 @@
 step      result       payments  finality p50  finality p99  final/s  blocks  interval p50  interval p99
 baseline  -            2         1s            1s            1        2       1s            1s
 crash     NotMeasured  9         1s            1s            0.4      20      1s            1s
-* crash is too short to pass FinalityP50, FinalityP99 by itself, which takes 10 payments or 5 blocks. Its samples count in the whole run.
+* crash has too few samples to pass FinalityP50, FinalityP99 by itself: finality needs 10, and the block interval 5. Its samples count in the whole run.
 load: 13 offered = 11 final + 1 superseded + 1 invalid
 finality of final payments, halts included: p50 1s, p99 1s, max 1s
 step crash: process Kill at node-2: proved

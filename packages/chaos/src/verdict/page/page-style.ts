@@ -41,7 +41,7 @@ tr.bad,tr.open{background:var(--tint)}
 .name{display:inline-block;min-width:160px;padding-right:6px}
 .meaning{display:inline-block;color:var(--soft);font-size:12.5px;font-weight:400}
 .limit{width:14%}
-.scroll .ladder{min-width:0;max-width:640px}
+.scroll .ladder{min-width:0;max-width:480px}
 .after{margin-top:10px}
 .fault{min-width:170px;max-width:300px}
 .more td{border-top:0;padding-top:0}
