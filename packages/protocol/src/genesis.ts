@@ -16,8 +16,7 @@ import {
   GenesisFileSchema,
   type ParsedGenesisFile,
 } from "./genesis/genesis-file.ts";
-import { stateFileOf, stateOf } from "./genesis/inherited-state.ts";
-import { firstSupplyOf } from "./genesis/ledger-start.ts";
+import { firstSupplyOf, stateFileOf, stateOf } from "./genesis/inherited-state.ts";
 import { possessionContext } from "./genesis/possession.ts";
 import type {
   Genesis,

@@ -1,5 +1,6 @@
 // What a chain leaves to a copy or a successor: the summary that `timed state create` writes, and the `state` of a
-// genesis (docs/design/backups.md#inherited-state). Both follow from one block alone.
+// genesis (docs/design/backups.md#inherited-state). Both follow from one block alone. Browsers load this module, so
+// it must not import the ledger's native code.
 
 import * as z from "zod";
 import { formatTime, parseTime } from "../codec/amount.ts";
@@ -7,6 +8,7 @@ import { isZero } from "../codec/bytes.ts";
 import { fromHex, toHex } from "../codec/hex.ts";
 import { evidenceAgeMsOf } from "../ledger/horizons.ts";
 import { paramsAfter } from "../ledger/params.ts";
+import type { Satoshi } from "../types/chain.ts";
 import type { ChainHead } from "../types/ledger.ts";
 import { MIN_EVIDENCE_AGE_BLOCKS } from "../types/limits.ts";
 import { rulesVersionOf } from "../types/rules.ts";
@@ -14,10 +16,16 @@ import { STORED_FORMATS } from "../types/stored-formats.ts";
 import { FIXED_PARAMETERS, parametersOfFormat0 } from "./genesis-0.ts";
 import { GenesisFileSchema, InheritedStateSchema } from "./genesis-file.ts";
 import { type LastState, LastStateOutputSchema, LastStateSchema } from "./last-state.ts";
-import { ledgerParamsOf } from "./ledger-start.ts";
 import type { Genesis, InheritedState } from "./types.ts";
 
 type StateFile = z.output<typeof InheritedStateSchema>;
+
+/** The sum of the outputs before block 1. */
+export const firstSupplyOf = ({
+  allocations,
+  state,
+}: Pick<Genesis, "allocations" | "state">): Satoshi =>
+  allocations.reduce((sum, { amount }) => sum + amount, state?.supply ?? 0n);
 
 /** Problems are added to `faults`. */
 export function stateOf(file: StateFile, faults: string[]): InheritedState | undefined {
@@ -92,7 +100,8 @@ export function activeSettingsOf(
   genesis: Genesis,
   genesisHash: Uint8Array,
 ): Pick<StateSummary, "parameters" | "admissionKey"> {
-  const params = paramsAfter(validatorState, ledgerParamsOf(genesis, genesisHash));
+  const first = { ...genesis.parameters, genesisHash, genesisTimeMs: genesis.timeMs };
+  const params = paramsAfter(validatorState, first);
   const rulesVersion = rulesVersionOf(validatorState);
   const all = {
     ...genesis.parameters,

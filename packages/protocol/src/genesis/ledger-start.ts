@@ -7,11 +7,12 @@ import { firstRemainderOf } from "../ledger/inheritance.ts";
 import type { LedgerParams } from "../ledger/params.ts";
 import { stateRootOf, utxoElement } from "../ledger/state-root.ts";
 import { genesisValidatorState } from "../ledger/validator-state.ts";
-import type { Height, OutPoint, Satoshi } from "../types/chain.ts";
+import type { Height, OutPoint } from "../types/chain.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { firstRuleState } from "../types/rules.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import type { Member } from "../types/validator-state.ts";
+import { firstSupplyOf } from "./inherited-state.ts";
 import type { Genesis } from "./types.ts";
 import { validatorSetOf } from "./validator-set.ts";
 
@@ -28,13 +29,6 @@ export const ledgerParamsOf = (
 /** The number of blocks that pay out the inherited state. Balances are complete from this height on. */
 export const stateBlocksOf = ({ state }: Pick<Genesis, "state">): Height =>
   state?.chunks.length ?? 0;
-
-/** The sum of the outputs before block 1. */
-export const firstSupplyOf = ({
-  allocations,
-  state,
-}: Pick<Genesis, "allocations" | "state">): Satoshi =>
-  allocations.reduce((sum, { amount }) => sum + amount, state?.supply ?? 0n);
 
 /** The output at this outpoint before block 1: an allocation, or all inherited coins as one. */
 export function genesisOutput(
