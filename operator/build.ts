@@ -1,10 +1,12 @@
 /**
- * Bundles the operator for its image, so that it needs no node_modules at run time. What only a kubeconfig needs is a
- * file of its own, which a pod never loads (docs/design/operator.md#cost).
+ * Bundles the operator for its image, so that it needs no installed packages. What only a kubeconfig needs is a
+ * file of its own, which a pod never loads (docs/design/operator.md#cost). The runner of upgrade experiments is a
+ * separate program in `runner`, with the addon that signs its load.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { build, type Plugin } from "esbuild";
+import { type BuildOptions, build, type Plugin } from "esbuild";
+import { copyAddons } from "../scripts/packaging/addons.ts";
 import {
   bundledFolders,
   CHECKOUT,
@@ -30,25 +32,29 @@ const lean: Plugin = {
   },
 };
 
-const { outputFiles, metafile } = await build({
+const common = {
   absWorkingDir: CHECKOUT,
-  entryPoints: { operator: join(import.meta.dirname, "src/main.ts") },
-  outdir,
   outExtension: { ".js": ".mjs" },
-  write: false,
   metafile: true,
   bundle: true,
-  splitting: true,
   platform: "node",
   target: "node24",
   format: "esm",
   legalComments: "inline",
   logLevel: "warning",
-  plugins: [lean],
   // CommonJS parts of the bundle ask for `require`, which ES modules lack.
   banner: {
     js: 'import { createRequire as createBundleRequire } from "node:module"; const require = createBundleRequire(import.meta.url);',
   },
+} as const satisfies BuildOptions;
+
+const { outputFiles, metafile } = await build({
+  ...common,
+  entryPoints: { operator: join(import.meta.dirname, "src/main.ts") },
+  outdir,
+  write: false,
+  splitting: true,
+  plugins: [lean],
 });
 mkdirSync(outdir, { recursive: true });
 // Remove only the previous bundle: `npm run package` writes here too.
@@ -58,5 +64,18 @@ for (const { path, text } of outputFiles) {
   const escaped = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
   writeFileSync(path, text.replace(/[\u0080-\uffff]/g, escaped));
 }
+const runnerDir = join(outdir, "runner");
+const addons = ["sodium-native"];
+rmSync(runnerDir, { recursive: true, force: true });
+const runner = await build({
+  ...common,
+  entryPoints: { runner: join(import.meta.dirname, "src/runner-main.ts") },
+  outdir: runnerDir,
+  external: addons,
+});
+const copied = copyAddons(join(runnerDir, "node_modules"), process, addons);
 const product = { name: "timecoin-operator", version: manifest.version };
-writeBundledPackages(outdir, product, bundledFolders(metafile));
+writeBundledPackages(outdir, product, [
+  ...copied,
+  ...[metafile, runner.metafile].flatMap(bundledFolders),
+]);

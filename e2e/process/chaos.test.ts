@@ -20,7 +20,7 @@ import { parse, stringify } from "yaml";
 import { startPrometheus } from "../tools/monitoring/prometheus.ts";
 import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
-import { TIME_CLI } from "../tools/processes/local-network.ts";
+import { TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 
 const EXPERIMENT = `
 baseline: 1s
@@ -257,17 +257,37 @@ steps:
   ]);
 });
 
-it.concurrent("restarts all members under a delay, which applies again to each, and outlasts their retention", async () => {
+/** Runs the guide's command, with this checkout as the old build. The new one runs `prelude` first. */
+function upgrade(text: string, out: string, prelude: string) {
+  const [file, program] = [join(directory, `${out}.yaml`), join(directory, `${out}.mjs`)];
+  writeFileSync(file, text);
+  writeFileSync(program, `${prelude};\nawait import(${JSON.stringify(TIMED)});\n`);
+  const [block = ""] = blocksOf("guides/testing/upgrade.md", "Run it on a devnet");
+  const words = {
+    "time-cli": CLI,
+    "upgrade.yaml": `'${file}'`,
+    OLD: `'${TIMED}'`,
+    NEW: `'${program}'`,
+  };
+  const replaced = new Map(Object.entries(words));
+  const command = block.trim().replace(/\S+/g, (word) => replaced.get(word) ?? word);
+  return run(`${PRUNING} ${command}`, out);
+}
+
+it.concurrent("restarts and upgrades all members under a delay, which applies again to each, and outlasts their retention", async () => {
   const text = `
 baseline: 1s
 load: {ratePerSecond: 20}
 steps:
-- {name: roll, for: 3m, change: Rollout, faults: [{target: {all: true}, network: {delay: 50ms}}]}
+- {name: roll, for: 3m, change: Rollout, faults: &delay [{target: {all: true}, network: {delay: 50ms}}]}
+- {name: up, for: 3m, change: Upgrade, upgrade: {observe: 2s}, faults: *delay}
 `;
-  const { status, stderr } = await chaos(text, "roll", PRUNING);
+  const { status, stderr } = await upgrade(text, "roll", 'process.env.BUILD_VERSION = "9.9.9"');
   const report = reportIn("roll");
   expect([report.reasons, status], stderr).toEqual([[], 0]);
-  expect(report.steps).toMatchObject([{ change: { made: 4, isFinished: true } }]);
+  const finished = { change: { made: 4, isFinished: true } };
+  expect(report.steps).toMatchObject([finished, finished]);
+  expect(report.checks.find(({ name }) => name === "Upgraded")?.note).toContain("9.9.9 after");
   // A member prunes down to its retention when it starts.
   expect(report.checks.find(({ name }) => name === "NoFork")?.note).toMatch(/node-\d from \d+/);
 });

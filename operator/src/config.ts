@@ -21,6 +21,8 @@ export interface OperatorConfig {
   readonly clusterDomain: string;
   /** IP addresses of the operator's own pod, the primary one first. */
   readonly podIps: readonly string[];
+  /** The operator's own image, which runs experiments with an Upgrade. */
+  readonly image?: string | undefined;
   readonly workers: number;
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
@@ -34,6 +36,7 @@ interface Flags {
   readonly logLevel: OperatorConfig["logLevel"];
   readonly clusterDomain: string;
   readonly podIps?: readonly string[];
+  readonly image?: string;
   readonly workers: number;
   readonly kubeconfig?: string;
   readonly context?: string;
@@ -128,6 +131,9 @@ function command(): Command {
         .argParser(wholeNumber(1, 32))
         .default(2),
     )
+    .addOption(
+      option("--image <name>", "its own image, which runs an experiment's Upgrade", "IMAGE"),
+    )
     .addOption(option("--kubeconfig <file>", "instead of the pod's account", "KUBECONFIG"))
     .addOption(option("--context <name>", "context of the kubeconfig", "CONTEXT"));
 }
@@ -150,6 +156,7 @@ export function parseConfig(
     logLevel: flags.logLevel,
     clusterDomain: flags.clusterDomain,
     podIps: flags.podIps ?? [],
+    image: flags.image?.trim() || undefined,
     workers: flags.workers,
     kubeconfig: flags.kubeconfig,
     context: flags.context,

@@ -68,7 +68,7 @@ export function buildOperator(options: OperatorOptions): Operator {
   const onWarning = warningLog(logger);
   const http = new KubeHttp({ ...base, onWarning, onRequest: (each) => metrics.requested(each) });
   const events = new EventRecorder({ http, clock, random, logger, ...reporterOf(config) });
-  const { watchNamespace: namespace, ownNamespace, clusterDomain, podIps } = config;
+  const { watchNamespace: namespace, ownNamespace, clusterDomain, podIps, image } = config;
   const reflectors = makeReflectors({ http, namespace, clock, random, logger });
   const collector: NodeCollector = new NodeCollector({
     clock,
@@ -86,7 +86,7 @@ export function buildOperator(options: OperatorOptions): Operator {
       watchNamespace: namespace,
       randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
       observer: metrics,
-      operator: { namespace: ownNamespace, clusterDomain, podIps },
+      operator: { namespace: ownNamespace, clusterDomain, podIps, image },
     },
     { logger, pauses: clock, memory: clock },
   );

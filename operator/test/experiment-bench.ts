@@ -1,6 +1,6 @@
 /** Experiments on the operator's bench. The test plays the Job controller and the runner, and sets the time. */
 import { randomUUID } from "node:crypto";
-import type { RunnerAnswer } from "@timecoin/chaos/plan/runner-protocol";
+import type { RunnerAnswer, RunnerRequest } from "@timecoin/chaos/plan/runner-protocol";
 import { ChaosStatusSchema } from "../src/api/chaos.ts";
 import { API_VERSION } from "../src/api/network.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
@@ -15,6 +15,8 @@ export const RUNNING: RunnerAnswer = { progress: { resolved: [], injection: [] }
 export class ExperimentBench {
   /** The runner's response. */
   answer: RunnerAnswer = RUNNING;
+  /** The last request to the runner. */
+  request: RunnerRequest | undefined;
   /** The experiment controller's time; undefined for real time. */
   nowMs: number | undefined;
   readonly #bench: OperatorBench;
@@ -41,7 +43,10 @@ export class ExperimentBench {
 
   /** Reconciles one experiment once. */
   async reconcile(name: string): Promise<void> {
-    const askRunner = () => Promise.resolve(this.answer);
+    const askRunner = (_address: string, request: RunnerRequest) => {
+      this.request = request;
+      return Promise.resolve(this.answer);
+    };
     await this.#bench.reconcileWith((parts) => {
       const clock = { ...parts.clock, epochMs: () => this.nowMs ?? Date.now() };
       return experimentReconcile({ ...parts, clock, askRunner });

@@ -70,6 +70,7 @@ export interface BenchOptions {
   readonly namespace?: string;
   readonly operatorClass?: string;
   readonly operatorNamespace?: string;
+  readonly operatorImage?: string;
   readonly probe?: NodeProbe;
   readonly epochMs?: () => number;
 }
@@ -110,6 +111,7 @@ export class OperatorBench {
   readonly #namespace: string;
   readonly #operatorClass: string;
   readonly #operatorNamespace: string;
+  readonly #operatorImage: string | undefined;
   readonly #probe: NodeProbe;
   readonly #epochMs: () => number;
 
@@ -119,6 +121,7 @@ export class OperatorBench {
     this.#namespace = options.namespace ?? NAMESPACE;
     this.#operatorClass = options.operatorClass ?? "default";
     this.#operatorNamespace = options.operatorNamespace ?? "timecoin-system";
+    this.#operatorImage = options.operatorImage;
     this.#probe = options.probe ?? this.cluster;
     this.#epochMs = options.epochMs ?? (() => Date.now());
     [this.#reflectors, this.#options] = this.#operator();
@@ -372,7 +375,11 @@ export class OperatorBench {
         }),
         events: { record: (event) => this.events.push(event) },
         observer: { planned: () => undefined, forgotten: () => undefined },
-        operator: { namespace: this.#operatorNamespace, clusterDomain: "cluster.local" },
+        operator: {
+          namespace: this.#operatorNamespace,
+          clusterDomain: "cluster.local",
+          image: this.#operatorImage,
+        },
         operatorClass: this.#operatorClass,
         isPossessed: verifyPossessionNative,
         connectSigner: this.cluster.signers.connect,

@@ -20,7 +20,7 @@ function isPrebuildFor(folder: string, { platform, arch }: Platform): boolean {
 }
 
 /** Copies the addons into a node_modules folder. Returns the folders of all packages that it copied. */
-export function copyAddons(nodeModules: string, platform: Platform): string[] {
+export function copyAddons(nodeModules: string, platform: Platform, addons = ADDONS): string[] {
   const copied: string[] = [];
   const copy = (name: string, neededBy: string): void => {
     const manifest = findPackageJSON(name, neededBy);
@@ -41,6 +41,6 @@ export function copyAddons(nodeModules: string, platform: Platform): string[] {
     };
     for (const needed of Object.keys(dependencies)) copy(needed, manifest);
   };
-  for (const addon of ADDONS) copy(addon, import.meta.filename);
+  for (const addon of addons) copy(addon, import.meta.filename);
   return copied;
 }

@@ -224,12 +224,33 @@ spec:
                       change:
                         description: "A change made while the faults are active. The step ends when the change completes,
                           which must be within `for`. Rollout: all members restart in turn. Join:
-                          adds a validator. Leave: removes the one that joined last"
+                          adds a validator. Leave: removes the one that joined last. Upgrade: all
+                          members get another build in turn"
                         type: string
                         enum:
                           - Rollout
                           - Join
                           - Leave
+                          - Upgrade
+                      upgrade:
+                        type: object
+                        properties:
+                          image:
+                            description: "Cluster only: the new image, which the network's spec.chaos.images must allow. A
+                              devnet runs the program of --upgrade-to instead"
+                            type: string
+                            maxLength: 456
+                            pattern: ^([a-zA-Z0-9][a-zA-Z0-9.-]*(:[0-9]+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*:[A-Za-z0-9_][A-Za-z0-9._-]{0,127}(@sha256:[0-9a-f]{64})?$
+                          observe:
+                            default: 30s
+                            description: How long the old build runs under the faults before the upgrade, and the new build
+                              after it
+                            type: string
+                            maxLength: 24
+                            pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                              ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                              ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                        description: Settings of an Upgrade
                       faults:
                         minItems: 1
                         maxItems: 16
@@ -838,6 +859,13 @@ spec:
                     repetition:
                       type: integer
                       description: Repetition of the step, starting at 1
+                    stage:
+                      description: The stage that its Upgrade has reached
+                      type: string
+                      enum:
+                        - old
+                        - mixed
+                        - new
                   required:
                     - index
                     - name
@@ -963,6 +991,7 @@ spec:
                         - Rollout
                         - Join
                         - Leave
+                        - Upgrade
                     rollouts:
                       type: integer
                       minimum: 0
@@ -974,7 +1003,7 @@ spec:
                   required:
                     - rollouts
                     - guests
-                  description: The rollouts, joins and leaves of the experiment
+                  description: The rollouts, upgrades, joins and leaves of the experiment
                 verdict:
                   type: string
                   enum:

@@ -5784,6 +5784,19 @@ spec:
                         - Forbidden
                         - WithinBudget
                         - AllowQuorumLoss
+                    images:
+                      description: The images that an experiment's Upgrade may run, with the keys of this network. An
+                        entry is an exact name, or REPOSITORY:* for every image of a repository.
+                        Without an entry, no Upgrade runs
+                      x-kubernetes-list-type: atomic
+                      maxItems: 32
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 456
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([a-zA-Z0-9][a-zA-Z0-9.-]*(:[0-9]+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*:(\*|[A-Za-z0-9_][A-Za-z0-9._-]{0,127}(@sha256:[0-9a-f]{64})?)$')
+                            message: must be an image with its tag, or REPOSITORY:* for any tag, e.g. registry.example/timed:*
                 logLevel:
                   description: Log level of the members. Defaults to info. A change restarts them; `kubectl timecoin
                     log-level` does not
@@ -7037,6 +7050,7 @@ spec:
                             - Rollout
                             - Join
                             - Leave
+                            - Upgrade
                         rollouts:
                           type: integer
                           minimum: 0
@@ -7048,7 +7062,37 @@ spec:
                       required:
                         - rollouts
                         - guests
-                      description: The rollouts, joins and leaves of the experiment
+                      description: The rollouts, upgrades, joins and leaves of the experiment
+                    upgrade:
+                      description: The experiment's Upgrade, once its runner has requested it
+                      type: object
+                      properties:
+                        image:
+                          type: string
+                          maxLength: 456
+                          pattern: ^([a-zA-Z0-9][a-zA-Z0-9.-]*(:[0-9]+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*:[A-Za-z0-9_][A-Za-z0-9._-]{0,127}(@sha256:[0-9a-f]{64})?$
+                          description: It replaces spec.image until the permit ends
+                        failure:
+                          description: Why no further member gets it
+                          type: object
+                          properties:
+                            cause:
+                              type: string
+                              maxLength: 1024
+                              description: What has happened. It begins with the member's name, if it concerns one member
+                            blame:
+                              type: string
+                              enum:
+                                - Build
+                                - Cluster
+                                - Time
+                              description: "Build: the new build is bad. Cluster: it could not be tried. Time: the step or the run
+                                ended first"
+                          required:
+                            - cause
+                            - blame
+                      required:
+                        - image
                     generation:
                       description: Generation of the spec, if the experiment makes changes. A different generation ends
                         the experiment

@@ -65,6 +65,7 @@ spec:
             - {name: TIMECOIN_OPERATOR_WATCH_NAMESPACE, value: {{ include "timecoin-operator.watched" . | quote }}}
             - {name: TIMECOIN_OPERATOR_CLASS, value: {{ .Values.operatorClass | quote }}}
             - {name: TIMECOIN_OPERATOR_CLUSTER_DOMAIN, value: {{ .Values.clusterDomain | quote }}}
+            - {name: TIMECOIN_OPERATOR_IMAGE, value: {{ include "timecoin-operator.image" . | quote }}}
             - {name: TIMECOIN_OPERATOR_LOG_LEVEL, value: {{ .Values.logLevel | quote }}}
             - {name: TIMECOIN_OPERATOR_WORKERS, value: {{ .Values.workers | quote }}}
           ports:

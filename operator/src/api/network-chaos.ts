@@ -1,9 +1,21 @@
 /** The experiment fields of a TimeCoinNetwork: the chaos policy, the simulated latency, and the experiment permit. */
 
+import {
+  ImageName,
+  REPOSITORY_PATTERN,
+  TAG_PATTERN,
+  UpgradeFailure,
+} from "@timecoin/chaos/internal/plan/upgrade";
 import { LatencyMap, Regions } from "@timecoin/chaos/plan/regions";
 import { Changes, HeldDown } from "@timecoin/chaos/plan/runner-protocol";
 import { z } from "zod";
-import { dateTime } from "./schema-parts.ts";
+import { atomic, dateTime, text } from "./schema-parts.ts";
+
+const AllowedImage = text(
+  456,
+  new RegExp(`^${REPOSITORY_PATTERN}:(\\*|${TAG_PATTERN})$`),
+  "must be an image with its tag, or REPOSITORY:* for any tag, e.g. registry.example/timed:*",
+);
 
 export const ChaosPolicySchema = z
   .object({
@@ -13,6 +25,14 @@ export const ChaosPolicySchema = z
       .describe(
         "WithinBudget allows faults that leave a quorum. AllowQuorumLoss also allows faults that halt the chain, eject validators permanently, or wipe or damage disks. Tightening the policy ends a run that it forbids",
       ),
+    images: z
+      .array(AllowedImage)
+      .max(32)
+      .optional()
+      .describe(
+        "The images that an experiment's Upgrade may run, with the keys of this network. An entry is an exact name, or REPOSITORY:* for every image of a repository. Without an entry, no Upgrade runs",
+      )
+      .meta(atomic),
   })
   .prefault({})
   .describe("What experiments may do. No experiment runs unless the genesis has faultInjection");
@@ -38,6 +58,13 @@ export const ExperimentPermitSchema = z
       .describe("The members that it may target"),
     down: HeldDown,
     changes: Changes.optional(),
+    upgrade: z
+      .object({
+        image: ImageName.describe("It replaces spec.image until the permit ends"),
+        failure: UpgradeFailure.optional().describe("Why no further member gets it"),
+      })
+      .optional()
+      .describe("The experiment's Upgrade, once its runner has requested it"),
     generation: z
       .int()
       .optional()

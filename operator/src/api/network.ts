@@ -32,6 +32,8 @@ export interface TimeCoinNetwork {
   readonly heldImages?: Readonly<Record<string, string>>;
   /** Not stored. The tag of the stored spec, if `spec.image.tag` is the one that its digest is known by instead. */
   readonly ignoredTag?: string;
+  /** Not stored. The image of the stored spec, if `spec.image` is that of an experiment's Upgrade instead. */
+  readonly storedImage?: NetworkSpec["image"];
   /** Not stored. Set if a task has ended the chain. */
   readonly lastBlock?: { readonly height: number; readonly hash: string };
   /** Not stored. No member prunes, whatever the spec says (plan/storage/copies.ts). */

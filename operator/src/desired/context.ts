@@ -63,6 +63,8 @@ export interface OperatorSettings {
   readonly clusterDomain: string;
   /** The addresses of any one pod, primary first, which show the cluster's IP families. Defaults to IPv4. */
   readonly podIps?: readonly string[];
+  /** The operator's own image, if it is known. */
+  readonly image?: string | undefined;
 }
 
 export interface BuildContext {

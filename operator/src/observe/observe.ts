@@ -32,6 +32,7 @@ import {
 import { mustAwaitTrust, needsLightClient, trustedBlocksOf } from "../plan/health/trusted-block.ts";
 import { findsNoData } from "../plan/keys/custody.ts";
 import { mustHoldPruning } from "../plan/storage/copies.ts";
+import { withTestedImage } from "../plan/upgrade/tested-image.ts";
 import { withEnd } from "./backup/last-state.ts";
 import { backupsOf, claimsOf, genesisObjectOf } from "./by-name.ts";
 import { awaitsCordons, cordonsOf } from "./drain/cordons.ts";
@@ -174,7 +175,7 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
 export function factsFrom(options: FactSources, found: Found): Observation {
   const { genesis, genesisObject, live, leftovers, experiments = [], tasks = [] } = found;
   const network = withKeptFences(
-    withKeptPins(withKnownTag(withEnd(found.network, genesis, live), live), live),
+    withTestedImage(withKeptPins(withKnownTag(withEnd(found.network, genesis, live), live), live)),
     live.statefulSets,
   );
   const key = `${network.namespace}/${network.name}`;

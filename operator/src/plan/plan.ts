@@ -47,6 +47,7 @@ import { withIgnoredTag } from "./upgrade/digest-unchanged.ts";
 import { withLostUpgrade } from "./upgrade/lost-status.ts";
 import { withOwnImages } from "./upgrade/own-image.ts";
 import { withSettingsChecks } from "./upgrade/settings-check.ts";
+import { withTestFailure, withTestProgress } from "./upgrade/test-progress.ts";
 import { planUpgrade } from "./upgrade/upgrade.ts";
 import { acceptedState } from "./validation/checks.ts";
 import { hasNeverStarted, membersToWrite, specFault } from "./validation/spec-checks.ts";
@@ -86,7 +87,8 @@ function planRunning(all: Facts): Decision {
   const scale = accepted.status === "True" ? scaling.step : undefined;
   // Nothing more is created for a member that is being removed.
   const facts = scale?.kind === "Remove" ? without(all, scale.member) : all;
-  const upgrade = withSettingsChecks(facts, withOwnImages(facts, upgradeOf(facts, chainHealth)));
+  const planned = withSettingsChecks(facts, withOwnImages(facts, upgradeOf(facts, chainHealth)));
+  const upgrade = withTestProgress(facts, planned);
   const rollout =
     fault === undefined
       ? rolloutBeside(facts, scaling, chainHealth.quorate, upgrade)
@@ -119,7 +121,7 @@ function planRunning(all: Facts): Decision {
     isScaling: scaling.progress !== undefined,
     disruptions: rollout.disruptions,
     upgrade,
-    experiment: experiment.permit,
+    experiment: withTestFailure(facts, experiment.permit, planned),
     health,
     budget: budgetUnder(experiment.permit, budgetFigures(all, health), rollout.disruptions),
     findings: {
@@ -148,7 +150,7 @@ const healthFindings = (facts: Facts, health: Health, quorate: ConditionState) =
   noRpcEndpoint: noRpcEndpoint(facts),
 });
 
-/** During an experiment no member gets a new image, and no canary is evaluated. */
+/** During an experiment no member gets a new image, and no canary is evaluated, except in its Upgrade step. */
 function upgradeOf(facts: Facts, chainHealth: ScalingInput): UpgradeDecision {
   const holder = permitHolder(facts.network, "ChangeImage");
   if (holder === undefined)

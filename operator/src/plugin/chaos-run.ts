@@ -182,5 +182,7 @@ function progressOf(status: ChaosStatus): readonly string[] {
     ({ step, repetition, kind, members }) =>
       `step ${step}, run ${repetition}: ${kind} at ${members.join(", ")}`,
   );
-  return status.verdict === undefined ? [state, ...faults] : [...faults, state];
+  const { name, stage } = status.step ?? {};
+  const stages = stage === undefined ? [] : [`step ${name}: stage ${stage}`];
+  return status.verdict === undefined ? [state, ...faults, ...stages] : [...faults, state];
 }

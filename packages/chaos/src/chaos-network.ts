@@ -6,7 +6,8 @@ import type { Load } from "./plan/experiment.ts";
 import type { EnteredRounds } from "./plan/fault-spec.ts";
 import type { Member } from "./plan/member.ts";
 import type { Hit } from "./plan/prediction.ts";
-import type { ChainFacts, LoadFacts } from "./verdict/observations.ts";
+import type { UpgradeState } from "./plan/runner-protocol.ts";
+import type { ChainFacts, LoadFacts, MemberBuild } from "./verdict/observations.ts";
 import type { Reading } from "./verdict/reading.ts";
 
 export interface MemberStatus {
@@ -38,6 +39,19 @@ export interface LoadPlan {
 export interface ChangeProgress {
   readonly made: number;
   readonly wanted: number;
+  /** Only for an Upgrade. */
+  readonly rollout?: UpgradeProgress | undefined;
+}
+
+export interface UpgradeProgress extends UpgradeState {
+  /** The members whose process of the new build has started. */
+  readonly started: readonly string[];
+}
+
+export interface Builds {
+  /** The name of the build of an Upgrade. */
+  readonly target: string;
+  readonly members: readonly MemberBuild[];
 }
 
 export interface RunningChange {
@@ -46,8 +60,8 @@ export interface RunningChange {
    * progress. `leftMs`: the time remaining in the step.
    */
   advance(isSettled: boolean, leftMs: number): Promise<ChangeProgress>;
-  /** Starts no further part of the change. */
-  end(): void;
+  /** Starts no further part of the change. `hasFailed`: an Upgrade may have left members broken. */
+  end(hasFailed?: boolean): void;
 }
 
 export interface ChaosNetwork {
@@ -63,6 +77,8 @@ export interface ChaosNetwork {
   clear(hit: Hit): Promise<void>;
   /** Starts a change while these faults are active. */
   beginChange(change: Change, hits: readonly Hit[]): Promise<RunningChange>;
+  /** What the members run now. Without it, an Upgrade cannot be proved. */
+  builds?(): Promise<Builds>;
   /** Measures the fault's current effect. */
   measure(hit: Hit): Promise<Reading>;
   /** Keeps the targets' counters of a fault for `measure`, because a restart resets them. A target may be down. */

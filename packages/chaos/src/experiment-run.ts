@@ -9,6 +9,7 @@ import { allOf } from "./all-of.ts";
 import { runChange } from "./change-run.ts";
 import type { ChaosNetwork, RunClock, RunningLoad } from "./chaos-network.ts";
 import { alertWaitMsOf } from "./plan/alerts.ts";
+import { aChange } from "./plan/changes.ts";
 import { checkedHits, checkPlan } from "./plan/check-plan.ts";
 import {
   absenceOf,
@@ -19,10 +20,11 @@ import {
 } from "./plan/experiment.ts";
 import type { Member } from "./plan/member.ts";
 import { downBy, type Hit, type Prediction, predict, targetsOf } from "./plan/prediction.ts";
+import { observeMsOf, type StageName } from "./plan/upgrade.ts";
 import { RoundWatch } from "./round-watch.ts";
+import { UpgradeRun } from "./upgrade-run.ts";
 import type {
   AlertFacts,
-  ChangeFacts,
   Injection,
   LoadFacts,
   Observations,
@@ -49,6 +51,8 @@ export interface BegunStep extends Pick<StepFacts, "name" | "repetition" | "pred
 
 export interface StepListener {
   began(step: BegunStep): void;
+  /** The open step's Upgrade has reached a stage. */
+  staged?(stage: StageName): void;
   ended(step: StepFacts): void;
 }
 
@@ -210,7 +214,9 @@ class ExperimentRun {
     const names = targetsOf(hits).map(({ name }) => name);
     const turn = step.repeat === 1 ? "" : ` ${repetition} of ${step.repeat}`;
     const what =
-      step.change === undefined ? `${formatDuration(step.for)} of` : `a ${step.change} under`;
+      step.change === undefined
+        ? `${formatDuration(step.for)} of`
+        : `${aChange(step.change)} under`;
     say(`${name}${turn}: ${what} faults at ${names.join(", ")}`);
     listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
     this.#byzantineMembers = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
@@ -219,14 +225,19 @@ class ExperimentRun {
     this.#openStep = { ...open, startedAtMs: this.#watcher.nowMs() };
     const { during, ...held } = await this.#hold(step, hits, prediction);
     this.#openStep = { ...open, ...held };
-    const backMs = await this.#untilBack(held.endedAtMs);
+    const failure = held.change?.upgrade?.failure;
+    // Nothing repairs the member that a build has broken, so waiting for it would only delay the verdict.
+    const broken = members.filter((member) => failure?.cause.startsWith(`${member.name} `));
+    const backMs = await this.#untilBack(held.endedAtMs, broken);
     this.#openStep = { ...open, ...held, backMs };
-    const injections = await this.#proofs(hits, before, during);
+    const injections = await this.#proofs(hits, { before, during }, failure !== undefined);
     const isAway = (member: Member) =>
       this.#byzantineMembers.includes(member) || backMs[member.name] === undefined;
-    await this.#untilLinked(network.members.filter((member) => !isAway(member)));
+    if (failure === undefined)
+      await this.#untilLinked(network.members.filter((member) => !isAway(member)));
     const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
-    const facts = { name, repetition, prediction, ...held, injections, oneWayMs, backMs };
+    const change = await this.#withBuildsAfter(held.change);
+    const facts = { name, repetition, prediction, ...held, change, injections, oneWayMs, backMs };
     this.#openStep = undefined;
     listener?.ended(facts);
     return facts;
@@ -241,24 +252,43 @@ class ExperimentRun {
       const injectedFromMs = watcher.nowMs();
       await this.#inject(hits, step.for);
       const startedAtMs = watcher.nowMs();
-      let change: ChangeFacts | undefined;
-      if (step.change === undefined) await this.#sleep(step.for);
-      else
-        change = await rounds.during(
-          runChange(step.change, { ...this.#options, watcher, hits, forMs: step.for }),
-          hits,
-        );
+      const changed = await this.#pass(step, hits, rounds);
       const [during, ofRounds] = await Promise.all([
         this.#measure(hits),
         prediction === "SafeAndLive" ? rounds.facts() : { viewChangesMs: [] },
       ]);
       const endedAtMs = watcher.nowMs();
-      return { injectedFromMs, startedAtMs, endedAtMs, change, ...ofRounds, during };
+      return { injectedFromMs, startedAtMs, endedAtMs, ...changed, ...ofRounds, during };
     } finally {
       for (const member of targetsOf(hits.filter(({ fault }) => fault.disk?.action === "Wipe")))
         watcher.noteWipe(member);
       await allOf(hits.map((hit) => network.clear(hit)));
     }
+  }
+
+  /** Lets the time of the step pass, or makes its change. */
+  async #pass(
+    step: Step,
+    hits: readonly Hit[],
+    rounds: RoundWatch,
+  ): Promise<Pick<StepFacts, "change" | "stages">> {
+    const { spec, say, listener } = this.#options;
+    if (step.change === undefined) return await this.#sleep(step.for).then(() => ({}));
+    const context = { ...this.#options, watcher: this.#watcher, hits, forMs: step.for };
+    if (step.change !== "Upgrade")
+      return { change: await rounds.during(runChange(step.change, context), hits) };
+    const onStage = (stage: StageName): void => {
+      say(`${step.name}: stage ${stage}`);
+      listener?.staged?.(stage);
+    };
+    const times = { observeMs: observeMsOf(step), withinMs: spec.recovery.within };
+    return await rounds.during(new UpgradeRun({ ...context, ...times, onStage }).run(), hits);
+  }
+
+  async #withBuildsAfter(change: StepFacts["change"]): Promise<StepFacts["change"]> {
+    if (change?.upgrade === undefined) return change;
+    const after = (await this.#options.network.builds?.())?.members ?? [];
+    return { ...change, upgrade: { ...change.upgrade, after } };
   }
 
   /**
@@ -286,7 +316,10 @@ class ExperimentRun {
    * Returns each member's recovery time. Waits for all members, because a fault can affect more than its targets. An
    * ejected Byzantine validator counts as settled.
    */
-  async #untilBack(sinceMs: number): Promise<StepFacts["backMs"]> {
+  async #untilBack(
+    sinceMs: number,
+    unawaited: readonly Member[] = [],
+  ): Promise<StepFacts["backMs"]> {
     const { spec, stop, network } = this.#options;
     const { members } = network;
     const isSettled = (member: Member): boolean =>
@@ -295,7 +328,8 @@ class ExperimentRun {
     const backMs: Record<string, number | undefined> = {};
     for (const { name } of members) backMs[name] = undefined;
     const isAway = ({ name }: { readonly name: string }): boolean => backMs[name] === undefined;
-    while (members.some(isAway) && !stop.aborted) {
+    const awaited = members.filter((member) => !unawaited.includes(member));
+    while (awaited.some(isAway) && !stop.aborted) {
       const passedMs = this.#watcher.nowMs() - sinceMs;
       for (const member of members.filter(isAway))
         if (isSettled(member)) backMs[member.name] = passedMs;
@@ -320,11 +354,14 @@ class ExperimentRun {
     }
   }
 
-  /** Polls, because cut links need time to reconnect and evidence needs time to reach a block. */
+  /**
+   * Polls, because cut links need time to reconnect and evidence needs time to reach a block.
+   * @param isLast a failed upgrade has ended the run, so one reading must do.
+   */
   async #proofs(
     hits: readonly Hit[],
-    before: readonly Reading[],
-    during: readonly Reading[],
+    { before, during }: Readonly<Record<"before" | "during", readonly Reading[]>>,
+    isLast: boolean,
   ): Promise<readonly Injection[]> {
     const { spec, stop, network } = this.#options;
     const sinceMs = this.#watcher.nowMs();
@@ -343,7 +380,7 @@ class ExperimentRun {
       );
       const isHealed = injections.every((one) => one.isHealed);
       const limitMs = isHealed ? CLEARED_WITHIN_MS : spec.recovery.within;
-      const isOver = stop.aborted || this.#watcher.nowMs() - sinceMs >= limitMs;
+      const isOver = isLast || stop.aborted || this.#watcher.nowMs() - sinceMs >= limitMs;
       const isProved = injections.every(({ hasBitten, isCleared }) => hasBitten && isCleared);
       if (isOver || (isProved && isHealed)) return injections;
       await this.#sleep(REMEASURE_MS);

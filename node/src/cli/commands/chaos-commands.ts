@@ -25,6 +25,7 @@ interface RunOptions {
   readonly out?: string;
   readonly basePort?: number;
   readonly timed?: string;
+  readonly upgradeTo?: string;
 }
 
 /** A reason may quote Prometheus, which must not be able to control the terminal. */
@@ -40,9 +41,20 @@ export function runOutputOf(report: Report, directory: string): object {
 async function run(io: CliIo, file: string, command: Command): Promise<void> {
   const application = applicationCommandOf(command);
   const { runChaos } = await import("../../devnet/chaos/run-command.ts");
-  const { validators, seed, basePort, out, timed } = command.opts<RunOptions>();
+  const { validators, seed, basePort, out, timed, upgradeTo } = command.opts<RunOptions>();
   const say = (line: string): void => io.err(`==> ${line}\n`);
-  const options = { ...io, file, validators, seed, basePort, application, out, timed, say };
+  const options = {
+    ...io,
+    file,
+    validators,
+    seed,
+    basePort,
+    application,
+    out,
+    timed,
+    upgradeTo,
+    say,
+  };
   const { report, directory } = await runChaos(options).catch((error: unknown) => {
     if (error instanceof CodedError) throw error;
     // Exit code 1 is reserved for a Failed verdict.
@@ -101,6 +113,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
       "--timed <path>",
       "the build to run instead of this one: its timed.js, or its directory",
     )
+    .option("--upgrade-to <path>", "the build of the experiment's Upgrade step, given like --timed")
     .option(
       "--base-port <port>",
       "first port of the range to use; defaults to a free range",

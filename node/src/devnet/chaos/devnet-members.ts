@@ -2,6 +2,7 @@
 // not restarted: the verdict reports it as a crash.
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   CRASH_MS,
@@ -9,12 +10,16 @@ import {
   type MemberHost,
   TTL_MARGIN_MS,
 } from "@timecoin/chaos/live/member-host";
+import type { Change } from "@timecoin/chaos/plan/changes";
 import type { Absence } from "@timecoin/chaos/plan/experiment";
 import { endOf, type NodeProcess } from "../node-process.ts";
 import { type StopOptions, stopNodes } from "../node-starter.ts";
+import type { NewBuild } from "./devnet-upgrade.ts";
 
 interface Slot {
   process: NodeProcess;
+  /** The process is of the build of the Upgrade. */
+  readonly isNew: boolean;
   /** The experiment stopped it. */
   isHeldDown: boolean;
   /** Resumes a paused node even if this program dies. */
@@ -29,6 +34,9 @@ function wakeLater(pid: number, afterMs: number): ChildProcess {
   return waker;
 }
 
+/** DEVNET/NODE/FILE, from the report's directory. A report must not show where that is. */
+const logOf = ({ logPath }: NodeProcess): string => relative(`${logPath}/../../..`, logPath);
+
 export class DevnetMembers implements MemberHost {
   /** Unexpected exits. */
   readonly crashes: string[] = [];
@@ -36,20 +44,39 @@ export class DevnetMembers implements MemberHost {
   readonly guests = [];
   readonly #start: (name: string) => NodeProcess;
   readonly #slots = new Map<string, Slot>();
+  readonly #newBuild: NewBuild | undefined;
+  /** The members whose next process is of the new build. */
+  readonly #upgraded = new Set<string>();
   #isStopping = false;
 
-  constructor(start: (name: string) => NodeProcess) {
+  constructor(start: (name: string) => NodeProcess, newBuild?: NewBuild) {
     this.#start = start;
+    this.#newBuild = newBuild;
+  }
+
+  get target(): string | undefined {
+    return this.#newBuild && `timed ${this.#newBuild.version}`;
+  }
+
+  isUpgraded(name: string): boolean {
+    return this.#slot(name).isNew;
+  }
+
+  buildOf(name: string, version: string | undefined) {
+    const isOfProgram = this.isUpgraded(name) || this.#newBuild?.isSame === true;
+    return { isTarget: isOfProgram && version === this.#newBuild?.version };
   }
 
   start(name: string): NodeProcess {
-    const slot: Slot = { process: this.#start(name), isHeldDown: false };
+    const build = this.#upgraded.has(name) ? this.#newBuild : undefined;
+    const start = build?.start ?? this.#start;
+    const slot: Slot = { process: start(name), isNew: build !== undefined, isHeldDown: false };
     this.#slots.set(name, slot);
     const { process } = slot;
     process.exited.then(
       (exit) => {
         if (slot.isHeldDown || this.#isStopping) return;
-        this.crashes.push(`${name} ${endOf(exit)}; its log: ${process.logPath}`);
+        this.crashes.push(`${name} ${endOf(exit)}; its log: ${logOf(process)}`);
       },
       () => undefined,
     );
@@ -75,18 +102,27 @@ export class DevnetMembers implements MemberHost {
     return Promise.resolve();
   }
 
-  /** A rollout: run-on-devnet.ts has refused the other changes. */
-  beginChange(): Promise<HostedChange> {
+  /** A rollout or an upgrade: run-on-devnet.ts has refused the other changes. */
+  beginChange(change: Change = "Rollout"): Promise<HostedChange> {
     const due = [...this.#slots].filter(([, slot]) => !slot.isHeldDown).map(([name]) => name);
     const restarted: string[] = [];
     const goOn = async (): Promise<void> => {
       const name = due.shift();
       if (name === undefined) return;
       await this.takeAway(name, "PodDelete", 0);
+      // As in a cluster, a member that is held down gets the new build last.
+      const upgraded = due.length > 0 ? [name] : this.#slots.keys();
+      if (change === "Upgrade") for (const each of upgraded) this.#upgraded.add(each);
       this.start(name);
       restarted.push(name);
     };
-    return Promise.resolve({ restarted: () => restarted, goOn, end: () => undefined });
+    const upgrade = () => ({
+      hasBegun: restarted.length > 0,
+      isDone: due.length === 0,
+      started: restarted,
+    });
+    const hosted = { restarted: () => restarted, goOn, end: () => undefined };
+    return Promise.resolve(change === "Upgrade" ? { ...hosted, upgrade } : hosted);
   }
 
   /** Freezes a process for at most this long. */

@@ -25,6 +25,8 @@ export interface ChaosRunOptions {
   readonly timedEntry: string;
   /** The user's path of a build that replaces `timedEntry`. */
   readonly timed?: string | undefined;
+  /** The user's path of the build of an Upgrade step. */
+  readonly upgradeTo?: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly nowMs: () => number;
@@ -42,9 +44,14 @@ function argumentOf(file: string): string {
 }
 
 /** The command that repeats this run, in the form in which the user invoked the program. */
-function replayOf({ file, validators, env, timed }: ChaosRunOptions, seed: number): string {
+function replayOf(
+  { file, validators, env, timed, upgradeTo }: ChaosRunOptions,
+  seed: number,
+): string {
   const program = env.npm_lifecycle_event === "time-cli" ? "npm run -s time-cli --" : "time-cli";
-  const builds = timed === undefined ? "" : ` --timed ${argumentOf(timed)}`;
+  const builds = Object.entries({ timed, "upgrade-to": upgradeTo })
+    .map(([flag, path]) => (path === undefined ? "" : ` --${flag} ${argumentOf(path)}`))
+    .join("");
   return `${program} chaos run ${argumentOf(file)} --devnet --validators ${validators} --seed ${seed}${builds}`;
 }
 
@@ -68,6 +75,8 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
   const spec = { ...written, seed: options.seed ?? written.seed };
   const timedEntry =
     timed === undefined ? options.timedEntry : (await timedProgramOf(timed, env)).entry;
+  const upgradeTo =
+    options.upgradeTo === undefined ? undefined : await timedProgramOf(options.upgradeTo, env);
   const startedAt = new Date(options.nowMs()).toISOString();
   const directory = resolve(options.out ?? reportDirectory(name, startedAt));
   const devnet = join(directory, DEVNET);
@@ -80,6 +89,7 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
     const network = { spec, validators, directory: devnet, timedEntry, env, randomBytes };
     const seen = await runOnDevnet({
       ...network,
+      upgradeTo,
       basePort: options.basePort,
       application,
       say,

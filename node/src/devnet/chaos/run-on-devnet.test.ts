@@ -55,6 +55,11 @@ it("refuses a fault via Chaos Mesh", async () => {
   await expect(runIn(directory, { ...STEP, faults })).rejects.toThrow("has no Chaos Mesh");
 });
 
+it("refuses an Upgrade without a program, whatever image the file names", async () => {
+  const step = { ...STEP, for: "2m", change: "Upgrade", upgrade: { image: "timed:2" } };
+  await expect(runIn(directory, step)).rejects.toThrow("--upgrade-to");
+});
+
 it("gives up as soon as a node exits at its start", async () => {
   await expect(runIn(join(directory, "devnet"))).rejects.toMatchObject({
     code: "DEVNET_NO_BLOCK",

@@ -38,9 +38,10 @@ import {
   rpcUrlOf,
 } from "../devnet-plan.ts";
 import { choosePorts } from "../devnet-ports.ts";
-import { heldStarter, type StarterOptions } from "../node-starter.ts";
+import { heldStarter } from "../node-starter.ts";
 import { limitForAllMs } from "../shared-machine.ts";
 import { DevnetMembers } from "./devnet-members.ts";
+import { newBuildOf, requireUpgradeFits, type UpgradeOptions } from "./devnet-upgrade.ts";
 import { sourceCommitOf } from "./source-commit.ts";
 
 const FIRST_BLOCK_MS = 120_000;
@@ -49,7 +50,7 @@ const ACCOUNTS = 1;
 const AMOUNT = "10000000";
 const LOG_LEVEL = "info";
 
-export interface DevnetRunOptions extends StarterOptions {
+export interface DevnetRunOptions extends UpgradeOptions {
   readonly spec: ExperimentSpec;
   readonly validators: number;
   /** Directory for the devnet's files. It must not exist yet. */
@@ -161,7 +162,10 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   const { directory, spec, say, signals, application } = options;
   const genesis = orThrow(parseGenesis(readFileSync(devnetPaths(directory).genesis, "utf8")));
   const keys = readKeyFile(devnetPaths(directory).accountKey(plan.accounts[0]?.name ?? ""));
-  const processes = new DevnetMembers(heldStarter(directory, plan, options));
+  const processes = new DevnetMembers(
+    heldStarter(directory, plan, options),
+    newBuildOf(directory, plan, options),
+  );
   const { targets } = devnetPaths(directory);
   try {
     say(`starting ${plan.nodes.length} validators`);
@@ -180,7 +184,11 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
       await application.start({ urls, ...(await fundNewKey(urls, keys.seed)) });
     }
     const alertSource = spec.alerts && new PrometheusAlerts(spec.alerts);
-    const origin = { commit: sourceCommitOf(options.timedEntry) };
+    const oldCommit = sourceCommitOf(options.timedEntry);
+    const newCommit = options.upgradeTo && sourceCommitOf(options.upgradeTo.entry);
+    const originOf = (name: string) => ({
+      commit: processes.isUpgraded(name) ? newCommit : oldCommit,
+    });
     const setup = { settings: { logLevel: LOG_LEVEL } };
     const listener = {
       began: ({ name }: BegunStep) => application?.noteStep(name),
@@ -188,7 +196,7 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     };
     const hooks = { stop: signals.stop, say, listener };
     const seen = await withTested(
-      { place: "Devnet", members, urlOf, genesis, setup, originOf: () => origin },
+      { place: "Devnet", members, urlOf, genesis, setup, originOf },
       () => runExperiment({ spec, network, alertSource, clock: SYSTEM_CLOCK, ...hooks }),
     );
     await application?.finish();
@@ -218,6 +226,7 @@ function removeSecrets(directory: string, { nodes, accounts }: DevnetPlan): void
  */
 export async function runOnDevnet(options: DevnetRunOptions): Promise<Observations> {
   const { spec, validators, directory, say } = options;
+  requireUpgradeFits(spec, options);
   if (timesOf(spec.steps, "Join") > 0) {
     const reason = "only the operator lets validators join. Run it with kubectl timecoin chaos run";
     throw new CodedError("CHAOS_EXPERIMENT", reason);

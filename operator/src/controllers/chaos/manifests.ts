@@ -2,6 +2,7 @@
  * The runner's Job and NetworkPolicy. Both are deleted with the experiment. The pod does not carry the network's label:
  * Services and policies would mistake it for a member.
  */
+import { hasUpgrade } from "@timecoin/chaos/internal/plan/upgrade";
 import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
 import { CHAOS_KIND, type TimeCoinChaos } from "../../api/chaos.ts";
 import type { JsonObject, Manifest, ManifestMeta } from "../../api/manifest.ts";
@@ -122,15 +123,32 @@ export function runnerJob(
     spec: {
       backoffLimit: 0,
       activeDeadlineSeconds: Math.ceil(limitMs / 1_000),
-      template: { metadata: { labels, annotations }, spec: podSpec(context) },
+      template: { metadata: { labels, annotations }, spec: podSpec(context, chaos) },
     },
   };
 }
 
-function podSpec(context: BuildContext): JsonObject {
+/**
+ * The network's image may be too old to know an Upgrade, and the new one must not judge itself. So the operator's image
+ * runs such an experiment (docs/design/experiments.md#upgrades).
+ */
+function programOf({ network, operator }: BuildContext, { spec }: TimeCoinChaos): JsonObject {
+  if (spec !== undefined && hasUpgrade(spec) && operator.image !== undefined) {
+    const command = ["node", "/app/runner/runner.mjs", CONFIG_FOLDER];
+    return { image: operator.image, imagePullPolicy: "IfNotPresent", command };
+  }
+  return {
+    // No upgrade names the runner, so this is the stable image.
+    image: pinnedImageOf(network, "runner"),
+    imagePullPolicy: network.spec.image.pullPolicy,
+    command: ["node", "/app/dist/time-cli.js", "chaos", "job", CONFIG_FOLDER],
+  };
+}
+
+function podSpec(context: BuildContext, chaos: TimeCoinChaos): JsonObject {
   const {
     name,
-    spec: { image, template },
+    spec: { template },
   } = context.network;
   const fieldRef = { fieldPath: `metadata.annotations['${ASSIGNMENT_ANNOTATION}']` };
   const sources = [
@@ -151,10 +169,7 @@ function podSpec(context: BuildContext): JsonObject {
     containers: [
       {
         name: "runner",
-        // No upgrade names the runner, so this is the stable image.
-        image: pinnedImageOf(context.network, "runner"),
-        imagePullPolicy: image.pullPolicy,
-        command: ["node", "/app/dist/time-cli.js", "chaos", "job", CONFIG_FOLDER],
+        ...programOf(context, chaos),
         resources: resourcesBeside({ template }, NEEDS),
         securityContext: CONTAINER_SECURITY,
         volumeMounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }],

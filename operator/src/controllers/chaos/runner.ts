@@ -24,6 +24,7 @@ import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { podAddressOf, podFactsOf } from "../../observe/object-facts.ts";
 import { permitMsOf } from "../../plan/permits/experiments.ts";
+import { upgradeStateOf } from "../../plan/upgrade/test-progress.ts";
 import { endsOf, hostOf, memberPods, withoutReplica } from "../shared/member-pods.ts";
 import { fullNodesOf, validatorsOf } from "../shared/validators.ts";
 import { keepMeshObjects, meshObjects, meshStateOf } from "./chaos-mesh.ts";
@@ -142,6 +143,7 @@ export async function followRunner(options: ChaosOptions, run: Run): Promise<Run
     withoutReplica: withoutReplica(options.reflectors, network),
     validators,
     mesh,
+    upgrade: upgradeStateOf(network),
   };
   const response = address === undefined ? undefined : await options.askRunner(address, request);
   if (response === undefined) return await withoutResponse(options, run, pod);

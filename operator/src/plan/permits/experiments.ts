@@ -2,8 +2,10 @@
  * Decides which experiment holds the network's permit (docs/design/experiments.md#in-a-cluster). At most one does, and
  * only a network at rest grants it.
  */
+
+import { upgradeImageOf } from "@timecoin/chaos/internal/plan/upgrade";
 import { alertWaitMsOf } from "@timecoin/chaos/plan/alerts";
-import { timesOf } from "@timecoin/chaos/plan/changes";
+import { restartsMembers, timesOf } from "@timecoin/chaos/plan/changes";
 import {
   type ExperimentSpec,
   ejectsTargets,
@@ -26,6 +28,7 @@ import { type Facts, FRESH_MS, isValidator, isVoter } from "../facts.ts";
 import { signingMembers } from "../health/health.ts";
 import { dataAtRisk } from "../keys/at-risk.ts";
 import { groupRegionsOf } from "../membership/regions.ts";
+import { upgradeRefusal } from "../upgrade/tested-image.ts";
 
 /** For the runner to start, and to read the chain at the end. */
 const OVERHEAD_MS = 300_000;
@@ -84,7 +87,7 @@ export function experimentRefusal(
     if (timesOf(steps, "Join") > 0)
       return forbids("a Join, which locks a bond of the treasury,", "AllowQuorumLoss");
   }
-  return sizeRefusal(network, steps);
+  return upgradeRefusal(network, { steps }) ?? sizeRefusal(network, steps);
 }
 
 function sizeRefusal(
@@ -194,17 +197,19 @@ function kept(
       pod !== undefined &&
       pod.templateHash !== wanted?.templateHash,
   );
-  return wouldUpdate ? undefined : { ...permit, down, ...changesOf(holder) };
+  return wouldUpdate ? undefined : { ...permit, down, ...changesOf(holder, permit) };
 }
 
 /** What the runner asks for, as far as the spec of its experiment has such steps. */
-function changesOf({
-  spec,
-  status: { changes },
-}: TimeCoinChaos): Pick<ExperimentPermit, "changes"> {
+function changesOf(
+  { spec, status: { changes } }: TimeCoinChaos,
+  { upgrade }: ExperimentPermit,
+): Pick<ExperimentPermit, "changes" | "upgrade"> {
   if (spec === undefined || changes === undefined) return {};
   const { open, rollouts, guests } = changes;
+  const image = open === "Upgrade" ? upgradeImageOf(spec) : undefined;
   return {
+    ...(image !== undefined && { upgrade: { ...upgrade, image } }),
     changes: {
       ...(open !== undefined && timesOf(spec.steps, open) > 0 ? { open } : {}),
       rollouts: Math.min(rollouts, timesOf(spec.steps, "Rollout")),
@@ -253,7 +258,7 @@ export function budgetUnder(
   disruptions: readonly Disruption[],
 ): ValidatorBudgetInput {
   if (permit === undefined) return budget;
-  const going = [...permit.down, ...(permit.changes?.open === "Rollout" ? disruptions : [])];
+  const going = [...permit.down, ...(restartsMembers(permit.changes?.open) ? disruptions : [])];
   const withoutVote = [...budget.withoutVote, ...going.map(({ member }) => member)];
   return { ...budget, needed: budget.active, withoutVote };
 }

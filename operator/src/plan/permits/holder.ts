@@ -20,11 +20,11 @@ interface Rule {
  * a task that has the permit keeps it out (tasks.ts).
  */
 const RULES = {
-  StopMember: { waitsFor: ["Experiment", "Task"], requestedAs: ["Rollout"] },
+  StopMember: { waitsFor: ["Experiment", "Task"], requestedAs: ["Rollout", "Upgrade"] },
   ChangeValidators: { waitsFor: ["Experiment", "Task", "Rollout"], requestedAs: ["Join", "Leave"] },
   /** Of a validator that has left. A task may be waiting for it to start, and a member under removal never starts. */
   RemoveMember: { waitsFor: ["Task"] },
-  ChangeImage: { waitsFor: ["Experiment"] },
+  ChangeImage: { waitsFor: ["Experiment"], requestedAs: ["Upgrade"] },
   /** A task may repair the very member that a rollout waits for. */
   StartTask: { waitsFor: ["Task", "Experiment"] },
 } as const satisfies Record<string, Rule>;

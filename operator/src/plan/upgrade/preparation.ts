@@ -104,7 +104,8 @@ export function pinnedImagesOf(facts: Facts, next: UpgradeStatus | undefined): s
   const isNew = upgrade !== undefined && !imagesIn(upgrade).includes(target);
   const digest = isNew && pinned(network, target) === target ? digestOf(facts) : undefined;
   const running = facts.members.flatMap(({ pod }) => pod?.image ?? []);
-  const kept = [...new Set([target, ...imagesIn(next), ...running])]
+  const named = [target, imageName(network.storedImage ?? network.spec.image)];
+  const kept = [...new Set([...named, ...imagesIn(next), ...running])]
     .filter((image) => pinned(network, image) !== image)
     .map((image) => pinned(network, image));
   return digest === undefined ? kept : [`${target}@${digest}`, ...kept];

@@ -23,6 +23,7 @@ import { type Health, isChainHalted } from "../health/health.ts";
 import { canEverStopOne } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
+import { heldDown } from "../permits/experiments.ts";
 import { membersToUpdate } from "../permits/rollout.ts";
 import { newestOf, whyTooOld } from "../rules/chain-rules.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
@@ -77,6 +78,7 @@ export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts
     .filter(({ chainState }) => chainState !== "Left" && chainState !== "Ejected")
     .filter(({ member }) => ownImageOf(network.spec, member.name) === undefined)
     .filter(({ member }) => !replacedForDrain(facts).includes(member.name))
+    .filter(({ member }) => !heldDown(network).includes(member.name))
     .filter((each) => !isUnplacedNewcomer(each) && !isKeyLost(facts, each))
     .filter((each) => !isAtRisk(facts, each) && !isFenced(network.spec, each.member))
     .toSorted((a, b) => rank(a) - rank(b));

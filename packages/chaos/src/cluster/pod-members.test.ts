@@ -125,3 +125,24 @@ it("knows a guest from its key until its pod is gone", async () => {
   members.observe({ pods: pod("first", 2), validators: a });
   expect([members.guests, stop.aborted]).toEqual([[], false]);
 });
+
+it("follows an upgrade by the pods and by the operator's report", async () => {
+  const { members, stop } = world();
+  members.target = "timed:2";
+  const change = await members.beginChange("Upgrade");
+  const second = { ...pod("second").a, image: "timed:2@sha256:1" };
+  members.observe({ pods: { a: second }, upgrade: { hasBegun: true, isDone: false } });
+  expect(change.upgrade?.()).toEqual({ hasBegun: true, isDone: false, started: [] });
+  members.observe({ pods: { a: { ...second, address: "10.0.0.1" } } });
+  expect([change.upgrade?.().started, stop.aborted]).toEqual([["a"], false]);
+  expect(members.buildOf("a").isTarget).toBe(true);
+  members.observe({ pods: { a: { ...second, image: "timed:20" } } });
+  expect(members.buildOf("a").isTarget).toBe(false);
+});
+
+it.each([false, true])("expects one more pod to go only after a failure: %s", async (hasFailed) => {
+  const { members, stop } = world();
+  (await members.beginChange("Upgrade")).end(hasFailed);
+  members.observe({ pods: {} });
+  expect([members.changes?.open, stop.aborted]).toEqual([undefined, !hasFailed]);
+});

@@ -3,9 +3,9 @@
 // (docs/design/experiments.md#in-a-cluster).
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { RunClock } from "../chaos-network.ts";
+import type { RunClock, UpgradeProgress } from "../chaos-network.ts";
 import { CRASH_MS, type HostedChange, type MemberHost } from "../live/member-host.ts";
-import type { Change } from "../plan/changes.ts";
+import { type Change, restartsMembers } from "../plan/changes.ts";
 import type { Absence } from "../plan/experiment.ts";
 import type { Member } from "../plan/member.ts";
 import type { Changes, HeldDown, RunnerRequest } from "../plan/runner-protocol.ts";
@@ -33,12 +33,15 @@ export class PodMembers implements MemberHost {
   guests: readonly Member[] = [];
   /** Undefined before the first change. */
   changes: Changes | undefined;
+  /** The image of the experiment's Upgrade. */
+  target: string | undefined;
   readonly #options: PodMembersOptions;
   readonly #down = new Map<string, HeldDown[number]["action"]>();
   /** Members that are expected to crash and have not yet. */
   readonly #crashing = new Set<string>();
-  /** Members whose pod the current rollout has removed. It removes each pod once. */
-  readonly #rolled = new Set<string>();
+  /** While members are restarted: those whose pod has been removed. The operator removes each pod once. */
+  #rolled: Set<string> | undefined;
+  #upgrade: RunnerRequest["upgrade"];
   #pods: RunnerRequest["pods"] | undefined;
   /** Undefined if the operator is too old to report it. */
   #withoutReplica: RunnerRequest["withoutReplica"];
@@ -59,18 +62,26 @@ export class PodMembers implements MemberHost {
     return this.#pods?.[name]?.image;
   }
 
+  /** The operator may have pinned the image to a digest. */
+  buildOf(name: string) {
+    const { image, imageID } = this.#pods?.[name] ?? {};
+    const isTarget = image !== undefined && [image, image.split("@")[0]].includes(this.target);
+    return { image, imageID: imageID || undefined, isTarget };
+  }
+
   /** Records the pods that the operator reports. Restarts before the first report are ignored. */
-  observe({ pods, withoutReplica, validators = [] }: Omit<RunnerRequest, "order">): void {
+  observe({ pods, withoutReplica, validators = [], upgrade }: Omit<RunnerRequest, "order">): void {
     const known = this.#pods ?? pods;
     this.#pods = pods;
     this.#withoutReplica = withoutReplica;
+    this.#upgrade = upgrade;
     const open = this.changes?.open;
     if (open === "Join" || open === "Leave") this.#observeGuests(validators);
     const guests = open === "Leave" ? [] : this.guests.map(({ name }) => name);
     for (const name of [...this.#options.names, ...guests].filter((one) => !this.#down.has(one))) {
       const [before, now] = [known[name], pods[name]];
       if (before !== undefined && before.uid !== now?.uid) {
-        if (open === "Rollout" && !this.#rolled.has(name)) this.#rolled.add(name);
+        if (this.#rolled?.has(name) === false) this.#rolled.add(name);
         else this.#options.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
       } else if (now !== undefined && now.ends > (before?.ends ?? 0)) {
         // Hold it down, or the kubelet would restart it immediately.
@@ -99,17 +110,24 @@ export class PodMembers implements MemberHost {
       guests: guests + Number(open === "Join") - Number(open === "Leave"),
     };
     this.changes = { ...requested, open };
-    this.#rolled.clear();
+    this.#rolled = restartsMembers(open) ? new Set() : undefined;
     const before = Object.entries(this.#pods ?? {});
-    return {
-      restarted: () =>
-        before
-          .filter(([name, { uid }]) => (this.#pods?.[name]?.uid ?? uid) !== uid)
-          .map(([name]) => name),
-      end: () => {
-        this.changes = requested;
-      },
+    const restarted = (): readonly string[] =>
+      before
+        .filter(([name, { uid }]) => (this.#pods?.[name]?.uid ?? uid) !== uid)
+        .map(([name]) => name);
+    const upgrade = (): UpgradeProgress => ({
+      hasBegun: false,
+      isDone: false,
+      ...this.#upgrade,
+      started: restarted().filter((name) => this.addressOf(name) !== undefined),
+    });
+    const end = (hasFailed = false): void => {
+      this.changes = requested;
+      // The operator may be about to stop the next member when an upgrade fails.
+      if (!hasFailed) this.#rolled = undefined;
     };
+    return { restarted, end, ...(open === "Upgrade" && { upgrade }) };
   }
 
   async takeAway(name: string, action: Absence, forMs: number): Promise<void> {

@@ -25,6 +25,7 @@ import {
   type RunResult,
 } from "../plan/runner-protocol.ts";
 import { inRegions } from "../plan/targets.ts";
+import { upgradeImageOf } from "../plan/upgrade.ts";
 import { SYSTEM_CLOCK as clock } from "../system-clock.ts";
 import type { SeenSoFar } from "../verdict/observations.ts";
 import { type Timeline, timelineSoFar } from "../verdict/report.ts";
@@ -140,6 +141,7 @@ export class ClusterRunner {
     const { spec } = orThrow(experimentOf(this.#assignment.spec, name));
     const members = inRegions(spec, this.#members);
     orThrow(checkPlan(spec, members));
+    this.#pods.target = upgradeImageOf(spec);
     await this.#reachAll();
     const reader = new ChainReader(this.#genesis, this.#members);
     await reader.startFrom(this.#urlOf(this.#members[0]?.name ?? "", "rpc") ?? "");

@@ -10,6 +10,7 @@ import {
   type RunProgress,
   type RunResult,
 } from "../plan/runner-protocol.ts";
+import type { StageName } from "../plan/upgrade.ts";
 import type { Check } from "../verdict/check.ts";
 import type { StepFacts } from "../verdict/observations.ts";
 import type { ReportFiles } from "../verdict/report-files.ts";
@@ -28,6 +29,11 @@ export class ProgressTracker implements StepListener {
     }));
     const resolved = [...this.progress.resolved, ...rows].slice(-MAX_ROWS);
     this.progress = { ...this.progress, step: { index, name, repetition }, resolved };
+  }
+
+  staged(stage: StageName): void {
+    const { step } = this.progress;
+    this.progress = { ...this.progress, step: step && { ...step, stage } };
   }
 
   ended({ name: step, repetition, injections, change }: StepFacts): void {

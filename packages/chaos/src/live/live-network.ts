@@ -9,6 +9,7 @@ import { askAll, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import { allOf } from "../all-of.ts";
 import type {
+  Builds,
   ChaosNetwork,
   LoadPlan,
   MemberStatus,
@@ -18,7 +19,7 @@ import type {
 import { chainRules } from "../load/chain-calls.ts";
 import { LoadFunds } from "../load/load-funds.ts";
 import { RpcLoadNetwork } from "../load/rpc-load-network.ts";
-import type { Change } from "../plan/changes.ts";
+import { type Change, restartsMembers } from "../plan/changes.ts";
 import { absenceOf, harmsData, MAX_ACCOUNTS } from "../plan/experiment.ts";
 import type { EnteredRounds } from "../plan/fault-spec.ts";
 import { type Member, powerOf } from "../plan/member.ts";
@@ -92,6 +93,7 @@ export class LiveNetwork implements ChaosNetwork {
   /** The highest counters that each target of an active fault has reported. */
   readonly #counters = new Map<Hit, Map<Member, readonly HitTally[]>>();
   #funds: LoadFunds | undefined;
+  #hasFailedUpgrade = false;
 
   constructor({ members, reader, urlOf, host, keys, faults, outside }: LiveOptions) {
     this.#outside = outside;
@@ -163,11 +165,32 @@ export class LiveNetwork implements ChaosNetwork {
     const down = downBy(hits);
     const running = this.members.filter((member) => !down.includes(member));
     const hosted = await this.#host.beginChange(change);
-    const advance =
-      change === "Rollout"
-        ? this.#rollout(hosted, running, hits)
-        : this.#changeOfSet(change === "Join" ? 1 : -1, running);
-    return { advance, end: () => hosted.end() };
+    const advance = restartsMembers(change)
+      ? this.#rollout(hosted, running, hits)
+      : this.#changeOfSet(change === "Join" ? 1 : -1, running);
+    const end = (hasFailed = false): void => {
+      this.#hasFailedUpgrade ||= hasFailed;
+      hosted.end(hasFailed);
+    };
+    return { advance, end };
+  }
+
+  async builds(): Promise<Builds> {
+    const buildOf = async (member: Member) => {
+      const version = (await this.#nodeStatus(member))?.version;
+      const hosted = this.#host.buildOf?.(member.name, version);
+      const isTarget = version !== undefined && hosted?.isTarget === true;
+      return { member: member.name, version, ...hosted, isTarget };
+    };
+    return {
+      target: this.#host.target ?? "",
+      members: await Promise.all(this.members.map(buildOf)),
+    };
+  }
+
+  /** A failed upgrade may have broken any member, and the step must still be recorded. Faults end with their process. */
+  async #unlessBroken<T>(request: Promise<T>, otherwise: T): Promise<T> {
+    return await (this.#hasFailedUpgrade ? request.catch(() => otherwise) : request);
   }
 
   /** A restart clears the faults inside a member, so it counts as restarted only once they are injected again. */
@@ -189,7 +212,7 @@ export class LiveNetwork implements ChaosNetwork {
       if (isSettled && waiting().length === 0) await hosted.goOn?.();
       // A member that is not listening yet is retried on the next call.
       await Promise.allSettled(waiting().map((member) => reinject(member, leftMs)));
-      return { made: done.size, wanted: running.length };
+      return { made: done.size, wanted: running.length, rollout: hosted.upgrade?.() };
     };
   }
 
@@ -212,7 +235,7 @@ export class LiveNetwork implements ChaosNetwork {
     this.#counters.delete(hit);
     const end = async (member: Member): Promise<void> => {
       if (absenceOf(hit.fault) !== undefined) return await this.#host.bringBack(member.name);
-      await this.#end(hit, member);
+      await this.#unlessBroken(this.#end(hit, member), undefined);
     };
     await allOf(hit.members.map(end));
   }
@@ -275,7 +298,8 @@ export class LiveNetwork implements ChaosNetwork {
   /** A target's counters for this hit. If a restart has reset them, the earlier ones count until it exceeds them. */
   async #tallies(hit: Hit, member: Member): Promise<readonly HitTally[]> {
     const nodeFaults = this.#nodeFaults(hit, member);
-    const listed = nodeFaults.length === 0 ? [] : await this.#faults.list(member.name);
+    const listed =
+      nodeFaults.length === 0 ? [] : await this.#unlessBroken(this.#faults.list(member.name), []);
     const now = nodeFaults.flatMap(({ id, fault }) =>
       listed
         .filter((one) => one.id === id)
@@ -292,7 +316,8 @@ export class LiveNetwork implements ChaosNetwork {
     const ofTarget = async (from: Member): Promise<readonly RoundTrip[]> => {
       const peers =
         hit.fault.partition === undefined ? this.members : cutOff(hit, from, this.members);
-      return (await this.#faults.links(from.name)).flatMap(({ peerId, ...times }) => {
+      const links = await this.#unlessBroken(this.#faults.links(from.name), []);
+      return links.flatMap(({ peerId, ...times }) => {
         const to = peers.find(({ nodeId }) => nodeId === peerId);
         return to === undefined ? [] : [{ from, to, ...times }];
       });

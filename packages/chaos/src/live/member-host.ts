@@ -1,10 +1,12 @@
 // The host of a network's members: local processes or pods. It does what a node cannot do to itself, such as
 // restarting.
 
+import type { UpgradeProgress } from "../chaos-network.ts";
 import type { Change } from "../plan/changes.ts";
 import type { Absence } from "../plan/experiment.ts";
 import type { Member } from "../plan/member.ts";
 import type { Hit } from "../plan/prediction.ts";
+import type { MemberBuild } from "../verdict/observations.ts";
 
 /** If the runner dies, a fault expires this long after its step would have ended. */
 export const TTL_MARGIN_MS = 30_000;
@@ -15,13 +17,15 @@ export const TTL_MARGIN_MS = 30_000;
  */
 export const CRASH_MS = 20_000;
 
-/** A rollout, join or leave carried out by the host. */
+/** A rollout, upgrade, join or leave carried out by the host. */
 export interface HostedChange {
   /** The members that have restarted since the change began. */
   restarted(): readonly string[];
   /** Restarts the next member; called once all members sign. Absent if the host decides that itself. */
   goOn?(): Promise<void>;
-  end(): void;
+  /** Only for an Upgrade. */
+  upgrade?(): UpgradeProgress;
+  end(hasFailed?: boolean): void;
 }
 
 export interface MemberHost {
@@ -35,6 +39,10 @@ export interface MemberHost {
   bringBack(name: string): Promise<void>;
   /** Members that were taken away stay down during the change. */
   beginChange(change: Change): Promise<HostedChange>;
+  /** The name of the build of an Upgrade. */
+  readonly target?: string | undefined;
+  /** The build from which the host has started a member that reports this version. */
+  buildOf?(name: string, version: string | undefined): Omit<MemberBuild, "member" | "version">;
 }
 
 /** Injects the faults that set `via`. Each call resolves once the external tool reports completion. */

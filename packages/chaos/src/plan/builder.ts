@@ -42,7 +42,7 @@ export class ExperimentBuilder {
     name: string,
     length: string,
     faults: readonly FaultInput[],
-    more: Pick<StepInput, "repeat" | "slo" | "change"> = {},
+    more: Pick<StepInput, "repeat" | "slo" | "change" | "upgrade"> = {},
   ): this {
     this.#steps.push({ name, for: length, faults: [...faults], ...more });
     return this;

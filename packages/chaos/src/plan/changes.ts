@@ -1,11 +1,11 @@
-// A rollout or validator set change during a step (docs/design/experiments.md#changes), and whether a quorum survives
+// A rollout, upgrade or validator set change during a step (docs/design/experiments.md#changes), and whether a quorum survives
 // it together with the step's faults. Pure.
 
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import * as z from "zod";
 import { type Member, powerOf } from "./member.ts";
 
-export const Change = z.enum(["Rollout", "Join", "Leave"]);
+export const Change = z.enum(["Rollout", "Join", "Leave", "Upgrade"]);
 export type Change = z.output<typeof Change>;
 
 /** Each join locks a bond from the treasury. */
@@ -15,6 +15,13 @@ interface Repeated {
   readonly change?: Change | undefined;
   readonly repeat: number;
 }
+
+/** The change's name after "a" or "an". */
+export const aChange = (change: Change): string => `${change === "Upgrade" ? "an" : "a"} ${change}`;
+
+/** The change gives every running member a new process. */
+export const restartsMembers = (change: Change | undefined): boolean =>
+  change === "Rollout" || change === "Upgrade";
 
 /** How often these steps make this change. */
 export const timesOf = (steps: readonly Repeated[], change: Change): number =>
@@ -44,5 +51,5 @@ export function whyNoQuorum(
   const others = powerOf(members) - powerOf(down) - (change === "Join" ? 0 : 1);
   const needed = quorumPower(powerOf(membersAfter(change, members)));
   if (others >= needed) return undefined;
-  return `a ${change} needs ${needed} other validators that sign, and the faults leave ${others}. allowQuorumLoss does not change that`;
+  return `${aChange(change)} needs ${needed} other validators that sign, and the faults leave ${others}. allowQuorumLoss does not change that`;
 }

@@ -12,6 +12,7 @@ import { FaultShapes, type ProcessAction } from "./fault-shapes.ts";
 import { MAX_REGIONS, mapFault, RegionName, Regions } from "./regions.ts";
 import { Schedule } from "./schedule.ts";
 import { ServiceLevels, StepLevels, unreachableLevels } from "./service-levels.ts";
+import { Upgrade, whyNoUpgrade } from "./upgrade.ts";
 
 export { withPlainDurations } from "./duration.ts";
 
@@ -135,8 +136,9 @@ const Step = z.strictObject({
     .default(1)
     .describe("Number of runs of the step; the targets are chosen again each time"),
   change: Change.optional().describe(
-    "A change made while the faults are active. The step ends when the change completes, which must be within `for`. Rollout: all members restart in turn. Join: adds a validator. Leave: removes the one that joined last",
+    "A change made while the faults are active. The step ends when the change completes, which must be within `for`. Rollout: all members restart in turn. Join: adds a validator. Leave: removes the one that joined last. Upgrade: all members get another build in turn",
   ),
+  upgrade: Upgrade.optional(),
   faults: z.array(Fault).min(1).max(MAX_FAULTS).describe("Faults that are active at the same time"),
   slo: StepLevels.optional().describe("Limits of this step, in place of those of the experiment"),
 });
@@ -290,8 +292,8 @@ export const ExperimentSpec = z
           `steps.${position}.for`,
           `a Wipe or Damage may last ${MAX_HARM_MS / 1_000} s at most`,
         );
-      const notByMesh = whyNotByMesh(step, spec.steps);
-      if (notByMesh !== undefined) refuse(`steps.${position}`, notByMesh);
+      const why = whyNotByMesh(step, spec.steps) ?? whyNoUpgrade(step, spec.steps);
+      if (why !== undefined) refuse(`steps.${position}`, why);
       const soFar = spec.steps.slice(0, position + 1);
       if (timesOf(soFar, "Leave") > timesOf(soFar, "Join"))
         refuse(

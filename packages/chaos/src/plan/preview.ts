@@ -6,7 +6,7 @@ import { ok, type Result } from "@timecoin/protocol/types/errors";
 import { formatDuration } from "@timecoin/runtime/pure/duration";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import type { Alerts } from "./alerts.ts";
-import { type Change, membersAfter, timesOf } from "./changes.ts";
+import { aChange, type Change, membersAfter, timesOf } from "./changes.ts";
 import { checkPlan, hitsOf } from "./check-plan.ts";
 import { faultText, someOf } from "./describe.ts";
 import {
@@ -21,6 +21,7 @@ import type { Experiment } from "./parse-experiment.ts";
 import { type Prediction, predict } from "./prediction.ts";
 import { levelTexts } from "./service-levels.ts";
 import { inRegions } from "./targets.ts";
+import { hasUpgrade, upgradeImageOf } from "./upgrade.ts";
 
 const MAX_NAMES = 6;
 /** Of one step, in the text. */
@@ -69,6 +70,15 @@ const clusterFeaturesOf = (spec: ExperimentSpec): readonly string[] => [
   ...(meshFaultsOf(spec).length > 0 ? ["Chaos Mesh"] : []),
   ...(hitsFullNodes(spec) ? ["full nodes"] : []),
 ];
+
+function upgradeNotesOf(spec: ExperimentSpec, place: PreviewOptions["place"]): readonly string[] {
+  if (!hasUpgrade(spec)) return [];
+  if (place === "Devnet") return ["the run takes the new build from --upgrade-to"];
+  const image = upgradeImageOf(spec);
+  return image === undefined
+    ? ["a cluster refuses an Upgrade without upgrade.image"]
+    : [`the network's spec.chaos.images must allow ${image}`];
+}
 
 const targetsIn = ({ steps }: ExperimentSpec) =>
   steps.flatMap(({ faults }) => faults.map(({ target }) => target));
@@ -178,6 +188,7 @@ export function previewOf(
       ? []
       : ["each scheduled run has a new seed, and so other targets"]),
     ...network.notes,
+    ...upgradeNotesOf(spec, place),
     ...(place === "Cluster" ? ["the network's chaos policy is not checked"] : []),
     ...(spec.alerts === undefined
       ? []
@@ -203,7 +214,10 @@ function stepRows(
   const more = repetition === MAX_REPETITIONS && repeat > repetition;
   const head = {
     step: repeat === 1 ? name : `${name} ${repetition} of ${repeat}`,
-    for: change === null ? formatDuration(forMs) : `a ${change}, at most ${formatDuration(forMs)}`,
+    for:
+      change === null
+        ? formatDuration(forMs)
+        : `${aChange(change)}, at most ${formatDuration(forMs)}`,
     chain: prediction === "SafeAndLive" ? "must go on" : "may halt",
   };
   const rows = faults.map(({ fault, count, members }, position) => ({

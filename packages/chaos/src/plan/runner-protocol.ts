@@ -6,6 +6,7 @@ import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import * as z from "zod";
 import { Change } from "./changes.ts";
 import { Setup } from "./tested.ts";
+import { StageName, UpgradeFailure } from "./upgrade.ts";
 
 export const RUNNER_PORT = 8080;
 /** A GET of this path on that port returns the timeline so far, as JSON. An older runner refuses it. */
@@ -73,6 +74,18 @@ export type MeshWish = z.output<typeof MeshWish>;
 const MeshState = z.object({ serial: z.int(), isInjected: z.boolean(), problem: z.string() });
 export type MeshState = z.output<typeof MeshState>;
 
+/** How far the operator has come with the image of an Upgrade. */
+const UpgradeState = z.object({
+  /** A member has been given the image. */
+  hasBegun: z.boolean(),
+  /** All members have it, also those that the runner does not observe. */
+  isDone: z.boolean(),
+  /** What the operator waits for. */
+  detail: z.string().optional(),
+  failure: UpgradeFailure.optional(),
+});
+export type UpgradeState = z.output<typeof UpgradeState>;
+
 export const RunnerRequest = z.object({
   /** Exit: the operator has stored the result. */
   order: z.enum(["Run", "Abort", "Exit"]),
@@ -84,6 +97,8 @@ export const RunnerRequest = z.object({
   validators: Assignment.shape.members.optional(),
   /** One entry for each Chaos Mesh object of the run, until it is deleted. */
   mesh: z.array(MeshState).optional(),
+  /** Absent until the network has taken up the runner's request for an Upgrade. */
+  upgrade: UpgradeState.optional(),
 });
 export type RunnerRequest = z.output<typeof RunnerRequest>;
 
@@ -111,7 +126,7 @@ export const Changes = z
     rollouts: z.int().min(0).describe("Rollouts requested so far"),
     guests: z.int().min(0).describe("Validators beyond those of the network's spec"),
   })
-  .describe("The rollouts, joins and leaves of the experiment");
+  .describe("The rollouts, upgrades, joins and leaves of the experiment");
 export type Changes = z.output<typeof Changes>;
 
 export const RunProgress = z.object({
@@ -120,6 +135,7 @@ export const RunProgress = z.object({
       index: z.int().describe("Its index, starting at 0"),
       name: text("Its name"),
       repetition,
+      stage: StageName.optional().describe("The stage that its Upgrade has reached"),
     })
     .optional()
     .describe("The step that began last"),

@@ -9,6 +9,7 @@ import type { Observations } from "./observations.ts";
 import { lostPayments, paymentSafety, refusedPayments } from "./payments.ts";
 import { serviceChecks } from "./service-levels.ts";
 import { unreadReasons } from "./unread-blocks.ts";
+import { isExcusedByUpgrade, upgradeChecks } from "./upgrade.ts";
 
 export type Outcome = "Passed" | "Failed" | "Inconclusive";
 
@@ -41,7 +42,7 @@ function healed({ steps }: Observations): Check {
 /** A change that never started proves nothing: the operator may have been down. */
 function changeFinished({ steps }: Observations): readonly Check[] {
   const all = steps.flatMap(({ name, change }) =>
-    change === undefined ? [] : [{ name, ...change }],
+    change === undefined || change.upgrade !== undefined ? [] : [{ name, ...change }],
   );
   if (all.length === 0) return [];
   const faults = all
@@ -77,7 +78,7 @@ function doubtsOf({ steps, cutShort }: Observations, spec: ExperimentSpec): read
     ...(cutShort === undefined ? [] : [cutShort]),
     ...(steps.length < planned ? [`${steps.length} of ${planned} steps were run`] : []),
     ...steps
-      .filter(({ change }) => change?.made === 0)
+      .filter(({ change }) => change?.made === 0 && change.upgrade === undefined)
       .map(({ name, change }) => `the ${change?.change} in ${name} did not begin`),
     ...describe(
       injections.filter(({ hasBitten }) => !hasBitten),
@@ -136,10 +137,14 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
     injections.some(({ isCleared }) => !isCleared),
   );
   const isExcused = ({ name }: Check): boolean =>
-    hasLeftovers || seen.isStopped || (seen.hasBrokenOff === true && NEED_ALL_STEPS.has(name));
+    hasLeftovers ||
+    seen.isStopped ||
+    isExcusedByUpgrade(seen, name) ||
+    (seen.hasBrokenOff === true && NEED_ALL_STEPS.has(name));
   const unread = unreadReasons(seen);
   const checks = [
     ...safety,
+    ...upgradeChecks(seen),
     ...service.map((one) => (isExcused(one) ? excused(one) : one)),
     noCrash,
   ].map((check) => (unread.length === 0 ? check : withUnreadBlocks(check)));

@@ -5,6 +5,7 @@ import type { Change } from "../plan/changes.ts";
 import type { Member } from "../plan/member.ts";
 import type { Prediction } from "../plan/prediction.ts";
 import type { Tested } from "../plan/tested.ts";
+import type { StageName, UpgradeFailure } from "../plan/upgrade.ts";
 
 /** A change in one member's height. */
 export interface HeightSeen {
@@ -90,19 +91,42 @@ export interface Injection {
   readonly isHealed: boolean;
 }
 
+/** What a member runs. */
+export interface MemberBuild {
+  readonly member: string;
+  /** By its own report; undefined if it does not respond. */
+  readonly version?: string | undefined;
+  /** Cluster only: the image of its pod, and what the kubelet has resolved that to. */
+  readonly image?: string | undefined;
+  readonly imageID?: string | undefined;
+  /** It responds, and its host has started it from the build of the Upgrade. */
+  readonly isTarget: boolean;
+}
+
+export interface UpgradeFacts {
+  /** The new image, or the version of the new program. */
+  readonly target: string;
+  readonly before: readonly MemberBuild[];
+  /** After the recovery that follows the step. */
+  readonly after: readonly MemberBuild[];
+  /** It happened in the step's last stage. */
+  readonly failure?: UpgradeFailure | undefined;
+}
+
 /** Progress of a step's change while its faults were active. */
 export interface ChangeFacts {
   readonly change: Change;
-  /** Rollout: restarted members. Join and Leave have two stages: the member's pod, and its vote. */
+  /** Rollout and Upgrade: restarted members. Join and Leave have two stages: the member's pod, and its vote. */
   readonly made: number;
   readonly wanted: number;
   /** All stages are complete, and every member that should be running has signed since. */
   readonly isFinished: boolean;
+  readonly upgrade?: UpgradeFacts | undefined;
 }
 
 /** A part of an Upgrade step: before the first member is stopped, until all run the new build, and after that. */
 export interface Stage {
-  readonly name: "old" | "mixed" | "new";
+  readonly name: StageName;
   readonly startedAtMs: number;
   readonly endedAtMs: number;
 }

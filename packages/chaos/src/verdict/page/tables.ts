@@ -70,6 +70,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   Slowdown: "Growth of the median time to finality",
   Healed: "Faults whose damage remained",
   ChangeFinished: "Changes that ran out of time",
+  Upgraded: "Members that run the new build, or why the upgrade ended",
   AllMembersAnswer: "Members that no longer respond",
   Application: "How the command of your application ended",
   NoCrash: "Members that exited by themselves",
