@@ -57,6 +57,7 @@ const PRUNING = [
 const WAIT_MS = 120_000;
 /** A job may have to wait for another one of its wallet, which runs later in the same pass. */
 const JOB_MS = 3_000;
+/** Each of the last passes gives a job JOB_MS more, so that a slow machine leaves none undecided. */
 const MAX_PASSES = 2 * JOBS;
 
 interface Job {
@@ -64,6 +65,7 @@ interface Job {
   /** Only this job pays the address. It is the idempotency key too. */
   readonly to: string;
   isCancelling: boolean;
+  lastError?: string;
   /** What its calls have reported since the restore: the receipts, and undefined for a cancellation. */
   readonly results: (Pick<Receipt, "txid" | "height" | "blockhash"> | undefined)[];
 }
@@ -157,16 +159,21 @@ class Round {
       job.results.push("height" in result ? result : undefined);
     } catch (error) {
       if (!isTimeCoinError(error)) throw error;
+      job.lastError = error.message;
       if (error.details?.["prunedBelow"] !== undefined) this.#counts["sent to an archive"]++;
     }
   }
 
   /** The wallets run side by side, and each runs its jobs in a new order. */
-  async #pass(network: Network, wallets: readonly (readonly Job[])[]): Promise<void> {
+  async #pass(
+    network: Network,
+    wallets: readonly (readonly Job[])[],
+    timeoutMs = JOB_MS,
+  ): Promise<void> {
     const work = async (jobs: readonly Job[]): Promise<void> => {
       const ranked = jobs.map((job) => ({ job, rank: this.#random.uint32() }));
       for (const { job } of ranked.toSorted((a, b) => a.rank - b.rank))
-        await this.#run(network, job, JOB_MS);
+        await this.#run(network, job, timeoutMs);
     };
     await Promise.all(wallets.map(work));
   }
@@ -203,7 +210,8 @@ class Round {
     await this.#pass(old, wallets);
     const undecided = () =>
       wallets.map((jobs) => jobs.filter(({ results }) => results.length === 0));
-    for (let pass = 0; pass < MAX_PASSES; pass++) await this.#pass(archive, undecided());
+    for (let pass = 1; pass <= MAX_PASSES; pass++)
+      await this.#pass(archive, undecided(), pass * JOB_MS);
   }
 
   async #judge(jobs: readonly Job[], shops: readonly Shop[], last: string): Promise<void> {
@@ -242,7 +250,7 @@ class Round {
     }
   }
 
-  async play(walletCount: number): Promise<void> {
+  async play({ wallets: walletCount, say }: RestorePlan): Promise<void> {
     const [network, rival] = [
       await this.#connect("pruned", "archive"),
       await this.#connect("archive"),
@@ -279,6 +287,8 @@ class Round {
       await this.#repeat(network, wallets, lostHeight);
       restarted.start(await this.#connect("pruned", "archive"));
       await this.#judge(jobs, shops, last);
+      for (const { results, lastError } of jobs)
+        if (results.length === 0) say(`undecided: ${lastError}`);
       this.#counts.restores++;
       this.#counts["undone payments"] += lost.filter(Boolean).length;
       this.#counts["built again"] += jobs.filter(
@@ -296,7 +306,8 @@ function start(nodes: LocalNetwork): void {
   nodes.node(1).start(...RPC_LIMITS, ...PRUNING);
 }
 
-export function runRestores({ rounds, wallets, say }: RestorePlan): Promise<RestoreCounts> {
+export function runRestores(plan: RestorePlan): Promise<RestoreCounts> {
+  const { rounds, say } = plan;
   return withNetwork({ validators: 2, ...PACE }, async (nodes) => {
     const counts: RestoreCounts = {
       "paid twice": 0,
@@ -311,7 +322,7 @@ export function runRestores({ rounds, wallets, say }: RestorePlan): Promise<Rest
     };
     start(nodes);
     for (let seed = 1; seed <= rounds; seed++) {
-      await new Round(nodes, seed, counts).play(wallets);
+      await new Round(nodes, seed, counts).play(plan);
       say(`${seed} of ${rounds} restores: ${JSON.stringify(counts)}`);
     }
     return counts;
