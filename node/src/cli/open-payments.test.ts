@@ -271,6 +271,21 @@ describe("an idempotency key", () => {
     expect(node.pending.size).toBe(0);
   });
 
+  it("is built again after a restore, once the undone payments before it are repeated", async () => {
+    await run(`send ${addressOf(RICH.publicKey, "testnet")} all --key @key`, makingBlocks);
+    const restore = node.backUp();
+    const other = `send ${addressOf(VALIDATOR.publicKey, "testnet")} 1 --key @key`;
+    const { hex } = await run(`${other} --dry-run`);
+    for (const line of [`resume-payment ${hex}`, other, `${SEND} --idempotency-key a`])
+      await run(line, makingBlocks);
+    restore();
+    await run(other.replace(" 1 ", " 2 "), makingBlocks);
+    const repeated = await run(`resume-payment ${hex} --payments-dir @key.payments`, makingBlocks);
+    expect(repeated.errorCode).toBe("PAYMENT_CONFLICT");
+    const job = await run(`${SEND} --idempotency-key a`, makingBlocks);
+    expect([job.status, coinsOfReceiver()]).toEqual(["final", 1]);
+  });
+
   it("is not final after a restore, until it has paid again", async () => {
     const restore = node.backUp();
     const { txid } = await run(KEYED, makingBlocks);

@@ -8,6 +8,7 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { keyHashOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { connect, type Network, type Payment, type PaymentStore } from "@timecoin/sdk";
+import { codeOf } from "@timecoin/sdk/error-code";
 import { decodePayment } from "@timecoin/sdk/signed-payment";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { WebSocketServer } from "ws";
@@ -106,6 +107,22 @@ describe("an undone payment", () => {
     if (isTaken) await payElsewhere();
     for (const amount of [4, 2, 3, 1]) await job(amount);
     expect(received(...lost.map(({ hex }) => hex))).toEqual([1, 2, 3, 4]);
+  });
+
+  it.each([
+    ["is free", false, "final"],
+    ["was taken since", true, "PAYMENT_CONFLICT"],
+  ])("ends after two payments without a key, if the first coin %s", async (_, isTaken, result) => {
+    const restore = node.backUp();
+    const lost = [await job(1), await payElsewhere(), await payElsewhere(), await job(2)];
+    restore();
+    grow(1);
+    network = await open();
+    if (isTaken) await payElsewhere();
+    const repeated = network.submit(lost[1]?.hex ?? "").then(() => "final", codeOf);
+    expect(await repeated).toBe(result);
+    for (const amount of [2, 1]) await job(amount);
+    expect(received(...lost.map(({ hex }) => hex))).toEqual([1, 2]);
   });
 
   it("is not built again because of a node that lags or denies it", async () => {

@@ -40,6 +40,8 @@ export interface PaymentJournal<T extends SignedPayment> {
   /** Keeps the `makers` of an attempt, for `ancestry`. */
   saveMakers?(txid: string, makers: readonly string[]): Promise<void>;
   readonly ancestry?: Ancestry;
+  /** Called if a run ends before the payment is final or cancelled. It must not throw. */
+  onUnpaid?(): Promise<void>;
 }
 
 export function memoryJournal<T extends SignedPayment>(transfer?: T): PaymentJournal<T> {
@@ -259,7 +261,11 @@ class PaymentRun<T extends SignedPayment> {
  * Makes a payment, or continues the one in the journal.
  * @throws what the journal throws; what `sign` throws, and then no transaction of the payment can become final.
  */
-export const makePayment = <T extends SignedPayment>(
+export const makePayment = async <T extends SignedPayment>(
   route: PaymentRoute,
   plan: PaymentPlan<T>,
-): Promise<PaymentResult<T>> => new PaymentRun(route, plan).run();
+): Promise<PaymentResult<T>> => {
+  const result = await new PaymentRun(route, plan).run();
+  if (result.status !== "final" && !result.isCancelled) await plan.journal.onUnpaid?.();
+  return result;
+};

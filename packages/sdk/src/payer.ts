@@ -297,7 +297,8 @@ export class Payer {
     const [payment, store] = [this.#checked(named), this.#storeFor(call)];
     const stored = store && (await StoredPayment.ofTransaction(store, payment.txid));
     if (stored !== undefined) return ofRecord(stored);
-    return { journal: memoryJournal(payment), idempotencyKey: named.idempotencyKey };
+    const journal = store ? StoredPayment.journalOfBytes(store, payment) : memoryJournal(payment);
+    return { journal, idempotencyKey: named.idempotencyKey };
   }
 
   /** @throws CodedError CODEC_MALFORMED, TX_WITNESS_COUNT or TX_SIGNATURE. */

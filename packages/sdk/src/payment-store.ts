@@ -14,9 +14,9 @@ import * as z from "zod";
 import type { Spending } from "./draft-transfer.ts";
 import { parseJson } from "./http-request.ts";
 import type { Ancestry } from "./lost-ancestors.ts";
-import type { PaymentJournal, PaymentState } from "./make-payment.ts";
+import { memoryJournal, type PaymentJournal, type PaymentState } from "./make-payment.ts";
 import type { PreparedTransfer } from "./send-transfer.ts";
-import { decodePayment } from "./signed-payment.ts";
+import { decodePayment, type SignedPayment } from "./signed-payment.ts";
 
 /** A durable map from names to texts. Neither holds a secret. */
 export interface PaymentStore {
@@ -142,6 +142,24 @@ export class StoredPayment {
     return (await payment?.read()) && payment;
   }
 
+  /**
+   * For signed bytes that have no idempotency key. After a restore, their coins may come from recorded payments, and
+   * recorded payments may need their change. So bytes that do not become final are recorded for those payments.
+   */
+  static journalOfBytes(
+    store: PaymentStore,
+    payment: SignedPayment,
+  ): PaymentJournal<SignedPayment> {
+    const { txid, hex, ancestors = [] } = payment;
+    const records = new StoredPayment(store, txid);
+    return {
+      ...memoryJournal(payment),
+      ancestry: records.#ancestry,
+      // The caller needs the payment's result more than the store's failure.
+      onUnpaid: () => records.#saveMakers(txid, [hex, ...ancestors]).catch(() => undefined),
+    };
+  }
+
   get idempotencyKey(): string {
     return this.#key;
   }
@@ -187,8 +205,8 @@ export class StoredPayment {
 
   async #recorded(txid: string): Promise<readonly string[]> {
     const payment = await StoredPayment.ofTransaction(this.#store, txid);
-    if (payment === undefined) return [];
-    const own = (await payment.#attempts()).find(({ transfer }) => transfer.txid === txid);
+    const attempts = payment === undefined ? [] : await payment.#attempts();
+    const own = attempts.find(({ transfer }) => transfer.txid === txid);
     const makers = (await this.#get(makersName(txid)))?.split(" ") ?? [];
     const signed = own === undefined ? [] : [own.transfer.hex, ...(own.transfer.ancestors ?? [])];
     return [...signed, ...makers].filter((hex) => txidIn(hex) !== undefined);
@@ -230,10 +248,14 @@ export class StoredPayment {
       save: (state) => this.#save(state, genesisHash, orderHash ?? this.#newest?.orderHash ?? ""),
       attempts: () => this.#attempts(),
       saveMakers: (txid, makers) => this.#saveMakers(txid, makers),
-      ancestry: {
-        recorded: (txid) => this.#recorded(txid),
-        conditionsOf: (txid) => this.#conditionsOf(txid),
-      },
+      ancestry: this.#ancestry,
+    };
+  }
+
+  get #ancestry(): Ancestry {
+    return {
+      recorded: (txid) => this.#recorded(txid),
+      conditionsOf: (txid) => this.#conditionsOf(txid),
     };
   }
 

@@ -37,7 +37,7 @@ const Keyed = z.object({ idempotencyKey: IdempotencyKey, paymentsDir: z.string()
 type Keyed = z.output<typeof Keyed>;
 
 /** A payment with a key, signed bytes, or only a txid. */
-type Named = Keyed | SignedPayment | { readonly txid: string };
+type Named = Keyed | ((SignedPayment | { readonly txid: string }) & { paymentsDir?: string });
 
 /** @throws CodedError CLI_USAGE or CLI_FILE */
 function paymentIn(words: readonly string[]): Named {
@@ -76,6 +76,8 @@ const unknownOf =
     throw new CodedError("PAYMENT_UNKNOWN", reason, { cause });
   };
 
+type ResumeOptions = SessionOptions & Pick<KeyOptions, "paymentsDir">;
+
 interface Opened {
   readonly session: PaymentSession;
   readonly journal: PaymentJournal<SignedPayment>;
@@ -99,20 +101,31 @@ async function open(
   const bytes = "hex" in named ? named : await fetchBytes().catch(unknownOf(txid));
   const payment = checkSigned(session.genesisHash, bytes);
   if (payment.txid !== txid) unknownOf(txid)("the node shows another transaction");
-  return { session, journal: memoryJournal(payment) };
+  if (named.paymentsDir === undefined) return { session, journal: memoryJournal(payment) };
+  return { session, journal: StoredPayment.journalOfBytes(fileStore(named.paymentsDir), payment) };
+}
+
+/** A transaction that is on record stands for its key, or the next run of that key could pay after all. */
+async function withRecords(named: Named, paymentsDir: string | undefined): Promise<Named> {
+  if (!("txid" in named) || paymentsDir === undefined) return named;
+  const stored = await StoredPayment.ofTransaction(fileStore(paymentsDir), named.txid);
+  return {
+    ...(stored === undefined ? named : { idempotencyKey: stored.idempotencyKey }),
+    paymentsDir,
+  };
 }
 
 async function resume(
   io: CliIo,
   words: readonly string[],
-  options: SessionOptions,
+  { paymentsDir, ...options }: ResumeOptions,
   command: Command,
 ): Promise<void> {
-  const { session, journal } = await open(io, command, options, paymentIn(words));
+  const named = await withRecords(paymentIn(words), paymentsDirOf({ key: "", paymentsDir }));
+  const { session, journal } = await open(io, command, options, named);
   session.finish(await session.run({ journal, until: "final" }));
 }
 
-/** A transaction that is on record stands for its key, or the next run of that key would pay after all. */
 async function paymentToCancel(words: readonly string[], options: KeyOptions): Promise<Named> {
   const [idempotencyKey, paymentsDir] = [idempotencyKeyOf(options), paymentsDirOf(options)];
   if (words.length > 0 === (idempotencyKey !== undefined))
@@ -121,10 +134,7 @@ async function paymentToCancel(words: readonly string[], options: KeyOptions): P
     if (paymentsDir !== undefined) return { idempotencyKey, paymentsDir };
     throw new CodedError("CLI_USAGE", "--idempotency-key needs --payments-dir here");
   }
-  const named = paymentIn(words);
-  if (!("txid" in named) || paymentsDir === undefined) return named;
-  const stored = await StoredPayment.ofTransaction(fileStore(paymentsDir), named.txid);
-  return stored === undefined ? named : { idempotencyKey: stored.idempotencyKey, paymentsDir };
+  return await withRecords(paymentIn(words), paymentsDir);
 }
 
 async function cancel(
@@ -166,8 +176,12 @@ export function addOpenPaymentCommands(program: Command, io: CliIo): void {
     )
     .option("--genesis <file>", "genesis.json: refuse any other network, and verify a conflict")
     .option("--trust-node", "with --genesis, believe the node that a conflict is final", false)
+    .option(
+      "--payments-dir <directory>",
+      "the records of the key's other payments. Pass it after a restore, so that payments find the undone ones that they need",
+    )
     .addOption(timeoutOption())
-    .action((words: string[], options: SessionOptions, command: Command) =>
+    .action((words: string[], options: ResumeOptions, command: Command) =>
       resume(io, words, options, command),
     );
   const cancelling = program
