@@ -9,6 +9,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
+import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
+import { oncePer } from "@timecoin/protocol/internal/types/once-per";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { BlockCommit } from "@timecoin/protocol/types/ledger";
@@ -62,6 +64,10 @@ interface OpenIndex {
   checkpoint: Checkpoint;
 }
 
+/** Cached, because every commit weighs the whole queue. */
+const weighed = oncePer((commit: BlockCommit) => ({ txs: weightOf(commit.certified.block) }));
+const txsOf = (commit: BlockCommit | undefined): number => (commit ? weighed(commit).txs : 0);
+
 const unavailable = (): CodedError =>
   new CodedError("RPC_BUSY", "the history is being opened, or has failed; see the node's log");
 
@@ -98,11 +104,10 @@ export class HistoryIndex implements PaymentHistory {
   /** These blocks are durable. */
   committed(blocks: readonly BlockCommit[]): void {
     this.#queue.push(...blocks);
-    let txs = this.#queue.reduce((sum, { txids }) => sum + txids.length, 0);
+    let txs = this.#queue.reduce((sum, commit) => sum + txsOf(commit), 0);
     // One commit may exceed the bounds: its blocks are in memory anyway.
     const isOver = (): boolean => txs > MAX_QUEUED_TXS || this.#queue.length > MAX_QUEUED_BLOCKS;
-    while (this.#queue.length > blocks.length && isOver())
-      txs -= this.#queue.shift()?.txids.length ?? 0;
+    while (this.#queue.length > blocks.length && isOver()) txs -= txsOf(this.#queue.shift());
     if (this.#isIdle) this.#wake?.();
   }
 
@@ -307,7 +312,7 @@ export class HistoryIndex implements PaymentHistory {
     while ((queue[0]?.head.height ?? next) < next) queue.shift();
     if (queue[0]?.head.height !== next) return [];
     let txs = 0;
-    const last = queue.findIndex(({ txids }) => (txs += txids.length) >= WRITE_TXS);
+    const last = queue.findIndex((commit) => (txs += txsOf(commit)) >= WRITE_TXS);
     return queue.splice(0, last === -1 ? queue.length : last + 1);
   }
 

@@ -2,6 +2,7 @@
 // blocks come without a state.
 
 import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/verify";
+import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
 import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import { OverlayView } from "@timecoin/protocol/ledger/overlay-view";
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
@@ -49,7 +50,7 @@ export async function appendBlocks(
     }
     view.apply(applied.value);
     commits.push({ certified, ...applied.value });
-    items += 1 + certified.block.transactions.length;
+    items += 1 + weightOf(certified.block);
     if (items >= ITEMS_AT_ONCE) await write();
   }
   if (commits.length > 0) await write();

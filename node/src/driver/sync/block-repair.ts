@@ -8,6 +8,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { blockHashOf, storedBlockOf } from "@timecoin/protocol/crypto/ids";
+import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { StoredBlock } from "@timecoin/protocol/types/ledger";
 import type { Clock, Log, Metrics, Store } from "../../ports.ts";
@@ -103,7 +104,7 @@ export class BlockRepair {
         this.#write(unindexed);
         return;
       }
-      txs += store.block(this.#walkAt)?.block.transactions.length ?? 0;
+      txs += weightOf(store.block(this.#walkAt)?.block ?? { transactions: [] });
       this.#walkAt--;
     }
   }

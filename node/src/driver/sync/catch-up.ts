@@ -3,6 +3,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
 import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
@@ -15,7 +16,7 @@ import type { SignHold } from "../safety/sign-hold.ts";
 import type { BlockSync } from "./block-sync.ts";
 import { LookAhead } from "./look-ahead.ts";
 
-/** A write ends at this many blocks, or once it has this many transactions. */
+/** A write ends at this many blocks, or once it has the weight of this many transactions. */
 const MAX_RUN_BLOCKS = 64;
 const MAX_RUN_TXS = 500;
 
@@ -103,14 +104,14 @@ export class CatchUp {
   withFollowers(first: DecidedBlock): readonly DecidedBlock[] {
     const { chain, hold, sync } = this.#options;
     let { height } = first.certified.block.header;
-    let txs = first.applied.txids.length;
+    let txs = weightOf(first.certified.block);
     if (!this.brought(height)) return [first];
     const run = chain.runFrom(first);
     this.#lookAhead.executed(height);
     while (run.blocks.length < MAX_RUN_BLOCKS && txs < MAX_RUN_TXS && height < hold.stopHeight) {
       const next = sync.waitingAt(height + 1);
       if (next === undefined || run.add(next) !== undefined) break;
-      txs += next.block.transactions.length;
+      txs += weightOf(next.block);
       height++;
       this.#lookAhead.executed(height);
     }
