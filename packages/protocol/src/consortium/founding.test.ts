@@ -196,6 +196,14 @@ describe("a changed entry", () => {
     expect(reasonOf(faulty)).toContain("faultInjection");
   });
 
+  it("is refused if the genesis inherits coins", () => {
+    const hash = "01".repeat(32);
+    const source = { genesisHash: hash, height: 1, blockHash: hash };
+    const state = { ...source, outputs: 1, supply: "1", chunks: [hash] };
+    const richer = edited(({ genesis }) => Object.assign(genesis, { state }));
+    expect(reasonOf(richer)).toContain("inherits coins");
+  });
+
   it("is accepted with other addresses and claims, but gets no first start on those", () => {
     const restored = { ...withValidator({ claim: "other" }), peers: [] };
     expect(entryFault(FOUNDING, restored)).toBeUndefined();

@@ -178,6 +178,7 @@ function unionFault(genesis: Genesis, parties: readonly PartyEntry[]): string | 
     return "the genesis allows faultInjection, which a chain of several parties must not";
   if ((parameters.rulesVersion ?? 1) < FIRST_RULES)
     return `the genesis has a rules version below ${FIRST_RULES}, which no assembly gives`;
+  if (genesis.state !== undefined) return "the genesis inherits coins, which no entry lists";
   const difference = differenceOf(holdingsOf(genesis), unionOf(parties), "the entries");
   if (difference !== undefined) return `in the genesis, ${difference}`;
   if (toHex(nonce) === nonceOf(parties)) return undefined;
