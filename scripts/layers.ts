@@ -88,7 +88,7 @@ const NODE: Layers = {
   faucet: ["ports", "adapters", "clients", "rpc/read-body.ts"],
   signer: ["ports", "adapters", "daemon", "driver/peers"],
   devnet: ["adapters", "daemon", "faucet"],
-  cli: ["version", "devnet"],
+  cli: ["version", "devnet", "daemon/state/state-directory.ts"],
   "timed-launcher": ["adapters", "daemon"],
   timed: ["adapters", "backup", "daemon", "devnet", "faucet", "signer"],
   "time-cli": ["version", "cli"],

@@ -369,6 +369,34 @@ it("retention keeps the shipped blocks that a kept backup needs, and those of ot
   expect((await store.keys(NAME, root)).filter((key) => key.endsWith("/newest"))).toHaveLength(2);
 });
 
+it("the command of copy-locally.md only reads the bucket, and includes the shipped blocks", async () => {
+  root = "copied/";
+  await shipAt(shipperOf(), [2, whole.store.head()?.height ?? 0]);
+  const methods = new Set<string>();
+  proxy.handler = (request, pass) => {
+    methods.add(request.method);
+    return pass();
+  };
+  installPrograms(scratch);
+  const [create = ""] = blocksOf("copy-locally", "Read the backup", 2);
+  const place = {
+    BUCKET: `s3://${NAME}/copied`,
+    ENDPOINT: proxy.url,
+    GENESIS_HASH: whole.genesisHash,
+  };
+  const env = {
+    ...store.credentials,
+    ...place,
+    AWS_SESSION_TOKEN: "",
+    AWS_REGION: "",
+    no_proxy: "*",
+  };
+  const stored = `tar -xzf '${fromRoot("fixtures/state-1.tar.gz")}' -C stored`;
+  const script = `./${create}mkdir stored; ${stored}; diff -r state stored/state`;
+  await run("bash", ["-ec", script], { cwd: scratch, env, timeoutMs: WAIT_MS });
+  expect([...methods]).toEqual(["GET"]);
+});
+
 it("the guide's command ships a validator's blocks, and leaves a branch that a restore gave up", async () => {
   root = "guide/";
   const network = await LocalNetwork.create(1, { emptyBlockIntervalMs: 100 });

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `backup`, `migrate`, `devnet`, `faucet`, `signer`. Prints what
+// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `backup`, `state`, `migrate`, `devnet`, `faucet`, `signer`. Prints what
 // was refused as code, reason and next step; everything else is in daemon/, devnet/ and faucet/. What a command does not
 // need is not loaded: most of the time until a devnet's first block is spent loading code.
 
@@ -24,6 +24,7 @@ const COMMANDS = [
   "halt",
   "chain",
   "backup",
+  "state",
   "migrate",
   "devnet",
   "faucet",
@@ -50,6 +51,9 @@ const addFaucet = async (): Promise<void> =>
 const addBackup = async (): Promise<void> =>
   (await import("./backup/backup-command.ts")).addBackupCommands(program);
 
+const addState = async (): Promise<void> =>
+  (await import("./backup/state/state-command.ts")).addStateCommands(program);
+
 const addSigner = async (): Promise<void> =>
   (await import("./signer/signer-command.ts")).addSignerCommand(program);
 
@@ -57,6 +61,7 @@ async function addCommands(first: string | undefined): Promise<void> {
   if (first === "signer") return await addSigner();
   if (first === "faucet") return await addFaucet();
   if (first === "backup") return await addBackup();
+  if (first === "state") return await addState();
   if (first === "migrate")
     return (await import("./daemon/migration/migrate-command.ts")).addMigrateCommand(program);
   if (first === "devnet") enableCompileCache(compileCacheDirectory(process.env));
@@ -69,6 +74,7 @@ async function addCommands(first: string | undefined): Promise<void> {
   // Only the help lists these.
   if (!["help", "--help", "-h"].includes(first ?? "")) return;
   await addBackup();
+  await addState();
   await addSigner();
 }
 

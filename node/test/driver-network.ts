@@ -2,13 +2,18 @@
 // that can be cut, and scripted peers. A run is a function of its options, so failures reproduce.
 
 import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
-import { toHex } from "@timecoin/protocol/codec/hex";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { proposalSignBytes, txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import { nodeIdOf, publicKeyOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
-import { type Genesis, genesisHashOf, validatorSetOf } from "@timecoin/protocol/genesis";
+import {
+  type Genesis,
+  genesisHashOf,
+  genesisValidatorOf,
+  validatorSetOf,
+} from "@timecoin/protocol/genesis";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { CheckedTransaction } from "@timecoin/protocol/ledger/validate-transaction";
@@ -52,6 +57,9 @@ export interface DriverNetworkOptions {
   readonly fullNodes?: number;
   readonly parameters?: Partial<Genesis["parameters"]>;
   readonly consensus?: Partial<NodeOptions["config"]["consensus"]>;
+  readonly state?: Genesis["state"];
+  /** The genesis has valid proofs of possession, so that it can be written to a file. */
+  readonly hasProofs?: boolean;
   readonly writeMs?: number;
   /**
    * The one-way delay in ms between two nodes that can reach each other, by node id. Undefined drops the frame. A dial
@@ -81,6 +89,14 @@ export interface LoosePeer {
 
 export const nodeSeed = (i: number): Uint8Array =>
   new Uint8Array(32).fill(i + 1, 0, 16).fill(7, 16);
+const validatorSeed = (i: number): Uint8Array => new Uint8Array(32).fill(i + 1).fill(9, 16);
+
+function proofsOf(i: number, chainId: string) {
+  const seeds = { validatorSeed: validatorSeed(i), nodeSeed: nodeSeed(i) };
+  const { possession, nodePossession } = genesisValidatorOf(chainId, `v${i}`, seeds);
+  return { possession: fromHex(possession, 64), nodePossession: fromHex(nodePossession, 64) };
+}
+
 const PARAMETERS = { emptyBlockIntervalMs: 200 };
 
 export class DriverNetwork {
@@ -103,19 +119,20 @@ export class DriverNetwork {
   constructor(options: DriverNetworkOptions = {}) {
     const { validators = 4, fullNodes = 0, profile = "Devnet", parameters } = options;
     this.#options = options;
-    this.#keys = Array.from({ length: validators }, (_, i) =>
-      openSigningKey(new Uint8Array(32).fill(i + 1).fill(9, 16)),
-    );
+    this.#keys = Array.from({ length: validators }, (_, i) => openSigningKey(validatorSeed(i)));
     const none = new Uint8Array(64);
+    const sample = sampleGenesis(options.coins ?? 8, { ...PARAMETERS, ...parameters });
     this.genesis = {
-      ...sampleGenesis(options.coins ?? 8, { ...PARAMETERS, ...parameters }),
+      ...sample,
       profile,
+      ...(options.state && { state: options.state }),
       validators: this.#keys.map(({ publicKey }, i) => ({
         name: `v${i}`,
         publicKey,
         nodeKey: publicKeyOf(nodeSeed(i)),
         possession: none,
         nodePossession: none,
+        ...(options.hasProofs === true && proofsOf(i, sample.chainId)),
       })),
     };
     this.genesisHash = genesisHashOf(this.genesis);

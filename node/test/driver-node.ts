@@ -6,7 +6,7 @@
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
-import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, Height, Transaction } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { ForkFound } from "@timecoin/protocol/types/fork";
 import type { BlockCommit } from "@timecoin/protocol/types/ledger";
@@ -95,6 +95,8 @@ export class TestNode {
   around: (ports: NodePorts) => NodePorts = (ports) => ports;
   /** The newest peer protocol of its links from its next start on; the current one by default. */
   peerVersion: number | undefined;
+  /** The chunks of the inherited state that it holds, from block 1 on. */
+  stateChunks: readonly (readonly Transaction[])[] = [];
   /** How far the node's wall clock is ahead. */
   skewMs = 0;
   /** If set, writing a block fails with this error. */
@@ -172,6 +174,7 @@ export class TestNode {
         config,
         onFatal: (error) => this.#failed(error),
         onCommit: (certified) => this.commits.push(certified),
+        stateChunk: (height) => this.stateChunks[height - 1],
         onFork: (found) => this.forks.push(found),
       },
     );

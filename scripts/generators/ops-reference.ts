@@ -36,6 +36,11 @@ const ENDPOINTS: readonly (readonly [string, string, string])[] = [
     "About 1 MiB of the blocks above the height in `?after=`, for [`timed backup ship`](../guides/standalone/ship-blocks.md). It needs the same token as `/backup`, and also serves one request at a time.",
   ],
   [
+    "/genesis-state/HEIGHT",
+    "200, 409",
+    "PUT only. Stores a chunk of the [inherited state](inherited-state.md#the-first-blocks), for `timed state send`. It needs no token, because it takes only the chunk that the genesis names.",
+  ],
+  [
     "/first-start",
     "200, 401, 409, 503",
     "POST only. Makes a lost sign state new, with a bearer token that needs the validator key. See [the first start](signing.md#the-first-start-on-kubernetes).",

@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
+import { type DevnetSpec, writeDevnet } from "@timecoin/node/devnet/devnet-files";
 import {
   type DevnetPlan,
   devnetPaths,
@@ -170,9 +170,10 @@ export async function withNetwork<T>(
     nodeFlags = [],
     hosts,
     accounts,
+    state,
     ...parameters
   } = plan;
-  const options = { logLevel, entry, nodeFlags, hosts, accounts };
+  const options = { logLevel, entry, nodeFlags, hosts, accounts, state };
   const network = await LocalNetwork.create(validators, parameters, options);
   try {
     return await use(network);
@@ -181,7 +182,7 @@ export async function withNetwork<T>(
   }
 }
 
-export interface LocalNetworkOptions {
+export interface LocalNetworkOptions extends Pick<DevnetSpec, "state"> {
   readonly logLevel?: "debug" | "info";
   /** Funded accounts; 2 by default. */
   readonly accounts?: number | undefined;
@@ -226,6 +227,7 @@ export class LocalNetwork {
       amount: "1000000",
       logLevel: options.logLevel ?? "info",
       parameters,
+      state: options.state,
       randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
       nowMs: Date.now(),
     });

@@ -40,12 +40,15 @@ import { addKeysCommands } from "./stored-keys-commands.ts";
 /** A last block that is this old gets a warning. */
 const STALE_MS = 3_600_000;
 
-interface Flags extends BucketFlags, TokenFlags, SeriesFlags {
-  readonly from: string;
+export interface ChoiceFlags {
   readonly id?: string;
   readonly untilHeight?: number;
   readonly lastHash?: string;
   readonly signer?: readonly string[];
+}
+
+interface Flags extends BucketFlags, ChoiceFlags, TokenFlags, SeriesFlags {
+  readonly from: string;
   readonly dataDir: string;
   readonly genesisFile?: string;
   readonly publicKey?: string;
@@ -122,7 +125,7 @@ export function addBackupCommands(program: Command): void {
     .action((flags: Flags) => void process.stdout.write(`${tokenOf(flags)}\n`));
 }
 
-const addChoiceOptions = (command: Command): Command =>
+export const addChoiceOptions = (command: Command): Command =>
   command
     .option("--id <id>", "the full backup (default: the newest verified one)")
     .option(
@@ -166,7 +169,7 @@ const addRestoreOptions = (command: Command): Command =>
       "store two, so that releases before 0.2.0 can open the database",
     );
 
-function addTrustOptions(command: Command): void {
+export function addTrustOptions(command: Command): void {
   const lastHash = new Option(
     "--last-hash <hex>",
     "the hash of the last block to restore, from a source that you trust. Also read from TIMED_LAST_HASH",
@@ -180,7 +183,12 @@ function addTrustOptions(command: Command): void {
     );
 }
 
-function choiceOf({ id: typed, untilHeight, lastHash = "", signer = [] }: Flags): CheckOptions {
+export function choiceOf({
+  id: typed,
+  untilHeight,
+  lastHash = "",
+  signer = [],
+}: ChoiceFlags): CheckOptions {
   const id = typed?.trim().replace(/\/$/, "");
   if (id !== undefined && !BACKUP_ID.test(id))
     throw usage("--id must be an id as `timed backup list` prints it");

@@ -24,17 +24,19 @@ import { settingInMs } from "@timecoin/runtime/pure/duration";
 import { yamlValueOf } from "@timecoin/runtime/pure/user-yaml";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
+import { openWholeState } from "../daemon/state/state-directory.ts";
 import type { CliIo } from "./cli-io.ts";
 
 const Shape = GenesisFileSchema.shape;
 
-/** The YAML of `genesis create --from`. Members: paths of entry files, relative to this file. */
+/** The YAML of `genesis create --from`. Members and the state are paths, relative to this file. */
 export const GenesisSource = z.strictObject({
   chainId: Shape.chainId,
   profile: Shape.profile,
   parameters: z.record(z.string(), z.unknown()).default({}),
   members: z.array(z.string().min(1)).min(1).max(256),
   allocations: Shape.allocations.default([]),
+  state: z.string().min(1).optional(),
   timeMs: Shape.timeMs.optional(),
   nonce: Shape.nonce.optional(),
 });
@@ -50,7 +52,8 @@ export function readGenesisSource(path: string): GenesisSource {
   const parsed = GenesisSource.safeParse(yaml.value);
   if (!parsed.success) throw invalid(path, faultsOf(parsed.error));
   const members = parsed.data.members.map((member) => resolve(dirname(path), member));
-  return { ...parsed.data, members };
+  const state = parsed.data.state && resolve(dirname(path), parsed.data.state);
+  return { ...parsed.data, members, ...(state && { state }) };
 }
 
 /** Parses the value of `--allocation`. */
@@ -90,14 +93,16 @@ export function createGenesis(
   source: GenesisSource,
   { nonce, timeMs }: { readonly nonce: Uint8Array; readonly timeMs: number },
 ): string {
-  const { members, ...fields } = source;
+  const { members, state, ...fields } = source;
+  const inherited = state === undefined ? undefined : openWholeState(state).summary;
   // genesis.json itself has only numbers and exact addresses: nodes of every version must read it.
   const parameters = Object.fromEntries(
     Object.entries(source.parameters).map(([name, value]) => [name, settingInMs(name, value)]),
   );
   const genesis = parseGenesis({
     ...fields,
-    parameters: { ...parametersFor(members.length), ...parameters },
+    parameters: { ...parametersFor(members.length), ...inherited?.parameters, ...parameters },
+    state: inherited?.state,
     allocations: source.allocations.map((one) => ({ ...one, address: one.address.trim() })),
     nonce: source.nonce ?? toHex(nonce),
     timeMs: source.timeMs ?? timeMs,

@@ -43,7 +43,7 @@ export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | 
 }
 
 export interface NodeOptions
-  extends Pick<DriverOptions, "onFatal" | "onCommit">,
+  extends Pick<DriverOptions, "onFatal" | "onCommit" | "stateChunk">,
     Partial<Pick<DriverOptions, "onFork" | "onDivergence">> {
   readonly genesis: Genesis;
   readonly config: Pick<NodeConfig, "consensus" | "mempool" | "sync">;
@@ -114,6 +114,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     onFatal: options.onFatal,
     beforeCommit: guardTrust({ ...options, chain, signer, log, nowMs: ports.clock.nowMs() }),
     onCommit: options.onCommit,
+    stateChunk: options.stateChunk,
     onFork: options.onFork ?? (() => undefined),
     onDivergence: options.onDivergence ?? (() => undefined),
   });

@@ -9,6 +9,7 @@
 
 import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { assertVerifyRule } from "@timecoin/protocol/crypto/verify/verify-selftest";
+import { stateBlocksOf } from "@timecoin/protocol/genesis/ledger-start";
 import type { Result } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
@@ -67,6 +68,7 @@ import { followValidators, openTransport } from "./open-transport.ts";
 import { followPeersFile, type PeersFile } from "./peers-file.ts";
 import { rpcApi } from "./rpc-api.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
+import { heldChunk, receiveChunk } from "./state/held-state.ts";
 import { CatchUpMeter } from "./status/catch-up-meter.ts";
 import { ChainTurns } from "./status/chain-turns.ts";
 import { measureAtScrape, measureAtStart } from "./status/node-metrics.ts";
@@ -161,6 +163,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   const refusals = new Refusals({ ...opened, monotonicMs: () => systemClock.monotonicMs() });
   const ops = await openOps(opened, {
     serveBackup: backupRoute(opened, lifecycle.stopping.signal),
+    receiveChunk: (request, height) => receiveChunk(opened, request, height),
     status: () => ({ ...assembled.status(), limitedPeer: refusals.limitedPeer }),
     measure: () => measureAtScrape(opened, assembled.node, assembled.status()),
     // A node that is joining by snapshot counts as started, however long that takes, but not as
@@ -318,7 +321,7 @@ function assemble(
   lifecycle: Lifecycle,
   { env, onFatal }: DaemonOptions,
 ) {
-  const { config, log, metrics, genesis, genesisHash, identity, store, transport } = opened;
+  const { config, log, metrics, genesis, genesisHash, identity, store, remoteKeys } = opened;
   const archived = new ArchivedHeight(config.genesisFile);
   const upkeep = new ChainUpkeep({ ...opened, archived, clock: systemClock, onFatal });
   const commits = new CommitListeners();
@@ -337,6 +340,7 @@ function assemble(
     onFatal,
     ...haltMarkers(opened),
     signedElsewhere: opened.signedElsewhere,
+    stateChunk: (height) => heldChunk(opened, height),
     onCommit: (certified, { txids }) => {
       const { height, timestampMs } = certified.block.header;
       lifecycle.lastCommitAtMs = Date.now();
@@ -353,7 +357,7 @@ function assemble(
   });
   const { chain } = node;
   const { peers } = node.driver;
-  const protectValidators = followValidators(transport, chain);
+  const protectValidators = followValidators(opened.transport, chain);
   const signers = new RecentSigners({ ...ports, ...genesis.parameters, chain, peers });
   const turns = new ChainTurns(chain, genesis.parameters.emptyBlockIntervalMs);
   const sync = syncStateOf(node, opened);
@@ -362,15 +366,14 @@ function assemble(
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };
   const status = (): NodeStatus =>
     nodeStatus(
-      { ...about, ...node, commit, signers, turns, sync, remoteKeys: opened.remoteKeys },
+      { ...about, ...node, commit, signers, turns, sync, remoteKeys },
       processStatus(opened, lifecycle, upkeep),
     );
   const stopping = lifecycle.stopping.signal;
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => hasCaughtUp({ ...node, sync });
   const rpc = { store, isCaughtUp, commits, stopping, bans, metrics, limits: config.rpc };
-  const blockHashAt = blockHashesOf(store);
-  const api = rpcApi({ ...about, ...node, ...rpc, blockHashAt, remoteKeys: opened.remoteKeys });
+  const api = rpcApi({ ...about, ...node, ...rpc, blockHashAt: blockHashesOf(store), remoteKeys });
   return { node, status, upkeep, api };
 }
 
@@ -408,5 +411,6 @@ interface Tools {
 function syncStateOf({ chain, driver }: ConsensusNode, { genesis, trust }: Opened): SyncState {
   const newForMs = 2 * genesis.parameters.emptyBlockIntervalMs;
   const isHeadNew = () => Date.now() - chain.head.timestampMs < newForMs;
-  return new SyncState(chain, isHeadNew, () => driver.signing.refusal === undefined, trust?.height);
+  const leastHeight = Math.max(trust?.height ?? 0, stateBlocksOf(genesis));
+  return new SyncState(chain, isHeadNew, () => driver.signing.refusal === undefined, leastHeight);
 }

@@ -34,7 +34,8 @@ interface Tools {
   readonly metrics: PromMetrics;
 }
 
-interface OpsOptions extends Pick<OpsAppOptions, "grantFirstStart" | "serveBackup"> {
+interface OpsOptions
+  extends Pick<OpsAppOptions, "grantFirstStart" | "serveBackup" | "receiveChunk"> {
   readonly status: () => NodeStatus;
   readonly isStarted: () => boolean;
   /** Sets the gauges that are read at the time of a scrape. */
@@ -43,7 +44,7 @@ interface OpsOptions extends Pick<OpsAppOptions, "grantFirstStart" | "serveBacku
 
 export async function openOps(
   { config, log, metrics }: Tools,
-  { status, isStarted, measure, grantFirstStart, serveBackup }: OpsOptions,
+  { status, isStarted, measure, ...routes }: OpsOptions,
 ): Promise<HttpListener> {
   const { contentType } = metrics;
   const text = (): Promise<string> => {
@@ -54,8 +55,7 @@ export async function openOps(
     facts: { nowMs: () => Date.now(), isStarted, status },
     takesTurns: config.ops.takeTurns,
     metrics: { contentType, text },
-    grantFirstStart,
-    serveBackup,
+    ...routes,
     log: log.child({ part: "ops" }),
   });
   return await listenHttp(app, { what: "operations", ...config.ops });

@@ -19,6 +19,7 @@ interface CommandOptions {
   readonly consolePort: number;
   readonly accounts: number;
   readonly amount: string;
+  readonly state?: string;
   readonly blockInterval?: number;
   readonly logLevel: "debug" | "info" | "warn" | "error";
   readonly firstBlockTimeout: number;
@@ -36,6 +37,7 @@ const FOR_NEW: ReadonlySet<string> = new Set([
   "basePort",
   "accounts",
   "amount",
+  "state",
   "blockInterval",
   "logLevel",
 ]);
@@ -68,6 +70,7 @@ async function run(command: Command, timedEntry: string): Promise<void> {
         .map((option) => option.long ?? option.flags),
       accounts: options.accounts,
       amount: options.amount,
+      state: options.state,
       hasFaucet: true,
       consolePort: options.console ? options.consolePort : undefined,
       corsOrigins: options.corsOrigin,
@@ -118,6 +121,10 @@ export function addDevnetCommand(program: Command, timedEntry: string): void {
     .option("--no-console", "serve no web console")
     .option("--accounts <count>", "funded accounts", wholeNumber(0, 1000), 3)
     .option("--amount <time>", "initial TIME of each account", "1000000")
+    .option(
+      "--state <directory>",
+      "inherit the coins and rules that `timed state create` has written",
+    )
     .option("--block-interval <ms>", "time between empty blocks", millisecondsOption(1, 3_600_000))
     .addOption(
       new Option("--log-level <level>", "log level of the nodes")

@@ -27,6 +27,7 @@ import type { NodeConfigInput } from "@timecoin/sdk/node/config";
 import { stringify } from "yaml";
 import { initSignState } from "../adapters/signer/init-sign-state.ts";
 import { signStatePath } from "../adapters/signer/sign-state-file.ts";
+import type { StateDirectory } from "../daemon/state/state-directory.ts";
 import {
   type AccountPlan,
   adminPortOf,
@@ -36,6 +37,7 @@ import {
   type NodePlan,
   peersOf,
 } from "./devnet-plan.ts";
+import { copyState } from "./devnet-state.ts";
 import { limitForAllMs } from "./shared-machine.ts";
 
 /** Per account. The ladder for a million TIME has twenty coins. */
@@ -62,6 +64,8 @@ export interface DevnetSpec {
   /** The genesis also funds the key of a faucet. */
   readonly hasFaucet?: boolean;
   readonly parameters: NonNullable<GenesisFile["parameters"]>;
+  /** The coins and parameters to inherit. `parameters` replace the inherited ones. */
+  readonly state?: StateDirectory | undefined;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly nowMs: number;
 }
@@ -127,13 +131,19 @@ function allocationsOf(accounts: readonly AccountPlan[], faucet: Allocations): A
 
 /** Returns the genesis hash. */
 function writeGenesis(spec: DevnetSpec, plan: DevnetPlan, members: readonly Member[]): Uint8Array {
+  const inherited = spec.state?.summary;
   const parsed = parseGenesis(
     {
       chainId: plan.chainId,
       profile: "Devnet",
       nonce: toHex(spec.randomBytes(32)),
       timeMs: spec.nowMs,
-      parameters: { ...parametersFor(spec.nodes.length), ...spec.parameters },
+      parameters: {
+        ...parametersFor(spec.nodes.length),
+        ...inherited?.parameters,
+        ...spec.parameters,
+      },
+      state: inherited?.state,
       validators: members.map(({ entry }) => entry),
       allocations: allocationsOf(plan.accounts, spec.hasFaucet === true ? writeFaucet(spec) : []),
     },
@@ -185,10 +195,16 @@ export function writeDevnet(spec: DevnetSpec): DevnetPlan {
   const paths = devnetPaths(spec.directory);
   const chainId = `devnet-${toHex(spec.randomBytes(4))}`;
   const members = spec.nodes.map((node) => writeMember(spec, chainId, node));
-  const plan = { chainId, nodes: [...spec.nodes], accounts: writeAccounts(spec) };
+  const plan = {
+    chainId,
+    nodes: [...spec.nodes],
+    accounts: writeAccounts(spec),
+    ...(spec.state && { stateBlocks: spec.state.state.chunks.length }),
+  };
   const genesisHash = writeGenesis(spec, plan, members);
   for (const [index, { name, publicKey }] of members.entries()) {
     beginSignState(paths.dataDirectory(name), publicKey, genesisHash);
+    if (spec.state !== undefined) copyState(spec.state, paths.dataDirectory(name));
     writeNewFile(paths.config(name), stringify(configOf(members, index, spec)), PUBLIC_MODE);
   }
   const file = { type: STORED_FORMATS.devnet, ...plan };

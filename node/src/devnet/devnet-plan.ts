@@ -35,6 +35,8 @@ export const DevnetPlan = z.object({
   chainId: z.string(),
   nodes: z.array(NodePlan).min(1).max(MAX_DEVNET_VALIDATORS),
   accounts: z.array(AccountPlan),
+  /** The blocks that pay out an inherited state. */
+  stateBlocks: z.int().optional(),
 });
 export type DevnetPlan = z.output<typeof DevnetPlan>;
 

@@ -9,6 +9,7 @@ import type { RunningConsole } from "@timecoin/console/server/start-console";
 import { FAST_VALIDATORS, type GenesisFile } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RunningDevnet } from "@timecoin/sdk/node/devnet-schema";
+import { openWholeState } from "../daemon/state/state-directory.ts";
 import type { RunningFaucet } from "../faucet/start-faucet.ts";
 import { reachFirstBlock } from "./await-first-block.ts";
 import { hasFaucet, startDevnetFaucet } from "./devnet-faucet.ts";
@@ -16,6 +17,7 @@ import { readDevnet, writeDevnet } from "./devnet-files.ts";
 import { type DevnetPlan, devnetPaths, MAX_DEVNET_VALIDATORS } from "./devnet-plan.ts";
 import { checkConsolePort, choosePorts, claimPorts, type PortClaim } from "./devnet-ports.ts";
 import { devnetReport, firstBlockReport, runningDevnetOf } from "./devnet-report.ts";
+import { awaitState } from "./devnet-state.ts";
 import { endOf, type NodeExit, type NodeProcess, tailOf } from "./node-process.ts";
 import { heldStarter, stopNodes } from "./node-starter.ts";
 import { type RestartedNode, restartedNode } from "./restarted-node.ts";
@@ -44,6 +46,8 @@ export interface DevnetOptions {
   readonly consolePort?: number | undefined;
   readonly logLevel: "debug" | "info" | "warn" | "error";
   readonly parameters: NonNullable<GenesisFile["parameters"]>;
+  /** The directory of a state that a new devnet inherits. */
+  readonly state?: string | undefined;
   /** Path of timed.ts or timed.js. */
   readonly timedEntry: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -97,6 +101,7 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
   if (!(validators >= 1 && validators <= MAX_DEVNET_VALIDATORS)) {
     throw new CodedError("CLI_USAGE", `a devnet has 1 to ${MAX_DEVNET_VALIDATORS} validators`);
   }
+  const state = options.state === undefined ? undefined : openWholeState(options.state);
   const { nodes, claim, note } = await choosePorts(validators, options.basePort);
   if (note !== undefined) options.out(`==> note: ${note}\n`);
   options.out(`==> devnet of ${validators}: keys, genesis and configuration in ${directory}\n`);
@@ -104,7 +109,12 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
   const nowMs = Date.now();
   try {
     const spec = { directory, nodes, accounts, amount, logLevel, parameters, randomBytes, nowMs };
-    const plan = writeDevnet({ ...spec, hasAdmin: true, hasFaucet: options.hasFaucet === true });
+    const plan = writeDevnet({
+      ...spec,
+      state,
+      hasAdmin: true,
+      hasFaucet: options.hasFaucet === true,
+    });
     return { plan, claim, isNew: true };
   } catch (error) {
     claim.release();
@@ -170,6 +180,10 @@ async function live(
     await Promise.race([ready, death]);
     if (!options.stop.aborted) {
       options.out(firstBlockReport(plan, performance.now() - startMs));
+      await Promise.race([
+        awaitState(plan, { ...options, timeoutMs: firstBlockTimeoutMs, stop }),
+        death,
+      ]);
       starting = startDevnetFaucet(directory, plan, { ...options, firstBlockTimeoutMs, stop });
     }
     const faucetUrl = (await Promise.race([starting, death]))?.url;

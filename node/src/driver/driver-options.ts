@@ -2,7 +2,12 @@
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
-import type { BlockHeader, CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type {
+  BlockHeader,
+  CertifiedBlock,
+  Height,
+  Transaction,
+} from "@timecoin/protocol/types/chain";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
 import type { ForkFound } from "@timecoin/protocol/types/fork";
 import type { ConsensusParams } from "../consensus/api.ts";
@@ -38,6 +43,8 @@ export interface DriverOptions extends CoreSharing {
   readonly signer: DurableSigner | undefined;
   /** Undefined if the validator keys are local. */
   readonly remoteKeys?: RemoteKeys | undefined;
+  /** The verified chunk of the inherited state for a block, if this node has it. */
+  readonly stateChunk?: ((height: Height) => readonly Transaction[] | undefined) | undefined;
   readonly identity: NodeSigner;
   /** 64 random bits, new at each start and never 0. They distinguish a fresh height report from a replayed one. */
   readonly startNonce: bigint;

@@ -8,6 +8,7 @@ import type { ChainState } from "./chain/chain-state.ts";
 import type { CoreLoop } from "./core/core-loop.ts";
 import type { SignProposal, SignVote } from "./core/sign-position.ts";
 import type { ConsensusTimers } from "./core/timers.ts";
+import type { DriverOptions } from "./driver-options.ts";
 import type { Gossip } from "./gossip/gossip.ts";
 import type { Outbound } from "./peers/outbound.ts";
 import type { Reachability } from "./peers/reachability.ts";
@@ -25,7 +26,7 @@ import type { DriverPool } from "./transactions/waiting-transactions.ts";
 
 type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 
-export interface EffectsOptions {
+export interface EffectsOptions extends Pick<DriverOptions, "stateChunk"> {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly core: SigningOptions["core"];
@@ -147,7 +148,12 @@ export class Effects {
     const round = this.#unbuiltRound;
     if (round === undefined || gossip.decidedPrecommits.isWaiting) return;
     this.#unbuiltRound = undefined;
+    const { isInheriting, head } = chain;
+    const stateChunk = isInheriting ? this.#options.stateChunk?.(head.height + 1) : undefined;
+    // No other block is valid, so the round passes to the next leader.
+    if (isInheriting && stateChunk === undefined) return;
     const { block, blockHash, refused } = chain.build(round, clock.nowMs(), {
+      stateChunk,
       candidates: flow.select(round).filter(({ tx }) => support.mayPropose(tx, round)),
       latePrecommits: gossip.uncounted.candidates(),
       evidence: gossip.evidence.candidates(),
@@ -160,7 +166,8 @@ export class Effects {
     const message = this.#signing.proposal(effect);
     if (message === undefined) return;
     // Most validators hold a block that is proposed again.
-    const isKnown = message.proposal.validRound >= 0 || this.#options.flow.isSpread;
+    const { flow, chain } = this.#options;
+    const isKnown = message.proposal.validRound >= 0 || (flow.isSpread && !chain.isInheriting);
     this.#options.gossip.ownProposals.send(message, isKnown);
     this.#options.loop.feed({ type: "proposal", message, valid: true });
   }

@@ -2,10 +2,9 @@
 // coins come from the genesis and from earlier payments. Signatures are not verified again. The block's state root
 // covers every spent coin and every payout, so a result is exact, or there is none.
 
-import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { Genesis } from "@timecoin/protocol/genesis";
-import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { genesisOutput, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
@@ -58,10 +57,8 @@ export class Replay {
   /** An output of the genesis, or of a transaction up to the head. */
   #coinAt(outPoint: OutPoint, head: ChainHead): Utxo | undefined {
     const { genesis, genesisHash, store } = this.#options;
-    if (equalBytes(outPoint.txid, genesisHash)) {
-      const coin = genesis.allocations[outPoint.index];
-      return coin && { outPoint, value: coin.amount, address: coin.address, height: 0 };
-    }
+    const first = genesisOutput(genesis, genesisHash, outPoint);
+    if (first !== undefined) return first;
     const location = store.transaction(outPoint.txid);
     if (location === undefined || location.height > head.height) return undefined;
     const { height, index } = location;

@@ -25,6 +25,7 @@ beforeEach(async () => {
   metrics = createMetrics({ runtime: false });
   const ignore = (): void => {};
   const app = createOpsApp({
+    receiveChunk: () => expect.unreachable(),
     serveBackup: (_request, response) => response.end(),
     facts: { nowMs: () => 0, isStarted: () => isStarted, status: () => status },
     metrics: { contentType: metrics.contentType, text: metricsText },

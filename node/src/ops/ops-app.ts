@@ -1,9 +1,9 @@
 // The operations endpoints: metrics, probes and status, which only read, the grant of a first
-// start, and the chain for a backup. Every probe returns JSON with `ok` and a reason. /livez proves only that the event loop
+// start, the chain for a backup, and the upload of an inherited state. Every probe returns JSON with `ok` and a reason. /livez proves only that the event loop
 // runs: a node that is waiting for others must not be restarted for that.
 
 import type { IncomingMessage, RequestListener } from "node:http";
-import type { UnixMs } from "@timecoin/protocol/types/chain";
+import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
 import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
 import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
@@ -12,6 +12,13 @@ import type { Log } from "../ports.ts";
 import { caughtUp, ready, safeToStop, safeToStopInTurn, type Verdict } from "./probes.ts";
 
 export type FirstStartOutcome = "Granted" | "Starting" | "WrongToken" | "NotFirst";
+
+/** Whether the node has this chunk of its inherited state or needs it no more, and the node's height. */
+export interface ChunkReceipt extends Verdict {
+  readonly height: Height;
+}
+
+const STATE_CHUNK_PATH = /^\/genesis-state\/([1-9]\d{0,8})$/;
 
 /** What the endpoints read from the node. Must be cheap: several clients probe every few seconds. */
 interface OpsFacts {
@@ -30,6 +37,7 @@ export interface OpsAppOptions {
   readonly grantFirstStart: (authorization: string | undefined) => FirstStartOutcome;
   /** Sends the chain or its newest blocks, and checks the token itself. */
   readonly serveBackup: RequestListener;
+  readonly receiveChunk: (request: IncomingMessage, height: Height) => Promise<ChunkReceipt>;
   readonly log: Log;
 }
 
@@ -103,11 +111,17 @@ function routesOf({ facts, metrics, takesTurns }: OpsAppOptions): ReadonlyMap<st
 export function createOpsApp(options: OpsAppOptions): RequestListener {
   const routes = routesOf(options);
   const unknown = json(404, { ok: false, reason: `GET one of ${[...routes.keys()].join(", ")}` });
-  const replyTo = async ({ method, headers }: IncomingMessage, path: string): Promise<Reply> => {
+  const replyTo = async (request: IncomingMessage, path: string): Promise<Reply> => {
+    const { method, headers } = request;
+    const chunk = method === "PUT" ? STATE_CHUNK_PATH.exec(path)?.[1] : undefined;
     const route = method === "GET" || method === "HEAD" ? routes.get(path) : undefined;
     try {
       if (method === "POST" && path === FIRST_START_PATH)
         return FIRST_START_REPLIES[options.grantFirstStart(headers.authorization)];
+      if (chunk !== undefined) {
+        const receipt = await options.receiveChunk(request, Number(chunk));
+        return json(receipt.ok ? 200 : 409, receipt);
+      }
       return route === undefined ? unknown : await route();
     } catch (cause) {
       options.log.error({ path, cause }, "operations request failed");

@@ -2,8 +2,8 @@
 // values come from the blocks that created them. One call decodes at most MAX_BLOCKS blocks, and no further one after
 // MAX_TRANSACTIONS.
 
-import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { genesisOutput } from "@timecoin/protocol/genesis/ledger-start";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import type { Height, Satoshi, Transaction } from "@timecoin/protocol/types/chain";
 import { bondOfTier } from "@timecoin/protocol/types/tiers";
@@ -31,7 +31,8 @@ export function finalInputValues(api: NodeApi, { body }: Transaction): InputValu
   const blocks = new Map<Height, readonly Transaction[]>();
   let decoded = 0;
   return body.inputs.map(({ txid, index }) => {
-    if (equalBytes(txid, genesisHash)) return genesis.allocations[index]?.amount;
+    const first = genesisOutput(genesis, genesisHash, { txid, index });
+    if (first !== undefined) return first.value;
     const location = store.transaction(txid);
     if (location === undefined) return undefined;
     const { height } = location;

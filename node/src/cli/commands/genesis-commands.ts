@@ -10,6 +10,7 @@ import {
   genesisHashOf,
   parseGenesis,
 } from "@timecoin/protocol/genesis";
+import { firstSupplyOf, stateFileOf } from "@timecoin/protocol/internal/genesis/inherited-state";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import {
@@ -94,6 +95,7 @@ interface CreateOptions {
   readonly profile: string;
   readonly member: readonly string[];
   readonly allocation: readonly string[];
+  readonly state?: string;
   readonly out: string;
 }
 
@@ -118,12 +120,20 @@ function addCreate(genesis: Command, io: CliIo): void {
     .option("--profile <profile>", "Mainnet, Testnet or Devnet", "Testnet")
     .option("--member <file>", "a member's entry (repeatable)", collect, [])
     .option("--allocation <address=amount>", "initial coins, in TIME (repeatable)", collect, [])
+    .option(
+      "--state <directory>",
+      "inherit the coins and rules that `timed state create` has written",
+    )
     .requiredOption("--out <file>", "where to write")
     .action((options: CreateOptions, command: Command) => {
-      const text = createGenesis(sourceOf(options), {
-        nonce: io.randomBytes(32),
-        timeMs: io.nowMs(),
-      });
+      const source = sourceOf(options);
+      const text = createGenesis(
+        { ...source, state: options.state ?? source.state },
+        {
+          nonce: io.randomBytes(32),
+          timeMs: io.nowMs(),
+        },
+      );
       writeNewFile(options.out, text, PUBLIC_FILE_MODE);
       const genesisHash = toHex(genesisHashOf(orThrow(parseGenesis(text))));
       show(io, command, { file: options.out, genesisHash });
@@ -146,7 +156,10 @@ const summaryOf = (genesis: Genesis) => ({
       genesis.parameters.admissionKey === undefined ? null : toHex(genesis.parameters.admissionKey),
   },
   ...(genesis.parameters.rulesVersion === 0 && { note: CLOSED_ADMISSION }),
-  supply: formatTime(genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n)),
+  supply: formatTime(firstSupplyOf(genesis)),
+  ...(genesis.state && {
+    state: { ...stateFileOf(genesis.state), chunks: genesis.state.chunks.length },
+  }),
   validators: genesis.validators.map(({ name, publicKey, nodeKey, owner, tier = "Bronze" }) => ({
     name,
     publicKey: toHex(publicKey),

@@ -183,7 +183,8 @@ export async function checkBackup(options: ChainCopyOptions): Promise<string> {
   });
 }
 
-function chainOfBackup(backup: string): string {
+/** @throws CodedError BACKUP_REFUSED, FORMAT_VERSION. */
+export function chainOfBackup(backup: string): string {
   checkBackupFormat(backup);
   const directory = chainDirectory(backup);
   refuseUnfinishedMigration(directory);

@@ -69,6 +69,27 @@ function feeSharesOf({ feePot, height, validatorState }: ChainHead): TxOutput[] 
   }));
 }
 
+/** The coins that are in no output: bonds return to their owners, and unpaid fees are shared. */
+export const returnedCoinsOf = (head: ChainHead): TxOutput[] => [
+  ...bondsOf(head),
+  ...feeSharesOf(head),
+];
+
+/** Reads the unspent outputs of a closed database, in the order of their outpoints. */
+export async function eachOutput(
+  directory: string,
+  take: (output: TxOutput) => void,
+): Promise<void> {
+  const db = await openDatabase(directory);
+  try {
+    await eachBatch(db, UTXO_RANGE, async (records) => {
+      for (const [key, record] of records) take(UtxoRecord.deserialize(unseal(key, record)));
+    });
+  } finally {
+    await db.close();
+  }
+}
+
 /** The sums of the unspent outputs and `more`, by address. Owners beyond `maxOwners` are left out. */
 async function balancesIn(
   directory: string,
@@ -83,14 +104,7 @@ async function balancesIn(
       sums.set(address, (sums.get(address) ?? 0n) + value);
   };
   for (const output of more) add(output);
-  const db = await openDatabase(directory);
-  try {
-    await eachBatch(db, UTXO_RANGE, async (records) => {
-      for (const [key, record] of records) add(UtxoRecord.deserialize(unseal(key, record)));
-    });
-  } finally {
-    await db.close();
-  }
+  await eachOutput(directory, add);
   return [...sums]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([address, sum]) => ({ address, amount: formatTime(sum) }));
@@ -111,12 +125,7 @@ export async function readLastState(
   readings: GenesisReadings,
   { dataDir, workDir }: Readonly<Record<"dataDir" | "workDir", string>>,
 ): Promise<Reading> {
-  // An empty directory is a claim on which no node has run.
-  if (!existsSync(dataDir)) throw new CodedError("DATA_DIR_MISSING", `${dataDir} does not exist`);
-  checkDataFormats(dataDir);
-  refuseIfHalted(dataDir);
-  refuseUnfinishedMigration(chainDirectory(dataDir));
-  const work = viewOf(chainDirectory(dataDir), workDir);
+  const work = viewOfNode(dataDir, workDir);
   try {
     const found = await lastBlockIn(work, readings);
     const genesis = found?.genesis ?? readings.choose(undefined).genesis;
@@ -124,8 +133,7 @@ export async function readLastState(
     if (found === undefined)
       return { report: { height: 0, blockHash: genesisHash, isProven: true, owners: 0 } };
     const { head, isProven, ancestors } = found;
-    const more = [...bondsOf(head), ...feeSharesOf(head)];
-    const allocations = await balancesIn(work, genesis, more, MAX_ALLOCATIONS + 1);
+    const allocations = await balancesIn(work, genesis, returnedCoinsOf(head), MAX_ALLOCATIONS + 1);
     const block = { height: head.height, blockHash: toHex(head.blockHash) };
     const report = { ...block, isProven, owners: allocations.length };
     if (allocations.length > MAX_ALLOCATIONS) return { report };
@@ -137,7 +145,13 @@ export async function readLastState(
 }
 
 /** A new directory with the same database, because LevelDB writes to one that it opens. */
-function viewOf(chain: string, workDir: string): string {
+export function viewOfNode(dataDir: string, workDir: string): string {
+  // An empty directory is a claim on which no node has run.
+  if (!existsSync(dataDir)) throw new CodedError("DATA_DIR_MISSING", `${dataDir} does not exist`);
+  checkDataFormats(dataDir);
+  refuseIfHalted(dataDir);
+  const chain = chainDirectory(dataDir);
+  refuseUnfinishedMigration(chain);
   try {
     const view = mkdtempSync(join(workDir, "last-state-"));
     for (const file of existsSync(chain) ? readdirSync(chain) : [])
@@ -149,14 +163,15 @@ function viewOf(chain: string, workDir: string): string {
   }
 }
 
-interface LastBlock {
+export interface LastBlock {
   readonly genesis: Genesis;
   readonly head: ChainHead;
   readonly isProven: boolean;
   readonly ancestors: string[];
 }
 
-async function lastBlockIn(
+/** Audits and proves the chain. Undefined if it has no block. */
+export async function lastBlockIn(
   directory: string,
   readings: GenesisReadings,
 ): Promise<LastBlock | undefined> {

@@ -4,6 +4,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { listDigest, membersDigest } from "@timecoin/protocol/crypto/members-digest";
 import type { Genesis } from "@timecoin/protocol/genesis";
+import { stateBlocksOf } from "@timecoin/protocol/genesis/ledger-start";
 import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { isBeforeVotes, NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
@@ -138,7 +139,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
     peers: peersOf(options),
     sync: {
       state: options.sync.state(target, head.height),
-      targetHeight: target ?? head.height,
+      targetHeight: Math.max(target ?? head.height, stateBlocksOf(genesis)),
       joining: lifecycle.joining,
       lowestPeerBlock: driver.lowestPeerBlock ?? null,
     },

@@ -24,7 +24,7 @@ export class SyncState {
   readonly #chain: { readonly validators: ValidatorSet };
   readonly #isHeadNew: () => boolean;
   readonly #maySign: () => boolean;
-  readonly #trustedHeight: Height;
+  readonly #leastHeight: Height;
   #wasCaughtUp = false;
 
   /** `chain.validators`: the set of the current height. */
@@ -32,9 +32,9 @@ export class SyncState {
     chain: { readonly validators: ValidatorSet },
     isHeadNew: () => boolean,
     maySign = () => false,
-    trustedHeight: Height = 0,
+    leastHeight: Height = 0,
   ) {
-    this.#trustedHeight = trustedHeight;
+    this.#leastHeight = leastHeight;
     this.#maySign = maySign;
     this.#isHeadNew = isHeadNew;
     this.#chain = chain;
@@ -67,8 +67,9 @@ export class SyncState {
   }
 
   state(target: Height | undefined, head: Height): "starting" | "catchingUp" | "caughtUp" {
-    // Below the trusted block, blocks and validators may be those of a fork that never reaches it.
-    if (head < this.#trustedHeight) return target === undefined ? "starting" : "catchingUp";
+    // Below the trusted block, blocks and validators may be those of a fork that never reaches it. Below the
+    // last block of an inherited state, balances are incomplete.
+    if (head < this.#leastHeight) return target === undefined ? "starting" : "catchingUp";
     if (target === undefined) return this.#wasCaughtUp ? "caughtUp" : "starting";
     this.#wasCaughtUp = head + SLACK >= target;
     return this.#wasCaughtUp ? "caughtUp" : "catchingUp";

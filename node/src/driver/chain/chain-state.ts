@@ -84,6 +84,11 @@ export class ChainState {
     return this.#head;
   }
 
+  /** Whether the next block pays out a chunk of the inherited state. */
+  get isInheriting(): boolean {
+    return this.#head.height < (this.#rules.params.stateChunks?.length ?? 0);
+  }
+
   /** The commit certificate of the head with all precommits held; undefined at height 0. */
   get lastCommit(): Certificate | undefined {
     return this.#lastCommit === undefined ? undefined : this.#late.complete(this.#lastCommit);
@@ -229,7 +234,7 @@ export class ChainState {
   build(
     round: Round,
     nowMs: UnixMs,
-    offered: Pick<BlockDraft, "candidates" | "evidence" | "latePrecommits">,
+    offered: Pick<BlockDraft, "candidates" | "evidence" | "latePrecommits" | "stateChunk">,
   ): { block: Block; blockHash: Uint8Array; refused: readonly Uint8Array[] } {
     const proposer = this.selfKeyAt(this.#next.height) ?? this.#options.self;
     invariant(proposer !== undefined, "only a validator builds a block");

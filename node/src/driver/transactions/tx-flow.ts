@@ -91,7 +91,7 @@ export class TxFlow {
 
   /** Whether the next height should begin early. On a busy chain, only a few nodes hold the pending transactions. */
   get expectsTransactions(): boolean {
-    return this.#isBusy || this.#options.pool.isUrgent;
+    return this.#isBusy || this.#options.pool.isUrgent || this.#options.chain.isInheriting;
   }
 
   /** Whether peers have most of the pending transactions, so that a compact proposal pays. */

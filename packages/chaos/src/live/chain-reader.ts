@@ -7,6 +7,7 @@ import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { firstSupplyOf } from "@timecoin/protocol/internal/genesis/inherited-state";
 import { BURNED_PART } from "@timecoin/protocol/ledger/block-members";
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -187,7 +188,7 @@ export class ChainReader {
 
   /** @param validators the validator set at the start of the run. */
   constructor(genesis: Genesis, validators: readonly Member[]) {
-    const coins = genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n);
+    const coins = firstSupplyOf(genesis);
     // A validator without an owner has locked no bond, so ejecting it burns nothing.
     const unbonded = genesis.validators.filter(({ owner }) => owner === undefined);
     const bonds = new Map(unbonded.map(({ publicKey }) => [toHex(publicKey), 0n]));

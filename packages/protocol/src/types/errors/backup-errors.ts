@@ -1,4 +1,4 @@
-// Errors of `timed backup`: of the node that is backed up, of the bucket, and of a backup in it.
+// Errors of `timed backup` and `timed state`: of the node that is backed up, of the bucket, and of a backup in it.
 
 import { entry } from "./error-entry.ts";
 
@@ -58,6 +58,14 @@ export const BACKUP_ERRORS = {
   BACKUP_CHAIN_WENT_ON: entry(
     "A backup has a block after --backups-until, so validators were running then. No mark was made.",
     "Find those validators, and stop them before you continue the chain elsewhere.",
+  ),
+  GENESIS_STATE_INVALID: entry(
+    "A file of an inherited state is missing or damaged, or the genesis names another state.",
+    "Use the directory from which the genesis was created. `timed state create` writes the same files again from the block in the genesis's `state`.",
+  ),
+  GENESIS_STATE_UNSENT: entry(
+    "A node did not accept an inherited state in time. The other nodes got it.",
+    "Check that --to is the node's operations port, and that the node runs this release. Then run the command again.",
   ),
   BACKUP_INTERRUPTED: entry(
     "A signal stopped the command. Existing backups and the node's chain are unchanged.",

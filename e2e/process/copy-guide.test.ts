@@ -1,0 +1,108 @@
+// Runs the commands of copy-locally.md on a stored backup, with real nodes. shipping.test.ts runs its command for a bucket.
+
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file";
+import { createState } from "@timecoin/node/internal/backup/state/create-state";
+import { checkBackup, saveChain } from "@timecoin/node/internal/daemon/backup/chain-copy";
+import { readGenesis } from "@timecoin/node/internal/daemon/genesis-file";
+import { openState } from "@timecoin/node/internal/daemon/state/state-directory";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { genesisValidatorOf } from "@timecoin/protocol/genesis";
+import { connect, parseKey } from "@timecoin/sdk";
+import { RunningDevnetSchema } from "@timecoin/sdk/node/devnet-schema";
+import { execa } from "execa";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { blocksOf } from "../tools/network/guides.ts";
+import { fromRoot } from "../tools/network/product-images.ts";
+import { LocalNetwork } from "../tools/processes/local-network.ts";
+import { Reader } from "../tools/processes/reader.ts";
+
+const WAIT_MS = 60_000;
+const signal = new AbortController().signal;
+const block = (heading: string, count: number, index: number): string =>
+  blocksOf("copy-locally", heading, count)[index] ?? "";
+
+let reader: Reader;
+const inFolder = (name: string): string => join(reader.directory, name);
+
+beforeAll(async () => {
+  reader = await Reader.create();
+  mkdirSync(inFolder("backup"));
+  await reader.type(`tar -xzf '${fromRoot("fixtures/rules-2-backup.tar.gz")}' -C backup`);
+});
+afterAll(() => reader.remove());
+
+it("copies a backup to a devnet, and that devnet to a standalone node, whose owners can pay", async () => {
+  const original = readGenesis(inFolder("backup/genesis.json")).choose(undefined);
+  const create = block("Read the backup", 2, 1).replace(
+    "$GENESIS_HASH",
+    toHex(original.genesisHash),
+  );
+  expect(await reader.type(create)).toMatch(/^wrote the state of .*\n\d+ outputs .* version 2/);
+
+  const flags = "-n 1 --dir devnet --json --stop-with-stdin --no-console";
+  const start = `exec ./${block("Start a devnet", 1, 0).trim()} ${flags}`;
+  const running = execa("bash", ["-c", start], { cwd: reader.directory, stdin: "pipe" });
+  onTestFinished(() => void running.stdin.end());
+  const { value: line } = await running.iterable().next();
+  const devnet = RunningDevnetSchema.parse(JSON.parse(line));
+  const [alice, bob] = devnet.accounts;
+  const first = await connect(devnet.nodes.map(({ rpcUrl }) => rpcUrl));
+  const key = parseKey(readFileSync(alice?.keyFile ?? "", "utf8"));
+  const to = bob?.address ?? "";
+  await first.send({ from: key, to, amount: "1" });
+  running.stdin.end();
+  await running;
+
+  const { state } = openState(inFolder("state"));
+  rmSync(inFolder("state"), { recursive: true });
+  const source = { dataDir: inFolder("devnet/node-1/data"), genesisFile: devnet.genesisFile };
+  await createState(source, { out: inFolder("state"), signal });
+  const second = openState(inFolder("state"));
+  expect(second.state.supply).toBeGreaterThan(state.supply);
+  expect(second.summary.parameters.minFee).toBe("2000");
+
+  const network = await LocalNetwork.create(1);
+  onTestFinished(() => network.remove());
+  const [node, { paths }] = [network.node(0), network];
+  const validatorSeed = readSeedFile(paths.validatorKey("node-1")).seed;
+  const seeds = { validatorSeed, nodeSeed: readSeedFile(paths.nodeKey("node-1")).seed };
+  writeFileSync(
+    inFolder("validator-1.json"),
+    JSON.stringify(genesisValidatorOf("copy-1", "v", seeds)),
+  );
+  const tester = network.plan.accounts[0]?.address ?? "";
+  await reader.type(block("Or start standalone nodes", 2, 0).replace("$TESTER", tester));
+  const genesisFile = inFolder("genesis.json");
+  const options = ["--genesis-file", genesisFile, "--profile", "Testnet"];
+  rmSync(node.dataDirectory, { recursive: true });
+  node.start("--init", ...options);
+  const ops = opsUrlOf(node.plan);
+  await expect.poll(() => node.log()).toContain("run `timed state send`");
+  expect(await (await fetch(`${ops}/readyz`)).json()).toEqual({
+    ok: false,
+    reason: "at height 0 of 1",
+  });
+  const send = block("Or start standalone nodes", 2, 1).replace("http://127.0.0.1:24103", ops);
+  expect(await reader.type(send)).toContain("complete from block 1 on");
+  await node.waitForHeight(1, WAIT_MS);
+  const third = await connect(rpcUrlOf(node.plan), { genesis: readFileSync(genesisFile, "utf8") });
+  await third.send({ from: key, to, amount: "1" });
+  expect([await third.balance(to), await third.balance(tester)]).toEqual(["1000002", "1000000"]);
+
+  // Nothing needs the state any more.
+  const payments = async () =>
+    (await node.rpc<{ payments: unknown[] }>("listpayments", [to])).payments;
+  await expect.poll(payments).toHaveLength(2);
+  const before = await payments();
+  await node.end("SIGTERM");
+  for (const name of ["genesis-state", "history"])
+    rmSync(join(node.dataDirectory, name), { recursive: true });
+  const saved = { dataDir: node.dataDirectory, genesisFile, backup: inFolder("saved") };
+  await saveChain(saved);
+  expect(await checkBackup(saved)).toContain("checked blocks 1 to");
+  node.start(...options);
+  await expect.poll(payments).toEqual(before);
+});

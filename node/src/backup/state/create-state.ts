@@ -1,0 +1,192 @@
+// Writes the state after a chain's last block, for a copy or a successor (docs/design/backups.md#inherited-state).
+// - The source is only read, and is verified as for a restore.
+// - The outputs pass through one chunk at a time.
+// - The summary is written last, so a directory with a summary is complete.
+
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { genesisHashOf } from "@timecoin/protocol/genesis";
+import { stateBlocksOf } from "@timecoin/protocol/genesis/ledger-start";
+import { encodeStateChunk } from "@timecoin/protocol/internal/codec/state-chunk";
+import {
+  activeSettingsOf,
+  type StateSummary,
+  stateFileOf,
+} from "@timecoin/protocol/internal/genesis/inherited-state";
+import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/internal/ledger/inheritance";
+import type { TxOutput } from "@timecoin/protocol/types/chain";
+import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
+import { MAX_STATE_CHUNKS } from "@timecoin/protocol/types/limits";
+import { NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import { writeNewFile } from "@timecoin/runtime/local-files";
+import { chainOfBackup } from "../../daemon/backup/chain-copy.ts";
+import {
+  eachOutput,
+  type LastBlock,
+  lastBlockIn,
+  returnedCoinsOf,
+  viewOfNode,
+} from "../../daemon/backup/last-state.ts";
+import { type GenesisReadings, hashesOf, readGenesis } from "../../daemon/genesis-file.ts";
+import { chainDirectory } from "../../daemon/open-chain.ts";
+import { chunkPath, openWholeState, summaryPath } from "../../daemon/state/state-directory.ts";
+import type { Repository } from "../repository.ts";
+import { type CheckOptions, restoreFromBucket } from "../restore.ts";
+
+export type StateSource =
+  | { readonly repository: Repository }
+  | { readonly backup: string; readonly genesisFile?: string | undefined }
+  | { readonly dataDir: string; readonly genesisFile: string };
+
+export interface CreateOptions extends CheckOptions {
+  readonly out: string;
+  /** For a temporary database. By default, the directory that holds `out`. */
+  readonly workDir?: string | undefined;
+  /** As hex. A source of another chain is refused. */
+  readonly genesisHash?: string | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** A closed database below the work directory, and its verified last block. */
+interface Opened extends LastBlock {
+  readonly directory: string;
+}
+
+const CHUNK_FILE = /^\d+\.bin$/;
+
+const refused = (reason: string): CodedError => new CodedError("BACKUP_REFUSED", reason);
+
+/** @throws CodedError BACKUP_*, BUCKET_*, CLI_FILE*, GENESIS_*, RULES_UNSUPPORTED, STORE_*. */
+export async function createState(
+  source: StateSource,
+  options: CreateOptions,
+): Promise<StateSummary> {
+  using work = prepare(options);
+  const opened =
+    "repository" in source
+      ? await openBucket(source.repository, options, work.path)
+      : await openLocal(source, options, work.path);
+  const { head, genesis, ancestors } = opened;
+  if (head.height < stateBlocksOf(genesis))
+    throw refused(
+      `the chain pays out its own inherited state up to block ${stateBlocksOf(genesis)}, and this copy of it ends with block ${head.height}`,
+    );
+  const rulesVersion = rulesVersionOf(head.validatorState);
+  if (rulesVersion > NEWEST_RULES)
+    throw new CodedError("RULES_UNSUPPORTED", `the next block has rules version ${rulesVersion}`);
+  const summary = finishedState(options.out, opened) ?? (await writeState(opened, options));
+  return "dataDir" in source ? { ...summary, ancestors } : summary;
+}
+
+/** Refuses a wrong directory before the long work, and returns a new work directory. */
+function prepare({ out, workDir = dirname(resolve(out)) }: CreateOptions) {
+  try {
+    mkdirSync(out, { recursive: true });
+    const isForeign = (name: string) =>
+      !CHUNK_FILE.test(name) && join(out, name) !== summaryPath(out);
+    if (!readdirSync(out).some(isForeign))
+      return mkdtempDisposableSync(join(workDir, "timed-state-"));
+  } catch (cause) {
+    throw new CodedError("CLI_FILE", reasonOf(cause), { cause });
+  }
+  throw new CodedError("CLI_FILE_EXISTS", `${out} holds other files than those of a state`);
+}
+
+async function openBucket(
+  repository: Repository,
+  options: CheckOptions,
+  dataDir: string,
+): Promise<Opened> {
+  const genesisFile = join(dataDir, "genesis.json");
+  await restoreFromBucket(repository, { ...options, dataDir, genesisFile, retainBlocks: 1 });
+  const directory = chainDirectory(dataDir);
+  const last = await lastBlockIn(directory, readGenesis(genesisFile, repository.genesisHash));
+  invariant(last !== undefined, "a restored chain has a block");
+  return { ...last, directory };
+}
+
+async function openLocal(
+  source: Exclude<StateSource, { readonly repository: Repository }>,
+  { genesisHash, lastHash }: CreateOptions,
+  workDir: string,
+): Promise<Opened> {
+  const from = "backup" in source ? source.backup : source.dataDir;
+  if ("backup" in source) chainOfBackup(from);
+  const readings = readingsFor(source.genesisFile ?? join(from, "genesis.json"), genesisHash);
+  const directory = viewOfNode(from, workDir);
+  const last = await lastBlockIn(directory, readings);
+  if (last === undefined) throw refused(`${from} has no block`);
+  const { height, blockHash } = last.head;
+  const found = `its last block ${height} has the hash ${toHex(blockHash)}`;
+  if (lastHash !== undefined && lastHash !== toHex(blockHash))
+    throw new CodedError("BACKUP_UNPROVEN", `${from}: ${found}, not ${lastHash}`);
+  if (last.isProven || lastHash !== undefined) return { ...last, directory };
+  throw new CodedError(
+    "BACKUP_UNPROVEN",
+    `${from} lacks old blocks, and the remaining ones do not link the genesis validators to its last block; ${found}`,
+  );
+}
+
+function readingsFor(genesisFile: string, genesisHash: string | undefined): GenesisReadings {
+  const hashes = hashesOf(readGenesis(genesisFile)).map(toHex);
+  if (genesisHash === undefined || hashes.includes(genesisHash))
+    return readGenesis(genesisFile, genesisHash);
+  throw new CodedError("BACKUP_FOREIGN", `${genesisFile} has the hash ${hashes.join(" or ")}`);
+}
+
+/** The result of an earlier run for the same block. Another state may belong to a genesis, and is never replaced. */
+function finishedState(out: string, { head }: Opened): StateSummary | undefined {
+  if (!existsSync(summaryPath(out))) return undefined;
+  const { summary } = openWholeState(out);
+  if (summary.state.blockHash === toHex(head.blockHash)) return summary;
+  throw new CodedError(
+    "CLI_FILE_EXISTS",
+    `${out} holds the state of ${summary.chainId} after block ${summary.state.height}`,
+  );
+}
+
+async function writeState(
+  { directory, head, genesis }: Opened,
+  { out, signal }: CreateOptions,
+): Promise<StateSummary> {
+  for (const name of readdirSync(out)) rmSync(join(out, name));
+  const { height, blockHash } = head;
+  const returned = returnedCoinsOf(head);
+  const supply = returned.reduce((sum, { value }) => sum + value, head.supply);
+  const maker = new ChunkMaker({ blockHash, supply });
+  const chunks: Uint8Array[] = [];
+  let outputs = 0;
+  const add = (coin: TxOutput): void => {
+    // Markers of used keys, and members without a bond.
+    if (coin.value === 0n) return;
+    outputs++;
+    const chunk = maker.add(coin);
+    if (chunk === undefined) return;
+    signal.throwIfAborted();
+    if (chunks.push(chunkHashOf(chunk)) > MAX_STATE_CHUNKS)
+      throw refused(`its outputs need more than the ${MAX_STATE_CHUNKS} chunks of a genesis`);
+    writeFileSync(chunkPath(out, chunks.length), encodeStateChunk(chunk));
+  };
+  await eachOutput(directory, add);
+  for (const coin of returned) add(coin);
+  invariant(maker.isFinished, "the audit has compared the outputs with the supply");
+  const genesisHash = genesisHashOf(genesis);
+  const summary: StateSummary = {
+    type: STORED_FORMATS.state,
+    chainId: genesis.chainId,
+    profile: genesis.profile,
+    state: stateFileOf({ genesisHash, height, blockHash, outputs, supply, chunks }),
+    ...activeSettingsOf(head, genesis, genesisHash),
+  };
+  writeNewFile(summaryPath(out), `${JSON.stringify(summary, null, 2)}\n`, 0o644);
+  return summary;
+}

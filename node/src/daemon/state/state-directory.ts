@@ -1,0 +1,101 @@
+// The files of an inherited state (docs/reference/inherited-state.md#the-files): a summary, and a chunk for each of the
+// first blocks. A chunk is checked against its hash whenever it is read, so nothing depends on where it came from.
+
+import { join } from "node:path";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { InheritedState } from "@timecoin/protocol/genesis";
+import { decodeStateChunk } from "@timecoin/protocol/internal/codec/state-chunk";
+import {
+  type StateSummary,
+  StateSummarySchema,
+  stateOf,
+} from "@timecoin/protocol/internal/genesis/inherited-state";
+import { chunkHashOf } from "@timecoin/protocol/internal/ledger/inheritance";
+import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
+import type { Height, Transaction } from "@timecoin/protocol/types/chain";
+import { CodedError, faultsOf, reasonOf } from "@timecoin/protocol/types/errors";
+import {
+  refuseOtherVersion,
+  STORED_FORMATS,
+  typeInJson,
+} from "@timecoin/protocol/types/stored-formats";
+import { decodeText } from "@timecoin/protocol/types/user-text";
+import { readPlainFile } from "@timecoin/runtime/bounded-read";
+
+/** A full chunk has about 230,000 bytes. */
+export const MAX_CHUNK_BYTES = 256 * 1024;
+const MAX_SUMMARY_BYTES = 1024 * 1024;
+
+/** Where a validator looks for the chunks. */
+export const stateDirectoryIn = (dataDir: string): string => join(dataDir, "genesis-state");
+
+export const summaryPath = (directory: string): string => join(directory, "state.json");
+
+export const chunkPath = (directory: string, height: Height): string =>
+  join(directory, `${height}.bin`);
+
+const invalid = (name: string, cause: unknown): CodedError =>
+  new CodedError("GENESIS_STATE_INVALID", `${name}: ${reasonOf(cause)}`, { cause });
+
+export interface StateDirectory {
+  readonly directory: string;
+  readonly summary: StateSummary;
+  readonly state: InheritedState;
+}
+
+/** Reads the summary only. @throws CodedError GENESIS_STATE_INVALID, FORMAT_VERSION. */
+export function openState(directory: string): StateDirectory {
+  const path = summaryPath(directory);
+  try {
+    const text = decodeText(readPlainFile(path, MAX_SUMMARY_BYTES));
+    refuseOtherVersion(path, STORED_FORMATS.state, typeInJson(text));
+    const parsed = StateSummarySchema.safeParse(JSON.parse(plainJson(text)));
+    if (!parsed.success) throw new Error(faultsOf(parsed.error));
+    const faults: string[] = [];
+    const state = stateOf(parsed.data.state, faults);
+    if (state === undefined || faults.length > 0) throw new Error(faults.join("; "));
+    return { directory, summary: parsed.data, state };
+  } catch (cause) {
+    throw cause instanceof CodedError && cause.code === "FORMAT_VERSION"
+      ? cause
+      : invalid(path, cause);
+  }
+}
+
+/** The same, and reads every chunk. */
+export function openWholeState(directory: string): StateDirectory {
+  const opened = openState(directory);
+  for (let height = 1; height <= opened.state.chunks.length; height++) readChunk(opened, height);
+  return opened;
+}
+
+/** @throws Error unless these bytes are the chunk of this height. */
+export function chunkIn(
+  bytes: Uint8Array,
+  { chunks, blockHash, supply }: InheritedState,
+  height: Height,
+): readonly Transaction[] {
+  const [chunk, hash] = [decodeStateChunk(bytes), chunks[height - 1]];
+  if (hash === undefined || !equalBytes(chunkHashOf(chunk), hash))
+    throw new Error(`it is not chunk ${height} of this state`);
+  if (height > 1) return chunk;
+  // A leader cannot build a block that the ledger refuses, as it would after an edit of these fields.
+  const { inputs: [input] = [], outputs = [] } = chunk[0]?.body ?? {};
+  const sum = outputs.reduce((all, { value }) => all + value, 0n);
+  if (input !== undefined && equalBytes(input.txid, blockHash) && sum === supply) return chunk;
+  throw new Error("it does not match the state's blockHash and supply");
+}
+
+/** @throws CodedError GENESIS_STATE_INVALID. */
+export function readChunk(
+  { directory, state }: Omit<StateDirectory, "summary">,
+  height: Height,
+): { readonly bytes: Uint8Array; readonly chunk: readonly Transaction[] } {
+  const path = chunkPath(directory, height);
+  try {
+    const bytes = new Uint8Array(readPlainFile(path, MAX_CHUNK_BYTES));
+    return { bytes, chunk: chunkIn(bytes, state, height) };
+  } catch (cause) {
+    throw invalid(path, cause);
+  }
+}
