@@ -3,7 +3,7 @@
 
 import { APPLICATION_CHECK } from "./application.ts";
 import { type Check, figureOf, whyUnmeasured } from "./check.ts";
-import { type Markup, markup } from "./markup.ts";
+import { type Case, suiteOf } from "./junit-suite.ts";
 import { testedProperties } from "./page/tested-section.ts";
 import { periodLines } from "./period-text.ts";
 import type { Report } from "./report.ts";
@@ -11,31 +11,6 @@ import { faultLines, loadLines } from "./summary.ts";
 
 /** Keeps junit.xml small enough for a ConfigMap. */
 const MAX_FAULT_LINES = 100;
-
-interface Case {
-  readonly name: string;
-  /** Only the experiment takes time. CI systems add the cases up, and all checks look at that same run. */
-  readonly timeMs: number;
-  readonly output: readonly string[];
-  readonly problem?: {
-    readonly tag: "failure" | "error";
-    readonly reasons: readonly string[];
-    /** The end of the application's output. */
-    readonly printed?: readonly string[];
-  };
-}
-
-const seconds = (durationMs: number): string => (durationMs / 1_000).toFixed(3);
-
-function caseXml({ name: suite, replay }: Report, { name, timeMs, output, problem }: Case): Markup {
-  // GitLab shows only this content: neither the attribute nor the suite's system-out.
-  const element =
-    problem &&
-    markup`    <${problem.tag} message="${problem.reasons.join("; ")}">${[...problem.reasons, ...(problem.printed ?? []), `run it again: ${replay}`]}</${problem.tag}>\n`;
-  return markup`  <testcase classname="${suite}" name="${name}" time="${seconds(timeMs)}">
-${element}    <system-out>${output}</system-out>
-  </testcase>`;
-}
 
 function checkCase(check: Check, { application }: Report): Case {
   const { name, result, limit, samples } = check;
@@ -61,15 +36,6 @@ function experimentCase({ outcome, reasons, steps, periods, load, durationMs }: 
 }
 
 export function junitOf(report: Report): string {
-  const { name, replay, startedAt, durationMs, checks } = report;
-  const all = [experimentCase(report), ...checks.map((check) => checkCase(check, report))];
-  const count = (tag: string): number => all.filter(({ problem }) => problem?.tag === tag).length;
-  // The schema of JUnit has neither fractions nor a zone in a timestamp.
-  const timestamp = startedAt.slice(0, "2026-01-01T00:00:00".length);
-  return markup`<?xml version="1.0" encoding="UTF-8"?>
-<testsuite name="${name}" tests="${all.length}" failures="${count("failure")}" errors="${count("error")}" time="${seconds(durationMs)}" timestamp="${timestamp}">
-${testedProperties(report.tested)}${all.map((one) => caseXml(report, one))}
-  <system-out>run it again: ${replay}</system-out>
-</testsuite>
-`.source;
+  const cases = [experimentCase(report), ...report.checks.map((check) => checkCase(check, report))];
+  return suiteOf(report, cases, testedProperties(report.tested));
 }

@@ -1,31 +1,16 @@
-// report.html: the verdict, the timeline and the tables on one page. It has no script and loads nothing, and its
-// content security policy enforces both. It is a function of report.json alone. Pure.
+// report.html: the verdict, the timeline and the tables on one page. It is a function of report.json alone. Pure.
 
 import { commandLineOf } from "../application.ts";
 import { clockText, roughText } from "../drawing/axes.ts";
 import { timelineOf } from "../drawing/chart.ts";
 import { type Content, type Markup, markup } from "../markup.ts";
 import type { Report } from "../report.ts";
-import { PAGE_STYLE } from "./page-style.ts";
+import { documentOf, OUTCOME_TONES, section, utcText } from "./document.ts";
 import { periodSection } from "./period-section.ts";
-import {
-  checkTable,
-  counted,
-  faultTable,
-  loadTables,
-  resultOf,
-  scrolling,
-  type Tone,
-} from "./tables.ts";
+import { checkTable, counted, faultTable, loadTables, resultOf, scrolling } from "./tables.ts";
 import { testedSection } from "./tested-section.ts";
 
 const MAX_REASONS = 20;
-
-const TONES: Readonly<Record<Report["outcome"], Tone>> = {
-  Passed: "good",
-  Failed: "bad",
-  Inconclusive: "open",
-};
 
 const plural = (count: number, noun: string): string =>
   `${counted(count)} ${noun}${count === 1 ? "" : "s"}`;
@@ -33,7 +18,7 @@ const plural = (count: number, noun: string): string =>
 function headerOf({ name, members, seed, startedAt, durationMs }: Report): Markup {
   const validators = members.filter(({ power }) => power > 0).length;
   const facts = [
-    `${startedAt.slice(0, "2026-01-01T00:00:00".length).replace("T", " ")} UTC`,
+    utcText(startedAt),
     `ran for ${clockText(durationMs)}`,
     plural(validators, "validator"),
     ...(members.length > validators ? [plural(members.length - validators, "full node")] : []),
@@ -57,7 +42,7 @@ function verdictOf({ outcome, reasons, checks, periods = [] }: Report): Markup {
     ...reasons.slice(0, MAX_REASONS),
     ...(more > 0 ? [`${more} more are in report.json`] : []),
   ];
-  return markup`<section class="verdict ${TONES[outcome]}"><h2>${resultOf(TONES[outcome], outcome)}</h2>
+  return markup`<section class="verdict ${OUTCOME_TONES[outcome]}"><h2>${resultOf(OUTCOME_TONES[outcome], outcome)}</h2>
 <p>${meaning}</p>${shown.length > 0 && markup`<ul>${shown.map((reason) => markup`<li>${reason}</li>`)}</ul>`}</section>`;
 }
 
@@ -104,10 +89,6 @@ function figuresOf(report: Report): Markup {
   ]}</dl></section>`;
 }
 
-const section = (title: string, lead: string, content: Content): Markup =>
-  markup`<section><h2>${title}</h2><p class="soft">${lead}</p>
-${content}</section>`;
-
 function loadSection({ load, experiment }: Report): Content {
   if (load === null) return false;
   const rate = plural(experiment.load?.ratePerSecond ?? 0, "payment");
@@ -153,18 +134,5 @@ export function pageOf(report: Report): string {
       markup`<pre>${report.replay}</pre>`,
     ),
   ];
-  return markup`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${report.name}: ${report.outcome}</title>
-${PAGE_STYLE}
-</head>
-<body><main>
-${body}
-</main></body>
-</html>
-`.source;
+  return documentOf(`${report.name}: ${report.outcome}`, body);
 }
