@@ -2,7 +2,7 @@
 // startup fast.
 
 import { existsSync, rmSync, writeFileSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { readExperiment, reportDirectory } from "@timecoin/chaos/experiment-file";
 import { Application } from "@timecoin/chaos/internal/application/application";
 import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/internal/verdict/application";
@@ -11,6 +11,7 @@ import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-file
 import type { ApplicationCommand } from "@timecoin/runtime/internal/application-options";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { timedProgramOf } from "../timed-program.ts";
+import { buildArgument, pathArgument, programIn } from "./replay.ts";
 import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
 
 export interface ChaosRunOptions {
@@ -38,21 +39,15 @@ export interface ChaosRunResult {
   readonly directory: string;
 }
 
-function argumentOf(file: string): string {
-  const path = relative(".", file) || ".";
-  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
-}
-
 /** The command that repeats this run, in the form in which the user invoked the program. */
 function replayOf(
   { file, validators, env, timed, upgradeTo }: ChaosRunOptions,
   seed: number,
 ): string {
-  const program = env.npm_lifecycle_event === "time-cli" ? "npm run -s time-cli --" : "time-cli";
   const builds = Object.entries({ timed, "upgrade-to": upgradeTo })
-    .map(([flag, path]) => (path === undefined ? "" : ` --${flag} ${argumentOf(path)}`))
+    .map(([flag, path]) => (path === undefined ? "" : ` --${flag} ${buildArgument(path)}`))
     .join("");
-  return `${program} chaos run ${argumentOf(file)} --devnet --validators ${validators} --seed ${seed}${builds}`;
+  return `${programIn(env)} chaos run ${pathArgument(file)} --devnet --validators ${validators} --seed ${seed}${builds}`;
 }
 
 const DEVNET = "devnet";
