@@ -5,6 +5,7 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import {
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -21,6 +22,7 @@ import { startPrometheus } from "../tools/monitoring/prometheus.ts";
 import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
+import { run as runCommand } from "../tools/run-command.ts";
 
 const EXPERIMENT = `
 baseline: 1s
@@ -290,4 +292,60 @@ steps:
   expect(report.checks.find(({ name }) => name === "Upgraded")?.note).toContain("9.9.9 after");
   // A member prunes down to its retention when it starts.
   expect(report.checks.find(({ name }) => name === "NoFork")?.note).toMatch(/node-\d from \d+/);
+});
+
+/** Runs a block of the guide to comparisons in a folder of its own, on devnets of one validator. */
+function followComparing(name: string, candidate: string) {
+  const cwd = join(directory, name);
+  mkdirSync(cwd);
+  const step = "{name: skew, for: 1s, faults: [{target: {all: true}, clock: {skew: 10ms}}]}";
+  const text = `{allowQuorumLoss: true, baseline: 500ms, load: {ratePerSecond: 20}, steps: [${step}]}`;
+  writeFileSync(join(cwd, "short.yaml"), text);
+  const env = { EXPERIMENT: "short.yaml", OLD: TIMED, NEW: candidate };
+  const follow = (heading: string, flags: string, interruptAt = "no line has this") => {
+    const [block = ""] = blocksOf("guides/testing/compare.md", heading);
+    return runCommand("bash", ["-euc", `exec ${block.trim().replace("time-cli", CLI)} ${flags}`], {
+      cwd,
+      env,
+      timeoutMs: 120_000,
+      allowFailure: true,
+      onLine: (line, interrupt) => (line.text.includes(interruptAt) ? interrupt() : undefined),
+    });
+  };
+  return { cwd, follow };
+}
+
+it.concurrent("stops a comparison at Ctrl-C, leaves no process, and compares the reports that it kept", async () => {
+  const { cwd, follow } = followComparing("interrupted", TIMED);
+  const stopped = await follow("Run both builds", "-n 1", "pair 2, candidate: baseline:");
+  expect([stopped.exitCode, stopped.stdout], stopped.stderr).toEqual([
+    2,
+    expect.stringContaining("short: Too noisy to tell\n  the comparison was interrupted\n"),
+  ]);
+  expect((await shell("ps -axww -o args=")).stdout).not.toContain(cwd);
+  for (const side of ["baseline", "candidate"])
+    expect(readdirSync(join(cwd, "comparison", side))).toEqual(["001"]);
+  const stored = await follow("Compare stored reports", "");
+  expect([stored.exitCode, stored.stdout], stored.stderr).toEqual([
+    2,
+    expect.stringContaining("need at least 3 pairs"),
+  ]);
+  expect(readFileSync(join(cwd, "stricter", "comparison.md"), "utf8")).toMatch(/candidate:\S* `\d/);
+  const again = await follow("Run both builds", "");
+  expect([again.exitCode, again.stderr]).toEqual([3, expect.stringContaining("CLI_FILE_EXISTS")]);
+});
+
+it.concurrent("calls a build worse whose nodes exit, and names no private path", async () => {
+  const { cwd, follow } = followComparing("crashing", "broken.js");
+  const program =
+    'if (process.argv[2] === "--version") console.log("9.0.0"); else process.exit(70);';
+  writeFileSync(join(cwd, "broken.js"), program);
+  const { exitCode, stdout, stderr } = await follow("Run both builds", "-n 1");
+  expect([exitCode, stdout], stderr).toEqual([
+    1,
+    expect.stringContaining("short: Worse\n  1 of 1 runs of the candidate failed NoCrash"),
+  ]);
+  const json = readFileSync(join(cwd, "comparison", "comparison.json"), "utf8");
+  expect(json).toContain("exit code 70; its log: devnet/node-1/node.log");
+  expect(json).not.toContain(directory);
 });

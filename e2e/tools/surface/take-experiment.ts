@@ -4,8 +4,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runExperiment } from "@timecoin/chaos/experiment-run";
+import { comparisonOf } from "@timecoin/chaos/internal/compare/comparison";
 import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import { ChaosTwin } from "@timecoin/chaos/test/chaos-twin";
+import { runsOf, testedOf } from "@timecoin/chaos/test/compared-runs";
 import { reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import { runOutputOf } from "@timecoin/node/internal/cli/commands/chaos-commands";
 import { start } from "./programs.ts";
@@ -26,13 +28,27 @@ export async function virtualRunEntries(): Promise<NamedEntry[]> {
   const hooks = { stop: new AbortController().signal, say: (): void => undefined };
   const seen = await runExperiment({ spec, network, clock: network.clock, ...hooks });
   const run = { name: "halt", seed: 1, startedAt: "2026-01-01T00:00:00.000Z", replay: "again" };
-  const printed = JSON.stringify(runOutputOf(reportFilesOf(run, spec, seen).report, "report"));
+  const { report } = reportFilesOf(run, spec, { ...seen, tested: testedOf("1") });
+  const printed = JSON.stringify(runOutputOf(report, "report"));
   return [...valueEntries(NAME, JSON.parse(printed))];
 }
 
 /** Every run has these fields, whatever it observes. */
 export const topLevelEntries = (output: unknown): NamedEntry[] =>
   [...valueEntries(NAME, output, 1)].filter(([name]) => !name.includes("[]"));
+
+/** A real comparison takes minutes, and its figures depend on the machine. */
+function comparisonEntries(): NamedEntry[] {
+  const options = { name: "trial", startedAt: "2026-01-01T00:00:00.000Z", tolerancePercent: 10 };
+  const printed = {
+    ...comparisonOf(
+      runsOf(3, () => ({})),
+      options,
+    ),
+    directory: "comparison",
+  };
+  return [...valueEntries("json time-cli chaos compare", JSON.parse(JSON.stringify(printed)))];
+}
 
 export async function takeExperiment(folder: string): Promise<NamedEntry[]> {
   const steps = [
@@ -50,6 +66,7 @@ export async function takeExperiment(folder: string): Promise<NamedEntry[]> {
   return [
     ...topLevelEntries(JSON.parse(stdout)),
     ...nested,
+    ...comparisonEntries(),
     ...valueEntries("json time-cli chaos validate", JSON.parse(plan.stdout)),
   ];
 }

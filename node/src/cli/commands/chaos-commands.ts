@@ -15,6 +15,7 @@ import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { CommandEnd } from "../cli-io.ts";
 import { show } from "./command-tools.ts";
+import { addCompareCommand } from "./compare-command.ts";
 
 const MAX_DEVNET_VALIDATORS = 100;
 const MAX_SEED = 2 ** 32;
@@ -120,6 +121,15 @@ export function addChaosCommands(program: Command, io: CliIo): void {
       wholeNumber(1, 64_000),
     );
   addApplicationOptions(runCommand).action((file: string) => run(io, file, runCommand));
+  addCompareCommand(chaos, io)
+    .option(
+      "-n, --validators <count>",
+      `number of validators, 1 to ${MAX_DEVNET_VALIDATORS}`,
+      wholeNumber(1, MAX_DEVNET_VALIDATORS),
+      4,
+    )
+    .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
+    .option("--out <directory>", "result directory; defaults to a new one under chaos-reports");
   chaos
     .command("validate")
     .description("check an experiment and print its plan; starts nothing, and needs no network")

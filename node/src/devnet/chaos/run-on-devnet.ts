@@ -67,7 +67,7 @@ export interface DevnetRunOptions extends UpgradeOptions {
 }
 
 /** One level at a time: Node's recursive mkdirSync never returns if a file system reports ENOENT, as /proc does. */
-function makeParents(path: string): void {
+export function makeParents(path: string): void {
   const parent = dirname(path);
   if (existsSync(parent)) return;
   makeParents(parent);

@@ -58,6 +58,8 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   CHAOS_QUORUM: "usage",
   CHAOS_ALERTS: "usage",
   CHAOS_COMMAND: "usage",
+  CHAOS_REPORT: "file",
+  CHAOS_INCOMPARABLE: "usage",
   ADMIN_TOKEN_FILE: "file",
   ADMIN_IDENTITY: "unreachable",
   ADMIN_UNREACHABLE: "unreachable",

@@ -27,6 +27,14 @@ export const CHAOS_ERRORS = {
     "The command of your application cannot be started. No fault was started.",
     "After --, name a program in PATH or the path of an executable file, and each argument as a word of its own. For pipes or variables, use sh -c '…'.",
   ),
+  CHAOS_REPORT: entry(
+    "A file to compare is damaged, is not the report of an experiment, or is too old to name its build and the figures of its steps.",
+    "Name the directories that chaos run wrote. If a report is too old, run the experiment again with this release.",
+  ),
+  CHAOS_INCOMPARABLE: entry(
+    "The reports differ in more than the two builds, or a run is named twice. Nothing was compared.",
+    "Use separate runs of one experiment. To compare despite other settings, hardware or mixed builds, add --allow-differences.",
+  ),
   LOAD_MAINNET: entry(
     "Load on Mainnet pays its fees with real coins. Nothing was paid.",
     "Use a testnet or a devnet, or accept the stated cost with --allow-mainnet.",

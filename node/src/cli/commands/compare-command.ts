@@ -1,0 +1,110 @@
+// `time-cli chaos compare`: exits with the verdict on two builds. The implementation is imported lazily.
+
+import { join } from "node:path";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { printable } from "@timecoin/runtime/pure/print";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
+import type { Command } from "commander";
+import { type CliIo, CommandEnd } from "../cli-io.ts";
+import { show } from "./command-tools.ts";
+
+const EXIT_CODES = {
+  NotWorse: VERDICT_CODES.Passed,
+  Worse: VERDICT_CODES.Failed,
+  TooNoisy: VERDICT_CODES.Inconclusive,
+} as const;
+
+/** A throughput cannot fall by more than all of it. */
+const MAX_TOLERANCE_PERCENT = 90;
+
+interface Options {
+  readonly baseline: readonly string[];
+  readonly candidate: readonly string[];
+  readonly devnet?: true;
+  readonly validators: number;
+  readonly pairs: number;
+  readonly tolerance: number;
+  readonly seed?: number;
+  readonly allowDifferences?: true;
+  readonly out?: string;
+}
+
+/** An option that would be ignored is refused. */
+function whyMisused(file: string | undefined, command: Command): string | undefined {
+  const { devnet, baseline, candidate, allowDifferences } = command.opts<Options>();
+  if (devnet === undefined) {
+    if (file !== undefined)
+      return "an experiment needs --devnet. Stored reports need no experiment";
+    const unused = ["validators", "pairs", "seed"].find(
+      (name) => command.getOptionValueSource(name) === "cli",
+    );
+    return unused && `--${unused} needs --devnet`;
+  }
+  if (file === undefined) return "--devnet needs an experiment, before --baseline and --candidate";
+  if (baseline.length + candidate.length > 2)
+    return "with --devnet, --baseline and --candidate each take one timed";
+  return allowDifferences && "--allow-differences is for stored reports";
+}
+
+async function resultOf(io: CliIo, file: string | undefined, options: Options) {
+  const { compareOnDevnets, compareStored } = await import("../../devnet/chaos/compare-builds.ts");
+  const { baseline, candidate, validators, seed, out } = options;
+  const shared = { ...io, out, tolerancePercent: options.tolerance };
+  if (file === undefined) {
+    const allowsDifferences = options.allowDifferences === true;
+    return compareStored({ ...shared, paths: { baseline, candidate }, allowsDifferences });
+  }
+  const programs = { baseline: baseline[0] ?? "", candidate: candidate[0] ?? "" };
+  const say = (line: string): void => io.err(`==> ${printable(line)}\n`);
+  const maxPairs = options.pairs;
+  return await compareOnDevnets({ ...shared, file, programs, validators, seed, maxPairs, say });
+}
+
+async function compare(io: CliIo, file: string | undefined, command: Command): Promise<void> {
+  const misuse = whyMisused(file, command);
+  if (misuse !== undefined) throw new CodedError("CLI_USAGE", misuse);
+  const { comparison, directory } = await resultOf(io, file, command.opts<Options>()).catch(
+    (error: unknown) => {
+      if (error instanceof CodedError) throw error;
+      // Exit code 1 is reserved for the verdict Worse.
+      io.err(`unexpected failure: ${error instanceof Error ? error.stack : String(error)}\n`);
+      throw new CommandEnd(EXIT_CODES.TooNoisy);
+    },
+  );
+  const { comparisonLines } = await import("@timecoin/chaos/internal/compare/files/text");
+  const lines = [
+    ...comparisonLines(comparison),
+    `report: ${directory}`,
+    `open:   ${join(directory, "comparison.html")}`,
+  ];
+  const text = lines.map((line) => `${printable(line)}\n`).join("");
+  show(io, command, { ...comparison, directory }, text);
+  throw new CommandEnd(EXIT_CODES[comparison.verdict]);
+}
+
+/** The options that it shares with `chaos run` are the caller's. */
+export function addCompareCommand(chaos: Command, io: CliIo): Command {
+  const paths = "with --devnet, its timed.js or its directory; otherwise its report directories";
+  return chaos
+    .command("compare")
+    .description("compare two builds; exit code 0 means not worse, 1 worse, 2 too noisy to tell")
+    .argument("[file]", "with --devnet: the experiment that both builds run")
+    .requiredOption("--baseline <paths...>", `the build to compare with: ${paths}`)
+    .requiredOption("--candidate <paths...>", `the build to judge: ${paths}`)
+    .option("--devnet", "run the builds in alternating pairs, each time on a new devnet")
+    .option("--pairs <count>", "most pairs of runs, 3 to 100", wholeNumber(3, 100), 12)
+    .option(
+      "--tolerance <percent>",
+      `how much worse a figure may be, 1 to ${MAX_TOLERANCE_PERCENT}`,
+      (text: string) => wholeNumber(1, MAX_TOLERANCE_PERCENT)(text.replace(/%\s*$/, "")),
+      10,
+    )
+    .option(
+      "--allow-differences",
+      "compare stored reports although their settings or hardware differ",
+    )
+    .action((file: string | undefined, _options: Options, command: Command) =>
+      compare(io, file, command),
+    );
+}

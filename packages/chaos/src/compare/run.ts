@@ -1,0 +1,47 @@
+// A run as a comparison sees it: a part of its report.json, which may be of any release. Pure.
+
+import { fail, faultsOf, ok, type Result } from "@timecoin/protocol/types/errors";
+import { parseJson } from "@timecoin/sdk/http";
+import * as z from "zod";
+import { Tested } from "../plan/tested.ts";
+import { Period } from "../verdict/period.ts";
+
+/** The fields that the reports of all releases have. */
+const AnyReport = z.object({
+  name: z.string(),
+  seed: z.number(),
+  startedAt: z.iso.datetime(),
+  outcome: z.enum(["Passed", "Failed", "Inconclusive"]),
+  reasons: z.array(z.string()).readonly(),
+  checks: z.array(z.object({ name: z.string(), result: z.string() })).readonly(),
+  experiment: z.record(z.string(), z.unknown()),
+});
+
+const Run = AnyReport.extend({
+  /** Absent only if the network did not start. */
+  tested: Tested.optional(),
+  periods: z.array(Period).readonly(),
+});
+export type Run = z.output<typeof Run>;
+
+export const SIDES = ["baseline", "candidate"] as const;
+export type Side = (typeof SIDES)[number];
+
+/** The runs of each build, oldest first. Runs with the same position are a pair. */
+export type Runs = Readonly<Record<Side, readonly Run[]>>;
+
+export function parseRun(text: string): Result<Run, "CHAOS_REPORT"> {
+  const value = parseJson(text);
+  if (typeof value !== "object" || value === null)
+    return fail("CHAOS_REPORT", "is damaged, or is no report.json: it is not a JSON object");
+  if (!("checks" in value && "experiment" in value))
+    return fail("CHAOS_REPORT", "is not the report.json of an experiment");
+  if (AnyReport.safeParse(value).success && !("tested" in value && "periods" in value))
+    return fail(
+      "CHAOS_REPORT",
+      "is too old: it does not name the tested build, or has no figures for each step",
+    );
+  const { data, error } = Run.safeParse(value);
+  if (data !== undefined) return ok(data);
+  return fail("CHAOS_REPORT", `is damaged: ${faultsOf(error)}`);
+}
