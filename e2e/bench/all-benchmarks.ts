@@ -4,6 +4,7 @@ import type { Benchmark } from "./benchmark.ts";
 import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
 import { RULES_UPGRADE_BENCHMARK } from "./chain/rules-upgrade-benchmark.ts";
 import { CHAOS_EXPERIMENTS_BENCHMARK } from "./chaos/cluster-experiments.ts";
+import { CHAOS_COMPARE_BENCHMARK } from "./chaos/compare.ts";
 import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
 import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
 import { BACKUP_BENCHMARK } from "./clusters/backup.ts";
@@ -90,6 +91,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CHAOS_EXPERIMENTS_BENCHMARK,
   CHAOS_MESH_BENCHMARK,
   CHAOS_MUTATION_BENCHMARK,
+  CHAOS_COMPARE_BENCHMARK,
   LARGE_DEVNET_BENCHMARK,
   ...PERF_BENCHMARKS,
   SIGNER_COST_BENCHMARK,

@@ -24,7 +24,7 @@ const PUBLISHED_NAMES = `
   stress.hundred sync.snapshot sync.thousand daemon.cpu devnet.hundred stress.hundred-validators
   chaos.experiments cluster.consortium cluster.newest cluster.response-times daemon.cost ledger.cost
   net.faults operator.changes operator.cost operator.stability ops.backup ops.disk-full ops.year
-  perf.cometbft rpc.proxied signer.cluster signer.cost ops.continuous-backup
+  perf.cometbft rpc.proxied signer.cluster signer.cost ops.continuous-backup chaos.compare
 `
   .trim()
   .split(/\s+/);
