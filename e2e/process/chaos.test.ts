@@ -110,15 +110,15 @@ const reportIn = (out: string): Report =>
 /** Saves the guide's program where it finds the SDK. */
 function savedApplication(): string {
   const guide = readFileSync(fromRoot("docs/guides/testing/application.md"), "utf8");
-  writeFileSync(join(directory, "pay.mjs"), /^```js\n(.*?)^```$/ms.exec(guide)?.[1] ?? "");
+  writeFileSync(join(directory, "pay.js"), /^```js\n(.*?)^```$/ms.exec(guide)?.[1] ?? "");
   symlinkSync(fromRoot("node_modules"), join(directory, "node_modules"));
-  return join(directory, "pay.mjs");
+  return join(directory, "pay.js");
 }
 
 it.concurrent("passes the tutorial's experiment, which kills the leader three times, with the guide's application", async () => {
   const [block = ""] = blocksOf("guides/testing/tutorial.md", "Run an experiment on a devnet");
   expect(blocksOf("guides/testing/application.md", "On a devnet")).toEqual([
-    `${block.trim()} -- node pay.mjs\n`,
+    `${block.trim()} -- node pay.js\n`,
   ]);
   const { status, stdout, stderr } = await shell(
     `${block.trim().replace("npm run -s time-cli --", CLI)} --out '${join(directory, "good")}' -- '${process.execPath}' '${savedApplication()}'`,

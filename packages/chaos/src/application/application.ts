@@ -121,7 +121,7 @@ export class Application {
     if (this.#end === undefined) this.#lastStep = name;
   }
 
-  /** Tells the command that the faults are over, and waits for its end. If no fault began, there is nothing to wait for. */
+  /** Creates the file that marks the end of the faults, and waits for the command. If no fault began, it stops it. */
   async finish(): Promise<void> {
     const { timeoutMs, say } = this.#options;
     const started = this.#started;

@@ -17,7 +17,7 @@ export interface ApplicationFacts {
   /** Null after a signal. */
   readonly exitCode: number | null;
   readonly signal: string | null;
-  /** It still ran when it was told that the faults are over. */
+  /** It still ran when the faults were over. */
   readonly hasWaited: boolean;
   /** The last step that began while it ran. */
   readonly lastStep: string | null;
