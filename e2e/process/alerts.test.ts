@@ -1,10 +1,12 @@
 // The shipped monitoring files, checked by the programs that read them: promtool, Prometheus and Alertmanager.
 
 import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createMetrics } from "@timecoin/node/internal/adapters/metrics";
+import { rehearsalName } from "@timecoin/operator/internal/api/rehearsal-name";
 import { OperatorMetrics } from "@timecoin/operator/internal/metrics";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
@@ -122,6 +124,19 @@ it(
   },
   PROMTOOL_MS,
 );
+
+it("raises no alert for the copy of a rehearsal", async () => {
+  const cases = CASES.filter(({ firing }) => Object.values(firing).flat().includes("MemberHalted"));
+  const test = testOf(cases.slice(0, 1).map((one) => ({ ...one, firing: { 1: [] } })));
+  const file = join(folder, "rehearsal.yaml");
+  const errorsAs = (network: string) => {
+    const text = JSON.stringify({ rule_files: [integrationPath("rules.yaml")], tests: [test] });
+    writeFileSync(file, text.replaceAll("demo", network));
+    return errorsOf("promtool", ["test", "rules", file]);
+  };
+  expect(await errorsAs(rehearsalName(randomUUID()))).toBe("");
+  expect(await errorsAs("rehearsal-qa")).toContain("TimeCoinMemberHalted");
+});
 
 it("has a runbook in four parts for each alert, and a symptom that leads to it", () => {
   const index = readFileSync("docs/incidents/troubleshooting.md", "utf8");

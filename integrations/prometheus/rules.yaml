@@ -6,14 +6,14 @@ groups:
       - alert: TimeCoinChainHalted
         expr: |-
           (
-            time() - max by (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!=""} > 0 unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_sync_state{timecoin_dev_network!=""} == 1)
-              > 30 + 2 * max by (namespace, timecoin_dev_network) (timecoin_empty_block_interval_seconds{timecoin_dev_network!=""})
-            or (max by (namespace, timecoin_dev_network) (up{timecoin_dev_network!="", timecoin_dev_member!=""}) == 0 or max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"NoRecentCommit|ProbesUnanswered"}))
-              unless on (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!=""} > 0 and timecoin_empty_block_interval_seconds{timecoin_dev_network!=""} or timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh|NotStarted"}
-                or timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!=""})
+            time() - max by (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} > 0 unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_sync_state{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} == 1)
+              > 30 + 2 * max by (namespace, timecoin_dev_network) (timecoin_empty_block_interval_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+            or (max by (namespace, timecoin_dev_network) (up{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", timecoin_dev_member!=""}) == 0 or max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"NoRecentCommit|ProbesUnanswered"}))
+              unless on (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} > 0 and timecoin_empty_block_interval_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} or timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"CommitsFresh|NotStarted"}
+                or timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinChainHalted"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinChainHalted"}[3m])) == 1
         for: 1m
         labels:
           severity: critical
@@ -25,14 +25,14 @@ groups:
       - alert: TimeCoinNoMargin
         expr: |-
           (
-            max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{timecoin_dev_network!=""}) <= 0
-            and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{timecoin_dev_network!=""} >= 4
-            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_party_info{timecoin_dev_network!=""} unless on (namespace, timecoin_dev_network) timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
-            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!=""} and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{timecoin_dev_network!=""} > 6 + 3 * 0)
-            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"NotStarted"} or timecoin_operator_member_planned_stop{timecoin_dev_network!="", cause!="Fence"})
+            max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) <= 0
+            and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} >= 4
+            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_party_info{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} unless on (namespace, timecoin_dev_network) timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
+            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} > 6 + 3 * 0)
+            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"NotStarted"} or timecoin_operator_member_planned_stop{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", cause!="Fence"})
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinNoMargin"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinNoMargin"}[3m])) == 1
         for: 10m
         labels:
           severity: critical
@@ -44,16 +44,16 @@ groups:
       - alert: TimeCoinValidatorNotSigning
         expr: |-
           (
-            (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{timecoin_dev_network!=""}[2m])) > 0
-              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
-                and on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh"} or timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!=""})
-              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{timecoin_dev_network!=""}[2m]) > 0
-                unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{timecoin_dev_network!=""})
-            unless on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{timecoin_dev_network!=""}[2m]) > 0
-            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!=""}
+            (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[2m])) > 0
+              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
+                and on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"CommitsFresh"} or timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[2m]) > 0
+                unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+            unless on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[2m]) > 0
+            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinValidatorNotSigning"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinValidatorNotSigning"}[3m])) == 1
         for: 5m
         labels:
           severity: critical
@@ -63,7 +63,7 @@ groups:
           description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing, and the chain is not known to be halted."
           runbook: docs/runbooks/validator-not-signing.md
       - alert: TimeCoinMemberHalted
-        expr: max by (namespace, timecoin_dev_network, timecoin_dev_member) (max_over_time(timecoin_operator_member_condition{timecoin_dev_network!="", type="Ready", reason="Halted"}[2m]))
+        expr: max by (namespace, timecoin_dev_network, timecoin_dev_member) (max_over_time(timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Ready", reason="Halted"}[2m]))
         for: 0s
         labels:
           severity: critical
@@ -74,8 +74,8 @@ groups:
           runbook: docs/runbooks/member-halted.md
       - alert: TimeCoinSignatureRefused
         expr: |-
-          max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_double_sign_refused_total{timecoin_dev_network!=""} > 0 unless timecoin_double_sign_refused_total{timecoin_dev_network!=""} == timecoin_double_sign_refused_total{timecoin_dev_network!=""} offset 30m)
-          or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_validator_signed_elsewhere_height{timecoin_dev_network!=""} > 0 unless timecoin_validator_signed_elsewhere_height{timecoin_dev_network!=""} == timecoin_validator_signed_elsewhere_height{timecoin_dev_network!=""} offset 30m)
+          max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_double_sign_refused_total{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} > 0 unless timecoin_double_sign_refused_total{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} == timecoin_double_sign_refused_total{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} offset 30m)
+          or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_validator_signed_elsewhere_height{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} > 0 unless timecoin_validator_signed_elsewhere_height{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} == timecoin_validator_signed_elsewhere_height{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} offset 30m)
         for: 0s
         labels:
           severity: critical
@@ -86,8 +86,8 @@ groups:
           runbook: docs/runbooks/signature-refused.md
       - alert: TimeCoinValidatorEjected
         expr: |-
-          max by (namespace, timecoin_dev_network) (timecoin_jailed_validators{timecoin_dev_network!=""})
-            > min_over_time((max by (namespace, timecoin_dev_network) (timecoin_jailed_validators{timecoin_dev_network!=""}))[1h:10s])
+          max by (namespace, timecoin_dev_network) (timecoin_jailed_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+            > min_over_time((max by (namespace, timecoin_dev_network) (timecoin_jailed_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}))[1h:10s])
         for: 0s
         labels:
           severity: critical
@@ -98,8 +98,8 @@ groups:
           runbook: docs/runbooks/validator-ejected.md
       - alert: TimeCoinKeyOrStateAtRisk
         expr: |-
-          max by (namespace, timecoin_dev_network, reason) (timecoin_operator_network_condition{timecoin_dev_network!="", type=~"Accepted|DisruptionBlocked", reason=~"KeyMissing|StateLost|DuplicateKey|GenesisMismatch|DataAtRisk"})
-          unless on (namespace, timecoin_dev_network, reason) timecoin_operator_network_condition{timecoin_dev_network!="", type="Reconciling", reason="KeyMissing"}
+          max by (namespace, timecoin_dev_network, reason) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type=~"Accepted|DisruptionBlocked", reason=~"KeyMissing|StateLost|DuplicateKey|GenesisMismatch|DataAtRisk"})
+          unless on (namespace, timecoin_dev_network, reason) timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Reconciling", reason="KeyMissing"}
         for: 1m
         labels:
           severity: critical
@@ -111,9 +111,9 @@ groups:
       - alert: TimeCoinDiskAlmostFull
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_disk_free_bytes{timecoin_dev_network!=""} / timecoin_disk_size_bytes{timecoin_dev_network!=""} < 0.2 and predict_linear(timecoin_disk_free_bytes{timecoin_dev_network!=""}[1h], 4 * 3600) < 0 or timecoin_disk_free_bytes{timecoin_dev_network!=""} / timecoin_disk_size_bytes{timecoin_dev_network!=""} < 0.03)
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_disk_free_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} / timecoin_disk_size_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} < 0.2 and predict_linear(timecoin_disk_free_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[1h], 4 * 3600) < 0 or timecoin_disk_free_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} / timecoin_disk_size_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} < 0.03)
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
         for: 5m
         labels:
           severity: critical
@@ -135,11 +135,11 @@ groups:
       - alert: TimeCoinPartnerSilent
         expr: |-
           (
-            0 * max by (namespace, timecoin_dev_network, party) (timecoin_operator_party_signing{timecoin_dev_network!="", kind!="Own"} < timecoin_operator_party_validators{timecoin_dev_network!=""})
-              + on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{timecoin_dev_network!=""})
-            and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh"}
+            0 * max by (namespace, timecoin_dev_network, party) (timecoin_operator_party_signing{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", kind!="Own"} < timecoin_operator_party_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+              + on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+            and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"CommitsFresh"}
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
         for: 10m
         labels:
           severity: warning
@@ -151,13 +151,13 @@ groups:
       - alert: TimeCoinMemberDown
         expr: |-
           (
-            (max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_member!=""}) == 0
-              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", type="Ready", reason=~"NoPod|Waiting|Crashing|Stopping"}))
-            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!=""}
-            unless on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", reason="AwaitingGenesis"}
+            (max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", timecoin_dev_member!=""}) == 0
+              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Ready", reason=~"NoPod|Waiting|Crashing|Stopping"}))
+            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}
+            unless on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", reason="AwaitingGenesis"}
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinMemberDown"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinMemberDown"}[3m])) == 1
         for: 10m
         labels:
           severity: warning
@@ -169,14 +169,14 @@ groups:
       - alert: TimeCoinMemberBehind
         expr: |-
           (
-            (max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_block_timestamp_seconds{timecoin_dev_network!=""} + 2 * timecoin_empty_block_interval_seconds{timecoin_dev_network!=""}) + 30
-                < on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!=""})
-              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_sync_state{timecoin_dev_network!=""}) != 2 and on (namespace, timecoin_dev_network) timecoin_block_timestamp_seconds{timecoin_dev_network!=""} > 0)
-            unless on (namespace, timecoin_dev_network, timecoin_dev_member) deriv(timecoin_block_timestamp_seconds{timecoin_dev_network!=""}[5m]) > 1.1
-            unless on (namespace, timecoin_dev_network, timecoin_dev_member) delta(timecoin_state_sync_progress_ratio{timecoin_dev_network!=""}[5m]) > 0
+            (max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_block_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} + 2 * timecoin_empty_block_interval_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) + 30
+                < on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_sync_state{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) != 2 and on (namespace, timecoin_dev_network) timecoin_block_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} > 0)
+            unless on (namespace, timecoin_dev_network, timecoin_dev_member) deriv(timecoin_block_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) > 1.1
+            unless on (namespace, timecoin_dev_network, timecoin_dev_member) delta(timecoin_state_sync_progress_ratio{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) > 0
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinMemberBehind"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinMemberBehind"}[3m])) == 1
         for: 10m
         labels:
           severity: warning
@@ -188,13 +188,13 @@ groups:
       - alert: TimeCoinValidatorMissesBlocks
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{timecoin_dev_network!=""}[5m]) / (increase(timecoin_block_txs_count{timecoin_dev_network!=""}[5m]) > 0))
-              - max by (namespace, timecoin_dev_network, timecoin_dev_member) (avg_over_time(timecoin_missing_validators{timecoin_dev_network!=""}[5m]) / timecoin_validators{timecoin_dev_network!=""}) > 0.1
-            and on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{timecoin_dev_network!=""}[5m]) > 0
-            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!=""}
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) / (increase(timecoin_block_txs_count{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) > 0))
+              - max by (namespace, timecoin_dev_network, timecoin_dev_member) (avg_over_time(timecoin_missing_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) / timecoin_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) > 0.1
+            and on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) > 0
+            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinValidatorMissesBlocks"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinValidatorMissesBlocks"}[3m])) == 1
         for: 15m
         labels:
           severity: warning
@@ -206,12 +206,12 @@ groups:
       - alert: TimeCoinRoundsFail
         expr: |-
           (
-            sum by (namespace, timecoin_dev_network) (increase(timecoin_consensus_rounds_total{timecoin_dev_network!=""}[5m]))
-              / (sum by (namespace, timecoin_dev_network) (increase(timecoin_block_txs_count{timecoin_dev_network!=""}[5m])) > 0) > 0.2
-            unless on (namespace, timecoin_dev_network) timecoin_operator_member_planned_stop{timecoin_dev_network!=""}
+            sum by (namespace, timecoin_dev_network) (increase(timecoin_consensus_rounds_total{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]))
+              / (sum by (namespace, timecoin_dev_network) (increase(timecoin_block_txs_count{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m])) > 0) > 0.2
+            unless on (namespace, timecoin_dev_network) timecoin_operator_member_planned_stop{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinRoundsFail"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinRoundsFail"}[3m])) == 1
         for: 10m
         labels:
           severity: warning
@@ -223,10 +223,10 @@ groups:
       - alert: TimeCoinFinalitySlow
         expr: |-
           (
-            histogram_quantile(0.99, sum by (namespace, timecoin_dev_network, le) (rate(timecoin_finality_seconds_bucket{timecoin_dev_network!=""}[5m]))) > 10
+            histogram_quantile(0.99, sum by (namespace, timecoin_dev_network, le) (rate(timecoin_finality_seconds_bucket{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]))) > 10
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinFinalitySlow"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinFinalitySlow"}[3m])) == 1
         for: 10m
         labels:
           severity: warning
@@ -238,10 +238,10 @@ groups:
       - alert: TimeCoinPaymentsRefused
         expr: |-
           (
-            sum by (namespace, timecoin_dev_network) (rate(timecoin_rpc_payments_refused_total{timecoin_dev_network!="", reason=~"timeout|full"}[5m])) > 1
+            sum by (namespace, timecoin_dev_network) (rate(timecoin_rpc_payments_refused_total{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", reason=~"timeout|full"}[5m])) > 1
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinPaymentsRefused"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinPaymentsRefused"}[3m])) == 1
         for: 15m
         labels:
           severity: warning
@@ -253,12 +253,12 @@ groups:
       - alert: TimeCoinMemberSaturated
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, timecoin_dev_member) (avg_over_time(event_loop_utilization{timecoin_dev_network!=""}[5m]) and timecoin_sync_state{timecoin_dev_network!=""} == 2) > 0.9
-            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_mempool_bytes{timecoin_dev_network!=""} / timecoin_mempool_limit_bytes{timecoin_dev_network!=""}) > 0.9
-            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_mempool_txs{timecoin_dev_network!=""} / timecoin_mempool_limit_txs{timecoin_dev_network!=""}) > 0.9
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (avg_over_time(event_loop_utilization{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) and timecoin_sync_state{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} == 2) > 0.9
+            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_mempool_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} / timecoin_mempool_limit_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) > 0.9
+            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_mempool_txs{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} / timecoin_mempool_limit_txs{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) > 0.9
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinMemberSaturated"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinMemberSaturated"}[3m])) == 1
         for: 15m
         labels:
           severity: warning
@@ -270,9 +270,9 @@ groups:
       - alert: TimeCoinDiskFilling
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_disk_free_bytes{timecoin_dev_network!=""} / timecoin_disk_size_bytes{timecoin_dev_network!=""} < 0.5 and predict_linear(timecoin_disk_free_bytes{timecoin_dev_network!=""}[6h], 96 * 3600) < 0)
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_disk_free_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} / timecoin_disk_size_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} < 0.5 and predict_linear(timecoin_disk_free_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[6h], 96 * 3600) < 0)
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
         for: 1h
         labels:
           severity: warning
@@ -284,10 +284,10 @@ groups:
       - alert: TimeCoinDiskSlow
         expr: |-
           (
-            histogram_quantile(0.99, sum by (namespace, timecoin_dev_network, timecoin_dev_member, le) (rate(timecoin_wal_fsync_seconds_bucket{timecoin_dev_network!=""}[5m]))) > 0.1
+            histogram_quantile(0.99, sum by (namespace, timecoin_dev_network, timecoin_dev_member, le) (rate(timecoin_wal_fsync_seconds_bucket{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]))) > 0.1
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinDiskSlow"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinDiskSlow"}[3m])) == 1
         for: 10m
         labels:
           severity: warning
@@ -299,10 +299,10 @@ groups:
       - alert: TimeCoinBlocksLost
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_store_lost_blocks{timecoin_dev_network!=""}) > 0
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_store_lost_blocks{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) > 0
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinBlocksLost"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinBlocksLost"}[3m])) == 1
         for: 10m
         labels:
           severity: warning
@@ -314,10 +314,10 @@ groups:
       - alert: TimeCoinClockOff
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, timecoin_dev_member) (abs(timecoin_clock_offset_seconds{timecoin_dev_network!=""})) > 0.25
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (abs(timecoin_clock_offset_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})) > 0.25
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinClockOff"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinClockOff"}[3m])) == 1
         for: 5m
         labels:
           severity: warning
@@ -329,11 +329,11 @@ groups:
       - alert: TimeCoinSignerFailing
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_signer_failing{timecoin_dev_network!=""}) == 1
-            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!=""}
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_signer_failing{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) == 1
+            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinSignerFailing"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinSignerFailing"}[3m])) == 1
         for: 2m
         labels:
           severity: warning
@@ -345,13 +345,13 @@ groups:
       - alert: TimeCoinChangeBlocked
         expr: |-
           (
-            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type=~"DisruptionBlocked|ScaleRefused|Stalled", status="True", reason!~"Paused|AwaitingTurn"})
-            or max by (namespace, timecoin_dev_network) (timecoin_operator_network_disruption_blocked_seconds{timecoin_dev_network!=""})
-                > max by (namespace, timecoin_dev_network) (timecoin_operator_network_validators{timecoin_dev_network!=""}) * (20 + 10 * max by (namespace, timecoin_dev_network) (timecoin_empty_block_interval_seconds{timecoin_dev_network!=""}))
-              and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", type="DisruptionBlocked", reason="AwaitingTurn"}
+            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type=~"DisruptionBlocked|ScaleRefused|Stalled", status="True", reason!~"Paused|AwaitingTurn"})
+            or max by (namespace, timecoin_dev_network) (timecoin_operator_network_disruption_blocked_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+                > max by (namespace, timecoin_dev_network) (timecoin_operator_network_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) * (20 + 10 * max by (namespace, timecoin_dev_network) (timecoin_empty_block_interval_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}))
+              and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="DisruptionBlocked", reason="AwaitingTurn"}
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
-          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinChangeBlocked"}[3m])) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinChangeBlocked"}[3m])) == 1
         for: 30m
         labels:
           severity: warning
@@ -363,10 +363,10 @@ groups:
       - alert: TimeCoinFailureDomainTooLarge
         expr: |-
           (
-            max by (namespace, timecoin_dev_network) (max_over_time(timecoin_operator_network_condition{timecoin_dev_network!="", type="FaultTolerant", reason="DomainTooLarge"}[10m]))
-            unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_info{timecoin_dev_network!="", profile="Devnet"}[10m])
+            max by (namespace, timecoin_dev_network) (max_over_time(timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="FaultTolerant", reason="DomainTooLarge"}[10m]))
+            unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_info{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", profile="Devnet"}[10m])
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
         for: 1h
         labels:
           severity: warning
@@ -378,10 +378,10 @@ groups:
       - alert: TimeCoinPartyTooLarge
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, party) (last_over_time(timecoin_operator_party_validators{timecoin_dev_network!=""}[10m]))
-              / on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_operator_network_validators{timecoin_dev_network!=""}) >= 1 / 3
+            max by (namespace, timecoin_dev_network, party) (last_over_time(timecoin_operator_party_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[10m]))
+              / on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_operator_network_validators{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) >= 1 / 3
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
         for: 30m
         labels:
           severity: warning
@@ -391,7 +391,7 @@ groups:
           description: The party {{ $labels.party }} has {{ $value | humanizePercentage }} of the validators of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }}. It can halt the chain alone.
           runbook: docs/runbooks/party-too-large.md
       - alert: TimeCoinStatusStale
-        expr: time() - max by (namespace, timecoin_dev_network) (timecoin_operator_network_observed_timestamp_seconds{timecoin_dev_network!=""}) > 150
+        expr: time() - max by (namespace, timecoin_dev_network) (timecoin_operator_network_observed_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) > 150
         for: 5m
         labels:
           severity: warning
@@ -403,9 +403,9 @@ groups:
       - alert: TimeCoinBackupFailing
         expr: |-
           (
-            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="BackedUp", status="False", reason!="Lagging"})
+            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="BackedUp", status="False", reason!="Lagging"})
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
         for: 15m
         labels:
           severity: warning
@@ -417,9 +417,9 @@ groups:
       - alert: TimeCoinBackupLagging
         expr: |-
           (
-            max by (namespace, timecoin_dev_network) (timecoin_operator_backup_lag_seconds{timecoin_dev_network!=""}) > 120
+            max by (namespace, timecoin_dev_network) (timecoin_operator_backup_lag_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) > 120
           )
-          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
         for: 3m
         labels:
           severity: warning
@@ -429,7 +429,7 @@ groups:
           description: The bucket of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} is {{ $value | humanizeDuration }} behind its chain. Its status.backup.continuous has the cause.
           runbook: docs/runbooks/backup-lagging.md
       - alert: TimeCoinKeysNotSaved
-        expr: max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="KeysSaved", status="False"})
+        expr: max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="KeysSaved", status="False"})
         for: 15m
         labels:
           severity: warning
@@ -441,8 +441,8 @@ groups:
       - alert: TimeCoinTaskNeedsAttention
         expr: |-
           group by (namespace, timecoin_dev_network, task) (
-            timecoin_operator_task_condition{timecoin_dev_network!="", type="Complete", reason=~"Failed|Unsafe|AwaitingApproval"}
-            or timecoin_operator_task_completion_timestamp_seconds{timecoin_dev_network!="", result!="Done", action!="Backup"} > time() - 3600)
+            timecoin_operator_task_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Complete", reason=~"Failed|Unsafe|AwaitingApproval"}
+            or timecoin_operator_task_completion_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", result!="Done", action!="Backup"} > time() - 3600)
         for: 15m
         labels:
           severity: warning
@@ -454,8 +454,8 @@ groups:
       - alert: TimeCoinExperimentFailed
         expr: |-
           group by (namespace, timecoin_dev_network, experiment, verdict) (
-            timecoin_operator_experiment_completion_timestamp_seconds{timecoin_dev_network!="", verdict!="Passed"} > time() - 3600)
-          unless on (namespace, experiment) timecoin_operator_experiment_condition{timecoin_dev_network!="", type="Complete", reason="Aborted"}
+            timecoin_operator_experiment_completion_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", verdict!="Passed"} > time() - 3600)
+          unless on (namespace, experiment) timecoin_operator_experiment_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Complete", reason="Aborted"}
         for: 0s
         labels:
           severity: warning

@@ -2,7 +2,8 @@
 {{- $values := .Values.alerts | default dict }}
 {{- if and (dig "enabled" .Values.podMonitor.enabled $values) (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PrometheusRule") }}
 {{- $shipped := .Files.Get "files/alerts.yaml" | fromYaml }}
-{{- $scope := `timecoin_dev_network!=""` }}
+{{- /* The copy of a rehearsal raises no alert. */}}
+{{- $scope := `timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"` }}
 {{- with include "timecoin-operator.watched" . }}{{ $scope = printf "namespace=%q, %s" . $scope }}{{ end }}
 {{- $rules := list }}
 {{- range $shipped.alerts }}

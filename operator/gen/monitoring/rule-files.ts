@@ -4,6 +4,7 @@
  */
 
 import { stringify } from "yaml";
+import { REHEARSAL_PATTERN } from "../../src/api/rehearsal-name.ts";
 import { MUTABLE_ALERTS } from "../../src/monitoring/muting.ts";
 import type { GeneratedFile } from "../crd.ts";
 import {
@@ -61,7 +62,7 @@ const ruleOf = (name: AlertName, alert: Alert) => ({
 function plainRule(name: AlertName, alert: Alert): object {
   const rule = ruleOf(name, alert);
   const expr = rule.expr
-    .replaceAll(SCOPE, 'timecoin_dev_network!=""')
+    .replaceAll(SCOPE, `timecoin_dev_network!="", timecoin_dev_network!~"${REHEARSAL_PATTERN}"`)
     .replaceAll(OPERATOR_SCOPE, "")
     .replaceAll(SETTLE, DEFAULT_SETTLE)
     .replaceAll(WINDOW, alert.window ?? "")

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../../api/chaos.ts";
 import { API_VERSION, type ParsedNetwork, parseNetwork } from "../../api/network.ts";
+import { isRehearsal } from "../../api/rehearsal-name.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { EXPERIMENT_LABEL } from "../../desired/labels.ts";
 import type { Reconcile, ReconcileResult, Source } from "../../kube/controller/controller.ts";
@@ -111,13 +112,15 @@ async function afterVerdict(
   }
 }
 
-/** The network that the experiment names, or else all networks of its namespace. */
+/** The network that the experiment names, or else all networks of its namespace but the copies of rehearsals. */
 function networksFor(reflectors: Reflectors, chaos: TimeCoinChaos): readonly ParsedNetwork[] {
   const name = chaos.status.network ?? chaos.spec?.networkRef?.name;
   return reflectors.TimeCoinNetwork.store
     .all()
     .filter(({ metadata }) => metadata.namespace === chaos.namespace)
-    .filter(({ metadata }) => name === undefined || metadata.name === name)
+    .filter(({ metadata: { name: own = "" } }) =>
+      name === undefined ? !isRehearsal(own) : own === name,
+    )
     .map(parseNetwork)
     .filter(({ network }) => network?.deleting === false);
 }
