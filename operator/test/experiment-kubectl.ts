@@ -1,6 +1,6 @@
 /**
- * kubectl on the fake API server, for the plugin's commands that end with a verdict. The network controller is the real
- * one, and runs while the plugin waits. The test says what becomes of each experiment.
+ * kubectl on the fake API server, for the plugin's commands that end with a verdict. The test says what becomes of each
+ * experiment.
  */
 import { resultOf } from "@timecoin/chaos/cluster/run-progress";
 import { runExperiment } from "@timecoin/chaos/experiment-run";
@@ -33,7 +33,9 @@ export async function passedResult(): Promise<RunResult> {
   const hooks = { stop: new AbortController().signal, say: () => undefined };
   const seen = await runExperiment({ spec, network, clock: network.clock, ...hooks });
   const run = { name: "trial", seed: 1, startedAt: rfc3339(0), replay: "of the runner" };
-  return resultOf(reportFilesOf(run, spec, seen));
+  const runner = { model: "", cores: 2, memoryBytes: 2 ** 30, platform: "linux" };
+  const tested = { place: "Cluster", builds: [], settings: {}, hardware: { runner } } as const;
+  return resultOf(reportFilesOf(run, spec, { ...seen, tested }));
 }
 
 export class ExperimentKubectl {

@@ -112,6 +112,8 @@ export const REFILL_ANNOTATION = "timecoin.dev/refill";
 export const CONFIRMED_ANNOTATION = "timecoin.dev/confirm-deletion";
 /** On an experiment or a task: its UID, and its final status. A restore keeps it (observe/task/run-record.ts). */
 export const RECORD_ANNOTATION = "timecoin.dev/record";
+/** On the copy of a rehearsal: the name of the original. */
+export const REHEARSAL_ANNOTATION = "timecoin.dev/rehearsal-of";
 /** On the genesis: the network's current validators (roster.ts). */
 export const ROSTER_ANNOTATION = "timecoin.dev/validators";
 

@@ -5,6 +5,7 @@ import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import type { Seed } from "@timecoin/protocol/crypto/pure-keys";
 import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
 import type { TimeCoinNetwork } from "../api/network.ts";
+import { isRehearsal } from "../api/rehearsal-name.ts";
 import { hasFaultInjection } from "../desired/keys/chaos-secret.ts";
 import { chaosSecretName, podName } from "../desired/names.ts";
 import { fileIn } from "../observe/keys/key-custody.ts";
@@ -29,7 +30,8 @@ export interface ApplicationTarget {
 }
 
 async function onlyNetwork(kubectl: Kubectl): Promise<string> {
-  const [only, ...others] = await listBy(kubectl, [NETWORKS]);
+  const networks = await listBy(kubectl, [NETWORKS]);
+  const [only, ...others] = networks.filter(({ metadata }) => !isRehearsal(metadata.name ?? ""));
   if (only?.metadata.name !== undefined && others.length === 0) return only.metadata.name;
   const reason = only === undefined ? "no network" : "several networks. Set networkRef";
   throw new PluginError("PLUGIN_USAGE", `the namespace has ${reason}`);

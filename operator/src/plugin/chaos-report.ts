@@ -67,18 +67,26 @@ function savedFile(directory: string | null, name: string): string | undefined {
 /** What only the plugin knows about a run. */
 export interface Additions {
   readonly application: ApplicationFacts | undefined;
+  /** Replaces the runner's command for repeating the run. */
   readonly replay: string | undefined;
+  /** Added to the settings that the report names. */
+  readonly settings?: Readonly<Record<string, string>>;
 }
 
 /**
  * Makes the report's files again with the additions, and returns false if it cannot: report.json was too large for the
  * ConfigMap, or is from a runner of another version.
  */
-function amendReport(directory: string, { application, replay }: Additions): boolean {
+function amendReport(directory: string, { application, replay, settings }: Additions): boolean {
   let files: ReportFiles["files"];
   try {
     const stored = JSON.parse(readFileSync(join(directory, "report.json"), "utf8")) as Report;
-    const report = { ...stored, replay: replay ?? stored.replay };
+    const { tested } = stored;
+    const report = {
+      ...stored,
+      ...(tested && { tested: { ...tested, settings: { ...settings, ...tested.settings } } }),
+      replay: replay ?? stored.replay,
+    };
     files = filesOf(application === undefined ? report : withApplication(report, application));
   } catch {
     return false;

@@ -14,7 +14,7 @@ import { KINDS } from "../kube/kinds.ts";
 import { withoutHistory } from "../observe/task/run-record.ts";
 import { permitMsOf } from "../plan/permits/experiments.ts";
 import { withApplicationOn } from "./chaos-application.ts";
-import { clearReport, saveReport, showVerdict } from "./chaos-report.ts";
+import { type Additions, clearReport, saveReport, showVerdict } from "./chaos-report.ts";
 import { PluginError } from "./errors.ts";
 import type { Kubectl } from "./kubectl.ts";
 import { conditionIn } from "./view.ts";
@@ -37,11 +37,9 @@ export interface ChaosRun {
 }
 
 /** What belongs to one call of the plugin, and not to the experiment's object. */
-export interface Sitting {
+export interface Sitting extends Omit<Additions, "application"> {
   readonly signals: StopSignals;
   readonly application: Application | undefined;
-  /** Replaces the runner's command for repeating the run. */
-  readonly replay: string | undefined;
 }
 
 /** @throws CodedError CHAOS_COMMAND. */
@@ -65,7 +63,7 @@ export async function runChaos(file: string, run: ChaosRun) {
 }
 
 export async function runToVerdict(experiment: Experiment, run: ChaosRun, sitting: Sitting) {
-  const { signals, application, replay } = sitting;
+  const { signals, application } = sitting;
   const work = async (): Promise<TimeCoinChaos> => {
     if (signals.stop.aborted) throw new PluginError("PLUGIN_STOPPED", "no experiment was created");
     const created = await create(run, experiment);
@@ -81,7 +79,7 @@ export async function runToVerdict(experiment: Experiment, run: ChaosRun, sittin
   };
   const chaos = await (application === undefined ? work() : workBeside(application));
   const directory = await saveReport(run.kubectl, chaos, run.out);
-  return showVerdict(chaos, directory, { application: application?.facts, replay });
+  return showVerdict(chaos, directory, { ...sitting, application: application?.facts });
 }
 
 async function create(

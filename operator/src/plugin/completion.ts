@@ -40,7 +40,7 @@ export async function completionsOf(
   const wanted = isMember ? "member" : command.registeredArguments[position]?.name();
   if (wanted === undefined || (isMember && given.length === 0)) return [];
   if (wanted === "level") return matching(LOG_LEVELS);
-  if (wanted === "address" || wanted === "amount") return [];
+  if (wanted === "address" || wanted === "amount" || wanted === "command") return [];
   const kubectl = connect(program.opts());
   const [network] = given;
   const found =

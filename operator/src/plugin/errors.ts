@@ -74,6 +74,10 @@ export const PLUGIN_ERRORS = {
     "The experiment was created, but the plugin could not follow it to its end. It may still be running.",
     "`kubectl get tcx` shows whether it still exists. Deleting it ends it. Check that the operator is running.",
   ),
+  PLUGIN_COPY_FAILED: entry(
+    "The copy for a rehearsal did not become ready. The original network and its bucket are unchanged.",
+    "Fix the cause in the message, and repeat the command. `kubectl timecoin backups NETWORK` lists the backups for --backup-id.",
+  ),
   PLUGIN_STOPPED: entry(
     "The command was stopped before its experiment began. No fault was started.",
     "Repeat the command.",

@@ -32,6 +32,9 @@ import { operatorOf } from "./log-level.ts";
 import { addLogLevel } from "./log-level-command.ts";
 import type { Output } from "./output.ts";
 import { type Proposal, showPlan } from "./preview.ts";
+import type { RehearsalFlags } from "./rehearse/rehearsal-plan.ts";
+import { rehearse } from "./rehearse/rehearse.ts";
+import { rehearseCommandOf } from "./rehearse/rehearse-command.ts";
 import { showStatus } from "./status.ts";
 import { forCluster } from "./suggestions.ts";
 import { showTop } from "./top.ts";
@@ -85,7 +88,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "rotate-key",
     "declare-lost",
   ],
-  "Test a network:": ["fund", "chaos"],
+  "Test a network:": ["fund", "chaos", "rehearse"],
 };
 
 const COMMANDS: readonly Row[] = [
@@ -358,6 +361,10 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
   const chaos = program.command("chaos").description("run fault injection experiments");
   addChaosRun(chaos, io, end);
   addChaosValidate(chaos, io, end);
+  const rehearsal = rehearseCommandOf(program);
+  addVerdictAction(rehearsal, io, end, (network, run) =>
+    rehearse(network, { ...rehearsal.opts<RehearsalFlags>(), ...run }),
+  );
   for (const [heading, names] of Object.entries(GROUPS))
     for (const command of program.commands)
       if (names.includes(command.name())) command.helpGroup(heading);
