@@ -14,6 +14,7 @@ import { DISK_FULL_BENCHMARK } from "./clusters/disk-full.ts";
 import { CLUSTER_GITOPS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
 import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
+import { REHEARSE } from "./clusters/rehearse.ts";
 import { CLUSTER_RESTORE } from "./clusters/restore.ts";
 import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { YEAR_BENCHMARK } from "./clusters/year.ts";
@@ -66,6 +67,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CLUSTER_RESTORE,
   BACKUP_BENCHMARK,
   CONTINUOUS_BACKUP,
+  REHEARSE,
   PRODUCTION_BENCHMARK,
   CLUSTER_UPGRADE,
   CLUSTER_CONSORTIUM,

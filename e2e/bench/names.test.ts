@@ -25,6 +25,7 @@ const PUBLISHED_NAMES = `
   chaos.experiments cluster.consortium cluster.newest cluster.response-times daemon.cost ledger.cost
   net.faults operator.changes operator.cost operator.stability ops.backup ops.disk-full ops.year
   perf.cometbft rpc.proxied signer.cluster signer.cost ops.continuous-backup chaos.compare
+  cluster.rehearse
 `
   .trim()
   .split(/\s+/);

@@ -63,6 +63,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
     knownMisses: ["p99 of a scrape"],
   },
   { name: "chaos.mesh", minutes: 25 },
+  { name: "cluster.rehearse", minutes: 20, guides: ["guides/testing/rehearse.md"] },
   { name: "chain.pauses", minutes: 10 },
   { name: "sim.plants", minutes: 30 },
   { name: "cluster.platforms", minutes: 60 },

@@ -10,6 +10,15 @@ import { fullImageName } from "../cluster/images/load-image.ts";
 import { KubeAccess } from "./kube-access.ts";
 import { nodeImage } from "./product-images.ts";
 
+/** Each block that the node leads takes this long to build. */
+const buildingBlocksIn = (durationMs: number): string =>
+  `const fs = process.getBuiltinModule("fs"), read = fs.readFileSync;
+  fs.readFileSync = (path, options) => {
+    if (path !== "/app/dist/timed-bundle.js") return read(path, options);
+    const sleep = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${durationMs});";
+    return Buffer.from(read(path, "utf8").replace(/function buildBlock\\(.*\\{/, "$&" + sleep));
+  };`;
+
 /** What runs before the daemon. */
 const VARIANTS = {
   next: "",
@@ -18,13 +27,9 @@ const VARIANTS = {
   // It gets a digest in its repository, as if it had been pulled.
   pulled: ";",
   crashing: "process.exit(1);",
-  // Each block that it leads takes 200 ms to build: not enough for the others to time out.
-  slow: `const fs = process.getBuiltinModule("fs"), read = fs.readFileSync;
-  fs.readFileSync = (path, options) => {
-    if (path !== "/app/dist/timed-bundle.js") return read(path, options);
-    const sleep = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);";
-    return Buffer.from(read(path, "utf8").replace(/function buildBlock\\(.*\\{/, "$&" + sleep));
-  };`,
+  // Not enough for the others to time out.
+  slow: buildingBlocksIn(200),
+  slower: buildingBlocksIn(400),
 };
 
 type Variant = keyof typeof VARIANTS;
