@@ -21,7 +21,7 @@ const yamlWith = (word: string): readonly string[] =>
 
 const calls = blocks.flatMap(({ text }) =>
   Array.from(
-    text.matchAll(/\b(time-cli|kubectl timecoin|kt) (?:-- )?(.+)$/gm),
+    text.replaceAll("\\\n", "").matchAll(/\b(time-cli|kubectl timecoin|kt) (?:-- )?(.+)$/gm),
     ([, program = "", line = ""]) => [program, line] as const,
   ),
 );
