@@ -52,10 +52,11 @@ async function firstCaughtUp(urls: readonly string[]) {
 /** @throws CodedError FUNDS_INSUFFICIENT, NODE_BEHIND, RPC_UNREACHABLE, RPC_BUSY or RPC_BAD_ANSWER. */
 export async function fundNewKey(urls: readonly string[], payerSeed: Seed): Promise<FundedKey> {
   const { url, chain } = await firstCaughtUp(urls);
-  // The plugin's archive has no native library.
+  // The plugin's archive has no native library. The seed stays the caller's, so there is nothing to destroy.
   const payer = {
     publicKey: publicKeyOf(payerSeed),
     sign: (message: Uint8Array) => signWithSeed(payerSeed, message),
+    destroy: () => undefined,
   };
   const total = BigInt(COINS) * COIN_VALUE;
   const feeOf = (outputsSum: bigint) =>

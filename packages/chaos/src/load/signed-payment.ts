@@ -1,4 +1,4 @@
-// Single-input payments, signed with a key of the caller's choice.
+// Single-input payments, signed with the native library for speed.
 
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
@@ -15,7 +15,7 @@ export interface Coin {
 export function payCoin(
   { outPoint }: Coin,
   outputs: readonly TxOutput[],
-  key: Pick<SigningKey, "publicKey" | "sign">,
+  key: SigningKey,
   genesisHash: Uint8Array,
 ): Transaction {
   const body = { version: TX_VERSION, inputs: [outPoint], outputs, payload: new Uint8Array() };
