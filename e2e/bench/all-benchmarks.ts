@@ -1,6 +1,7 @@
 // Every benchmark by name: the one list that main.ts serves.
 
 import type { Benchmark } from "./benchmark.ts";
+import { CLONE_BENCHMARK } from "./chain/clone-benchmark.ts";
 import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
 import { RULES_UPGRADE_BENCHMARK } from "./chain/rules-upgrade-benchmark.ts";
 import { CHAOS_EXPERIMENTS_BENCHMARK } from "./chaos/cluster-experiments.ts";
@@ -110,6 +111,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   PROCESSES_BENCHMARK,
   FAULTS_BENCHMARK,
   MIGRATION_BENCHMARK,
+  CLONE_BENCHMARK,
   ATTACK_BENCHMARK,
   DAEMON_BENCHMARK,
   MEMORY_BENCHMARK,

@@ -1,7 +1,8 @@
 // Generates a chain for the first nodes of a stopped devnet, certified by all its validators: `node
 // e2e/bench/parts/made-chain.ts DIRECTORY --blocks 1000 --payments 50 --nodes 3`. Each payment spends one coin and
 // creates two, like a wallet's. With `--outputs N`, the first blocks instead hold payments of 500 outputs each until
-// there are N, and the rest are empty. The real ledger and store build it, so it is a valid chain.
+// there are N, and the rest are empty. With `--owners`, each of them has its own owner. The real ledger and store build
+// it, so it is a valid chain.
 
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -37,6 +38,7 @@ const { values, positionals } = parseArgs({
     blocks: { type: "string", default: "1000" },
     payments: { type: "string", default: "0" },
     outputs: { type: "string", default: "0" },
+    owners: { type: "boolean", default: false },
     nodes: { type: "string", default: "3" },
   },
 });
@@ -107,7 +109,10 @@ function nextPayments(coins: readonly Utxo[], view: Pick<Store, "utxo">, height:
 /** One payment of many outputs, the change among them. */
 function spread([coin]: readonly Utxo[], view: Pick<Store, "utxo">, height: number) {
   invariant(coin !== undefined, "the payer has a coin");
-  const paid = Array.from({ length: OUTPUTS_A_BLOCK }, () => ({ value: PAID, address: payee }));
+  const paid = Array.from({ length: OUTPUTS_A_BLOCK }, (_, index) => ({
+    value: PAID,
+    address: values.owners ? keyHashOf(sha256(Buffer.from(`${height}:${index}`))) : payee,
+  }));
   const all = BigInt(OUTPUTS_A_BLOCK) * PAID;
   const change = { value: coin.value - all - feeOf(coin.value), address };
   const transaction = pay(coin, [change, ...paid], view);

@@ -77,6 +77,7 @@ const MEASUREMENTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "rpc.subscriptions", minutes: 5 },
   { name: "rpc.history", minutes: 10 },
   { name: "sync.snapshot", minutes: 10 },
+  { name: "chain.clone", minutes: 5 },
   { name: "sync.memory", minutes: 8 },
   { name: "ops.console", minutes: 15 },
   { name: "sim.view-change", minutes: 45 },
