@@ -1,9 +1,14 @@
 // A real node joins by snapshot: it takes the state from its peers, follows from there, and signs. Old blocks are
-// pruned as configured. A node with a wrong trusted block follows no peer.
+// pruned as configured. A node with a wrong trusted block follows no peer. The chain has inherited a state, of
+// which the joining node has no chunk.
 
-import { readdirSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdtempDisposableSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { openState, stateDirectoryIn } from "@timecoin/node/internal/daemon/state/state-directory";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { fromRoot } from "../tools/network/product-images.ts";
 import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
@@ -36,7 +41,11 @@ async function recentBlock(node: LocalNode): Promise<{ height: number; trust: st
 const signsAbove = (node: LocalNode, height: number) => node.waitForSignature(height, WAIT_MS);
 
 beforeAll(async () => {
-  network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 150 });
+  using stored = mkdtempDisposableSync(join(tmpdir(), "timecoin-state-"));
+  execFileSync("tar", ["-xzf", fromRoot("fixtures/state-1.tar.gz"), "-C", stored.path]);
+  const state = openState(join(stored.path, "state"));
+  network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 150 }, { state });
+  rmSync(stateDirectoryIn(dataOf(3)), { recursive: true });
   for (const node of network.nodes.slice(0, 3)) node.start(...EVERY);
   await waitFor("snapshots", WAIT_MS, async () => {
     const servers = network.nodes.slice(0, 3);
