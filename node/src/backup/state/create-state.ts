@@ -123,7 +123,12 @@ async function openLocal(
   if ("backup" in source) chainOfBackup(from);
   const readings = readingsFor(source.genesisFile ?? join(from, "genesis.json"), genesisHash);
   const directory = viewOfNode(from, workDir);
-  const last = await lastBlockIn(directory, readings);
+  const last = await lastBlockIn(directory, readings).catch((cause: unknown) => {
+    if (!(cause instanceof CodedError)) throw cause;
+    // The view is gone when the user reads this.
+    const message = cause.message.replaceAll(directory, () => chainDirectory(from));
+    throw new CodedError(cause.code, message, { cause, action: cause.action });
+  });
   if (last === undefined) throw refused(`${from} has no block`);
   const { height, blockHash } = last.head;
   const found = `its last block ${height} has the hash ${toHex(blockHash)}`;

@@ -128,6 +128,7 @@ describe("create", () => {
     const out = folder();
     for (const [source, more, code] of cases)
       await expect(create(source, { ...more, out })).rejects.toMatchObject({ code });
+    await expect(create({ backup: damaged })).rejects.toThrow(chainDirectory(damaged));
     expect(existsSync(summaryPath(out))).toBe(false);
   });
 
