@@ -28,6 +28,7 @@ import { MAX_STATE_CHUNKS } from "@timecoin/protocol/types/limits";
 import { NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { writeNewFile } from "@timecoin/runtime/local-files";
+import type { Backup } from "@timecoin/sdk/node/backup";
 import { chainOfBackup } from "../../daemon/backup/chain-copy.ts";
 import {
   eachOutput,
@@ -59,6 +60,8 @@ export interface CreateOptions extends CheckOptions {
 /** A closed database below the work directory, and its verified last block. */
 interface Opened extends LastBlock {
   readonly directory: string;
+  /** Of a bucket: the backup that was chosen. */
+  readonly backup?: Backup;
 }
 
 const CHUNK_FILE = /^\d+\.bin$/;
@@ -69,13 +72,13 @@ const refused = (reason: string): CodedError => new CodedError("BACKUP_REFUSED",
 export async function createState(
   source: StateSource,
   options: CreateOptions,
-): Promise<StateSummary> {
+): Promise<StateSummary & Pick<Opened, "backup">> {
   using work = prepare(options);
   const opened =
     "repository" in source
       ? await openBucket(source.repository, options, work.path)
       : await openLocal(source, options, work.path);
-  const { head, genesis, ancestors } = opened;
+  const { head, genesis, ancestors, backup } = opened;
   if (head.height < stateBlocksOf(genesis))
     throw refused(
       `the chain pays out its own inherited state up to block ${stateBlocksOf(genesis)}, and this copy of it ends with block ${head.height}`,
@@ -84,7 +87,9 @@ export async function createState(
   if (rulesVersion > NEWEST_RULES)
     throw new CodedError("RULES_UNSUPPORTED", `the next block has rules version ${rulesVersion}`);
   const summary = finishedState(options.out, opened) ?? (await writeState(opened, options));
-  return "dataDir" in source ? { ...summary, ancestors } : summary;
+  return "dataDir" in source
+    ? { ...summary, ancestors }
+    : { ...summary, ...(backup && { backup }) };
 }
 
 /** Refuses a wrong directory before the long work, and returns a new work directory. */
@@ -107,11 +112,16 @@ async function openBucket(
   dataDir: string,
 ): Promise<Opened> {
   const genesisFile = join(dataDir, "genesis.json");
-  await restoreFromBucket(repository, { ...options, dataDir, genesisFile, retainBlocks: 1 });
+  const { backup } = await restoreFromBucket(repository, {
+    ...options,
+    dataDir,
+    genesisFile,
+    retainBlocks: 1,
+  });
   const directory = chainDirectory(dataDir);
   const last = await lastBlockIn(directory, readGenesis(genesisFile, repository.genesisHash));
   invariant(last !== undefined, "a restored chain has a block");
-  return { ...last, directory };
+  return { ...last, directory, backup };
 }
 
 async function openLocal(

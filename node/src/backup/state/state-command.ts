@@ -88,13 +88,13 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<Outcome>
   const options = { ...choiceOf(flags), out, workDir, genesisHash, signal };
   const source = sourceOf(flags, signal);
   lowerPriority();
-  const result = await createState(source, options);
+  const { backup, ...result } = await createState(source, options);
   const { chainId, state, parameters } = result;
   const report: StateReport = { ...state, chunks: state.chunks.length };
   const text =
     `wrote the state of ${chainId} after block ${state.height} to ${out}; that block has the hash ${state.blockHash}\n` +
     `${state.outputs} outputs with ${state.supply} TIME, under rules version ${parameters.rulesVersion}\n`;
-  return { result, report, text };
+  return { result, report: { ...report, backup }, text };
 }
 
 async function send(flags: SendFlags, signal: AbortSignal): Promise<Outcome> {
