@@ -527,7 +527,7 @@ spec:
                                 - bucket
                             lastState:
                               description: The last state of a chain that a RecoverQuorum task has ended. The genesis takes its
-                                balances, in addition to allocations, and its parameters
+                                coins, in addition to allocations, and its parameters
                               type: object
                               properties:
                                 configMapRef:
@@ -756,9 +756,9 @@ spec:
                     - rule: self.matches(r'^[0-9a-f]{64}$')
                       message: must be 64 lowercase hex digits
                 rules:
-                  description: The rules that the chain should follow. A new genesis begins with them. On a running
-                    chain the operator approves them with its validators, and the treasury pays. If
-                    unset, it starts no vote
+                  description: The rules that the chain should follow. A new genesis begins with them, except that of
+                    a copy. On a running chain the operator approves them with its validators, and
+                    the treasury pays. If unset, it starts no vote
                   type: object
                   properties:
                     version:
@@ -5881,6 +5881,10 @@ spec:
                 - rule: "!has(self.restore) || has(self.restore.bucket) || has(self.backup)"
                   message: restore needs restore.bucket or backup.bucket
                   fieldPath: .restore
+                - rule: "!has(self.expectedGenesisHash) || !has(self.chain.genesis.create.copyOf) ||
+                    self.expectedGenesisHash != self.chain.genesis.create.copyOf.genesisHash"
+                  message: "a copy has another genesis hash than its original: remove expectedGenesisHash"
+                  fieldPath: .expectedGenesisHash
             status:
               type: object
               properties:
@@ -5961,6 +5965,10 @@ spec:
                       type: string
                       maxLength: 64
                       description: Hash of that block
+                    payoutBlocks:
+                      type: integer
+                      minimum: 0
+                      description: How many of this chain's first blocks pay out the inherited coins
                     backupId:
                       description: Id of the backup, if one was read
                       type: string
@@ -5974,6 +5982,7 @@ spec:
                     - genesisHash
                     - height
                     - blockHash
+                    - payoutBlocks
                 rules:
                   description: The chain's rules, and the vote on spec.rules. Absent until there is a genesis
                   type: object

@@ -83,6 +83,9 @@ function clientOf(path: string, options: Partial<CallerOptions> = {}): KubeHttp 
 let operatorKubeconfig: string;
 
 // The first run of a version that conda-forge lacks builds it.
+const copyOf = { genesisHash: "a".repeat(64), bucket: EVERY_PART.backup.bucket };
+const COPY = { id: "x", profile: "Testnet", genesis: { create: { copyOf } } };
+
 beforeAll(async () => {
   server = await startApiServer(new Progress(), KUBERNETES);
 }, buildTimeoutMs);
@@ -488,6 +491,12 @@ describe("an invalid spec", () => {
       "a bucket without credentials",
       { backup: { bucket: { endpoint: "https://s3.invalid", name: "chains" } } },
       "set secretRef or webIdentity",
+    ],
+    ["a copy on Mainnet", { chain: { ...COPY, profile: "Mainnet" } }, "a copy is for tests"],
+    [
+      "a copy that expects its original's genesis",
+      { chain: COPY, expectedGenesisHash: "a".repeat(64) },
+      "remove expectedGenesisHash",
     ],
     ["a faucet on Mainnet", { faucet: {}, chain: { id: "x", profile: "Mainnet" } }, "spec.faucet"],
     [

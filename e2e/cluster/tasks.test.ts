@@ -1,5 +1,6 @@
 // Each action of a TimeCoinTask on a real cluster, as the pages for operators describe it.
 
+import type { GenesisFile } from "@timecoin/protocol/genesis";
 import { beforeAll, describe, expect, it } from "vitest";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
@@ -177,14 +178,16 @@ describe("tasks on a network of four", () => {
     const task = `tct/${/^task (\S+): Done/m.exec(output)?.[1]}`;
     const last = await kubectl("get", task, "-o=jsonpath={.status.lastBlock.height}");
     expect(Number(last.stdout)).toBeGreaterThanOrEqual(height);
-    await new NetworkHandle(fixture().kube, "demo-next").waitForCondition(
-      "Quorate",
-      "True",
-      WAIT_MS,
-    );
+    const next = new NetworkHandle(fixture().kube, "demo-next");
+    await next.waitForCondition("Ready", "True", WAIT_MS);
+    expect((await next.object())?.status).toMatchObject({
+      copiedFrom: { height: Number(last.stdout), payoutBlocks: 1 },
+    });
     const genesis = await fixture().kube.find("configmap", "demo-next-genesis");
-    // The treasury, less the fee of the rotation.
-    expect(genesis?.data?.["genesis.json"]).toMatch(/"amount": "10119\d\./);
+    const { state } = JSON.parse(genesis?.data?.["genesis.json"] ?? "") as GenesisFile;
+    // The treasury's 120 coins stay apart.
+    expect(state?.outputs).toBeGreaterThanOrEqual(120);
+    expect(Number(state?.supply)).toBeGreaterThan(101_190);
     const pods = await kubectl("get", "pods", "-l=timecoin.dev/network=demo", "-o=name");
     expect(pods).toMatchObject({ exitCode: 0, stdout: "" });
   });

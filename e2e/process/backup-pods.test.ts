@@ -1,9 +1,9 @@
 // The pods that the operator builds for a bucket, run by the real `timed` against a real chain and SeaweedFS. Each
 // mount becomes a folder, and the operator's own code reads the result.
 
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import type { KubeObject } from "@timecoin/operator/internal/api/manifest";
@@ -16,8 +16,10 @@ import {
 import { KEYS_FILE, keysPod } from "@timecoin/operator/internal/desired/backup/keys-pod";
 import { parseSavedMembers } from "@timecoin/operator/internal/desired/backup/saved-members";
 import { shippingPod } from "@timecoin/operator/internal/desired/backup/shipping";
+import { type StateSource, statePod } from "@timecoin/operator/internal/desired/copy/state-pod";
 import { MEMBERS_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
 import { bucketPodFactsOf } from "@timecoin/operator/internal/observe/backup/bucket-pods";
+import { statePodFactsOf, whyNoGenesis } from "@timecoin/operator/internal/observe/copy/copy-facts";
 import {
   genesisCommand,
   type MarkScope,
@@ -25,6 +27,9 @@ import {
 } from "@timecoin/operator/internal/plan/backup/restore";
 import { genesisOf, healthyFacts } from "@timecoin/operator/test/facts-fixture";
 import { argsOf } from "@timecoin/operator/test/fake-bucket";
+import { readArgsOf } from "@timecoin/operator/test/fake-state-pods";
+import { StateSummarySchema } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { parseJson } from "@timecoin/sdk/http";
 import { KeysFetched } from "@timecoin/sdk/internal/node/stored-keys";
 import { BackupGenesis, ShippingStatus } from "@timecoin/sdk/node/backup";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -159,6 +164,52 @@ it("backs up, returns the genesis and the validators, and checks and restores th
   const [base, height] = [restored.base(), restored.head()?.height ?? 0];
   await finished((done) => restored.close(done));
   expect([height, height - base + 1, base > 1]).toEqual([backup?.height, RETAINED, true]);
+});
+
+/** Runs the container that reads the state, and returns what the operator takes from it. */
+async function readState(source: StateSource, prepare = (_root: string): void => undefined) {
+  const pod = statePod(partsOf().context, { source, validators: ["val-0"], generation: 1 });
+  const { root } = mount(pod);
+  mkdirSync(join(root, "work"));
+  prepare(root);
+  const inRoot = (args: readonly string[]) => args.map((arg) => arg.replace("=/", `=${root}/`));
+  const timed = (args: readonly string[]) =>
+    run(process.execPath, [TIMED, ...inRoot(args)], { timeoutMs: 120_000, allowFailure: true });
+  const { exitCode, stdout, stderr } = await timed(readArgsOf(pod));
+  const message = readFileSync(join(root, "dev/termination-log"), "utf8");
+  const initContainerStatuses = [{ name: "read", state: { terminated: { exitCode, message } } }];
+  const { read } = statePodFactsOf({ ...pod, status: { initContainerStatuses } });
+  return { read, log: parseJson(stdout + stderr), timed, sendArgs: argsOf(pod) };
+}
+
+it("reads one state from the bucket, without writing, and from the claim of an ended chain", async () => {
+  const { facts, context, access } = partsOf();
+  await backUp("first");
+  const keys = await store.keys("chains");
+  const { genesisHash } = chain;
+  const newest = await readState({ access, genesisHash });
+  const summary = StateSummarySchema.parse(newest.log);
+  const { height: untilHeight, blockHash: lastHash } = summary.state;
+  expect(newest.read).toMatchObject({ blockHash: lastHash, backup: { hash: lastHash } });
+  expect(whyNoGenesis(context.network, summary)).toBeUndefined();
+
+  const [{ member } = expect.unreachable()] = facts.members;
+  const backupId = newest.read?.backup?.id;
+  // The last value of a flag counts, and nothing listens at this port.
+  const local = [`--to=http://127.0.0.1:${await freePort()}`, "--wait=0"];
+  const [again, ofClaim, missing, unsent] = await Promise.all([
+    readState({ access, genesisHash, backupId, untilHeight, lastHash }),
+    readState({ network: "old", member, lastHash }, (root) => {
+      cpSync(dirname(chain.genesisFile), join(root, "var/lib/timecoin"), { recursive: true });
+      cpSync(chain.genesisFile, join(root, "etc/timecoin/genesis.json"));
+    }),
+    readState({ access, genesisHash: "0".repeat(64) }),
+    newest.timed([...newest.sendArgs.filter((arg) => !arg.startsWith("--to=")), ...local]),
+  ]);
+  expect([again.log, ofClaim.log]).toMatchObject([summary, summary]);
+  expect(missing.read?.failure?.code).toBe("BACKUP_NOT_FOUND");
+  expect(unsent.stderr).toContain("GENESIS_STATE_UNSENT");
+  expect(await store.keys("chains")).toEqual(keys);
 });
 
 it("gives the mark of a statement to one task, and to none if the chain went on", async () => {

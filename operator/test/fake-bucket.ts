@@ -2,6 +2,7 @@
  * Plays the pods that run `timed backup`, with the results of the real commands' schemas.
  * e2e/process/backup-pods.test.ts runs the same pods' arguments against a real node and a real S3 server.
  */
+
 import { parseArgs } from "node:util";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type {
@@ -18,6 +19,7 @@ import type { JsonObject, KubeObject } from "../src/kube/types.ts";
 import { nodeContainerIn } from "../src/observe/object-facts.ts";
 import { FakeKeyStore } from "./fake-key-store.ts";
 import { FakeShipper, isShippingPod } from "./fake-shipper.ts";
+import { isStatePod } from "./fake-state-pods.ts";
 import type { OperatorBench } from "./operator-bench.ts";
 import { type BackupSource, ShippedObjects } from "./shipped-objects.ts";
 
@@ -84,7 +86,9 @@ export class FakeBucket {
   }
 
   pods(): KubeObject[] {
-    const all = this.#bench.fake.table.all(KINDS.Pod).filter((pod) => !isShippingPod(pod));
+    const all = this.#bench.fake.table
+      .all(KINDS.Pod)
+      .filter((pod) => !isShippingPod(pod) && !isStatePod(pod));
     return all.filter(({ metadata }) => metadata.labels?.[BUCKET_LABEL] !== undefined);
   }
 

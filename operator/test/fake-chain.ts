@@ -18,7 +18,11 @@ import { type SigningKey, verifyPossessionNative } from "@timecoin/protocol/cryp
 import { listDigest } from "@timecoin/protocol/crypto/members-digest";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
-import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import {
+  genesisState,
+  ledgerParamsOf,
+  stateBlocksOf,
+} from "@timecoin/protocol/genesis/ledger-start";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
 import { paramsAfter } from "@timecoin/protocol/ledger/params";
 import { identify, type TxRules } from "@timecoin/protocol/ledger/validate-transaction";
@@ -54,6 +58,9 @@ export class FakeChain {
   readonly ejected = new Set<string>();
   /** With any keys here, a certificate has their real signatures only. Otherwise every validator has one of zeros. */
   readonly signingKeys: SigningKey[] = [];
+
+  /** What a state pod has sent to the validators. */
+  stateChunks: readonly (readonly Transaction[])[] = [];
 
   /** @param coins in addition to those of the genesis, as an old chain would have them. */
   constructor(genesisText: string, coins: readonly Utxo[] = [], knownHash?: string) {
@@ -110,6 +117,8 @@ export class FakeChain {
   grow(signs = (_key: string) => true, timestampMs = this.head.timestampMs + 1_000): void {
     const { head } = this;
     const { params } = this.#rules;
+    const stateChunk = this.stateChunks[head.height];
+    if (stateChunk === undefined && head.height < stateBlocksOf(this.genesis)) return;
     const lastCommit = this.#lastCommit();
     const [proposer] = head.validatorState.validators;
     if (proposer === undefined) throw new Error("nobody votes");
@@ -122,6 +131,7 @@ export class FakeChain {
         proposer: proposer.publicKey,
         timestampMs,
         candidates: this.#mempool.select(params.maxBlockBytes, params.maxBlockTxs),
+        stateChunk,
         evidence: [],
       },
       this.#rules,

@@ -78,7 +78,7 @@ export const SECOND_TIER_OTHERS = [
   "node/src/driver/timing/slow-links.test.ts",
   "operator/src/{operator,client/client,plugin/plugin}.test.ts",
   "operator/src/controllers/chaos/changes.test.ts",
-  "operator/src/controllers/network/{drain/drain,drift/repairs,failures/crashes}.test.ts",
+  "operator/src/controllers/network/{copy/copy,drain/drain,drift/repairs,failures/crashes}.test.ts",
   "operator/src/controllers/network/backup/{backups,halted-chain,restore}.test.ts",
   "operator/src/controllers/network/signers/signers.test.ts",
   "operator/src/controllers/network/upgrade/upgrade-at-height.test.ts",

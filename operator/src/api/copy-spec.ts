@@ -19,6 +19,15 @@ export const CopyOfSchema = z
 
 export type CopyOf = NonNullable<z.output<typeof CopyOfSchema>>;
 
+interface WithSources {
+  readonly chain: {
+    readonly genesis: { readonly create: Partial<Record<"copyOf" | "lastState", unknown>> };
+  };
+}
+
+export const inheritsState = ({ chain: { genesis } }: WithSources): boolean =>
+  (genesis.create.copyOf ?? genesis.create.lastState) !== undefined;
+
 const CREATE = "self.genesis.create";
 
 /** Rules over spec.chain. */
@@ -35,11 +44,22 @@ export const COPY_RULES: readonly Rule[] = [
   },
 ];
 
+/** A manifest that was derived from the original's must not restore the original. */
+export const COPY_IS_ANOTHER_CHAIN: Rule = {
+  rule: "!has(self.expectedGenesisHash) || !has(self.chain.genesis.create.copyOf) || self.expectedGenesisHash != self.chain.genesis.create.copyOf.genesisHash",
+  message: "a copy has another genesis hash than its original: remove expectedGenesisHash",
+  fieldPath: ".expectedGenesisHash",
+};
+
 export const CopiedFromSchema = z
   .object({
     genesisHash: z.string().max(64).describe("Genesis hash of that chain"),
     height: z.int().min(0).describe("Height of the block after which the state was taken"),
     blockHash: z.string().max(64).describe("Hash of that block"),
+    payoutBlocks: z
+      .int()
+      .min(0)
+      .describe("How many of this chain's first blocks pay out the inherited coins"),
     backupId: z.string().max(128).optional().describe("Id of the backup, if one was read"),
     blockTime: dateTime.optional().describe("Time of that block, if a backup was read"),
   })

@@ -36,7 +36,7 @@ export const LastStateRefSchema = z
   })
   .optional()
   .describe(
-    "The last state of a chain that a RecoverQuorum task has ended. The genesis takes its balances, in addition to allocations, and its parameters",
+    "The last state of a chain that a RecoverQuorum task has ended. The genesis takes its coins, in addition to allocations, and its parameters",
   );
 
 export const ExternalValidatorsSchema = z

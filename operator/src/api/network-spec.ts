@@ -10,7 +10,7 @@ import { ADMISSION_FIELDS, AdmissionsSchema, OPEN_OR_ADMITTED } from "./admissio
 import { AllocationSchema } from "./allocation-spec.ts";
 import { BackupSpecSchema, RESTORE_RULES, RestoreSpecSchema } from "./backup-spec.ts";
 import { ConsortiumSchema } from "./consortium-spec.ts";
-import { COPY_RULES, CopyOfSchema } from "./copy-spec.ts";
+import { COPY_IS_ANOTHER_CHAIN, COPY_RULES, CopyOfSchema } from "./copy-spec.ts";
 import {
   EXTERNAL_RULES,
   ExternalPeersSchema,
@@ -304,6 +304,7 @@ export const NetworkSpecSchema = z
       ...EXTERNAL_RULES,
       ...FOUNDING_RULES,
       ...RESTORE_RULES,
+      COPY_IS_ANOTHER_CHAIN,
     ),
   );
 

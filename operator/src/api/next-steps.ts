@@ -356,6 +356,35 @@ export const NEXT_STEPS = {
     text: () => "set spec.consortium.trustedBlock to a recent block that two partners confirm",
   },
 
+  // A copy or a successor.
+  ChooseBackupToCopy: {
+    meaning:
+      "Check `genesisHash` and `bucket.prefix` in `spec.chain.genesis.create.copyOf`, or name another backup in its `backupId`.",
+    guide: "guides/testing/copy-kubernetes.md#if-the-copy-fails",
+    text: () =>
+      "check genesisHash and bucket.prefix in spec.chain.genesis.create.copyOf, or name another backup in its backupId",
+  },
+  SetHashToCopy: {
+    meaning:
+      "Set `backupId` and `lastHash` in `spec.chain.genesis.create.copyOf` to the `id` and `hash` in the original's `status.backup.last`.",
+    guide: "guides/testing/copy-kubernetes.md#if-the-copy-fails",
+    text: () =>
+      "set backupId and lastHash in spec.chain.genesis.create.copyOf to the id and hash in the original's status.backup.last",
+  },
+  RestoreEndedChain: {
+    meaning:
+      "Bring back the ended network's ConfigMaps, and one of its PVCs with the last block. Delete a damaged PVC only if another one has that block.",
+    guide: "reference/kubernetes-recovery.md#successors",
+    text: () => "bring back the ended network's ConfigMaps, and an intact PVC with its last block",
+  },
+  CopyAgain: {
+    meaning:
+      "The state that the genesis names is lost, and the chain has had no payment. Delete the network, its genesis and its PVCs, and apply the network again.",
+    guide: "reference/kubernetes-copies.md#if-the-source-is-lost",
+    text: ({ name }) =>
+      `delete the network, ConfigMap ${name}-genesis and the network's PVCs, and apply the network again`,
+  },
+
   // A cause that the operator cannot see.
   Investigate: {
     meaning:

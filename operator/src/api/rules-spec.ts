@@ -67,7 +67,7 @@ export const RulesSpecSchema = z
   })
   .optional()
   .describe(
-    "The rules that the chain should follow. A new genesis begins with them. On a running chain the operator approves them with its validators, and the treasury pays. If unset, it starts no vote",
+    "The rules that the chain should follow. A new genesis begins with them, except that of a copy. On a running chain the operator approves them with its validators, and the treasury pays. If unset, it starts no vote",
   );
 
 export type RulesSpec = NonNullable<z.output<typeof RulesSpecSchema>>;

@@ -46,6 +46,13 @@ export interface GenesisFacts {
   readonly firstRules?: Pick<ChangeView, "version" | "parameters" | "admissionKey">;
   /** How long evidence counts. The time applies from rules version 2 on. */
   readonly evidenceAge?: { readonly blocks: number; readonly ms: number };
+  /** The block of another chain whose state this one begins with, and how many blocks pay that state out. */
+  readonly inherited?: {
+    readonly genesisHash: string;
+    readonly height: number;
+    readonly blockHash: string;
+    readonly blocks: number;
+  };
   /** The chain's first validators. */
   readonly validators: readonly GenesisValidatorFacts[];
   /** The network's first members, if they are not all of `validators` (docs/design/parties.md#external-validators). */

@@ -97,6 +97,8 @@ export const LAST_HASH_ANNOTATION = "timecoin.dev/last-hash";
 /** On the pod of a Backup task: which attempt of its task it is, and the validators that it stores (saved-members.ts). */
 export const ATTEMPT_ANNOTATION = "timecoin.dev/attempt";
 export const MEMBERS_ANNOTATION = "timecoin.dev/members";
+/** On the state pod: the generation of the spec that it was created for. */
+export const GENERATION_ANNOTATION = "timecoin.dev/generation";
 /** On the pod that ships blocks: its bucket and series, and the members that it reads from. */
 export const DESTINATION_ANNOTATION = "timecoin.dev/destination";
 export const SOURCES_ANNOTATION = "timecoin.dev/sources";

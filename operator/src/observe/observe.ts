@@ -35,6 +35,7 @@ import { mustHoldPruning } from "../plan/storage/copies.ts";
 import { withTestedImage } from "../plan/upgrade/tested-image.ts";
 import { withEnd } from "./backup/last-state.ts";
 import { backupsOf, claimsOf, genesisObjectOf } from "./by-name.ts";
+import { copyFactsOf } from "./copy/copy-facts.ts";
 import { awaitsCordons, cordonsOf } from "./drain/cordons.ts";
 import { additionsTo, hasEditedImage, isStray } from "./drift/drift.ts";
 import type { ProofTask } from "./health/block-prover.ts";
@@ -93,7 +94,8 @@ export async function observeForPlan(
   const cordons = await cordonsOf(options, observation);
   const zones = await options.workerZones.zonesOf(facts);
   const provenBlock = options.collector.proveBlocks(key, proofTaskOf(options, facts));
-  const more = { reservations, sourceFault, zones, provenBlock, ...cordons };
+  const copy = await copyFactsOf(options, facts);
+  const more = { reservations, sourceFault, copy, zones, provenBlock, ...cordons };
   return { ...observation, facts: { ...facts, ...more } };
 }
 

@@ -7,8 +7,10 @@ import type { RulesStatus } from "../api/rules-spec.ts";
 import type { StorageStatus } from "../api/storage-spec.ts";
 import type { TaskPermit } from "../api/task-permit.ts";
 import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
+import type { StateJob } from "../desired/copy/state-pod.ts";
 import type { ValidatorBudgetInput } from "../desired/drain/budgets.ts";
 import type { Check } from "../desired/upgrade/check-pod.ts";
+import type { BucketPodFacts } from "./backup/facts.ts";
 import type { Health } from "./health/health.ts";
 
 export interface Decision {
@@ -23,6 +25,7 @@ export interface Decision {
   readonly markClaims: readonly string[];
   readonly applyWorkloads: readonly string[];
   readonly genesis: GenesisDecision;
+  readonly copy?: CopyDecision;
   readonly firstStarts: readonly FirstStartStep[];
   /** Restored pods that must not run, and pods that have initialized their claim. */
   readonly removePods: readonly { readonly name: string; readonly uid: string }[];
@@ -53,6 +56,8 @@ export interface Findings {
   readonly accepted: ConditionState;
   /** validation/spec-checks.ts: why the spec cannot be applied. */
   readonly specFault: ConditionState | undefined;
+  /** copy/copy.ts: the state of another chain is being read, or cannot be. */
+  readonly copy?: ConditionState | undefined;
   /** health/health.ts */
   readonly quorate: ConditionState;
   readonly faultTolerant: ConditionState;
@@ -136,6 +141,12 @@ export type GenesisDecision =
   | { readonly kind: "Restore" }
   /** After fresh reads have shown that no claim and no running pod is left. */
   | { readonly kind: "Replace" };
+
+/** The state pod that is to be created or removed. */
+export interface CopyDecision {
+  readonly start?: StateJob;
+  readonly remove?: BucketPodFacts | undefined;
+}
 
 export type FirstStartStep = { readonly member: string } & (
   | { readonly kind: "Grant"; readonly nonce: string }

@@ -15,6 +15,7 @@ import type { TimeCoinTask } from "../api/task.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
 import type { SignerIds } from "../desired/signers/signer-pod.ts";
+import type { CopyFacts } from "./copy/facts.ts";
 
 /** A key Secret: present, missing, unusable, or not read. */
 export type IdentityFacts =
@@ -395,6 +396,8 @@ export interface Facts {
   readonly refusal: string | undefined;
   /** Why the genesis or the last state that spec.chain.genesis names cannot be used. */
   readonly sourceFault?: string | undefined;
+  /** Set while the network has or needs a state pod. Absent in the plugin and the task controller. */
+  readonly copy?: CopyFacts | undefined;
   /** The members that the network should have, validators first. */
   readonly members: readonly MemberFacts[];
   /** The full nodes that the spec no longer has, and that still have a StatefulSet. */

@@ -7,6 +7,7 @@
 import type { ConditionState } from "../api/condition.ts";
 import { imageName } from "../desired/upgrade/member-image.ts";
 import { withTurnBudget } from "./consortium/turn-budget.ts";
+import { withCopy } from "./copy/copy.ts";
 import type { Decision, UpgradeDecision } from "./decision.ts";
 import { budgetFigures } from "./drain/budget.ts";
 import { withDrain, withMovesDue } from "./drain/drain.ts";
@@ -74,6 +75,7 @@ export function plan(facts: Facts): Decision {
   decision = withReservations(facts, decision);
   decision = withStorage(facts, decision);
   decision = withRules(facts, decision);
+  decision = withCopy(facts, decision);
   return withSigners(facts, decision);
 }
 

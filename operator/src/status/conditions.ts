@@ -54,6 +54,8 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ resuming }) => resuming && asFalse(resuming),
     // The reason of Accepted: plan/validation/checks.ts.
     ({ accepted }) => accepted.status !== "True" && asFalse(accepted),
+    // Copying, CopyFailed: plan/copy/copy.ts.
+    ({ copy }) => copy && asFalse(copy),
     // AwaitingGenesis: plan/keys/founding.ts.
     ({ change }) => change.reason === "AwaitingGenesis" && asFalse(change),
     // The reason of Quorate, and its status, which may be Unknown: plan/health/health.ts.
@@ -91,6 +93,7 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
   Progressing: [
     ({ pause }) => pause?.progress,
     ({ suspension }) => suspension?.progress,
+    ({ copy }) => copy,
     ({ lostUpgrade }) => lostUpgrade,
     ({ task }) => task?.progress,
     ({ resuming }) => resuming,

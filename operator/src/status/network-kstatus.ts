@@ -60,6 +60,7 @@ function faultOf(
     hasNeverStarted(facts) &&
     facts.network.status.restore?.hasData !== true;
   if (Accepted.status === "False" && !awaitsImport) return Accepted;
+  if (findings.copy?.reason === "CopyFailed") return findings.copy;
   if (findings.digestUnchanged !== undefined) return findings.digestUnchanged;
   if (progress?.status === "False" && progress.reason in UPGRADE_FAULTS) return progress;
   if (findings.imageTooOld !== undefined) return findings.imageTooOld;

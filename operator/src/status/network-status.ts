@@ -11,6 +11,7 @@ import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { endpointsOf } from "../desired/access/services.ts";
 import { tagIn } from "../desired/upgrade/member-image.ts";
+import { copiedFromOf } from "../plan/copy/copy.ts";
 import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { takesPart } from "../plan/health/failing.ts";
 import { credibleHeight, quorumFigures } from "../plan/health/health.ts";
@@ -71,6 +72,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...(network.status.operator === undefined ? {} : { operator: network.status.operator }),
     doing,
     ...chainStatus(facts, assessment),
+    ...copyStatus(facts),
     ...rulesStatus(assessment),
     ...endpointsStatus(facts),
     ...accessStatus(facts, assessment.httpRoute),
@@ -96,9 +98,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     },
     ...(assessment.upgrade.status === undefined ? {} : { upgrade: assessment.upgrade.status }),
     ...(pinnedImages.length === 0 ? {} : { pinnedImages }),
-    disruptions: [...assessment.disruptions],
-    ...(assessment.experiment === undefined ? {} : { experiment: assessment.experiment }),
-    ...(assessment.task === undefined ? {} : { task: assessment.task }),
+    ...permitsStatus(assessment),
     ...nextStepsStatus(network, states.Stalled),
     conditions: [...CONDITION_ORDER, ...KSTATUS_TYPES].map((type) =>
       conditionOf(type, states[type], context),
@@ -184,6 +184,17 @@ function chainStatus(facts: Facts, { health, genesis }: Assessment): Pick<Networ
   }
   const observedAt = rfc3339(facts.nowMs);
   return { chain: { genesisHash, height, observedAt, ...provenOf(facts) } };
+}
+
+const permitsStatus = ({ disruptions, experiment, task }: Assessment) => ({
+  disruptions: [...disruptions],
+  ...(experiment === undefined ? {} : { experiment }),
+  ...(task === undefined ? {} : { task }),
+});
+
+function copyStatus(facts: Facts): Pick<NetworkStatus, "copiedFrom"> {
+  const copiedFrom = copiedFromOf(facts);
+  return copiedFrom === undefined ? {} : { copiedFrom };
 }
 
 function rulesStatus({ rules, findings: { vote } }: Assessment): Pick<NetworkStatus, "rules"> {

@@ -39,6 +39,8 @@ function goalOf(facts: Facts, assessment: Assessment): Goal | undefined {
   const { spec, status } = facts.network;
   if (spec.suspend || spec.paused || status.experiment !== undefined) return undefined;
   if (Ready.reason === "AwaitingGenesis" || hasLeft(facts)) return undefined;
+  // Reading a state has its own bound.
+  if (assessment.findings.copy !== undefined) return undefined;
   const restore = assessment.bucket?.restore;
   if (isRestoreOpen(restore)) return restore.state === "Restoring" ? "Ready" : undefined;
   if (Ready.status !== "True") return "Ready";

@@ -76,12 +76,16 @@ function stagesOf(facts: Facts): readonly string[] {
 function stagesOfMember(facts: Facts, subject: MemberFacts): readonly string[] {
   const { identity, chainState, claim, pod, signer } = subject;
   const response = validResponse(facts, subject, STALE_MS);
+  const { blocks = 0 } =
+    (facts.genesis.state === "Present" && facts.genesis.genesis.inherited) || {};
+  const isBehind =
+    response !== undefined && (response.isCatchingUp === true || response.height < blocks);
   return [
     `${identity.state} ${chainState} ${claim?.capacityBytes}`,
     ...(pod?.running === true ? [`runs ${pod.templateHash}`] : []),
     ...(pod?.ready === true ? [`is ready ${pod.templateHash}`] : []),
     ...(signer?.pod?.ready === true ? [`has a signer ${signer.pod.templateHash}`] : []),
-    ...(response?.isCatchingUp === true ? [`has block ${response.height}`] : []),
+    ...(isBehind ? [`has block ${response.height}`] : []),
     ...(response?.joining === undefined ? [] : [`joins: ${response.joining}`]),
   ];
 }

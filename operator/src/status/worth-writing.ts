@@ -122,6 +122,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
     },
   },
   restore: rest.restore,
+  copiedFrom: rest.copiedFrom,
   storedKeys: rest.storedKeys,
   nextSteps: rest.nextSteps,
   isChainFixed: chain !== undefined,

@@ -135,6 +135,12 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
     return commit(run, { rules });
   },
 
+  // The model starts no copy and no successor.
+  ChooseBackupToCopy: nothingIsBroken,
+  SetHashToCopy: nothingIsBroken,
+  RestoreEndedChain: nothingIsBroken,
+  CopyAgain: nothingIsBroken,
+
   // A volume that the model loses never comes back.
   RestoreVolumes: () => false,
   // If the PVC exists, this copy has failed before.

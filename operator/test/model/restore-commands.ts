@@ -7,7 +7,7 @@ import { CHECK_LABEL } from "../../src/desired/labels.ts";
 import type { JsonObject, KubeObject } from "../../src/kube/types.ts";
 import { objectIn, textIn } from "../../src/observe/object-facts.ts";
 import { argsOf, FakeBucket } from "../fake-bucket.ts";
-import { BANK_ADDRESS } from "../joint-chain.ts";
+import { stateAfter } from "../fake-state-pods.ts";
 import type { OperatorBench } from "../operator-bench.ts";
 import type { BackupSource } from "../shipped-objects.ts";
 import { descendsFrom } from "./restore-chain.ts";
@@ -76,7 +76,7 @@ export class RestoreCommands {
     if (line.startsWith("chain save")) return copyChain(data, backup, line);
     if (/^chain (check|restore)/.test(line)) return copyChain(backup, data, line);
     if (line.startsWith("chain drop")) return drop(data, line);
-    if (line.startsWith("chain last-state")) return this.#readLastState(pod, data);
+    if (/^(chain last-state|state create)/.test(line)) return this.#readLastState(pod, data);
     if (line.startsWith("chain move"))
       return /--to.\/transfer/.test(line) ? move(data, transfer) : move(transfer, data);
     throw new Error(`the model lacks the command ${line}`);
@@ -105,30 +105,16 @@ export class RestoreCommands {
   /** The balances are not those of the ledger, because the model does not start the successor. */
   #readLastState({ metadata }: KubeObject, { copies, isCorrupt }: Volume): JsonObject {
     if (isCorrupt) return ended(1, "STORE_CORRUPT");
-    const [[genesisHash, copy] = []] = copies;
+    const [[genesisHash = "", copy] = []] = copies;
     const { height = 0, hash: blockHash = "0".repeat(64) } = copy?.head ?? {};
     const ancestors: string[] = [];
     for (let at = copy?.head.parent; at?.parent && ancestors.length < 1_000; at = at.parent)
       ancestors.push(at.hash);
-    const state = { genesisHash, height, blockHash, ...LAST_STATE };
-    this.#bench.fake.logs.set(metadata.name ?? "", { state, ancestors });
+    const { summary } = stateAfter({ genesisHash, height, blockHash }, 1);
+    this.#bench.fake.logs.set(metadata.name ?? "", { ...summary, ancestors });
     return ended(0, JSON.stringify({ height, blockHash, isProven: true, owners: 1 }));
   }
 }
-
-const LAST_STATE = {
-  parameters: {
-    minFee: "1000",
-    dust: "546",
-    slotReward: "7",
-    minValidators: 4,
-    setChangesPerEpoch: 1,
-    maxSilentBlocks: 0,
-    maxBlockBytes: 131_072,
-  },
-  admissionKey: null,
-  allocations: [{ address: BANK_ADDRESS, amount: "1" }],
-};
 
 function drop(volume: Volume, line: string): JsonObject {
   if (line.includes("--keep-old")) volume.setAside.push(...volume.copies.values());

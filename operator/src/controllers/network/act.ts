@@ -9,6 +9,7 @@ import { awaitsCrd } from "../shared/old-crd.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { stopKeyless } from "../shared/stop-keyless.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
+import { keepStatePod } from "./copy/state-pod.ts";
 import { closeBudget } from "./drain/close-budget.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { keepRpcLabels } from "./drift/rpc-labels.ts";
@@ -60,6 +61,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   await attempt("reserve keys", () => keepReservations(options, view));
   const hasToken = await attempt("create the admin token", () => keepChaosSecret(options, view));
   const hasShared = await applyShared(options, view, work);
+  if (hasShared) await attempt("keep the state pod", () => keepStatePod(options, view, work));
   const mayStop = (await keepPeers(options, view, work)) && hasShared && hasToken;
   await refusals.isDone(keepSigners(options, view, work));
   if (mayStop) await refusals.isDone(takeDown(options, view, work));

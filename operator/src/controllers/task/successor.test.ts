@@ -1,18 +1,21 @@
 // A task that ends a chain, with both controllers on the fake API server. The test plays the pods that read the claims.
 
-import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import { readFileSync } from "node:fs";
 import type { GenesisFile } from "@timecoin/protocol/genesis";
 import type { LastState } from "@timecoin/protocol/genesis/last-state";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { argsOf } from "../../../test/fake-bucket.ts";
 import { VAULT } from "../../../test/fake-signers.ts";
+import { ACTIVE_PARAMETERS, FakeStatePods, stateAfter } from "../../../test/fake-state-pods.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { TaskBench } from "../../../test/task-bench.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import type { SuccessorSpec } from "../../api/task.ts";
 import { TASK_LABEL } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import type { KubeObject } from "../../kube/types.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
+import { sha256Of } from "../../observe/keys/genesis-reader.ts";
 
 interface Claim {
   /** Its last block, relative to that of the halted chain. */
@@ -20,59 +23,51 @@ interface Claim {
   readonly isFork?: true;
   readonly isProven?: false;
   readonly isDamaged?: true;
+  /** The image lacks `timed state`. */
+  readonly isOld?: true;
 }
 
 const MEMBERS = ["val-0", "val-1", "val-2", "val-3"];
 const NO_BLOCK = /hold no block.*restore-all-members\.md.*begin-again\.md/;
-const PARAMETERS = {
-  minFee: "2500",
-  dust: "546",
-  slotReward: "7",
-  minValidators: 4,
-  setChangesPerEpoch: 3,
-  maxSilentBlocks: 500,
-  maxBlockBytes: 131_072,
-};
+const { minFee, dust, slotReward, minValidators, maxSilentBlocks } = ACTIVE_PARAMETERS;
+const PARAMETERS = { minFee, dust, slotReward, minValidators, maxSilentBlocks };
 
 let bench: OperatorBench;
 let tasks: TaskBench;
 let claims: Record<string, Claim>;
-let owners: number;
+let statePods: FakeStatePods;
 let top: number;
 
 const hashAt = (height: number, isFork = false): string =>
   String(height).padStart(64, isFork ? "f" : "a");
 
-function addressOf(index: number): string {
-  const keyHash = new Uint8Array(20);
-  new DataView(keyHash.buffer).setUint32(0, index + 1);
-  return encodeAddress(keyHash, "testnet");
+const memberOf = ({ spec }: KubeObject): string =>
+  /demo-(val-\d)-data/.exec(JSON.stringify(spec))?.[1] ?? "";
+
+function lastBlockOn(pod: KubeObject) {
+  const { ahead = 0, isFork } = claims[memberOf(pod)] ?? {};
+  const genesisHash = bench.cluster.chainOf("demo")?.genesisHash ?? "";
+  return { genesisHash, height: top + ahead, blockHash: hashAt(top + ahead, isFork) };
 }
 
-const allocations = (): LastState["allocations"] =>
-  Array.from({ length: owners }, (_, i) => ({ address: addressOf(i), amount: `${i + 1}.5` }));
-
-/** Ends a new pod of the task as `timed chain last-state` would on that member's claim. */
+/** Ends a new pod of the task as `timed chain last-state` or `timed state create` would on that member's claim. */
 function read(pod: KubeObject): void {
   const { name = "" } = pod.metadata;
-  const member = /demo-(val-\d)-data/.exec(JSON.stringify(pod.spec))?.[1] ?? "";
-  const { ahead = 0, isFork, isProven = true, isDamaged } = claims[member] ?? {};
-  const block = { height: top + ahead, blockHash: hashAt(top + ahead, isFork) };
-  const message = JSON.stringify({ ...block, isProven, owners });
-  const terminated = isDamaged
-    ? { exitCode: 1, reason: "Error", message: "STORE_CORRUPT" }
-    : { exitCode: 0, message };
-  const genesisHash = bench.cluster.chainOf("demo")?.genesisHash;
-  bench.fake.logs.set(name, {
-    state: {
-      genesisHash,
-      ...block,
-      parameters: PARAMETERS,
-      admissionKey: null,
-      allocations: allocations(),
-    },
-    ancestors: [1, 2, 3].map((back) => hashAt(block.height - back)),
-  });
+  const { isProven = true, isDamaged, isOld } = claims[memberOf(pod)] ?? {};
+  const block = lastBlockOn(pod);
+  let terminated: JsonObject = {
+    exitCode: 0,
+    message: JSON.stringify({ ...block, isProven, owners: 4_097 }),
+  };
+  if (argsOf(pod)[0] === "state") {
+    const { summary, report } = stateAfter(block, statePods.owners);
+    const ancestors = [1, 2, 3].map((back) => hashAt(block.height - back));
+    bench.fake.logs.set(name, { ...summary, admissionKey: null, ancestors });
+    terminated = isOld
+      ? { exitCode: 2, reason: "Error", message: "error: unknown option '--json'" }
+      : { exitCode: 0, message: JSON.stringify(report) };
+  }
+  if (isDamaged) terminated = { exitCode: 1, reason: "Error", message: "STORE_CORRUPT" };
   const status = { containerStatuses: [{ name: "timed", state: { terminated } }] };
   bench.change("Pod", name, (object) => ({ ...object, status }));
 }
@@ -80,7 +75,8 @@ function read(pod: KubeObject): void {
 beforeEach(async () => {
   bench = await OperatorBench.start();
   tasks = new TaskBench(bench);
-  [claims, owners] = [{}, 3];
+  statePods = new FakeStatePods(bench, (_, pod) => lastBlockOn(pod));
+  claims = {};
   bench.fake.table.subscribe(({ kind, after, deleted }) => {
     const isNew = kind.kind === "Pod" && !deleted && !after.status?.["containerStatuses"];
     if (isNew && after.metadata.labels?.[TASK_LABEL] !== undefined)
@@ -127,13 +123,13 @@ const record = () => bench.object("ConfigMap", "demo-last-state");
 const risks = () => tasks.status().plan?.risks.join(" ");
 const everyClaim = (claim: Claim) => Object.fromEntries(MEMBERS.map((name) => [name, claim]));
 
-function successorSpec(): NetworkSpecInput {
+function successorSpec(): Partial<NetworkSpecInput> {
   return (parse(record()?.data?.["successor.yaml"] ?? "") as { spec: NetworkSpecInput }).spec;
 }
 
-async function startSuccessor(): Promise<GenesisFile> {
+async function startSuccessor(spec = successorSpec()): Promise<GenesisFile> {
   bench.cluster.lostStates.clear();
-  bench.applyNetwork({ name: "next", spec: successorSpec() });
+  bench.applyNetwork({ name: "next", spec });
   await bench.converge("next");
   expect(bench.condition("Ready", "next").status).toBe("True");
   const text = bench.object("ConfigMap", "next-genesis")?.data?.["genesis.json"];
@@ -183,22 +179,25 @@ describe("a chain that has lost two of four keys", () => {
     ask();
     await tasks.reach("AwaitingApproval");
     tasks.approve();
-    await tasks.until(() => tasks.workers().length === 2);
+    await tasks.until(() => tasks.workers().length === 1);
     expect(memberPods()).toEqual([]);
-    const pod = JSON.stringify(bench.object("Pod", tasks.workers()[1] ?? "")?.spec);
+    const pod = JSON.stringify(bench.object("Pod", tasks.workers()[0] ?? "")?.spec);
     expect(pod).toContain('{"name":"data","mountPath":"/var/lib/timecoin","readOnly":true}');
     expect(pod).not.toContain("secret");
   });
 
-  it("gives a successor 4,096 owners, the treasury and the voted parameters", async () => {
-    owners = 4_096;
+  it("gives a successor 5,000 owners, the treasury and the voted parameters", async () => {
+    statePods.owners = 5_000;
     await runUntil("Done");
     expect(record()?.data?.["successor.yaml"]?.length).toBeLessThan(2_000);
     const genesis = await startSuccessor();
     expect(genesis).toMatchObject({ chainId: "next-1", parameters: PARAMETERS });
     expect(genesis.parameters?.admissionKey).toBeUndefined();
-    expect(genesis.allocations).toEqual(allocations());
-    expect(successorSpec().validators.membership?.treasurySecretRef?.name).toBe("demo-treasury");
+    const block = { height: top, blockHash: hashAt(top) };
+    expect(genesis).toMatchObject({ allocations: [], state: { ...block, outputs: 5_000 } });
+    expect(bench.object("TimeCoinNetwork", "next")?.status?.["copiedFrom"]).toMatchObject(block);
+    expect(statePods.pods()).toEqual([]);
+    expect(successorSpec().validators?.membership?.treasurySecretRef?.name).toBe("demo-treasury");
     expect(bench.names("Secret")).not.toContain("next-treasury");
   });
 
@@ -206,14 +205,14 @@ describe("a chain that has lost two of four keys", () => {
     bench.remove("Secret", "demo-treasury");
     await runUntil("Done");
     expect(risks()).toContain("The treasury's key is lost");
-    expect((await startSuccessor()).allocations).toHaveLength(owners + 120);
+    expect((await startSuccessor()).allocations).toHaveLength(120);
   });
 
   it("starts no successor from another state than its spec names", async () => {
     await runUntil("Done");
     bench.applyNetwork({ name: "next", spec: successorSpec() });
     bench.change("ConfigMap", "demo-last-state", (object) => {
-      const changed = object.data?.["last-state.json"]?.replace("1.5", "9.5") ?? "";
+      const changed = object.data?.["last-state.json"]?.replace("val-0", "val-9") ?? "";
       return { ...object, data: { "last-state.json": changed } };
     });
     await bench.converge("next");
@@ -221,15 +220,51 @@ describe("a chain that has lost two of four keys", () => {
     expect(bench.names("ConfigMap")).not.toContain("next-genesis");
   });
 
-  it.each([
-    [4_097, true, "more than 4096 addresses own coins"],
-    [3_977, false, "new keys need 120"],
-  ])("refuses %i owners before it stops a member", async (count, hasTreasury, text) => {
-    owners = count;
-    if (!hasTreasury) bench.remove("Secret", "demo-treasury");
-    await runUntil("Refused");
-    expect(tasks.state()).toContain(text);
-    expect(bench.cluster.evicted).toEqual([]);
+  it("reads the state from a claim with the last block that still exists, and waits for one", async () => {
+    claims = { "val-1": { ahead: -1 }, "val-3": { ahead: -1 } };
+    await runUntil("Done");
+    const kept = bench.fake.table.row(KINDS.PersistentVolumeClaim, "chain", "demo-val-2-data");
+    for (const member of ["val-0", "val-2"])
+      bench.remove("PersistentVolumeClaim", `demo-${member}-data`);
+    bench.applyNetwork({ name: "next", spec: successorSpec() });
+    await bench.converge("next");
+    expect(bench.condition("Stalled", "next").message).toContain("is only on PVCs that are gone");
+    if (kept !== undefined) bench.fake.table.put(kept);
+    await bench.reconcile("next");
+    const [pod] = statePods.pods();
+    expect(JSON.stringify(pod?.spec)).toContain('"mountPath":"/var/lib/timecoin","readOnly":true');
+    expect([pod && memberOf(pod), JSON.stringify(pod).includes("secret")]).toEqual([
+      "val-2",
+      false,
+    ]);
+    expect((await startSuccessor()).state?.blockHash).toBe(hashAt(top));
+  });
+
+  it.each([1, 2])("starts a successor from a stored last state of version %i", async (version) => {
+    const text = readFileSync(`fixtures/last-state-${version}.json`, "utf8");
+    const stored = JSON.parse(text) as Partial<LastState>;
+    top = stored.height ?? 0;
+    const metadata = { name: "stored", namespace: "chain" };
+    const data = { "last-state.json": text };
+    await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+    const lastState = { configMapRef: { name: "stored" }, sha256: sha256Of(text) };
+    const chain = { id: "next-1", profile: "Testnet", genesis: { create: { lastState } } } as const;
+    const { allocations, state, parameters } = await startSuccessor({ chain });
+    expect(allocations.slice(0, -120)).toEqual(stored.allocations ?? []);
+    expect(state?.blockHash).toBe(version === 1 ? undefined : stored.blockHash);
+    expect(parameters?.minFee).toBe("2500");
+  });
+
+  it("ends no chain with an image that cannot read the state", async () => {
+    claims = everyClaim({ isOld: true });
+    await runUntil("Failed");
+    expect([tasks.state().includes("The node image is too old"), record()]).toEqual([
+      true,
+      undefined,
+    ]);
+    claims = {};
+    bench.remove("Pod", tasks.workers().find((name) => name.endsWith("-state")) ?? "");
+    await tasks.reach("Done");
   });
 
   it.each<[string, Record<string, Claim>, string]>([

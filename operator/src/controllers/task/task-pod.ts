@@ -2,9 +2,9 @@
 
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import type { BuildContext } from "../../desired/context.ts";
-import { GENESIS_KEY } from "../../desired/keys/genesis-config-map.ts";
+import { genesisSourceOf } from "../../desired/keys/genesis-config-map.ts";
 import { DATA_FOLDER } from "../../desired/member/paths.ts";
-import { claimName, genesisName } from "../../desired/names.ts";
+import { claimName } from "../../desired/names.ts";
 import {
   claimMount,
   type MemberPodParts,
@@ -30,9 +30,8 @@ export function taskPod(context: PodContext, { subject, ...job }: Job, parts: Pa
 export const dataMount = ({ network }: BuildContext, { subject }: Job): Mount =>
   claimMount("data", DATA_FOLDER, claimName(network.name, subject.member.name));
 
-export const genesisSource = ({ network }: BuildContext): JsonObject => ({
-  configMap: { name: genesisName(network.name), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] },
-});
+export const genesisSource = ({ network }: BuildContext): JsonObject =>
+  genesisSourceOf(network.name);
 
 /** For a command that the member's image may lack: a halted chain cannot be upgraded. */
 export const specImage = ({ network }: BuildContext): string =>

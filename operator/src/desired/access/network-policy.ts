@@ -3,11 +3,12 @@
  * port to the operator and Prometheus; the spec can add clients to each. Kubelet probes come from the pod's own node
  * and are always allowed. With fault injection, experiment runners and the operator also reach the operations and admin
  * ports. If egress is restricted, the members may reach each other, DNS and their external peers. Backup pods
- * reach the operations port. Other task and check pods open no connections, except to a bucket (bucket.ts).
+ * and the state pod reach the operations port. Other task and check pods open no connections, except to a bucket (bucket.ts).
  */
 
 import { SIGNER_PORT } from "@timecoin/sdk/node/signer-protocol";
 import { z } from "zod";
+import { inheritsState } from "../../api/copy-spec.ts";
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import type { NamespaceFacts } from "../../api/platform-spec.ts";
@@ -110,7 +111,9 @@ export function networkPolicy(
           ports: tcp(ports.ops),
         },
         ...(hasFaultInjection(network) ? [experiments] : []),
-        ...(network.spec.backup ? [{ from: [backups], ports: tcp(ports.ops) }] : []),
+        ...(network.spec.backup || inheritsState(network.spec)
+          ? [{ from: [backups], ports: tcp(ports.ops) }]
+          : []),
       ],
     },
   };

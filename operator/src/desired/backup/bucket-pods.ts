@@ -32,7 +32,7 @@ export const BUCKET_CONTAINER = CONTAINER_NAME;
 export const TOKEN_KEY = "token";
 export const MEMBERS_FILE = "members.json";
 /** The commands stream, so their memory does not depend on the size of the chain. */
-const REQUESTS = { cpu: "10m", memory: "96Mi" };
+export const BUCKET_REQUESTS = { cpu: "10m", memory: "96Mi" };
 const MEMORY_LIMIT = "256Mi";
 const HEAP_MIB = 128;
 
@@ -74,7 +74,10 @@ export function bucketPod(
     ...parts,
     labels: { ...labels, ...NOT_BACKED_UP },
     annotations: { ...annotations, ...parts.annotations },
-    resources: resourcesBeside(network.spec, { requests: REQUESTS, memoryLimit: MEMORY_LIMIT }),
+    resources: resourcesBeside(network.spec, {
+      requests: BUCKET_REQUESTS,
+      memoryLimit: MEMORY_LIMIT,
+    }),
     mounts: [credentialsMount(bucket), ...(parts.mounts ?? [])],
     container: { env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${HEAP_MIB}` }] },
     spec: {

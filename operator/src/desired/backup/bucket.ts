@@ -5,6 +5,7 @@
 
 import type { BucketSpec } from "../../api/backup-spec.ts";
 import { DEFAULT_AUDIENCE } from "../../api/bucket-spec.ts";
+import { inheritsState } from "../../api/copy-spec.ts";
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { DNS_RULES, needsEgressRules, tcp } from "../access/network-policy.ts";
 import { type BuildContext, ownedUnless } from "../context.ts";
@@ -59,15 +60,13 @@ function storeArgs({ webIdentity, proxy, serverSideEncryption }: BucketSpec): st
 }
 
 /** The arguments of `timed backup COMMAND` that name the bucket and the chain. */
-export function bucketArgs(
-  command: string,
-  { bucket, hasCa }: BucketAccess,
-  genesisHash: string,
-): string[] {
+export function bucketArgs(command: string, access: BucketAccess, genesisHash: string): string[] {
+  return ["backup", command, ...bucketFlags(access, genesisHash)];
+}
+
+export function bucketFlags({ bucket, hasCa }: BucketAccess, genesisHash: string): string[] {
   const { region, addressStyle } = bucket;
   return [
-    "backup",
-    command,
     `--bucket=s3://${pathOf(bucket)}`,
     `--endpoint=${originOf(bucket)}`,
     ...(region === undefined ? [] : [`--region=${region}`]),
@@ -138,13 +137,14 @@ function serversOf({ endpoint, webIdentity, proxy }: BucketSpec): string[] {
 /**
  * Nothing may connect to these pods. If their egress is restricted, they may reach DNS, the members' operations port,
  * and the ports of the bucket and of STS, or else of the proxy. Those are allowed at any address, because a policy
- * cannot name a host. Undefined without a bucket.
+ * cannot name a host. Undefined if the network has no such pod.
  */
 export function bucketPolicy(context: BuildContext): Manifest | undefined {
   const { network } = context;
   const { name, namespace, spec } = network;
-  const buckets = [spec.backup?.bucket, spec.restore?.bucket].filter((each) => each !== undefined);
-  if (buckets.length === 0) return undefined;
+  const sources = [spec.backup, spec.restore, spec.chain.genesis.create.copyOf];
+  const buckets = sources.flatMap((each) => each?.bucket ?? []);
+  if (buckets.length === 0 && !inheritsState(spec)) return undefined;
   const selector = { [BUCKET_LABEL]: name };
   const { labels: ofJobs } = jobMetadata(spec, spec.template.metadata, NO_SIDECAR);
   const onClaims = { ...ofJobs, ...networkLabels(name), ...selector };

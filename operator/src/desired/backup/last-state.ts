@@ -5,16 +5,20 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { sha256 } from "@timecoin/protocol/crypto/hash";
-import type { GenesisPlan } from "@timecoin/protocol/genesis";
-import type { LastState } from "@timecoin/protocol/genesis/last-state";
+import {
+  type StateSummary,
+  votedParametersOf,
+} from "@timecoin/protocol/internal/genesis/inherited-state";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { stringify } from "yaml";
+import { z } from "zod";
 import type { Manifest } from "../../api/manifest.ts";
 import { API_VERSION, NETWORK_KIND } from "../../api/network.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import type { BuildContext } from "../context.ts";
 import { pruneProtected } from "../keys/prune-protection.ts";
 import { GENESIS_HASH_ANNOTATION, LAST_BLOCK_ANNOTATION, networkLabels } from "../labels.ts";
-import { lastStateName } from "../names.ts";
+import { lastStateName, type Member } from "../names.ts";
 
 export const LAST_STATE_KEY = "last-state.json";
 export const SUCCESSOR_KEY = "successor.yaml";
@@ -28,25 +32,50 @@ interface Successor {
   readonly treasury: string | undefined;
 }
 
-const textOf = (state: LastState): string => `${JSON.stringify(state)}\n`;
+const nameText = z.string().regex(/^[a-z0-9-]{1,32}$/);
+const hashText = z.string().regex(/^[0-9a-f]{64}$/);
 
-/** A new genesis with the coins and parameters of a last state. The spec has its own field for maxSilentBlocks. */
-export function withLastState<Plan extends GenesisPlan>(plan: Plan, state: LastState): Plan {
-  const { maxSilentBlocks: _, ...carried } = state.parameters;
-  return {
-    ...plan,
-    parameters: { ...plan.parameters, ...carried },
-    allocations: [...state.allocations, ...plan.allocations],
-  };
+/** Names the last block, and where its state is. Version 1 has no type, and lists the owners instead. */
+export const LastClaimsSchema = z.object({
+  type: z.literal(STORED_FORMATS.lastState),
+  genesisHash: hashText,
+  height: z.int().min(1),
+  blockHash: hashText,
+  network: nameText,
+  /** Those whose claims end with that block. */
+  members: z
+    .array(
+      z.object({
+        name: nameText,
+        group: nameText,
+        index: z.int().min(0),
+        role: z.enum(["Validator", "FullNode"]),
+      }),
+    )
+    .min(1),
+});
+
+export type LastClaims = z.output<typeof LastClaimsSchema>;
+
+export interface ChainEnd {
+  readonly summary: StateSummary;
+  /** The members whose claims end with the summary's block. */
+  readonly members: readonly Member[];
+}
+
+function textOf(network: string, { summary, members }: ChainEnd): string {
+  const record = { ...summary.state, type: STORED_FORMATS.lastState, network, members };
+  return `${JSON.stringify(LastClaimsSchema.parse(record))}\n`;
 }
 
 /** The fields of a new genesis that follow from the last state. */
-function fieldsOf(network: string, state: LastState): Partial<GenesisFields> {
-  const { admissionKey, parameters } = state;
-  const digest = toHex(sha256(new TextEncoder().encode(textOf(state))));
+function fieldsOf(network: string, end: ChainEnd): Partial<GenesisFields> {
+  const { admissionKey } = end.summary;
+  const { maxSilentBlocks } = votedParametersOf(end.summary);
+  const digest = toHex(sha256(new TextEncoder().encode(textOf(network, end))));
   return {
     lastState: { configMapRef: { name: lastStateName(network) }, sha256: digest },
-    maxSilentBlocks: parameters.maxSilentBlocks === 0 ? undefined : parameters.maxSilentBlocks,
+    maxSilentBlocks: maxSilentBlocks === 0 ? undefined : maxSilentBlocks,
     ...(admissionKey === undefined
       ? {}
       : { admissionKey: admissionKey ?? undefined, openToAll: admissionKey === null }),
@@ -57,7 +86,7 @@ function fieldsOf(network: string, state: LastState): Partial<GenesisFields> {
 export function successorSpec(
   { name, spec }: BuildContext["network"],
   { chainId, treasury }: Successor,
-  state?: LastState,
+  end: ChainEnd,
 ): NetworkSpec {
   const {
     ttl: _ttl,
@@ -69,8 +98,8 @@ export function successorSpec(
     ...lasting
   } = spec;
   const { atHeight: _atHeight, promoted: _promoted, ...upgrade } = spec.upgrade;
-  const fields = state && fieldsOf(name, state);
-  const create = { ...spec.chain.genesis.create, ...fields, allocations: [] };
+  const { copyOf: _copyOf, ...settings } = spec.chain.genesis.create;
+  const create = { ...settings, ...fieldsOf(name, end), allocations: [] };
   const membership = {
     mode: spec.validators.membership.mode,
     ...(treasury === undefined ? {} : { treasurySecretRef: { name: treasury } }),
@@ -89,14 +118,15 @@ export function successorSpec(
 export function lastStateConfigMap(
   network: BuildContext["network"],
   successor: Successor,
-  state: LastState,
+  end: ChainEnd,
 ): Manifest {
   const { name, namespace } = network;
+  const { state } = end.summary;
   const manifest = {
     apiVersion: API_VERSION,
     kind: NETWORK_KIND,
     metadata: { name: successor.name, namespace },
-    spec: successorSpec(network, successor, state),
+    spec: successorSpec(network, successor, end),
   };
   return pruneProtected({
     apiVersion: "v1",
@@ -112,7 +142,7 @@ export function lastStateConfigMap(
     },
     immutable: true,
     data: {
-      [LAST_STATE_KEY]: textOf(state),
+      [LAST_STATE_KEY]: textOf(name, end),
       // kubectl reads YAML 1.1, in which an unquoted name such as "no" is a boolean.
       [SUCCESSOR_KEY]: stringify(manifest, { version: "1.1", aliasDuplicateObjects: false }),
     },

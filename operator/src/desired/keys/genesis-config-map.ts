@@ -13,7 +13,7 @@ import { BONDS_OF_TIER } from "@timecoin/protocol/types/tiers";
 import { coinLadder } from "@timecoin/sdk/coin-ladder";
 import { NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
 import type { Allocation } from "../../api/allocation-spec.ts";
-import type { Manifest } from "../../api/manifest.ts";
+import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { type BuildContext, type GenesisFacts, ownedUnless } from "../context.ts";
 import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "../labels.ts";
@@ -27,6 +27,11 @@ export const GENESIS_KEY = "genesis.json";
 export const FIRST_CLAIMS_KEY = "first-claims.json";
 /** Has the format of a roster. Present only if the chain has external validators. */
 export const FIRST_MEMBERS_KEY = "first-members.json";
+
+/** The genesis file as a source of a projected volume. */
+export const genesisSourceOf = (network: string): JsonObject => ({
+  configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] },
+});
 
 /** A placeholder for the treasury before it has a key. */
 const PLACEHOLDER_ADDRESS = encodeAddress(new Uint8Array(20), "testnet");
@@ -88,7 +93,8 @@ export function genesisPlanOf(
   const { id, profile, genesis } = network.spec.chain;
   const { blockInterval, emptyBlockInterval, allocations, maxSilentBlocks } = genesis.create;
   const { openToAll = false, admissionKey: firstKey = treasury.publicKey } = genesis.create;
-  const { rules } = network.spec;
+  // A copy begins with the rules of its original, and then votes on those of the spec.
+  const rules = genesis.create.copyOf === undefined ? network.spec.rules : undefined;
   const admissionKey =
     rules?.admissionKey ?? (openToAll ? undefined : firstKey) ?? NO_ADMISSION_KEY;
   const total = network.spec.validators.replicas + (genesis.create.externalValidators?.length ?? 0);

@@ -44,6 +44,11 @@ export const claimMount = (name: string, mountPath: string, claimName: string): 
   source: { persistentVolumeClaim: { claimName } },
 });
 
+export const WORK_MOUNT: Mount = { name: "work", mountPath: "/work", source: { emptyDir: {} } };
+
+export const volumeMountsOf = (mounts: readonly Mount[]) =>
+  mounts.map(({ source: _source, ...mount }) => mount);
+
 export const taskOwner = ({ name, uid }: Pick<OwnerReference, "name" | "uid">): OwnerReference => ({
   apiVersion: API_VERSION,
   kind: TASK_KIND,
@@ -80,7 +85,7 @@ export function oneShotPod(context: BuildContext, parts: PodParts): Manifest {
     securityContext: CONTAINER_SECURITY,
     terminationMessagePolicy: "FallbackToLogsOnError",
   };
-  const volumeMounts = mounts.map(({ source: _source, ...mount }) => mount);
+  const volumeMounts = volumeMountsOf(mounts);
   return {
     apiVersion: "v1",
     kind: "Pod",

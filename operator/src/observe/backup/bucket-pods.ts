@@ -5,9 +5,9 @@ import { z } from "zod";
 import type { StoredBackup } from "../../api/backup-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { ATTEMPT_ANNOTATION, BUCKET_LABEL, MEMBERS_ANNOTATION } from "../../desired/labels.ts";
-import type { KubeObject } from "../../kube/types.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import { type BucketPodEnd, type BucketPodFacts, INTACT_BLOCKS } from "../../plan/backup/facts.ts";
-import { listIn, objectIn, podFactsOf, textIn } from "../object-facts.ts";
+import { nodeContainerOf, objectIn, podFactsOf, textIn } from "../object-facts.ts";
 import type { Reflectors } from "../stores.ts";
 
 const MAX_CAUSE_CHARS = 700;
@@ -48,8 +48,10 @@ function describe({ code, message }: BackupFailed["error"]): string {
 }
 
 /** A failed deletion makes the exit code non-zero although the backup is verified, so the report decides. */
-function endOf(pod: KubeObject): BucketPodEnd | undefined {
-  const container = listIn(pod.status, "containerStatuses").find(({ name }) => name === "timed");
+export function endOf(
+  pod: KubeObject,
+  container: JsonObject | undefined,
+): BucketPodEnd | undefined {
   const end = objectIn(objectIn(container, "state"), "terminated");
   if (!("exitCode" in end) && pod.status?.["phase"] !== "Failed") return undefined;
   const atMs = Date.parse(textIn(end, "finishedAt") || (pod.metadata.creationTimestamp ?? ""));
@@ -77,7 +79,7 @@ function endOf(pod: KubeObject): BucketPodEnd | undefined {
 export function bucketPodFactsOf(pod: KubeObject): BucketPodFacts {
   const { name, uid, createdAtMs, deleting, running, noNode, waiting } = podFactsOf(pod);
   const { resourceVersion = "", ownerReferences = [], annotations = {} } = pod.metadata;
-  const end = endOf(pod);
+  const end = endOf(pod, nodeContainerOf(pod));
   const hasStarted = running || end !== undefined;
   return {
     name,

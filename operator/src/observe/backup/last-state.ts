@@ -2,10 +2,20 @@
 
 import { checkGenesisPlan } from "@timecoin/protocol/genesis";
 import { type LastState, LastStateSchema } from "@timecoin/protocol/genesis/last-state";
+import {
+  STORED_FORMATS,
+  typeInJson,
+  whyOtherVersion,
+} from "@timecoin/protocol/types/stored-formats";
 import { parseJson } from "@timecoin/sdk/http";
 import type { TimeCoinNetwork } from "../../api/network.ts";
-import { LAST_STATE_KEY, withLastState } from "../../desired/backup/last-state.ts";
+import {
+  LAST_STATE_KEY,
+  type LastClaims,
+  LastClaimsSchema,
+} from "../../desired/backup/last-state.ts";
 import type { BuildContext } from "../../desired/context.ts";
+import { withOwners } from "../../desired/copy/with-state.ts";
 import { genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";
 import { GENESIS_HASH_ANNOTATION, LAST_BLOCK_ANNOTATION } from "../../desired/labels.ts";
 import { lastStateName } from "../../desired/names.ts";
@@ -30,21 +40,18 @@ export function withEnd(
   return { ...network, lastBlock, spec: { ...network.spec, suspend: true } };
 }
 
-/** Why this network's genesis cannot start from the state; undefined if it can. */
-export function whyNoGenesis(
-  network: BuildContext["network"],
-  state: LastState,
-): string | undefined {
-  const plan = withLastState(genesisPlanOf(network), state);
-  const checked = checkGenesisPlan(plan, network.spec.validators.replicas);
-  return checked.ok ? undefined : checked.reason;
+interface Reading {
+  readonly claims?: LastClaims;
+  /** A last state of version 1. */
+  readonly owners?: LastState;
+  readonly fault?: string;
 }
 
 /** The last state that the spec names, or why it cannot be used. Neither if the spec names none. */
 export async function readLastState(
   { http }: Pick<ObserveOptions, "http">,
   network: BuildContext["network"],
-): Promise<{ readonly state?: LastState; readonly fault?: string }> {
+): Promise<Reading> {
   const { lastState } = network.spec.chain.genesis.create;
   if (lastState === undefined) return {};
   const { name } = lastState.configMapRef;
@@ -54,8 +61,13 @@ export async function readLastState(
   if (text === undefined) return { fault: `${file} does not exist in this namespace` };
   if (sha256Of(text) !== lastState.sha256)
     return { fault: `${file} has another SHA-256 than the spec says` };
-  const state = LastStateSchema.safeParse(parseJson(text)).data;
-  if (state === undefined) return { fault: `${file} is not a last state` };
-  const fault = whyNoGenesis(network, state);
-  return fault === undefined ? { state } : { fault: `${file} gives no valid genesis: ${fault}` };
+  const claims = LastClaimsSchema.safeParse(parseJson(text)).data;
+  if (claims !== undefined) return { claims };
+  const version = whyOtherVersion(STORED_FORMATS.lastState, typeInJson(text));
+  if (version !== undefined) return { fault: `${file}: ${version}` };
+  const owners = LastStateSchema.safeParse(parseJson(text)).data;
+  if (owners === undefined) return { fault: `${file} is not a last state` };
+  const plan = withOwners(genesisPlanOf(network), owners);
+  const checked = checkGenesisPlan(plan, network.spec.validators.replicas);
+  return checked.ok ? { owners } : { fault: `${file} gives no valid genesis: ${checked.reason}` };
 }

@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
+import { stateFileOf } from "@timecoin/protocol/internal/genesis/inherited-state";
 import { evidenceAgeMsOf } from "@timecoin/protocol/ledger/horizons";
 import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import { z } from "zod";
@@ -70,7 +71,9 @@ function mismatchOf(
   { genesis, terms, file }: Extract<Parsed, { readonly state: "Present" }>,
 ): string | undefined {
   if (status.chain?.genesisHash === genesis.hash) return undefined;
-  const { faultInjection = false, emptyBlockInterval } = chain.genesis.create;
+  const { faultInjection = false, emptyBlockInterval, copyOf } = chain.genesis.create;
+  if (copyOf !== undefined && copyOf.genesisHash !== genesis.inherited?.genesisHash)
+    return `it is not that of a copy of chain ${copyOf.genesisHash}. ${remedyOf({ status })}`;
   const { from, awaited } = chain.genesis;
   if (awaited !== undefined && from === undefined)
     return `it is that of chain ${genesis.hash}, and the spec still awaits a genesis. To continue that chain, run \`kubectl timecoin consortium accept\` with its founding file and --entry. To give that chain up, and the sign states of its validators with it, see docs/guides/consortium/consortium-founding.md#begin-again`;
@@ -259,6 +262,12 @@ function firstRulesIn({ parameters }: Genesis): NonNullable<GenesisFacts["firstR
   };
 }
 
+function inheritedIn({ state }: Genesis): Pick<GenesisFacts, "inherited"> {
+  if (state === undefined) return {};
+  const { genesisHash, height, blockHash, chunks } = stateFileOf(state);
+  return { inherited: { genesisHash, height, blockHash, blocks: chunks.length } };
+}
+
 function parsedState(
   { uid, hash }: { readonly uid: string; readonly hash: string | undefined },
   data: NonNullable<KubeObject["data"]>,
@@ -283,6 +292,7 @@ function parsedState(
       chainId,
       evidenceAge: { blocks: parameters.maxEvidenceAgeBlocks, ms: evidenceAgeMsOf(parameters) },
       firstRules: firstRulesIn(parsed.value),
+      ...inheritedIn(parsed.value),
       validators,
       firstMembers: parseRoster(data[FIRST_MEMBERS_KEY])?.validators,
       roster: firstRoster(validators),

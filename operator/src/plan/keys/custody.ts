@@ -141,6 +141,8 @@ export function genesisDecision(facts: Facts): GenesisDecision {
   if (noKey > 0) return { kind: "Wait", reason: `${noKey} validators have no keys yet` };
   const noClaim = validators.filter(({ claim }) => claim === undefined || claim.deleting).length;
   if (noClaim > 0) return { kind: "Wait", reason: `${noClaim} validators have no claim yet` };
+  if (facts.copy !== undefined && facts.copy.summary === undefined)
+    return { kind: "Wait", reason: "the state of the other chain is not read yet" };
   if (!awaitsGenesis(facts.network)) return { kind: "Create" };
   // The entry has the addresses of full nodes, too.
   const isComplete = keysToCreate(facts).length === 0;

@@ -26,6 +26,9 @@ export const uncheckedVersion = ({ spec }: Facts["network"]): number =>
 export function firstRulesOf(facts: Facts): FirstRules {
   const { network } = facts;
   const { rules, upgrade, chain } = network.spec;
+  // The pod that has read the backup has shown that the image knows its rules.
+  if (chain.genesis.create.copyOf !== undefined)
+    return { version: facts.copy?.summary?.parameters.rulesVersion, checks: [] };
   const unchecked = uncheckedVersion(network);
   // Nothing is known about the images of external validators.
   const wanted = rules === undefined && !isShared(network) ? NEWEST_RULES : unchecked;

@@ -21,6 +21,7 @@ export const STORED_FORMATS = {
   invitation: "timecoin/invitation/1",
   key: "timecoin/ed25519/1",
   keyReference: "timecoin/key-reference/1",
+  lastState: "timecoin/last-state/2",
   party: "timecoin/party/1",
   payment: "timecoin/payment/1",
   peers: "timecoin/peers/1",

@@ -34,7 +34,7 @@ export async function keepBackups(
   const policyFault = isIdle
     ? undefined
     : await attempt(options, view, "keep the bucket's policy", () =>
-        keepPolicy(options, view, work),
+        keepBucketPolicy(options, view, work),
       );
   const restore = await keepRestore(options, view, { ...work, isIdle, policyFault });
   const status = { ...network.status, restore };
@@ -77,7 +77,7 @@ async function keepChainInBucket(
   return { backup: { ...scheduled.status, ...shipping.record }, condition };
 }
 
-async function keepPolicy(
+export async function keepBucketPolicy(
   options: ReconcileOptions,
   view: NetworkView,
   { object }: Work,

@@ -1,8 +1,10 @@
 /** Performs the steps of spec.restore, which plan/backup/restore.ts chooses. */
+
 import type { Advice } from "../../../api/next-steps.ts";
 import { restoreBucketOf } from "../../../desired/backup/bucket.ts";
 import { type RestoreCommand, restoreCommandPod } from "../../../desired/backup/bucket-pods.ts";
 import { keysPodName } from "../../../desired/backup/keys-pod.ts";
+import { statePodName } from "../../../desired/copy/state-pod.ts";
 import { serviceAccount } from "../../../desired/desired.ts";
 import { withIntentHash } from "../../../desired/intent-hash.ts";
 import { ownTask } from "../../../desired/task/own-task.ts";
@@ -45,7 +47,7 @@ export async function keepRestore(
   const [runs, pods] = [
     runsOf(options.reflectors, network),
     bucketPodsOf(options.reflectors, network).filter(
-      ({ name }) => name !== keysPodName(network.name),
+      ({ name }) => name !== keysPodName(network.name) && name !== statePodName(network),
     ),
   ];
   const { findings } = work.decision;

@@ -5,11 +5,14 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { type GenesisFile, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { invariant } from "@timecoin/protocol/types/errors";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import { inheritsState } from "../../../api/copy-spec.ts";
 import { tierOfGroup } from "../../../api/group-spec.ts";
 import { howToSaveKeys } from "../../../api/next-steps.ts";
 import { counted } from "../../../api/wording.ts";
-import { withLastState } from "../../../desired/backup/last-state.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
+import { withOwners, withState } from "../../../desired/copy/with-state.ts";
 import { genesisConfigMap, genesisFileOf } from "../../../desired/keys/genesis-config-map.ts";
 import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../../../desired/labels.ts";
 import { claimName, genesisName, podName, workloadName } from "../../../desired/names.ts";
@@ -102,11 +105,12 @@ async function createGenesis(
   if (own === undefined) return;
   const treasury = await treasuryOfGenesis(options, context);
   const validators = [
-    ...own.map((entry) => withBond(view.facts, entry, treasury.address)),
+    ...own.map((entry) =>
+      // Version 0, with which only a copy begins, has no bonds.
+      rulesVersion === 0 ? entry : withBond(view.facts, entry, treasury.address),
+    ),
     ...externalsOf(context.network),
   ];
-  const { state, fault } = await readLastState(options, context.network);
-  if (fault !== undefined) throw new TerminalError(fault);
   const fresh = genesisFileOf(context, {
     nonce: toHex(options.randomBytes(32)),
     timeMs: options.clock.epochMs(),
@@ -115,7 +119,7 @@ async function createGenesis(
     load: await loadAddress(options, view),
     rulesVersion,
   });
-  const file = state === undefined ? fresh : withLastState(fresh, state);
+  const file = await withInheritance(options, view.facts, fresh);
   const parsed = parseGenesis(file, options.isPossessed);
   if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);
   const hash = toHex(genesisHashOf(parsed.value));
@@ -146,6 +150,22 @@ async function createGenesis(
     note: `genesis ${hash} of ${counted(validators.length, "validator")}, with rules version ${rulesVersion}. ${howToSaveKeys(context.network)}`,
   });
   warnOfMissingOwners(options, view.facts, object);
+}
+
+async function withInheritance(
+  options: ReconcileOptions,
+  { network, copy }: Facts,
+  fresh: GenesisFile,
+): Promise<GenesisFile & { readonly type?: string }> {
+  if (copy?.summary !== undefined)
+    return {
+      ...withState(fresh, network.spec, copy.summary),
+      type: STORED_FORMATS.genesisWithState,
+    };
+  const { owners, fault } = await readLastState(options, network);
+  if (fault !== undefined) throw new TerminalError(fault);
+  invariant(owners !== undefined || !inheritsState(network.spec), "the plan waits for the state");
+  return owners === undefined ? fresh : withOwners(fresh, owners);
 }
 
 function warnOfMissingOwners(

@@ -1,6 +1,6 @@
 /** Reads what a task that ends a chain needs: the names that it will use, and the output of its pods. */
 
-import { LastStateOutputSchema } from "@timecoin/protocol/genesis/last-state";
+import { StateSummarySchema } from "@timecoin/protocol/internal/genesis/inherited-state";
 import { genesisName, lastStateName } from "../../../desired/names.ts";
 import { CONTAINER_NAME } from "../../../desired/task/one-shot-pod.ts";
 import { KubeError } from "../../../kube/errors.ts";
@@ -9,7 +9,8 @@ import { readIfThere } from "../../../kube/read-if-there.ts";
 import { secretNameOf } from "../../../observe/keys/treasury-key.ts";
 import { whyNoTreasury } from "../../shared/treasury.ts";
 import type { TaskContext } from "../action.ts";
-import { newestOf, reportsOf } from "./newest-claim.ts";
+import { workerNamed } from "../jobs.ts";
+import { newestOf, reportsOf, stateJobName } from "./newest-claim.ts";
 import type { SuccessorFindings } from "./plan.ts";
 
 export async function beforeEnd(
@@ -36,11 +37,14 @@ export async function duringEnd({ options, view, task }: TaskContext): Promise<S
   const { namespace, lastBlock } = facts.network;
   const newest = newestOf(facts, reportsOf(facts, task) ?? []);
   if (newest === undefined || lastBlock !== undefined) return {};
+  const { blockHash: lastHash } = newest;
+  const name = stateJobName(task);
+  if (workerNamed(facts, name)?.hasPassed !== true) return { lastHash };
   try {
-    const log = await options.http.jsonLog({ namespace, name: newest.pod }, CONTAINER_NAME);
-    return { output: LastStateOutputSchema.safeParse(log).data };
+    const log = await options.http.jsonLog({ namespace, name }, CONTAINER_NAME);
+    return { lastHash, summary: StateSummarySchema.safeParse(log).data };
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
-    return { outputFault: error.message };
+    return { lastHash, summaryFault: error.message };
   }
 }

@@ -1,6 +1,6 @@
 /** Chooses the claim whose last state a successor starts from, by the reports of a task's pods. Pure. */
 
-import type { LastBlockReport, LastStateOutput } from "@timecoin/protocol/genesis/last-state";
+import type { LastBlockReport } from "@timecoin/protocol/genesis/last-state";
 import type { TimeCoinTask } from "../../../api/task.ts";
 import { type Facts, isValidator } from "../../../plan/facts.ts";
 import { toleratedFaults } from "../../../plan/health/quorum.ts";
@@ -9,16 +9,17 @@ import { reportOf } from "../reader-pod.ts";
 
 export interface ClaimReport extends LastBlockReport {
   readonly member: string;
-  readonly pod: string;
 }
+
+/** The pod that reads the state on the newest claim. */
+export const stateJobName = (task: TimeCoinTask): string => jobName(task, "state");
 
 /** The highest first. Undefined until every claim of the plan has been read. */
 export function reportsOf(facts: Facts, task: TimeCoinTask): ClaimReport[] | undefined {
   const reads = task.status.plan?.successor?.reads ?? [];
   const reports = reads.flatMap((member) => {
-    const pod = jobName(task, member);
-    const report = reportOf(facts, pod);
-    return report === undefined ? [] : [{ ...report, member, pod }];
+    const report = reportOf(facts, jobName(task, member));
+    return report === undefined ? [] : [{ ...report, member }];
   });
   return reports.length < reads.length
     ? undefined
@@ -44,7 +45,7 @@ export function newestOf(facts: Facts, reports: readonly ClaimReport[]): ClaimRe
 export function contradictionOf(
   reports: readonly ClaimReport[],
   newest: ClaimReport,
-  { ancestors }: LastStateOutput,
+  ancestors: readonly string[],
 ): string | undefined {
   const earlier = ancestors.map((blockHash, i) => ({
     member: newest.member,

@@ -3,8 +3,7 @@
  * running member. Pure.
  */
 
-import type { LastStateOutput } from "@timecoin/protocol/genesis/last-state";
-import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
+import type { StateSummary } from "@timecoin/protocol/internal/genesis/inherited-state";
 import type { SuccessorSpec } from "../../../api/task.ts";
 import { counted, noSuchMember } from "../../../api/wording.ts";
 import { hasFaultInjection } from "../../../desired/keys/chaos-secret.ts";
@@ -23,9 +22,11 @@ export interface SuccessorFindings {
   readonly taken?: string | undefined;
   /** The treasury's Secret, if it holds a key. */
   readonly treasury?: string | undefined;
+  /** The hash of the highest proven block, once all claims are read. */
+  readonly lastHash?: string;
   /** What the pod on the newest claim has printed, or why that cannot be read. */
-  readonly output?: LastStateOutput | undefined;
-  readonly outputFault?: string;
+  readonly summary?: StateSummary | undefined;
+  readonly summaryFault?: string;
 }
 
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
@@ -75,16 +76,15 @@ export function successorOf(
     members: namesOf(facts.members),
     successor: { reads: namesOf(read), decidedHeight, ...(treasury && { treasury }) },
     steps: [
-      `Count the owners of coins on one claim. If a genesis cannot hold them (${MAX_ALLOCATIONS} allocations), refuse before any member stops.`,
       `Stop all ${counted(facts.members.length, "member")}.`,
       `Read and verify the last state on the claims of ${listed(namesOf(read))}, without changing them.`,
       "Take the highest proven block. If the claims contradict each other, refuse and start the members again.",
-      `Write its balances and the manifest of network ${successor.name}, with chain id ${successor.chainId}, to ${record}. You apply that manifest.`,
+      `Write its hash and the manifest of network ${successor.name}, with chain id ${successor.chainId}, to ${record}. You apply that manifest, and the successor reads the coins from a claim with that block.`,
     ],
     risks: [
       `Chain ${facts.network.spec.chain.id} ends: its members stay stopped while ${record} exists. Payments that are not final are dropped, and wallets must use the new chain.`,
       blockRisk(decidedHeight, acceptLostBlocks, unread),
-      "Each owner gets one coin with its whole balance. Bonds return to their owners, and unpaid fees go to the validators' owners in equal shares. The current reward slot mints nothing.",
+      `Keep the genesis and the claims of network ${facts.network.name} until the successor is Ready. It gets every unspent output from them. Bonds return to their owners, and unpaid fees go to the validators' owners in equal shares. The current reward slot mints nothing.`,
       "The successor has new validator keys and the newest rules, and their bonds are new coins. Parameters and an admission key that a vote has changed carry over. A change that is not active yet does not.",
       ...keyRisks(facts, treasury),
     ],
@@ -140,7 +140,7 @@ function keyRisks({ network }: Facts, treasury: string | undefined): string[] {
       : []),
     ...(isDeleted
       ? [
-          `Network ${name} has the deletion policy Delete. Deleting it${spec.ttl === undefined ? "" : ", as its ttl will,"} deletes its blocks, and may delete its keys and treasury. To keep them, delete it with --cascade=orphan.`,
+          `Network ${name} has the deletion policy Delete. Deleting it${spec.ttl === undefined ? "" : ", as its ttl will,"} deletes its blocks, without which the successor cannot start, and may delete its keys and treasury. To keep them, delete it with --cascade=orphan.`,
         ]
       : []),
   ];

@@ -3,7 +3,7 @@
  * change is the last one, the creation of a ConfigMap. Before that it can abort, and the members start again.
  */
 
-import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
+import type { StateSummary } from "@timecoin/protocol/internal/genesis/inherited-state";
 import type { Manifest } from "../../../api/manifest.ts";
 import type { SuccessorSpec, TaskPlan } from "../../../api/task.ts";
 import { isHeldByTask } from "../../../api/task-permit.ts";
@@ -12,10 +12,10 @@ import {
   SUCCESSOR_KEY,
   successorSpec,
 } from "../../../desired/backup/last-state.ts";
-import { genesisPlanOf } from "../../../desired/keys/genesis-config-map.ts";
+import { stateOfClaimArgs } from "../../../desired/copy/state-pod.ts";
 import { lastStateName } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { whyNoGenesis } from "../../../observe/backup/last-state.ts";
+import { whyNoGenesis } from "../../../observe/copy/copy-facts.ts";
 import type { MemberFacts } from "../../../plan/facts.ts";
 import { provenOf } from "../../../plan/health/trusted-block.ts";
 import { subjectsOf } from "../../../plan/permits/tasks.ts";
@@ -28,12 +28,18 @@ import {
   type TaskContext,
   type TaskInput,
 } from "../action.ts";
-import { checkJob, claimJob, ended, runJobs } from "../jobs.ts";
+import { claimJob, ended, runJobs } from "../jobs.ts";
 import { isScaledUp, scalingDown, whyUp } from "../member-steps.ts";
 import { readerPod, reportOf } from "../reader-pod.ts";
 import { aborted, failed, refused, running } from "../states.ts";
 import { beforeEnd, duringEnd } from "./findings.ts";
-import { type ClaimReport, contradictionOf, newestOf, reportsOf } from "./newest-claim.ts";
+import {
+  type ClaimReport,
+  contradictionOf,
+  newestOf,
+  reportsOf,
+  stateJobName,
+} from "./newest-claim.ts";
 import { lostBlocks, NO_BLOCKS, type SuccessorFindings, successorOf } from "./plan.ts";
 
 export const successorModule = (asked: SuccessorSpec): ActionModule<SuccessorFindings> => ({
@@ -42,12 +48,14 @@ export const successorModule = (asked: SuccessorSpec): ActionModule<SuccessorFin
       ? beforeEnd(context, asked.name)
       : duringEnd(context),
   plan: ({ facts, findings }) => successorOf(facts, asked, findings),
-  prepares: () => true,
   next: (input) => {
     const planned = input.plan.successor;
     return planned ? next({ ...input, asked, planned }) : refused("status.plan has no successor");
   },
-  pod: readerPod,
+  pod: (context, job, { lastHash = "" }) =>
+    job.name === stateJobName(context.task)
+      ? readerPod(context, job, stateOfClaimArgs(lastHash))
+      : readerPod(context, job),
 });
 
 interface Input extends TaskInput<SuccessorFindings> {
@@ -71,35 +79,13 @@ function next(input: Input): Step {
   if (subjects.length !== plan.members.length || subjects.length !== facts.members.length)
     return aborted("a member was added or removed, so the plan is outdated");
   const read = subjects.filter(({ member }) => planned.reads.includes(member.name));
-  if (task.status.step === "Preparing") return counting(input, read);
+  // An earlier release began with this step.
+  if (task.status.step === "Preparing") return running("all members stop", { step: "Stopping" });
   const stop = stoppingAll(input, subjects);
   if (stop !== undefined) return stop;
   if (task.status.step === "Stopping") return running("the claims are read", { step: "Working" });
   const reports = reportsOf(facts, task);
-  return reports === undefined ? reading(input, read) : recording(input, reports);
-}
-
-/** Only too many owners abort the task here. The pod runs beside its member, so it may fail for other reasons. */
-function counting(input: Input, read: readonly MemberFacts[]): Step {
-  const { facts, task } = input;
-  const stops = running("all members stop", { step: "Stopping" });
-  const subject = read.find(({ claim }) => (claim?.signsFor ?? "") !== "");
-  if (subject === undefined) return stops;
-  const job = checkJob(task, subject);
-  const step = runJobs(input, "CountOwners", [job], () => stops);
-  if (step !== undefined) return step;
-  const excess = whyTooMany(input, reportOf(facts, job.name)?.owners ?? 0);
-  return excess === undefined ? stops : aborted(excess);
-}
-
-function whyTooMany({ facts, asked, planned }: Input, owners: number): string | undefined {
-  const successor = { ...asked, treasury: planned.treasury };
-  const spec = successorSpec(facts.network, successor);
-  const own = genesisPlanOf({ ...facts.network, spec }).allocations.length;
-  if (owners + own <= MAX_ALLOCATIONS) return undefined;
-  const count = owners > MAX_ALLOCATIONS ? `more than ${MAX_ALLOCATIONS}` : owners;
-  const reserved = own === 0 ? "" : `, of which the successor's new keys need ${own}`;
-  return `${count} addresses own coins, and a genesis holds ${MAX_ALLOCATIONS} allocations${reserved}`;
+  return reports === undefined ? reading(input, read) : choosing(input, read, reports);
 }
 
 /** Undefined once no member has a pod or can get one. */
@@ -118,31 +104,41 @@ function stoppingAll(input: Input, subjects: readonly MemberFacts[]): Step | und
 function reading(input: Input, read: readonly MemberFacts[]): Step {
   const { facts, task } = input;
   const jobs = read.map((subject) => claimJob(task, subject));
-  const onFailure = (cause: string, { subject }: Job): Step =>
-    failed(
-      `${cause}. To try again, delete that pod. To continue without that claim, delete task ${task.name} and create one with ${subject.member.name} in successor.skipMembers`,
-    );
   const open = jobs.find(({ name }) => reportOf(facts, name) === undefined);
   if (open === undefined) return running("the claims are read");
   return (
-    runJobs(input, "ReadClaim", jobs, onFailure) ??
-    onFailure(`pod ${open.name} has reported no block`, open)
+    runJobs(input, "ReadClaim", jobs, (cause, job) => unreadable(input, cause, job)) ??
+    unreadable(input, `pod ${open.name} has reported no block`, open)
   );
 }
 
-function recording(input: Input, reports: readonly ClaimReport[]): Step {
-  const { facts, findings, asked, planned } = input;
+const unreadable = ({ task }: Input, cause: string, { subject }: Job): Step =>
+  failed(
+    /unknown (command|option)/.test(cause)
+      ? `${cause}. The node image is too old: set spec.image to this release, and delete that pod`
+      : `${cause}. To try again, delete that pod. To continue without that claim, delete task ${task.name} and create one with ${subject.member.name} in successor.skipMembers`,
+  );
+
+/** Reads the state on the newest claim as the successor will, so that no chain ends without a usable one. */
+function choosing(
+  input: Input,
+  read: readonly MemberFacts[],
+  reports: readonly ClaimReport[],
+): Step {
+  const { facts, task, findings, asked, planned } = input;
   const newest = newestOf(facts, reports);
-  if (newest === undefined)
+  const subject = read.find(({ member }) => member.name === newest?.member);
+  if (newest === undefined || subject === undefined)
     return aborted(reports.some(({ height }) => height > 0) ? NO_PROOF : NO_BLOCKS);
-  const excess = whyTooMany(input, newest.owners);
-  if (excess !== undefined) return aborted(excess);
-  const { output, outputFault = "it is not a last state" } = findings;
-  if (output?.state.blockHash !== newest.blockHash) {
-    const message = `cannot read the log of pod ${newest.pod}: ${outputFault}. To read its claim again, delete that pod`;
-    return { reason: "Failed", message };
-  }
-  const contradiction = contradictionOf(reports, newest, output);
+  const job = { name: stateJobName(task), subject, isCheck: false };
+  const step = runJobs(input, "ReadState", [job], (cause) => unreadable(input, cause, job));
+  if (step !== undefined) return step;
+  const { summary, summaryFault = "it is not the summary of a state" } = findings;
+  if (summary?.state.blockHash !== newest.blockHash)
+    return failed(
+      `cannot read the log of pod ${job.name}: ${summaryFault}. To read its claim again, delete that pod`,
+    );
+  const contradiction = contradictionOf(reports, newest, summary.ancestors ?? []);
   if (contradiction !== undefined)
     return aborted(
       `the claims contradict each other: ${contradiction}. Decide which chain counts, and create a task with the members of the other one in successor.skipMembers`,
@@ -151,12 +147,26 @@ function recording(input: Input, reports: readonly ClaimReport[]): Step {
   const decided = Math.max(planned.decidedHeight, decidedHeight, reports[0]?.height ?? 0);
   if (decided > newest.height && asked.acceptLostBlocks !== true)
     return aborted(lostBlocks(decided, newest.height));
-  const { network } = facts;
+  const others = read.filter(
+    (each) =>
+      each !== subject &&
+      reports.some(
+        ({ member, blockHash }) => member === each.member.name && blockHash === newest.blockHash,
+      ),
+  );
+  return recording(input, summary, [subject, ...others]);
+}
+
+function recording(
+  { facts: { network }, asked, planned }: Input,
+  summary: StateSummary,
+  holders: readonly MemberFacts[],
+): Step {
   const successor = { ...asked, treasury: planned.treasury };
-  const spec = successorSpec(network, successor, output.state);
-  const fault = whyNoGenesis({ ...network, spec }, output.state);
+  const end = { summary, members: holders.map(({ member }) => member) };
+  const fault = whyNoGenesis({ ...network, spec: successorSpec(network, successor, end) }, summary);
   if (fault !== undefined) return aborted(`the last state gives no valid genesis: ${fault}`);
-  const configMap = lastStateConfigMap(network, successor, output.state);
+  const configMap = lastStateConfigMap(network, successor, end);
   return acting(`creating ConfigMap ${configMap.metadata.name}`, "EndChain", endChain, configMap);
 }
 

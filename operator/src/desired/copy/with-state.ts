@@ -1,0 +1,63 @@
+/** What a new genesis takes from another chain. A copy takes all its rules, and a successor those that a vote can change. */
+
+import type { GenesisPlan } from "@timecoin/protocol/genesis";
+import type { LastState } from "@timecoin/protocol/genesis/last-state";
+import {
+  type StateSummary,
+  votedParametersOf,
+} from "@timecoin/protocol/internal/genesis/inherited-state";
+import type { NetworkSpec } from "../../api/network-spec.ts";
+
+type Parameters = NonNullable<GenesisPlan["parameters"]>;
+
+/** The spec has its own field for maxSilentBlocks. */
+function ofSuccessor(own: Parameters, voted: LastState["parameters"]): Parameters {
+  const { maxSilentBlocks: _, ...carried } = voted;
+  return { ...own, ...carried };
+}
+
+/** The copy keeps its pace, its admission key and its fault injection, and what must suit its number of validators. */
+function ofCopy(
+  own: Parameters,
+  { parameters: active }: StateSummary,
+  validators: number,
+): Parameters {
+  const { emptyBlockIntervalMs = active.emptyBlockIntervalMs, faultInjection } = own;
+  const { minBlockMs = Math.min(active.minBlockMs, emptyBlockIntervalMs) } = own;
+  const common = {
+    ...active,
+    minBlockMs,
+    emptyBlockIntervalMs,
+    messageDelayMs: Math.max(active.messageDelayMs, own.messageDelayMs ?? 0),
+    ...(faultInjection === true && { faultInjection }),
+  };
+  // Under version 0 no validator joins or leaves, and the genesis has no field for that.
+  if (active.minValidators === undefined) return common;
+  const { admissionKey, maxSilentBlocks } = own;
+  return {
+    ...common,
+    minValidators: Math.min(active.minValidators, validators),
+    ...(admissionKey !== undefined && { admissionKey }),
+    ...(maxSilentBlocks !== undefined && { maxSilentBlocks }),
+  };
+}
+
+export function withState<Plan extends GenesisPlan>(
+  plan: Plan,
+  { chain, validators }: NetworkSpec,
+  summary: StateSummary,
+): Plan {
+  const { parameters: own = {} } = plan;
+  const parameters =
+    chain.genesis.create.copyOf === undefined
+      ? ofSuccessor(own, votedParametersOf(summary))
+      : ofCopy(own, summary, validators.replicas);
+  return { ...plan, parameters, state: summary.state };
+}
+
+/** For a last state of version 1, which lists its owners. */
+export const withOwners = <Plan extends GenesisPlan>(plan: Plan, state: LastState): Plan => ({
+  ...plan,
+  parameters: ofSuccessor(plan.parameters ?? {}, state.parameters),
+  allocations: [...state.allocations, ...plan.allocations],
+});
