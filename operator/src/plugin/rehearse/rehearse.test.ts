@@ -23,7 +23,13 @@ const HASH = "0a".repeat(32);
 const [OLD, NEW] = ["registry.example:5000/timed:1.3.0", "registry.example/timed:1.5.0"];
 const AT = rfc3339(0);
 const LAST = { id: "1-70", height: 70, hash: HASH, blockTime: AT, firstHeight: 1, sizeBytes: 1 };
-const COPIED = { genesisHash: HASH, height: 70, blockHash: HASH, backupId: LAST.id };
+const COPIED = {
+  genesisHash: HASH,
+  height: 70,
+  payoutBlocks: 1,
+  blockHash: HASH,
+  backupId: LAST.id,
+};
 const STATUS = {
   chain: { genesisHash: HASH },
   upgrade: { stable: OLD },
