@@ -152,7 +152,7 @@ const LEVELS = "blockIntervalP99 finalityP50 finalityP99 viewChange noProgress c
 const GOOD: ExperimentInput = {
   load: { ratePerSecond: 20, conflictingPermille: 50, invalidPermille: 50 },
   steps: [
-    { name: "crash", for: "5s", faults: [{ target: { leader: "Current" }, ...KILL }] },
+    { name: "crash", for: "10s", faults: [{ target: { leader: "Current" }, ...KILL }] },
     { name: "roll", for: "10m", change: "Rollout", faults: at(1, [SLOW_DISK]) },
     { name: "halt", for: "2s", faults: [{ target: { size: "MinBreaking" }, ...KILL }] },
   ],

@@ -25,9 +25,9 @@ const INPUT: ExperimentInput = {
 };
 const SPEC = ExperimentSpec.parse(INPUT);
 
-/** Ten payments, one in each of the blocks 5 to 14; a pair of which one is final; a false one. */
+/** One payment in each of the blocks 5 to 14 and 16; a pair of which one is final; a false one. */
 function payments(): LoadFacts {
-  const plain = Array.from({ length: 10 }, (_, n): Payment => {
+  const plain = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 11].map((n): Payment => {
     const dueAtMs = (n + 3) * 1_000;
     return { txid: `tx ${n + 5}`, kind: "Plain", dueAtMs, isAccepted: true };
   });
@@ -59,7 +59,7 @@ beforeAll(async () => {
   });
   const contents = seen.chain.contents.map((block) => ({
     ...block,
-    txids: block.height >= 5 && block.height <= 15 ? [`tx ${block.height}`] : [],
+    txids: block.height >= 5 && block.height <= 16 ? [`tx ${block.height}`] : [],
   }));
   good = { ...seen, chain: { ...seen.chain, contents }, load: payments() };
 });
@@ -81,6 +81,11 @@ const withPayment = (txid: string, change: Partial<Payment>): Observations => {
   const changed = load.payments.map((one) => (one.txid === txid ? { ...one, ...change } : one));
   return { ...good, load: { ...load, payments: changed } };
 };
+
+const allDueAt = (dueAtMs: number): Observations => ({
+  ...good,
+  load: { payments: payments().payments.map((one) => ({ ...one, dueAtMs })), withheld: 0 },
+});
 
 /** Without the blocks that were seen from one moment to another. */
 const withoutBlocks = (fromMs: number, toMs: number): Observations => ({
@@ -135,13 +140,8 @@ const MUTATIONS: readonly (readonly [check: string, mutate: () => Observations])
   ],
   ["NoProgress", () => withoutBlocks(5_500, 22_000)],
   ["BlockIntervalP99", () => ({ ...good, endedAtMs: good.endedAtMs + 3_000 })],
-  [
-    "FinalityP50",
-    () => {
-      const early = payments().payments.map((one) => ({ ...one, dueAtMs: 0 }));
-      return { ...good, load: { payments: early, withheld: 0 } };
-    },
-  ],
+  ["FinalityP50", () => allDueAt(0)],
+  ["FinalityP50 during crash", () => allDueAt(5_500)],
   ["FinalityP99", () => withPayment("tx 14", { dueAtMs: 5_000 })],
   ["FinalityP99 during crash", () => withPayment("tx 14", { dueAtMs: 5_000 })],
   ["BlockIntervalP99 during crash", () => ({ ...good, head: good.head.slice(0, 10) })],
@@ -295,9 +295,9 @@ describe("the report", () => {
 
   it("counts payments by their fate", () => {
     expect(loadSummary(good, payments())).toMatchObject({
-      offered: 13,
-      accepted: 12,
-      final: 11,
+      offered: 14,
+      accepted: 13,
+      final: 12,
       pending: 0,
       refused: 0,
       withheld: 0,
@@ -322,7 +322,7 @@ describe("blocks that could not be read", () => {
     ]);
     for (const name of ["NoFork", "LostTransactions", "FinalityP99"])
       expect(checks.find((check) => check.name === name)?.result).toBe("NotMeasured");
-    expect(loadSummary(seen, payments())).toMatchObject({ final: 8, unknown: 3, pending: 0 });
+    expect(loadSummary(seen, payments())).toMatchObject({ final: 9, unknown: 3, pending: 0 });
   });
 
   it("excuse neither a fork nor the loss of a later payment", () => {

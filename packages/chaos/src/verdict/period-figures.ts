@@ -7,7 +7,6 @@ import { perSecond } from "./limits.ts";
 import type { Observations } from "./observations.ts";
 import type { Figures, Period } from "./period.ts";
 import { Samples, type Stretch } from "./samples.ts";
-import { StepJudge } from "./step-checks.ts";
 
 function figuresOf(waitsMs: readonly number[]): Figures {
   const at = (share: number): number | null =>
@@ -42,17 +41,13 @@ export function periodsOf(
   checks: readonly Check[],
 ): readonly Period[] {
   const samples = new Samples(seen, spec);
-  const judge = new StepJudge(samples, spec);
-  const resultOf = (stretch: Stretch, step: Step): Pick<Period, "result" | "tooFewFor"> => {
+  const resultOf = (stretch: Stretch, step: Step): Pick<Period, "result"> => {
     const results = new Set(checksOf(stretch, samples, checks).map(({ result }) => result));
-    const { tooFewFor } = judge.judge(stretch);
-    const few = tooFewFor.length === 0 ? {} : { tooFewFor };
     const isProved = seen.steps
       .filter(({ name }) => name === step.name)
       .every(({ injections }) => injections.every((one) => one.hasBitten && one.isCleared));
-    if (results.has("Fail")) return { result: "Fail", ...few };
-    if (results.has("NotMeasured") || tooFewFor.length > 0 || !isProved)
-      return { result: "NotMeasured", ...few };
+    if (results.has("Fail")) return { result: "Fail" };
+    if (results.has("NotMeasured") || !isProved) return { result: "NotMeasured" };
     return spec.slo.scope === "Run" && step.slo === undefined ? {} : { result: "Pass" };
   };
   return [samples.baseline, ...samples.stretches].map((stretch): Period => {

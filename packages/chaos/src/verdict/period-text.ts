@@ -2,7 +2,7 @@
 
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { roughText } from "./drawing/axes.ts";
-import { MIN_BLOCKS, MIN_PAYMENTS, type Period } from "./period.ts";
+import type { Period } from "./period.ts";
 
 export interface Column {
   readonly title: string;
@@ -36,16 +36,9 @@ export const columnsOf = (periods: readonly Period[]): readonly Column[] => [
 
 /** One sentence for each period whose result needs an explanation. */
 export const periodNotes = (periods: readonly Period[]): readonly string[] =>
-  periods.flatMap(({ name, mayHalt, tooFewFor }) => [
-    ...(mayHalt
-      ? [`${name} may halt the chain, so only its own limits apply to its figures.`]
-      : []),
-    ...(tooFewFor === undefined
-      ? []
-      : [
-          `${name} has too few samples to pass ${tooFewFor.join(", ")} by itself: finality needs ${MIN_PAYMENTS}, and the block interval ${MIN_BLOCKS}. Its samples count in the whole run.`,
-        ]),
-  ]);
+  periods
+    .filter(({ mayHalt }) => mayHalt)
+    .map(({ name }) => `${name} may halt the chain, so only its own limits apply to its figures.`);
 
 /** Nothing for the report of an older runner. */
 export function periodLines(periods: readonly Period[] = []): readonly string[] {

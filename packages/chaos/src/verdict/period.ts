@@ -33,8 +33,6 @@ export const Period = z.object({
   paymentsPerSecond: z.number().nullable(),
   /** Absent if the period is not judged by itself. */
   result: z.enum(["Pass", "Fail", "NotMeasured"]).optional(),
-  /** The checks that it has too few samples for. Its samples count in those checks of the whole run. */
-  tooFewFor: z.array(z.string()).readonly().optional(),
 });
 export type Period = z.output<typeof Period>;
 

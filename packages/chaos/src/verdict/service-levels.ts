@@ -228,7 +228,7 @@ export function serviceChecks(seen: Observations, spec: ExperimentSpec): readonl
   const judge = new StepJudge(samples, spec);
   return [
     ...progressChecks(run),
-    ...samples.stretches.flatMap((stretch) => judge.judge(stretch).checks),
+    ...samples.stretches.flatMap((stretch) => judge.judge(stretch)),
     ...noProgress(run),
     ...resumed(run),
     ...longest(run, seen.steps, {

@@ -169,14 +169,10 @@ describe("too few samples", () => {
     ]);
   });
 
-  it("leave the experiment's limit to the whole run, and do not pass the step", () => {
-    const { outcome, passed, periods, files } = judged({ ...short, slo }, () => QUIET);
-    expect([outcome, passed.filter((name) => name.startsWith("Finality"))]).toEqual([
-      "Passed",
-      ["FinalityP99"],
-    ]);
-    expect(periods?.[1]).toMatchObject({ result: "NotMeasured", tooFewFor: ["FinalityP99"] });
-    expect(files["report.html"]).toContain("1 step had too few samples");
+  it("do not pass the experiment's limit, unless that is for the whole run", () => {
+    const { outcome, periods } = judged({ ...short, slo }, () => QUIET);
+    expect([outcome, periods?.[1]?.result]).toEqual(["Inconclusive", "NotMeasured"]);
+    expect(judged({ ...short, slo: { ...slo, scope: "Run" } }, () => QUIET).outcome).toBe("Passed");
   });
 
   it("can miss a limit", () => {
@@ -185,7 +181,10 @@ describe("too few samples", () => {
   });
 
   it("do not pass the whole run either", () => {
-    const { outcome } = judged({ ...short, baseline: "1s", slo }, () => QUIET);
+    const { outcome } = judged(
+      { ...short, baseline: "1s", slo: { ...slo, scope: "Run" } },
+      () => QUIET,
+    );
     expect(outcome).toBe("Inconclusive");
   });
 

@@ -40,13 +40,9 @@ export class StepJudge {
     this.#baseline = samples.lengthsIn(samples.baseline.parts);
   }
 
-  /**
-   * `tooFewFor` names the experiment's percentiles that the stretch did not miss, but has too few samples to pass. They
-   * give no check here, because the checks of the whole run judge those samples.
-   */
-  judge(stretch: Stretch): { checks: readonly Check[]; tooFewFor: readonly string[] } {
+  judge(stretch: Stretch): readonly Check[] {
     const { name, step, stage, parts } = stretch;
-    if (step === undefined) return { checks: [], tooFewFor: [] };
+    if (step === undefined) return [];
     const own = step.slo ?? {};
     const all = this.#samples.lengthsIn(parts);
     const liveParts = parts.filter(({ mayHalt }) => !mayHalt);
@@ -57,19 +53,14 @@ export class StepJudge {
     );
     const checks = [
       ...[NO_PROGRESS, ...PERCENTILES].flatMap((level) => this.#level(level, all, own[level.key])),
-      ...inherited.filter(({ neededSamples }) => neededSamples === undefined),
+      ...inherited,
       ...(own.minPaymentsPerSecond === undefined
         ? this.#throughput(live, shared?.minPaymentsPerSecond)
         : this.#throughput(all, own.minPaymentsPerSecond)),
       ...this.#slowdown(stretch, all),
     ];
     const place = { step: step.name, ...(stage === undefined ? {} : { stage }) };
-    return {
-      checks: checks.map((check) => ({ ...check, name: `${check.name} during ${name}`, ...place })),
-      tooFewFor: inherited.flatMap((check) =>
-        check.neededSamples === undefined ? [] : check.name,
-      ),
-    };
+    return checks.map((check) => ({ ...check, name: `${check.name} during ${name}`, ...place }));
   }
 
   #level(level: Level, lengths: Lengths, limitMs: number | undefined): readonly Check[] {

@@ -1,12 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuite name="a &lt;run&gt;" tests="21" failures="2" errors="0" time="29.100" timestamp="2026-01-01T00:00:00">
+<testsuite name="a &lt;run&gt;" tests="23" failures="2" errors="0" time="29.100" timestamp="2026-01-01T00:00:00">
   <testcase classname="a &lt;run&gt;" name="experiment" time="29.100">
     <system-out>Failed
-step      result       payments  finality p50  finality p99  final/s  blocks  interval p50  interval p99
-baseline  -            2         1s            1s            1        2       1s            1s
-crash     NotMeasured  9         1s            1s            0.4      20      1s            1s
-* crash has too few samples to pass FinalityP50, FinalityP99 by itself: finality needs 10, and the block interval 5. Its samples count in the whole run.
-load: 13 offered = 11 final + 1 superseded + 1 invalid
+step      result  payments  finality p50  finality p99  final/s  blocks  interval p50  interval p99
+baseline  -       2         1s            1s            1        2       1s            1s
+crash     Pass    10        1s            1s            0.5      20      1s            1s
+load: 14 offered = 12 final + 1 superseded + 1 invalid
 finality of final payments, halts included: p50 1s, p99 1s, max 1s
 step crash: process Kill at node-2: proved
   members that answer: 1 of 1 before, 0 of 1 during, 1 of 1 after</system-out>
@@ -37,16 +36,22 @@ run it again: again</failure>
     <system-out>observed 0, allowed 0; samples: 1</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="LostTransactions" time="0.000">
-    <system-out>observed 0, allowed 0; samples: 12</system-out>
+    <system-out>observed 0, allowed 0; samples: 13</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="ValidAccepted" time="0.000">
-    <system-out>observed 0, allowed 0; samples: 12</system-out>
+    <system-out>observed 0, allowed 0; samples: 13</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="Progress during crash" time="0.000">
     <system-out>observed 20 blocks, allowed 1 block or more; samples: 1</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="BlockIntervalP99 during crash" time="0.000">
     <system-out>observed 1s (baseline 1s), allowed 2s; samples: 20</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="FinalityP50 during crash" time="0.000">
+    <system-out>observed 1s (baseline 1s), allowed 2s; samples: 10</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="FinalityP99 during crash" time="0.000">
+    <system-out>observed 1s (baseline 1s), allowed 3s; samples: 10</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="NoProgress" time="0.000">
     <system-out>observed 1s, allowed 15s; samples: 30</system-out>
@@ -61,10 +66,10 @@ run it again: again</failure>
     <system-out>observed 1s, allowed 2s; samples: 30</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="FinalityP50" time="0.000">
-    <system-out>observed 1s, allowed 2s; samples: 11</system-out>
+    <system-out>observed 1s, allowed 2s; samples: 12</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="FinalityP99" time="0.000">
-    <system-out>observed 1s, allowed 3s; samples: 11</system-out>
+    <system-out>observed 1s, allowed 3s; samples: 12</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="Healed" time="0.000">
     <system-out>observed 0, allowed 0; samples: 1</system-out>

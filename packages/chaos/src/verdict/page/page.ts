@@ -27,13 +27,10 @@ function headerOf({ name, members, seed, startedAt, durationMs }: Report): Marku
   return markup`<header><p class="soft">TimeCoin chaos experiment</p><h1>${name}</h1><p class="soft">${facts.join(" · ")}</p></header>`;
 }
 
-function verdictOf({ outcome, reasons, checks, periods = [] }: Report): Markup {
-  const short = periods.filter(({ tooFewFor }) => tooFewFor !== undefined).length;
-  const unjudged =
-    short === 0 ? "" : ` ${plural(short, "step")} had too few samples to be judged alone.`;
+function verdictOf({ outcome, reasons, checks }: Report): Markup {
   const failed = checks.filter(({ result }) => result === "Fail").length;
   const meaning = {
-    Passed: `All ${checks.length} checks held. Every fault had its effect and ended.${unjudged}`,
+    Passed: `All ${checks.length} checks held. Every fault had its effect and ended.`,
     Failed: `${failed} of ${checks.length} checks failed.`,
     Inconclusive: "No check is known to have failed, but the run proves nothing.",
   }[outcome];
