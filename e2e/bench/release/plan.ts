@@ -48,7 +48,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   },
   { name: "cluster.production", minutes: 35, guides: ["examples/production.yaml"] },
   { name: "operator.recovery", minutes: 60 },
-  { name: "sdk.exactly-once", minutes: 75 },
+  { name: "sdk.exactly-once", minutes: 45 },
   { name: "operator.control-plane", minutes: 30 },
   {
     name: "ops.alerts",
