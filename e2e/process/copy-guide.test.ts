@@ -97,6 +97,7 @@ it("copies a backup to a devnet, and that devnet to a standalone node, whose own
     (await node.rpc<{ payments: unknown[] }>("listpayments", [to])).payments;
   await expect.poll(payments).toHaveLength(2);
   const before = await payments();
+  expect(before).toMatchObject([{ kind: "genesis", height: 1 }, { kind: "transaction" }]);
   await node.end("SIGTERM");
   for (const name of ["genesis-state", "history"])
     rmSync(join(node.dataDirectory, name), { recursive: true });

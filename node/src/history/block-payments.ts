@@ -95,7 +95,9 @@ function transactionEntries(
     const request = payload.length === 0 ? undefined : decodeMemberRequest(payload);
     const bond = request?.kind === "register" ? bondOfTier(request.tier, validatorBond) : 0n;
     const fee = sumOf(inputs) - sumOf(outputs) - bond;
-    return { kind: "transaction", txid, fee, inputs, outputs };
+    // Only an inherited state is paid out without a signature. Shops count every other transaction as a sale.
+    const isInherited = inputs.length > 0 && tx.witnesses.length === 0;
+    return { kind: isInherited ? "genesis" : "transaction", txid, fee, inputs, outputs };
   });
 }
 

@@ -372,9 +372,9 @@ export interface Methods {
         networkCursor: string;
         /** The same with its block. Store this one: a chain that has lost the block refuses it. Absent if the node cannot read the block */
         blockCursor?: string;
-        /** A payout is a reward or a returned bond */
+        /** A payout is a reward or a returned bond. A genesis payment is an allocation or an inherited coin */
         kind: "transaction" | "payout" | "genesis";
-        /** Transaction id; the id of a payout; the genesis hash */
+        /** Transaction id; the id of a payout; for an allocation, the genesis hash */
         txid: string;
         /** Its block; 0 is genesis */
         height: number;

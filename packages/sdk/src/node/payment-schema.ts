@@ -118,11 +118,13 @@ export const PaymentSchema = z.object({
     ),
   kind: z
     .enum(["transaction", "payout", "genesis"])
-    .describe("A payout is a reward or a returned bond"),
+    .describe(
+      "A payout is a reward or a returned bond. A genesis payment is an allocation or an inherited coin",
+    ),
   txid: z
     .string()
     .regex(/^[0-9a-f]{64}$/)
-    .describe("Transaction id; the id of a payout; the genesis hash"),
+    .describe("Transaction id; the id of a payout; for an allocation, the genesis hash"),
   height: z.int().min(0).describe("Its block; 0 is genesis"),
   timeMs: z.int().describe("Time of its block"),
   amount: z
