@@ -201,6 +201,20 @@ describe("a chain that has lost two of four keys", () => {
     expect(bench.names("Secret")).not.toContain("next-treasury");
   });
 
+  it("keeps the successor's treasury from being deleted with the old network", async () => {
+    const ownersOf = (name: string) => bench.object("Secret", name)?.metadata.ownerReferences;
+    const { apiVersion = "", kind = "", metadata } = bench.object("TimeCoinNetwork", "demo") ?? {};
+    const ownerReferences = [{ apiVersion, kind, name: "demo", uid: metadata?.uid ?? "" }];
+    for (const name of ["demo-treasury", "demo-val-3-keys"])
+      bench.change("Secret", name, (secret) => ({
+        ...secret,
+        metadata: { ...secret.metadata, ownerReferences },
+      }));
+    await runUntil("Done");
+    expect(ownersOf("demo-treasury")).toBeUndefined();
+    expect(ownersOf("demo-val-3-keys")).toEqual(ownerReferences);
+  });
+
   it("gives a successor a new treasury if the old one is lost", async () => {
     bench.remove("Secret", "demo-treasury");
     await runUntil("Done");

@@ -140,7 +140,7 @@ function keyRisks({ network }: Facts, treasury: string | undefined): string[] {
       : []),
     ...(isDeleted
       ? [
-          `Network ${name} has the deletion policy Delete. Deleting it${spec.ttl === undefined ? "" : ", as its ttl will,"} deletes its blocks, without which the successor cannot start, and may delete its keys and treasury. To keep them, delete it with --cascade=orphan.`,
+          `Network ${name} has the deletion policy Delete. Deleting it${spec.ttl === undefined ? "" : ", as its ttl will,"} deletes its blocks, without which the successor cannot start, and may delete its keys, except the treasury that the successor uses. To keep them, delete it with --cascade=orphan.`,
         ]
       : []),
   ];

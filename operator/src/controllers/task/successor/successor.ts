@@ -15,6 +15,7 @@ import {
 import { stateOfClaimArgs } from "../../../desired/copy/state-pod.ts";
 import { lastStateName } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
+import { readIfThere } from "../../../kube/read-if-there.ts";
 import { whyNoGenesis } from "../../../observe/copy/copy-facts.ts";
 import type { MemberFacts } from "../../../plan/facts.ts";
 import { provenOf } from "../../../plan/health/trusted-block.ts";
@@ -170,7 +171,22 @@ function recording(
   return acting(`creating ConfigMap ${configMap.metadata.name}`, "EndChain", endChain, configMap);
 }
 
-async function endChain({ options }: TaskContext, record: Manifest): Promise<string | undefined> {
-  const isCreated = await createOnce(options, KINDS.ConfigMap, record);
+/** The successor uses the treasury's Secret, so the deletion of the old network must not remove it. */
+async function releaseTreasury({ options, view, task }: TaskContext): Promise<void> {
+  const name = task.status.plan?.successor?.treasury;
+  if (name === undefined) return;
+  const { namespace, uid } = view.facts.network;
+  const ref = { kind: KINDS.Secret, namespace, name };
+  const found = await readIfThere(options.http, ref);
+  const { resourceVersion, ownerReferences: owners = [] } = found?.metadata ?? {};
+  const others = owners.filter((owner) => owner.uid !== uid);
+  if (others.length === owners.length) return;
+  const ownerReferences = others.length === 0 ? null : others;
+  await options.http.mergePatch(ref, { metadata: { resourceVersion, ownerReferences } });
+}
+
+async function endChain(context: TaskContext, record: Manifest): Promise<string | undefined> {
+  await releaseTreasury(context);
+  const isCreated = await createOnce(context.options, KINDS.ConfigMap, record);
   return isCreated ? `ended the chain: created ConfigMap ${record.metadata.name}` : undefined;
 }
