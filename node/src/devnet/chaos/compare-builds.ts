@@ -6,7 +6,7 @@ import { join, resolve, sep } from "node:path";
 import { readExperiment, reportDirectory } from "@timecoin/chaos/experiment-file";
 import { type Comparison, comparisonOf } from "@timecoin/chaos/internal/compare/comparison";
 import { COMPARISON_FILES } from "@timecoin/chaos/internal/compare/files/comparison-files";
-import { type Run, SIDES, type Side } from "@timecoin/chaos/internal/compare/run";
+import { FAILED_START, type Run, SIDES, type Side } from "@timecoin/chaos/internal/compare/run";
 import { runPairs } from "@timecoin/chaos/internal/compare/run-pairs";
 import { readStoredRuns } from "@timecoin/chaos/internal/compare/stored-runs";
 import type { RunName } from "@timecoin/chaos/verdict/report";
@@ -97,14 +97,19 @@ export function compareStored(options: StoredOptions): CompareResult {
 /** These say nothing about the build. */
 const NOT_OF_THE_BUILD = /^(CLI_.*|PORT_IN_USE|CHAOS_(EXPERIMENT|TARGET|QUORUM|ALERTS))$/;
 
-/** A build that does not start, or takes no payment, has no report. It counts as a run that failed. */
+/** A build that does not start, or takes no payment, has no report. It counts as a run that failed, also among stored runs. */
 function brokenRun(error: unknown, run: RunName, directory: string): Run {
   const isKnown = error instanceof CodedError || error instanceof RemoteError;
   if (!isKnown || NOT_OF_THE_BUILD.test(error.code)) throw error;
   const name = error.code === "DEVNET_NO_BLOCK" ? "NoCrash" : "RunCompleted";
   const reasons = [`${name}: ${error.message.replaceAll(directory + sep, "")}`];
   const checks = [{ name, result: "Fail" }];
-  return { ...run, outcome: "Failed", reasons, checks, experiment: {}, periods: [] };
+  const broken: Run = { ...run, outcome: "Failed", reasons, checks, experiment: {}, periods: [] };
+  onDisk(directory, () => {
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, FAILED_START), `${JSON.stringify(broken, null, 2)}\n`);
+  });
+  return broken;
 }
 
 /** Undefined if it was stopped. Such a run leaves nothing, because it proves nothing. */

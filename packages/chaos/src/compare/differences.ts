@@ -36,9 +36,9 @@ export const experimentDifferences = (runs: Runs): readonly string[] =>
   sentence(
     "the runs are of different experiments",
     differing(
-      allOf(runs).map(({ experiment }) =>
-        entriesOf(experiment).filter(([name]) => !INCIDENTAL.test(name)),
-      ),
+      allOf(runs)
+        .filter(({ periods }) => periods.length > 0)
+        .map(({ experiment }) => entriesOf(experiment).filter(([name]) => !INCIDENTAL.test(name))),
     ),
   );
 

@@ -30,18 +30,23 @@ export type Side = (typeof SIDES)[number];
 /** The runs of each build, oldest first. Runs with the same position are a pair. */
 export type Runs = Readonly<Record<Side, readonly Run[]>>;
 
+/** Takes the place of report.json in the directory of a run whose network did not start. It holds a Run. */
+export const FAILED_START = "failed-start.json";
+
 export function parseRun(text: string): Result<Run, "CHAOS_REPORT"> {
   const value = parseJson(text);
   if (typeof value !== "object" || value === null)
     return fail("CHAOS_REPORT", "is damaged, or is no report.json: it is not a JSON object");
   if (!("checks" in value && "experiment" in value))
     return fail("CHAOS_REPORT", "is not the report.json of an experiment");
+  const { data, error } = Run.safeParse(value);
+  // A run that did not start has tested nothing, and has no periods.
+  if (data?.periods.length === 0) return ok(data);
   if (AnyReport.safeParse(value).success && !("tested" in value && "periods" in value))
     return fail(
       "CHAOS_REPORT",
       "is too old: it does not name the tested build, or has no figures for each step",
     );
-  const { data, error } = Run.safeParse(value);
   if (data !== undefined) return ok(data);
   return fail("CHAOS_REPORT", `is damaged: ${faultsOf(error)}`);
 }

@@ -8,7 +8,7 @@ import { runExperiment } from "../experiment-run.ts";
 import { ExperimentSpec } from "../plan/experiment.ts";
 import { reportFilesOf } from "../verdict/report-files.ts";
 import { comparisonOf } from "./comparison.ts";
-import { type Run, type Runs, SIDES } from "./run.ts";
+import { FAILED_START, type Run, type Runs, SIDES } from "./run.ts";
 import { readStoredRuns } from "./stored-runs.ts";
 
 let directory: string;
@@ -53,6 +53,17 @@ it("reads the runs in the order of their starts, as editors save them", () => {
   expect(read()).toEqual({ runs, warnings: [] });
   expect(compare()).toMatchObject({ verdict: "NotWorse", warnings: [] });
   expect(read(false, "candidate/9/report.json").runs.candidate).toHaveLength(1);
+});
+
+it("counts a run whose network did not start", () => {
+  store(runsOf(3, () => ({})));
+  const { name, seed, startedAt } = runsOf(4, () => ({})).candidate[3] ?? expect.unreachable();
+  const checks = [{ name: "NoCrash", result: "Fail" }];
+  const failure = { outcome: "Failed", reasons: ["NoCrash: exit code 1"], checks };
+  const run = { name, seed, startedAt, ...failure, experiment: {}, periods: [] };
+  mkdirSync(join(directory, "candidate/1"));
+  writeFileSync(join(directory, "candidate/1", FAILED_START), JSON.stringify(run));
+  expect(compare().verdict).toBe("Worse");
 });
 
 it("compares the runner's reports of two networks in a cluster", async () => {

@@ -6,24 +6,27 @@ import { join } from "node:path";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { readText } from "@timecoin/runtime/local-files";
 import { experimentDifferences, setupDifferences } from "./differences.ts";
-import { parseRun, type Run, type Runs, SIDES, type Side } from "./run.ts";
+import { FAILED_START, parseRun, type Run, type Runs, SIDES, type Side } from "./run.ts";
 
 const REPORT = "report.json";
 const MAX_RUNS = 200;
+
+const reportIn = (directory: string): string | undefined =>
+  [REPORT, FAILED_START].map((name) => join(directory, name)).find(existsSync);
 
 /** The reports at a path: a file, a report directory, or a directory of those. Undefined stands for a run without one. */
 function reportsAt(path: string): readonly (string | undefined)[] {
   let inner: readonly string[];
   try {
     if (!statSync(path).isDirectory()) return [path];
-    if (existsSync(join(path, REPORT))) return [join(path, REPORT)];
+    if (reportIn(path) !== undefined) return [reportIn(path)];
     inner = readdirSync(path)
       .map((name) => join(path, name))
       .filter((one) => statSync(one, { throwIfNoEntry: false })?.isDirectory());
   } catch (cause) {
     throw new CodedError("CLI_FILE", `${path}: ${reasonOf(cause)}`, { cause });
   }
-  const files = inner.map((one) => (existsSync(join(one, REPORT)) ? join(one, REPORT) : undefined));
+  const files = inner.map(reportIn);
   if (files.some((file) => file !== undefined)) return files;
   throw new CodedError(
     "CHAOS_REPORT",
@@ -62,6 +65,7 @@ function refuseRepeats(all: readonly { readonly file: string; readonly run: Run 
   throw new CodedError(
     "CHAOS_INCOMPARABLE",
     `${first.file} and ${second.file} are of the same run`,
+    { action: "Name each run once, and for only one of the two builds." },
   );
 }
 
