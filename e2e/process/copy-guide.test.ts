@@ -98,6 +98,9 @@ it("copies a backup to a devnet, and that devnet to a standalone node, whose own
   await expect.poll(payments).toHaveLength(2);
   const before = await payments();
   expect(before).toMatchObject([{ kind: "genesis", height: 1 }, { kind: "transaction" }]);
+  const txids = (before as { txid: string }[]).map(({ txid }) => txid);
+  const proofs = await Promise.all(txids.map((txid) => third.verify({ txid, address: to })));
+  expect(proofs.map(({ receivedFromOthers }) => receivedFromOthers)).toEqual(["0", "1"]);
   await node.end("SIGTERM");
   for (const name of ["genesis-state", "history"])
     rmSync(join(node.dataDirectory, name), { recursive: true });

@@ -68,7 +68,7 @@ export interface FinalityProof {
   readonly txid?: string;
   /** The sum of its outputs to the given address, in TIME. It includes that address's own change. */
   readonly received?: string;
-  /** The same without change: 0 if the transaction spends a coin of that address. A shop compares it with the price. */
+  /** The same without change: 0 if the transaction spends a coin of that address, or pays out inherited coins. A shop compares it with the price. */
   readonly receivedFromOthers?: string;
   readonly final: true;
   readonly height: Height;
@@ -158,7 +158,9 @@ function paidTo(
   const own = body.outputs.filter(({ address }) => equalBytes(address, receiver));
   const received = formatTime(own.reduce((sum, { value }) => sum + value, 0n));
   const isPayer = witnesses.some(({ publicKey }) => equalBytes(keyHashOf(publicKey), receiver));
-  return { received, receivedFromOthers: isPayer ? "0" : received };
+  // Nobody signs the payout of an inherited state, in which the receiver only keeps its old coins.
+  const isInherited = witnesses.length === 0;
+  return { received, receivedFromOthers: isPayer || isInherited ? "0" : received };
 }
 
 interface Proof {
