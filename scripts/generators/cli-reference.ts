@@ -2,6 +2,7 @@
 
 import { addDevnetCommand } from "@timecoin/node/devnet/devnet-command";
 import { addBackupCommands } from "@timecoin/node/internal/backup/backup-command";
+import { addStateCommands } from "@timecoin/node/internal/backup/state/state-command";
 import { createProgram, DEFAULT_RPC_URL } from "@timecoin/node/internal/cli/program";
 import { addRunCommands } from "@timecoin/node/internal/daemon/run-command";
 import { addFaucetCommand } from "@timecoin/node/internal/faucet/faucet-command";
@@ -112,6 +113,7 @@ function timedSections(): readonly string[] {
   const timed = new Command("timed");
   addRunCommands(timed);
   addBackupCommands(timed);
+  addStateCommands(timed);
   addDevnetCommand(timed, "timed");
   addFaucetCommand(timed);
   addSignerCommand(timed);
