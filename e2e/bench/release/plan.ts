@@ -33,7 +33,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   },
   { name: "net.discovery", minutes: 4 },
   { name: "chaos.mutation", minutes: 15 },
-  { name: "chaos.compare", minutes: 30 },
+  { name: "chaos.compare", minutes: 25 },
   { name: "net.fuzz", minutes: 20 },
   { name: "net.strangers", minutes: 20, knownMisses: ["p99 block interval, against no attack"] },
   {
