@@ -22,7 +22,12 @@ import { orThrow } from "@timecoin/protocol/types/errors";
 import type { MemberRequest } from "@timecoin/protocol/types/member-request";
 import { bondOfTier, TIERS } from "@timecoin/protocol/types/tiers";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
-import { changeView, RulesSchema } from "@timecoin/sdk/rules";
+import {
+  changeView,
+  MemberChangeViewSchema,
+  memberChangeView,
+  RulesSchema,
+} from "@timecoin/sdk/rules";
 import * as z from "zod";
 import { ID_SLICE, mapInSlices } from "./call-scheduler.ts";
 import { amountFields, hash, height } from "./method.ts";
@@ -62,18 +67,22 @@ export const InputView = z.strictObject({
 
 const RequestView = z.strictObject({
   kind: z
-    .enum(["register", "ready", "exit", "rotate", "approve", "report"])
+    .enum(["register", "ready", "exit", "rotate", "approve", "report", "memberVote", "withdraw"])
     .describe(
-      "approve is a vote on the rules, and report shows that a validator signed a false header",
+      "approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs",
     ),
-  publicKey: hash("Key of the validator that it is about"),
-  nodeId: z.string().optional().describe("register: the validator's node"),
+  publicKey: hash(
+    "Key of the validator that it is about. memberVote: the voter. withdraw: the owner",
+  ),
+  nodeId: z.string().optional().describe("register, withdraw: the validator's node"),
   tier: z.enum(TIERS).optional().describe("register: its tier"),
   bond: z.strictObject(amountFields).optional().describe("register: what it locks"),
   owner: z.string().optional().describe("register: the address that gets the bond back"),
   newKey: hash("rotate: the key that replaces publicKey").optional(),
   change: RulesSchema.shape.scheduled.describe("approve: the change, as getrules shows it"),
   height: height("report: the height of the false header").optional(),
+  memberChange: MemberChangeViewSchema.optional().describe("memberVote: the admission or removal"),
+  approves: z.boolean().optional().describe("memberVote: false if it revokes an approval"),
 });
 
 function requestView(api: NodeApi, request: MemberRequest): z.input<typeof RequestView> {
@@ -93,6 +102,14 @@ function requestView(api: NodeApi, request: MemberRequest): z.input<typeof Reque
       return { ...common, change: changeView(request.change) };
     case "report":
       return { ...common, height: request.header.height };
+    case "memberVote":
+      return {
+        ...common,
+        memberChange: memberChangeView(request.change),
+        approves: request.approves,
+      };
+    case "withdraw":
+      return { ...common, nodeId: nodeIdOf(request.nodeKey) };
     case "ready":
     case "exit":
       return common;

@@ -28,6 +28,7 @@ import { DEFAULT_EVIDENCE_AGE_MS } from "./ledger/params.ts";
 import type { HashHex } from "./types/chain.ts";
 import { fail, ok, type Result } from "./types/errors.ts";
 import { FAST_VALIDATORS } from "./types/limits.ts";
+import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "./types/member-votes.ts";
 import { plainJson } from "./types/pasted-spaces.ts";
 import { NEWEST_RULES } from "./types/rules.ts";
 import { STORED_FORMATS, whyOtherVersion } from "./types/stored-formats.ts";
@@ -96,11 +97,13 @@ function withoutType(value: unknown): Result<unknown, "GENESIS_INVALID"> {
       : fail("GENESIS_INVALID", `genesis: ${otherVersion}`);
   }
   const parameters = { rulesVersion, ...fields.parameters };
-  return parameters.rulesVersion === rulesVersion
+  // Every later version of the rules has the fields of version 2.
+  const isLater = rulesVersion === 2 && parameters.rulesVersion > rulesVersion;
+  return parameters.rulesVersion === rulesVersion || isLater
     ? ok({ ...fields, parameters })
     : fail(
         "GENESIS_INVALID",
-        `parameters.rulesVersion: must be ${rulesVersion} in a file of type ${type}`,
+        `parameters.rulesVersion: must be ${rulesVersion}${rulesVersion === 2 ? " or more" : ""} in a file of type ${type}`,
       );
 }
 
@@ -266,6 +269,10 @@ function admissionKeyOf({ parameters }: ParsedPlan, faults: string[]): Uint8Arra
   const key = fromHex(parameters.admissionKey, 32);
   if (parameters.rulesVersion !== 0 && !isTorsionFree(key))
     faults.push("parameters.admissionKey: is not a valid public key");
+  if (toHex(key) === ADMISSION_BY_VOTE && (parameters.rulesVersion ?? 1) < MEMBER_VOTES_RULES)
+    faults.push(
+      `parameters.admissionKey: admission by vote needs rulesVersion ${MEMBER_VOTES_RULES}`,
+    );
   return key;
 }
 

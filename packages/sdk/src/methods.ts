@@ -138,11 +138,19 @@ export interface Methods {
                 }[];
                 /** A vote or a validator request; absent for a payment */
                 request?: {
-                  /** approve is a vote on the rules, and report shows that a validator signed a false header */
-                  kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
-                  /** Key of the validator that it is about */
+                  /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
+                  kind:
+                    | "register"
+                    | "ready"
+                    | "exit"
+                    | "rotate"
+                    | "approve"
+                    | "report"
+                    | "memberVote"
+                    | "withdraw";
+                  /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
                   publicKey: string;
-                  /** register: the validator's node */
+                  /** register, withdraw: the validator's node */
                   nodeId?: string;
                   /** register: its tier */
                   tier?: "Bronze" | "Silver" | "Gold";
@@ -187,6 +195,18 @@ export interface Methods {
                   };
                   /** report: the height of the false header */
                   height?: number;
+                  /** memberVote: the admission or removal */
+                  memberChange?: {
+                    kind: "admit" | "remove";
+                    /** Node key of the candidate, or of the validator to remove */
+                    nodeKey: string;
+                    /** The id of that node */
+                    nodeId: string;
+                    /** admit: validator key of the candidate */
+                    publicKey?: string;
+                  };
+                  /** memberVote: false if it revokes an approval */
+                  approves?: boolean;
                 };
               }
           )[];
@@ -450,11 +470,19 @@ export interface Methods {
       }[];
       /** A vote or a validator request; absent for a payment */
       request?: {
-        /** approve is a vote on the rules, and report shows that a validator signed a false header */
-        kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
-        /** Key of the validator that it is about */
+        /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
+        kind:
+          | "register"
+          | "ready"
+          | "exit"
+          | "rotate"
+          | "approve"
+          | "report"
+          | "memberVote"
+          | "withdraw";
+        /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
         publicKey: string;
-        /** register: the validator's node */
+        /** register, withdraw: the validator's node */
         nodeId?: string;
         /** register: its tier */
         tier?: "Bronze" | "Silver" | "Gold";
@@ -499,6 +527,18 @@ export interface Methods {
         };
         /** report: the height of the false header */
         height?: number;
+        /** memberVote: the admission or removal */
+        memberChange?: {
+          kind: "admit" | "remove";
+          /** Node key of the candidate, or of the validator to remove */
+          nodeKey: string;
+          /** The id of that node */
+          nodeId: string;
+          /** admit: validator key of the candidate */
+          publicKey?: string;
+        };
+        /** memberVote: false if it revokes an approval */
+        approves?: boolean;
       };
       status: "pending" | "final";
       /** 0 while pending */
@@ -563,11 +603,19 @@ export interface Methods {
           }[];
           /** A vote or a validator request; absent for a payment */
           request?: {
-            /** approve is a vote on the rules, and report shows that a validator signed a false header */
-            kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
-            /** Key of the validator that it is about */
+            /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
+            kind:
+              | "register"
+              | "ready"
+              | "exit"
+              | "rotate"
+              | "approve"
+              | "report"
+              | "memberVote"
+              | "withdraw";
+            /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
             publicKey: string;
-            /** register: the validator's node */
+            /** register, withdraw: the validator's node */
             nodeId?: string;
             /** register: its tier */
             tier?: "Bronze" | "Silver" | "Gold";
@@ -612,6 +660,18 @@ export interface Methods {
             };
             /** report: the height of the false header */
             height?: number;
+            /** memberVote: the admission or removal */
+            memberChange?: {
+              kind: "admit" | "remove";
+              /** Node key of the candidate, or of the validator to remove */
+              nodeKey: string;
+              /** The id of that node */
+              nodeId: string;
+              /** admit: validator key of the candidate */
+              publicKey?: string;
+            };
+            /** memberVote: false if it revokes an approval */
+            approves?: boolean;
           };
           status: "pending" | "final";
           /** 0 while pending */
@@ -670,11 +730,19 @@ export interface Methods {
       }[];
       /** A vote or a validator request; absent for a payment */
       request?: {
-        /** approve is a vote on the rules, and report shows that a validator signed a false header */
-        kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
-        /** Key of the validator that it is about */
+        /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
+        kind:
+          | "register"
+          | "ready"
+          | "exit"
+          | "rotate"
+          | "approve"
+          | "report"
+          | "memberVote"
+          | "withdraw";
+        /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
         publicKey: string;
-        /** register: the validator's node */
+        /** register, withdraw: the validator's node */
         nodeId?: string;
         /** register: its tier */
         tier?: "Bronze" | "Silver" | "Gold";
@@ -719,6 +787,18 @@ export interface Methods {
         };
         /** report: the height of the false header */
         height?: number;
+        /** memberVote: the admission or removal */
+        memberChange?: {
+          kind: "admit" | "remove";
+          /** Node key of the candidate, or of the validator to remove */
+          nodeKey: string;
+          /** The id of that node */
+          nodeId: string;
+          /** admit: validator key of the candidate */
+          publicKey?: string;
+        };
+        /** memberVote: false if it revokes an approval */
+        approves?: boolean;
       };
       status: "pending" | "final";
       /** 0 while pending */
@@ -834,11 +914,19 @@ export interface Methods {
       }[];
       /** A vote or a validator request; absent for a payment */
       request?: {
-        /** approve is a vote on the rules, and report shows that a validator signed a false header */
-        kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
-        /** Key of the validator that it is about */
+        /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
+        kind:
+          | "register"
+          | "ready"
+          | "exit"
+          | "rotate"
+          | "approve"
+          | "report"
+          | "memberVote"
+          | "withdraw";
+        /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
         publicKey: string;
-        /** register: the validator's node */
+        /** register, withdraw: the validator's node */
         nodeId?: string;
         /** register: its tier */
         tier?: "Bronze" | "Silver" | "Gold";
@@ -883,6 +971,18 @@ export interface Methods {
         };
         /** report: the height of the false header */
         height?: number;
+        /** memberVote: the admission or removal */
+        memberChange?: {
+          kind: "admit" | "remove";
+          /** Node key of the candidate, or of the validator to remove */
+          nodeKey: string;
+          /** The id of that node */
+          nodeId: string;
+          /** admit: validator key of the candidate */
+          publicKey?: string;
+        };
+        /** memberVote: false if it revokes an approval */
+        approves?: boolean;
       };
       /** A validator's request as hex; empty for a payment */
       payload: string;
@@ -1160,6 +1260,8 @@ export interface Methods {
         /** First height at which the current key signs */
         signsFrom?: number;
         nodeId: string;
+        /** Key of its node, by which a removal or a withdrawal names it */
+        nodeKey: string;
         /** registered: not yet marked ready. joining: starts voting soon. leaving: stops voting soon. left: can still be convicted */
         state: "registered" | "joining" | "active" | "leaving" | "left";
         /** First height at which it votes */
@@ -1205,6 +1307,8 @@ export interface Methods {
       nextEpoch: number;
       /** If absent, anyone who locks the bond may join. If all digits are f, nobody may */
       admissionKey?: string;
+      /** True if a quorum admits validators. Nobody holds admissionKey then */
+      admitsByVote?: boolean;
     };
   };
   /** The certificate that made a block final: who signed it, with the signatures. */
@@ -1415,7 +1519,7 @@ export interface Methods {
       report?: string;
     }[];
   };
-  /** The active rules, a scheduled change, and the proposals with their approvals. */
+  /** The active rules, a scheduled change, and the proposals on rules and members with their approvals. */
   getrules: {
     params: Record<string, never>;
     result: {
@@ -1446,6 +1550,8 @@ export interface Methods {
         };
         /** Absent if anyone who locks the bond may join; all f if nobody may */
         admissionKey?: string;
+        /** True if a quorum admits validators. Nobody holds admissionKey then */
+        admitsByVote?: boolean;
       };
       /** A change that a quorum has approved */
       scheduled?: {
@@ -1510,7 +1616,27 @@ export interface Methods {
           expiresAtMs: number;
         }[];
       }[];
-      /** Voting power that schedules a change */
+      /** From rules version 3 on: the admissions and removals that validators approve */
+      memberProposals?: {
+        kind: "admit" | "remove";
+        /** Node key of the candidate, or of the validator to remove */
+        nodeKey: string;
+        /** The id of that node */
+        nodeId: string;
+        /** admit: validator key of the candidate */
+        publicKey?: string;
+        /** Voting power that approves it */
+        power: number;
+        approvals: {
+          /** Validator key */
+          publicKey: string;
+          /** Block time at which the approval ends */
+          expiresAtMs: number;
+        }[];
+        /** remove: the limit that delays it although a quorum approves */
+        delayedBy?: string;
+      }[];
+      /** Voting power that schedules a change, or that admits or removes a validator */
       quorum: number;
       /** Newest version that this node can execute */
       newestVersion: number;

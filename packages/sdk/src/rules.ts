@@ -3,6 +3,8 @@
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { changeIdOf } from "@timecoin/protocol/crypto/ids";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { MemberChange } from "@timecoin/protocol/types/member-votes";
 import {
   CLOSED_ADMISSION_KEY,
   PARAMETER_NAMES,
@@ -42,6 +44,34 @@ const Change = z.object({
 });
 export type ChangeView = z.infer<typeof Change>;
 
+const Approvals = z.array(
+  z.object({
+    publicKey: hash("Validator key"),
+    expiresAtMs: whole("Block time at which the approval ends").max(8.64e15),
+  }),
+);
+
+export const MemberChangeViewSchema = z.object({
+  kind: z.enum(["admit", "remove"]),
+  nodeKey: hash("Node key of the candidate, or of the validator to remove"),
+  nodeId: z
+    .string()
+    .regex(/^[0-9a-f]{40}$/)
+    .describe("The id of that node"),
+  publicKey: hash("admit: validator key of the candidate").optional(),
+});
+export type MemberChangeView = z.infer<typeof MemberChangeViewSchema>;
+
+const MemberProposal = MemberChangeViewSchema.extend({
+  power: whole("Voting power that approves it"),
+  approvals: Approvals,
+  delayedBy: z
+    .string()
+    .optional()
+    .describe("remove: the limit that delays it although a quorum approves"),
+});
+export type MemberProposalView = z.infer<typeof MemberProposal>;
+
 export const RulesSchema = z.object({
   height: whole("Height of the newest block"),
   active: z
@@ -52,21 +82,24 @@ export const RulesSchema = z.object({
       admissionKey: hash(
         "Absent if anyone who locks the bond may join; all f if nobody may",
       ).optional(),
+      admitsByVote: z
+        .boolean()
+        .optional()
+        .describe("True if a quorum admits validators. Nobody holds admissionKey then"),
     })
     .describe("The rules of the next block"),
   scheduled: Change.optional().describe("A change that a quorum has approved"),
   proposals: z.array(
     Change.extend({
       power: whole("Voting power that approves it"),
-      approvals: z.array(
-        z.object({
-          publicKey: hash("Validator key"),
-          expiresAtMs: whole("Block time at which the approval ends").max(8.64e15),
-        }),
-      ),
+      approvals: Approvals,
     }),
   ),
-  quorum: whole("Voting power that schedules a change"),
+  memberProposals: z
+    .array(MemberProposal)
+    .optional()
+    .describe("From rules version 3 on: the admissions and removals that validators approve"),
+  quorum: whole("Voting power that schedules a change, or that admits or removes a validator"),
   newestVersion: whole("Newest version that this node can execute"),
   missingSupport: whole(
     "Validators that are not connected to this node, or run a release without rule changes. The chain's first vote is refused unless it is 0",
@@ -110,6 +143,13 @@ export const changeOf = (view: Omit<ChangeView, "id">): RuleChange => ({
   activationHeight: view.activationHeight,
   parameters: mapValues(view.parameters, BigInt),
   ...(view.admissionKey === undefined ? {} : { admissionKey: fromHex(view.admissionKey, 32) }),
+});
+
+export const memberChangeView = (change: MemberChange): MemberChangeView => ({
+  kind: change.kind,
+  nodeKey: toHex(change.nodeKey),
+  nodeId: nodeIdOf(change.nodeKey),
+  ...(change.kind === "admit" && { publicKey: toHex(change.publicKey) }),
 });
 
 /** Whether an admission key, as hex, is the one that can sign nothing. */

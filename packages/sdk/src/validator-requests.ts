@@ -4,12 +4,15 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import {
   approvePayload,
   exitPayload,
+  memberVotePayload,
   type Registration,
   readyPayload,
   registerPayload,
+  withdrawPayload,
 } from "@timecoin/protocol/crypto/member-request";
 import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
+import type { MemberVoteRequest } from "@timecoin/protocol/types/member-request";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
 import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
 import type { ValidatorRequest } from "./send-transfer.ts";
@@ -57,4 +60,18 @@ export const askToExit = (validator: Signer): ValidatorRequest => ({
 export const askToApprove = (validator: Signer, change: RuleChange): ValidatorRequest => ({
   locked: 0n,
   payloadFor: (context) => approvePayload(validator, change, context),
+});
+
+export const askToVoteOnMember = (
+  validator: Signer,
+  vote: Pick<MemberVoteRequest, "change" | "approves">,
+): ValidatorRequest => ({
+  locked: 0n,
+  payloadFor: (context) => memberVotePayload(validator, vote, context),
+});
+
+/** `owner` is the key of the address that owns the bond of the validator with this node key. */
+export const askToWithdraw = (owner: Signer, nodeKey: Uint8Array): ValidatorRequest => ({
+  locked: 0n,
+  payloadFor: (context) => withdrawPayload(owner, nodeKey, context),
 });

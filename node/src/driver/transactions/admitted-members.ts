@@ -12,7 +12,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { VerifyFunction } from "@timecoin/protocol/crypto/verify/verify";
 import { registrationHeightsOf } from "@timecoin/protocol/ledger/epochs";
 import { isAdmitted, requestIn } from "@timecoin/protocol/ledger/member-proofs";
-import { type LedgerParams, paramsAfter } from "@timecoin/protocol/ledger/params";
+import { admitsByVote, type LedgerParams, paramsAfter } from "@timecoin/protocol/ledger/params";
 import type { HashHex, Height, Transaction } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { MemberRequest, RegisterRequest } from "@timecoin/protocol/types/member-request";
@@ -69,8 +69,9 @@ export class AdmittedMembers {
     const { params, verify } = this.#options;
     const rules = { ...paramsAfter(head.validatorState, params), verify };
     const { first, last } = registrationHeightsOf(leadsFrom);
-    // The chain is open, or the ledger has checked the registration under these very rules.
-    if (rules.admissionKey === undefined || first >= this.#since) return undefined;
+    // No key admits, or the ledger has checked the registration under these very rules.
+    if (rules.admissionKey === undefined || admitsByVote(rules) || first >= this.#since)
+      return undefined;
     for (let height = Math.min(last, head.height); height >= first; height--) {
       const registration = this.#registrationIn(height, validator.publicKey);
       if (registration === undefined) continue;

@@ -3,15 +3,57 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import { BlockMembers } from "@timecoin/protocol/ledger/block-members";
+import { memberProposalsOf } from "@timecoin/protocol/ledger/member-votes";
+import { admitsByVote } from "@timecoin/protocol/ledger/params";
 import { proposalsOf } from "@timecoin/protocol/ledger/rule-changes";
-import { NEWEST_RULES, PARAMETER_NAMES, rulesVersionOf } from "@timecoin/protocol/types/rules";
-import { changeView, type Rules, RulesSchema } from "@timecoin/sdk/rules";
+import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import {
+  type Approval,
+  NEWEST_RULES,
+  PARAMETER_NAMES,
+  rulesVersionOf,
+} from "@timecoin/protocol/types/rules";
+import {
+  changeView,
+  type MemberProposalView,
+  memberChangeView,
+  type Rules,
+  RulesSchema,
+} from "@timecoin/sdk/rules";
 import { defineMethod, noParams } from "../method.ts";
-import { currentParams } from "../node-api.ts";
+import { currentParams, type NodeApi } from "../node-api.ts";
+
+const approvalView = ({ publicKey, expiresAtMs }: Omit<Approval, "change">) => ({
+  publicKey: toHex(publicKey),
+  expiresAtMs,
+});
+
+function memberProposalViews(api: NodeApi): MemberProposalView[] {
+  const head = api.head();
+  const nextBlock = new BlockMembers({
+    head,
+    view: api.store,
+    params: currentParams(api),
+    culprits: [],
+  });
+  return memberProposalsOf(head.validatorState).map(({ change, power, approvals }) => {
+    const view = memberChangeView(change);
+    const delayedBy =
+      change.kind === "remove" ? nextBlock.delayedRemovals.get(view.nodeKey) : undefined;
+    return {
+      ...view,
+      power,
+      approvals: approvals.map(approvalView),
+      ...(delayedBy !== undefined && { delayedBy }),
+    };
+  });
+}
 
 const getRules = defineMethod({
   name: "getrules",
-  summary: "The active rules, a scheduled change, and the proposals with their approvals.",
+  summary:
+    "The active rules, a scheduled change, and the proposals on rules and members with their approvals.",
   params: noParams,
   result: RulesSchema,
   handle(api) {
@@ -27,16 +69,17 @@ const getRules = defineMethod({
         since: rules?.active.since ?? 0,
         parameters: Object.fromEntries(values) as Rules["active"]["parameters"],
         ...(params.admissionKey && { admissionKey: toHex(params.admissionKey) }),
+        ...(admitsByVote(params) && { admitsByVote: true }),
       },
       ...(rules?.scheduled && { scheduled: changeView(rules.scheduled) }),
       proposals: proposalsOf(rules?.approvals ?? [], nextValidators).map((proposal) => ({
         ...changeView(proposal.change),
         power: proposal.power,
-        approvals: proposal.approvals.map(({ publicKey, expiresAtMs }) => ({
-          publicKey: toHex(publicKey),
-          expiresAtMs,
-        })),
+        approvals: proposal.approvals.map(approvalView),
       })),
+      ...(rulesVersionOf(validatorState) >= MEMBER_VOTES_RULES && {
+        memberProposals: memberProposalViews(api),
+      }),
       quorum: quorumPower(totalPowerOf(nextValidators)),
       newestVersion: NEWEST_RULES,
       missingSupport: missing.length,

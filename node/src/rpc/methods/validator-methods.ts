@@ -8,6 +8,7 @@ import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { mostChanges } from "@timecoin/protocol/ledger/block-members";
 import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
 import { oldestEvidenceHeight, releaseTimeOf } from "@timecoin/protocol/ledger/horizons";
+import { admitsByVote } from "@timecoin/protocol/ledger/params";
 import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type { Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import { TIERS, tierOfBond } from "@timecoin/protocol/types/tiers";
@@ -29,6 +30,7 @@ const MemberView = z.strictObject({
   ).optional(),
   signsFrom: height("First height at which the current key signs").optional(),
   nodeId: z.string(),
+  nodeKey: hash("Key of its node, by which a removal or a withdrawal names it"),
   state: z
     .enum(STATES)
     .describe(
@@ -78,6 +80,7 @@ export function memberView(api: NodeApi, member: Member): z.input<typeof MemberV
       ? {}
       : { formerKey: toHex(member.former.publicKey), signsFrom: member.former.until }),
     nodeId: nodeIdOf(validator.nodeKey),
+    nodeKey: toHex(validator.nodeKey),
     state: stateOf(member, api.head().height + 1),
     ...(from === NEVER ? {} : { from }),
     ...(until === NEVER ? {} : { until }),
@@ -109,6 +112,10 @@ const getValidators = defineMethod({
     admissionKey: hash("Public key that signs admissions")
       .optional()
       .describe("If absent, anyone who locks the bond may join. If all digits are f, nobody may"),
+    admitsByVote: z
+      .boolean()
+      .optional()
+      .describe("True if a quorum admits validators. Nobody holds admissionKey then"),
   }),
   handle(api, { publicKey }) {
     const head = api.head();
@@ -129,6 +136,7 @@ const getValidators = defineMethod({
       maxSetChanges: mostChanges(head.validatorState, params),
       nextEpoch: (epoch + 1) * EPOCH_BLOCKS + 1,
       ...(admissionKey === undefined ? {} : { admissionKey: toHex(admissionKey) }),
+      ...(admitsByVote(params) && { admitsByVote: true }),
     };
   },
 });

@@ -30,6 +30,8 @@ export const DOMAINS = {
   exit: domain("TIME/exit/1"),
   rotate: domain("TIME/rotate/1"),
   approve: domain("TIME/approve/1"),
+  memberVote: domain("TIME/member/1"),
+  withdraw: domain("TIME/withdraw/1"),
   ruleChange: domain("TIME/change/1"),
   latePrecommit: domain("TIME/late/1"),
   usedKey: domain("TIME/used-key/1"),

@@ -8,12 +8,14 @@ import type { MemberRequest } from "../types/member-request.ts";
 import { TIERS, type Tier } from "../types/tiers.ts";
 import { concatBytes } from "./bytes.ts";
 import { decodeSsz, safeInteger } from "./decode.ts";
+import { memberChangeFromWire, memberChangeToWire } from "./member-votes.ts";
 import { changeFromWire, changeToWire } from "./rules.ts";
 import {
   BlockHeaderSchema,
   bytes20,
   bytes32,
   bytes64,
+  MemberChangeSchema,
   RuleSettingsSchema,
   uint32,
 } from "./schemas.ts";
@@ -52,8 +54,20 @@ const ReportSchema = new ContainerType({
   round: uint32,
   signature: bytes64,
 });
+const MemberVoteSchema = new ContainerType({
+  publicKey: bytes32,
+  signature: bytes64,
+  change: MemberChangeSchema,
+});
+const WithdrawSchema = new ContainerType({
+  publicKey: bytes32,
+  nodeKey: bytes32,
+  signature: bytes64,
+});
 
 const APPROVE_KIND = 7;
+const APPROVE_MEMBER_KIND = 9;
+const REVOKE_MEMBER_KIND = 10;
 
 /** Whether a payload claims to be an approval, valid or not. */
 export const isApproval = (payload: Uint8Array): boolean => payload[0] === APPROVE_KIND;
@@ -78,6 +92,13 @@ export function encodeMemberRequest(request: MemberRequest): Uint8Array {
       );
     case "report":
       return concatBytes(Uint8Array.of(8), ReportSchema.serialize(request));
+    case "memberVote":
+      return concatBytes(
+        Uint8Array.of(request.approves ? APPROVE_MEMBER_KIND : REVOKE_MEMBER_KIND),
+        MemberVoteSchema.serialize({ ...request, change: memberChangeToWire(request.change) }),
+      );
+    case "withdraw":
+      return concatBytes(Uint8Array.of(11), WithdrawSchema.serialize(request));
   }
 }
 
@@ -106,6 +127,17 @@ export function decodeMemberRequest(payload: Uint8Array): MemberRequest {
       safeInteger(wire.header.timestampMs, "reported time");
       return { kind: "report", ...wire };
     }
+    case APPROVE_MEMBER_KIND:
+    case REVOKE_MEMBER_KIND: {
+      const wire = decodeSsz(MemberVoteSchema, body, "vote on a member", MAX_TX_PAYLOAD_BYTES);
+      const approves = payload[0] === APPROVE_MEMBER_KIND;
+      return { kind: "memberVote", ...wire, change: memberChangeFromWire(wire.change), approves };
+    }
+    case 11:
+      return {
+        kind: "withdraw",
+        ...decodeSsz(WithdrawSchema, body, "withdraw", MAX_TX_PAYLOAD_BYTES),
+      };
     default:
       throw new CodedError("CODEC_MALFORMED", `request: kind ${payload[0]} does not exist`);
   }

@@ -3,6 +3,7 @@
 
 import { BitArray, type ValueOf } from "@chainsafe/ssz";
 import { CodedError } from "../types/errors.ts";
+import type { MemberApproval } from "../types/member-votes.ts";
 import {
   type Horizon,
   PARAMETER_NAMES,
@@ -13,10 +14,16 @@ import {
   refuseParameter,
 } from "../types/rules.ts";
 import { safeInteger } from "./decode.ts";
-import { RuleSettingsSchema, type RuleStateSchema } from "./schemas.ts";
+import { memberChangeFromWire, memberChangeToWire } from "./member-votes.ts";
+import { type MemberChangeSchema, RuleSettingsSchema, type RuleStateSchema } from "./schemas.ts";
 
 type SettingsWire = ValueOf<typeof RuleSettingsSchema>;
-export type RuleStateWire = ValueOf<typeof RuleStateSchema>;
+type MemberApprovalWire = Omit<MemberApproval, "change"> & {
+  change: ValueOf<typeof MemberChangeSchema>;
+};
+export type RuleStateWire = ValueOf<typeof RuleStateSchema> & {
+  memberApprovals?: MemberApprovalWire[] | undefined;
+};
 type HorizonWire = RuleStateWire["readyHorizon"];
 
 function settingsToWire(settings: RuleSettings, height: number): SettingsWire {
@@ -72,6 +79,15 @@ function horizonFromWire(wire: HorizonWire): Horizon {
   return wire;
 }
 
+function memberApprovalsFromWire(wire: readonly MemberApprovalWire[]): MemberApproval[] {
+  if (wire.length === 0) throw malformed("the list of approvals of members is empty");
+  return wire.map(({ publicKey, expiresAtMs, change }) => ({
+    publicKey,
+    expiresAtMs: safeInteger(expiresAtMs, "end of an approval"),
+    change: memberChangeFromWire(change),
+  }));
+}
+
 export const ruleStateToWire = (state: RuleState): RuleStateWire => ({
   active: settingsToWire(state.active, state.active.since),
   scheduled: state.scheduled === undefined ? null : changeToWire(state.scheduled),
@@ -84,6 +100,12 @@ export const ruleStateToWire = (state: RuleState): RuleStateWire => ({
     missing: BitArray.fromBoolArray([...missing]),
   })),
   rewardOutputs: [...state.rewardOutputs],
+  ...(state.memberApprovals && {
+    memberApprovals: state.memberApprovals.map((one) => ({
+      ...one,
+      change: memberChangeToWire(one.change),
+    })),
+  }),
 });
 
 /** @throws CodedError CODEC_MALFORMED. */
@@ -103,4 +125,5 @@ export const ruleStateFromWire = (wire: RuleStateWire): RuleState => ({
     missing: missing.toBoolArray(),
   })),
   rewardOutputs: wire.rewardOutputs,
+  ...(wire.memberApprovals && { memberApprovals: memberApprovalsFromWire(wire.memberApprovals) }),
 });

@@ -22,6 +22,7 @@ import {
   MAX_BLOCK_EVIDENCE,
   MAX_BLOCK_TXS,
   MAX_LATE_PRECOMMITS,
+  MAX_MEMBER_APPROVALS,
   MAX_MEMBERS,
   MAX_SIGNER_COUNTS,
   MAX_TX_INPUTS,
@@ -271,22 +272,38 @@ const HorizonSchema = new ContainerType({
   ),
 });
 
-export const RuleStateSchema = new ContainerType({
-  active: RuleSettingsSchema,
-  scheduled: new OptionalType(RuleSettingsSchema),
-  approvals: new ListCompositeType(
-    new ContainerType({ publicKey: bytes32, expiresAtMs: uint64, change: RuleSettingsSchema }),
-    MAX_VALIDATORS,
-  ),
-  evidenceHorizon: HorizonSchema,
-  silenceHorizon: HorizonSchema,
-  readyHorizon: HorizonSchema,
-  uncounted: new ListCompositeType(
-    new ContainerType({ height: uint64, missing: new BitListType(MAX_VALIDATORS) }),
-    RECENT_BLOCKS,
-  ),
-  rewardOutputs: new ListCompositeType(OutPointSchema, MAX_MEMBERS),
+/** `publicKey` is that of the candidate, and zeros for a removal. */
+export const MemberChangeSchema = new ContainerType({
+  kind: uint8,
+  nodeKey: bytes32,
+  publicKey: bytes32,
 });
+
+const MemberApprovalsSchema = new ListCompositeType(
+  new ContainerType({ publicKey: bytes32, expiresAtMs: uint64, change: MemberChangeSchema }),
+  MAX_VALIDATORS * MAX_MEMBER_APPROVALS,
+);
+
+export const RuleStateSchema = new ExtendedContainerType(
+  {
+    active: RuleSettingsSchema,
+    scheduled: new OptionalType(RuleSettingsSchema),
+    approvals: new ListCompositeType(
+      new ContainerType({ publicKey: bytes32, expiresAtMs: uint64, change: RuleSettingsSchema }),
+      MAX_VALIDATORS,
+    ),
+    evidenceHorizon: HorizonSchema,
+    silenceHorizon: HorizonSchema,
+    readyHorizon: HorizonSchema,
+    uncounted: new ListCompositeType(
+      new ContainerType({ height: uint64, missing: new BitListType(MAX_VALIDATORS) }),
+      RECENT_BLOCKS,
+    ),
+    rewardOutputs: new ListCompositeType(OutPointSchema, MAX_MEMBERS),
+  },
+  "memberApprovals",
+  MemberApprovalsSchema,
+);
 
 /** The state of the validators: in the head record, in snapshots, and under the state root. */
 export const ValidatorStateSchema = new ExtendedContainerType(

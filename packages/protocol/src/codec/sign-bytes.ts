@@ -5,11 +5,12 @@
 import { type OutPoint, PRECOMMIT, PREVOTE } from "../types/chain.ts";
 import type { HeightReport, Proposal, Vote } from "../types/consensus.ts";
 import type { Evidence, SignedStatement } from "../types/evidence.ts";
-import type { RegisterRequest, RotateRequest } from "../types/member-request.ts";
+import type { MemberVoteRequest, RegisterRequest, RotateRequest } from "../types/member-request.ts";
 import type { RuleChange } from "../types/rules.ts";
 import { BONDS_OF_TIER } from "../types/tiers.ts";
 import { concatBytes } from "./bytes.ts";
 import { DOMAINS } from "./domains.ts";
+import { encodeMemberChange } from "./member-votes.ts";
 import { encodeRuleChange } from "./rules.ts";
 import {
   HeightReportBodySchema,
@@ -136,3 +137,28 @@ export const approveSignBytes = (
     OutPointSchema.serialize(firstInput),
     encodeRuleChange(change),
   );
+
+/**
+ * Bytes that a validator signs to vote on a member: domain ‖ genesis hash ‖ first input ‖ SSZ{change} ‖ one byte, which
+ * is 1 to approve and 0 to revoke.
+ */
+export const memberVoteSignBytes = (
+  genesisHash: Uint8Array,
+  firstInput: OutPoint,
+  { change, approves }: Pick<MemberVoteRequest, "change" | "approves">,
+): Uint8Array =>
+  concatBytes(
+    DOMAINS.memberVote,
+    genesisHash,
+    OutPointSchema.serialize(firstInput),
+    encodeMemberChange(change),
+    Uint8Array.of(approves ? 1 : 0),
+  );
+
+/** Bytes that the owner of a bond signs to withdraw its validator: domain ‖ genesis hash ‖ first input ‖ node key. */
+export const withdrawSignBytes = (
+  genesisHash: Uint8Array,
+  firstInput: OutPoint,
+  nodeKey: Uint8Array,
+): Uint8Array =>
+  concatBytes(DOMAINS.withdraw, genesisHash, OutPointSchema.serialize(firstInput), nodeKey);

@@ -1,16 +1,18 @@
-// Builds and signs the payloads of validator requests: register, ready, exit, rotate and approve.
+// Builds and signs the payloads of validator requests.
 
 import { encodeMemberRequest } from "../codec/member-request.ts";
 import {
   admissionSignBytes,
   approveSignBytes,
   exitSignBytes,
+  memberVoteSignBytes,
   readySignBytes,
   registerSignBytes,
   rotateSignBytes,
+  withdrawSignBytes,
 } from "../codec/sign-bytes.ts";
 import type { OutPoint } from "../types/chain.ts";
-import type { RegisterRequest } from "../types/member-request.ts";
+import type { MemberVoteRequest, RegisterRequest } from "../types/member-request.ts";
 import type { RuleChange } from "../types/rules.ts";
 import type { Tier } from "../types/tiers.ts";
 import type { SigningKey } from "./keys.ts";
@@ -25,7 +27,7 @@ export interface Registration {
   readonly owner: Uint8Array;
   /** Bronze by default. The transaction must leave the bond of this tier unspent: bondOfTier(). */
   readonly tier?: Tier | undefined;
-  /** 64 bytes from admissionOf(). Required if the genesis has an admission key. */
+  /** 64 bytes from admissionOf(). Required if the chain has an admission key, unless it admits by vote. */
   readonly admission?: Uint8Array | undefined;
 }
 
@@ -101,4 +103,24 @@ export function approvePayload(
 ): Uint8Array {
   const signature = sign(approveSignBytes(genesisHash, firstInput, change));
   return encodeMemberRequest({ kind: "approve", publicKey, change, signature });
+}
+
+/** The payload that approves the admission or removal of a validator, or revokes that approval. */
+export function memberVotePayload(
+  { publicKey, sign }: Signer,
+  { change, approves }: Pick<MemberVoteRequest, "change" | "approves">,
+  { genesisHash, firstInput }: Pick<Registration, "genesisHash" | "firstInput">,
+): Uint8Array {
+  const signature = sign(memberVoteSignBytes(genesisHash, firstInput, { change, approves }));
+  return encodeMemberRequest({ kind: "memberVote", publicKey, change, approves, signature });
+}
+
+/** The payload with which the owner of a bond removes the validator that has this node key. */
+export function withdrawPayload(
+  owner: Signer,
+  nodeKey: Uint8Array,
+  { genesisHash, firstInput }: Pick<Registration, "genesisHash" | "firstInput">,
+): Uint8Array {
+  const signature = owner.sign(withdrawSignBytes(genesisHash, firstInput, nodeKey));
+  return encodeMemberRequest({ kind: "withdraw", publicKey: owner.publicKey, nodeKey, signature });
 }

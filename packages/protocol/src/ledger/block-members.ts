@@ -1,8 +1,8 @@
 // How one block changes the members (docs/design/ledger.md#membership, docs/reference/protocol.md#membership). Evidence
-// is applied first, then the removal of a silent validator. Each request is checked against the result: a join does not
-// free capacity for an exit, nor an exit for a join, and a key has at most one request per block. So transaction order
-// does not matter, except that a report convicts at once. Last, members that evidence can no longer convict leave the
-// registry. applyBlock and buildBlock share this class, so they cannot disagree.
+// is applied first, then the removal of a silent validator, then the removals that a quorum approves. Each request is
+// checked against the result: a join does not free capacity for an exit, nor an exit for a join, and a key has at most
+// one request per block. So transaction order matters only between requests about one member. Last, members that
+// evidence can no longer convict leave the registry. applyBlock and buildBlock share this class, so they cannot disagree.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { DOMAINS } from "../codec/domains.ts";
@@ -17,19 +17,23 @@ import type {
   ApproveRequest,
   ExitRequest,
   MemberRequest,
+  MemberVoteRequest,
   ReadyRequest,
   RegisterRequest,
   ReportRequest,
   RotateRequest,
+  WithdrawRequest,
 } from "../types/member-request.ts";
 import { isMemberAt, keysOf, membersAt } from "../types/member-sets.ts";
+import { MEMBER_VOTES_RULES } from "../types/member-votes.ts";
 import { rulesVersionOf } from "../types/rules.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import { type Member, NEVER, type ValidatorState } from "../types/validator-state.ts";
 import { beginsEpoch, leadsFrom } from "./epochs.ts";
 import { whyNotFalse } from "./false-header.ts";
 import { oldestEvidenceHeight } from "./horizons.ts";
-import { type LedgerParams, paramsAfter } from "./params.ts";
+import { isSettled, memberProposalsOf, refuseMemberVote, whyNotApproved } from "./member-votes.ts";
+import { admitsByVote, type LedgerParams, paramsAfter } from "./params.ts";
 import { refuseApproval } from "./rule-changes.ts";
 import type { UtxoView } from "./utxo-view.ts";
 
@@ -40,6 +44,8 @@ type Verdict = Result<undefined, "TX_MEMBERSHIP">;
 
 const refused = (reason: string): Verdict => fail("TX_MEMBERSHIP", reason);
 const KEY_USED = "one of its keys is or was a validator's or its node's";
+const LEAVES_ALREADY = "its validator leaves already, or has left";
+const NO_SUCH_NODE = "no validator has this node key";
 
 const byKey = (a: Member, b: Member): number =>
   compareBytes(a.validator.publicKey, b.validator.publicKey);
@@ -64,6 +70,8 @@ export interface MembersAfter {
   readonly burned: Satoshi;
   /** The block's votes on the rules. */
   readonly approved: readonly ApproveRequest[];
+  /** The block's votes on members. */
+  readonly memberVotes?: readonly MemberVoteRequest[];
 }
 
 export class BlockMembers {
@@ -74,6 +82,9 @@ export class BlockMembers {
   readonly #staying: number;
   readonly #asked = new Set<HashHex>();
   readonly #approved: ApproveRequest[] = [];
+  readonly #memberVotes: MemberVoteRequest[] = [];
+  /** By node key: the limit that keeps a validator in the set although a quorum approves its removal. */
+  readonly delayedRemovals = new Map<HashHex, string>();
   #members: readonly Member[];
   #burned: Satoshi = 0n;
   #joins = 0;
@@ -96,6 +107,7 @@ export class BlockMembers {
       this.#members === members
         ? nextValidators.length
         : membersAt(this.#members, this.#height + 2).length;
+    this.#removeVotedOut();
   }
 
   /** Applies a request, or returns why this block cannot. Its signatures are verified elsewhere. */
@@ -146,6 +158,7 @@ export class BlockMembers {
         .map(({ bond, owner }) => ({ value: bond, address: owner })),
       burned: this.#burned,
       approved: this.#approved,
+      memberVotes: this.#memberVotes,
     };
   }
 
@@ -161,6 +174,10 @@ export class BlockMembers {
         return this.#rotate(request);
       case "approve":
         return this.#approve(request);
+      case "memberVote":
+        return this.#memberVote(request);
+      case "withdraw":
+        return this.#withdraw(request);
     }
   }
 
@@ -169,6 +186,8 @@ export class BlockMembers {
       return refused(`there are ${MAX_MEMBERS} members, the most that there may be`);
     if (equalBytes(publicKey, nodeKey)) return refused("both keys are the same");
     if ([publicKey, nodeKey].some((key) => this.#isUsed(key))) return refused(KEY_USED);
+    const unapproved = this.#whyNotAdmitted({ publicKey, nodeKey });
+    if (unapproved !== undefined) return refused(unapproved);
     const member: Member = {
       validator: { publicKey, nodeKey, power: 1 },
       from: NEVER,
@@ -188,6 +207,8 @@ export class BlockMembers {
     if (member === undefined) return refused("its key is not registered");
     if (member.from !== NEVER || member.until !== NEVER)
       return refused("its key was ready before, or has left");
+    const unapproved = this.#whyNotAdmitted(member.validator);
+    if (unapproved !== undefined) return refused(unapproved);
     const checkpoints = validatorState.rules?.readyHorizon.checkpoints ?? [];
     const recent = [parentHash, ...validatorState.recentBlocks];
     if (
@@ -204,10 +225,40 @@ export class BlockMembers {
     return ok(undefined);
   }
 
+  #whyNotAdmitted({ publicKey, nodeKey }: Omit<Validator, "power">): string | undefined {
+    const { head, params } = this.#options;
+    if (!admitsByVote(params)) return undefined;
+    return whyNotApproved({ kind: "admit", publicKey, nodeKey }, head.validatorState);
+  }
+
   #exit({ publicKey }: ExitRequest): Verdict {
     const member = this.#memberOf(publicKey);
-    if (member === undefined) return refused("its key is no validator's");
-    if (member.until !== NEVER) return refused("its validator leaves already, or has left");
+    return member === undefined ? refused("its key is no validator's") : this.#leave(member);
+  }
+
+  #withdraw({ publicKey, nodeKey }: WithdrawRequest): Verdict {
+    if (this.#version < MEMBER_VOTES_RULES)
+      return refused(`a withdrawal needs rules version ${MEMBER_VOTES_RULES}`);
+    const member = this.#memberWithNode(nodeKey);
+    if (member === undefined) return refused(NO_SUCH_NODE);
+    if (!equalBytes(member.owner, keyHashOf(publicKey)))
+      return refused("its key is not that of the validator's owner");
+    return this.#leave(member);
+  }
+
+  /** Before the block's requests, so that they cannot use up the changes of each epoch. */
+  #removeVotedOut(): void {
+    for (const { change, hasQuorum } of memberProposalsOf(this.#options.head.validatorState)) {
+      if (change.kind !== "remove" || !hasQuorum) continue;
+      const member = this.#memberWithNode(change.nodeKey);
+      if (member?.until !== NEVER) continue;
+      const left = this.#leave(member);
+      if (!left.ok) this.delayedRemovals.set(toHex(change.nodeKey), left.reason);
+    }
+  }
+
+  #leave(member: Member): Verdict {
+    if (member.until !== NEVER) return refused(LEAVES_ALREADY);
     if (member.from !== NEVER) {
       const { minValidators } = this.#options.params;
       const left = this.#staying - this.#exits - this.#reported - 1;
@@ -256,6 +307,30 @@ export class BlockMembers {
     if (refusal !== undefined) return refused(refusal);
     this.#approved.push(request);
     return ok(undefined);
+  }
+
+  #memberVote(request: MemberVoteRequest): Verdict {
+    if (this.#version < MEMBER_VOTES_RULES)
+      return refused(`a vote on a member needs rules version ${MEMBER_VOTES_RULES}`);
+    const refusal =
+      refuseMemberVote(request, this.#options.head.validatorState) ??
+      (request.approves ? this.#whyPointless(request) : undefined);
+    if (refusal !== undefined) return refused(refusal);
+    this.#memberVotes.push(request);
+    return ok(undefined);
+  }
+
+  /** Why no quorum could make this change. */
+  #whyPointless({ change }: MemberVoteRequest): string | undefined {
+    const member = this.#memberWithNode(change.nodeKey);
+    if (change.kind === "remove") {
+      if (member === undefined) return NO_SUCH_NODE;
+      return isSettled(change, member) ? LEAVES_ALREADY : undefined;
+    }
+    if (!admitsByVote(this.#options.params)) return "this chain does not admit by vote";
+    const keys = [change.publicKey, change.nodeKey];
+    const isUsed = member ? isSettled(change, member) : keys.some((key) => this.#isUsed(key));
+    return isUsed ? KEY_USED : undefined;
   }
 
   #report({ publicKey, header }: ReportRequest): Verdict {
@@ -329,6 +404,10 @@ export class BlockMembers {
 
   #memberOf(publicKey: Uint8Array): Member | undefined {
     return this.#members.find(({ validator }) => equalBytes(validator.publicKey, publicKey));
+  }
+
+  #memberWithNode(nodeKey: Uint8Array): Member | undefined {
+    return this.#members.find(({ validator }) => equalBytes(validator.nodeKey, nodeKey));
   }
 
   #isUsed(key: Uint8Array): boolean {

@@ -8,6 +8,7 @@ import type { MembersAfter } from "./block-members.ts";
 import type { PaidOut } from "./block-state.ts";
 import { horizonsAfter } from "./horizons.ts";
 import { uncountedAfter } from "./late-precommits.ts";
+import { withMemberVotes } from "./member-votes.ts";
 import { type LedgerParams, paramsAfter } from "./params.ts";
 import { mergeRewards, payoutsAt, type RewardedBlock, rewardsOf } from "./rewards.ts";
 import { ruleStateAfterVotes } from "./rule-changes.ts";
@@ -28,13 +29,14 @@ export function endBlock(
   const { head, lastCommit, timestampMs } = block;
   const height = head.height + 1;
   const params = paramsAfter(head.validatorState, genesisParams);
-  const rewards = rewardsOf(block, after.members, params);
+  const { members, memberVotes: votes = [] } = after;
+  const rewards = rewardsOf(block, members, params);
   let paid: PaidOut = { ...after, ...rewards, merged: [] };
   let rules: RuleState | undefined = head.validatorState.rules;
   if (rules !== undefined && rules.active.version >= 2) {
     let { rewardOutputs } = rules;
     if (rewards.payouts.length > 0) {
-      const { members, released } = after;
+      const { released } = after;
       const { kept, ...merged } = mergeRewards(rewards.payouts, rewardOutputs, { view, members });
       paid = { ...paid, ...merged };
       const made = payoutsAt(height, [...released, ...merged.payouts]).slice(released.length);
@@ -45,6 +47,7 @@ export function endBlock(
     const uncounted = uncountedAfter(rules.uncounted, height, block);
     rules = { ...rules, ...horizonsAfter(rules, block, params), uncounted, rewardOutputs };
   }
+  rules = withMemberVotes(rules, { state: head.validatorState, timestampMs, members, votes });
   const validatorState = validatorStateAfter(head.validatorState, {
     ...after,
     height,

@@ -7,10 +7,12 @@ import {
   admissionSignBytes,
   approveSignBytes,
   exitSignBytes,
+  memberVoteSignBytes,
   readySignBytes,
   registerSignBytes,
   rotateSignBytes,
   voteSignBytes,
+  withdrawSignBytes,
 } from "../codec/sign-bytes.ts";
 import { blockHashOf } from "../crypto/ids.ts";
 import { isTorsionFreeNative } from "../crypto/keys.ts";
@@ -18,7 +20,7 @@ import type { VerifyFunction } from "../crypto/verify/verify.ts";
 import { type OutPoint, PRECOMMIT } from "../types/chain.ts";
 import { CodedError, fail, ok, type Result } from "../types/errors.ts";
 import type { MemberRequest, RegisterRequest } from "../types/member-request.ts";
-import type { LedgerParams } from "./params.ts";
+import { admitsByVote, type LedgerParams } from "./params.ts";
 
 export function requestIn(payload: Uint8Array): Result<MemberRequest, "TX_PAYLOAD"> {
   try {
@@ -29,16 +31,18 @@ export function requestIn(payload: Uint8Array): Result<MemberRequest, "TX_PAYLOA
   }
 }
 
-export interface ProofRules extends Pick<LedgerParams, "genesisHash" | "admissionKey"> {
+export interface ProofRules
+  extends Pick<LedgerParams, "genesisHash" | "admissionKey" | "rulesVersion"> {
   readonly verify: VerifyFunction;
 }
 
-/** Whether the admission key signed this registration, or there is no such key. */
+/** Whether the admission key signed this registration, or no key admits. block-members.ts counts the votes. */
 export const isAdmitted = (
   request: RegisterRequest,
-  { genesisHash, admissionKey, verify }: ProofRules,
+  { genesisHash, admissionKey, rulesVersion, verify }: ProofRules,
 ): boolean =>
   admissionKey === undefined ||
+  admitsByVote({ rulesVersion, admissionKey }) ||
   verify(request.admission, admissionSignBytes(genesisHash, request), admissionKey);
 
 /** Whether the keys of `request` signed it for the transaction that spends `firstInput`. */
@@ -81,6 +85,14 @@ export function isProved(request: MemberRequest, firstInput: OutPoint, rules: Pr
       const signBytes = approveSignBytes(genesisHash, firstInput, change);
       return isKeyUsable && verify(signature, signBytes, publicKey);
     }
+    case "memberVote":
+      return verify(signature, memberVoteSignBytes(genesisHash, firstInput, request), publicKey);
+    case "withdraw":
+      return verify(
+        signature,
+        withdrawSignBytes(genesisHash, firstInput, request.nodeKey),
+        publicKey,
+      );
     case "report": {
       const { header, round } = request;
       const vote = { height: header.height, round, blockHash: blockHashOf(header) };

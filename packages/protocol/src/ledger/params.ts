@@ -1,7 +1,9 @@
 // The ledger's parameters at a height, and the two rules that wallets also compute: the minimum fee and a round's block size limit.
 
 import { isZero } from "../codec/bytes.ts";
+import { toHex } from "../codec/hex.ts";
 import type { Round, Satoshi, UnixMs } from "../types/chain.ts";
+import { isAdmissionByVote } from "../types/member-votes.ts";
 import { oncePer } from "../types/once-per.ts";
 import type { ActiveRules } from "../types/rules.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
@@ -35,7 +37,7 @@ export interface LedgerParams {
   readonly minValidators: number;
   /** The limit on joins and exits per epoch, or a tenth of the set if that is more. */
   readonly setChangesPerEpoch: number;
-  /** 32 bytes: the key that admits new validators. If undefined, anyone who locks the bond may join. */
+  /** 32 bytes: the key that admits new validators. If undefined, anyone who locks the bond may join. See admitsByVote. */
   readonly admissionKey?: Uint8Array | undefined;
   /** A validator that signs none of this many blocks leaves the set. 0 disables the rule. */
   readonly maxSilentBlocks: number;
@@ -73,6 +75,13 @@ const changed = oncePer(({ version, parameters: values, admissionKey }: ActiveRu
     }),
   ),
 );
+
+/** Whether a quorum of the validators admits new ones, in place of an admission key. */
+export const admitsByVote = ({
+  rulesVersion = 1,
+  admissionKey,
+}: Pick<LedgerParams, "rulesVersion" | "admissionKey">): boolean =>
+  isAdmissionByVote(rulesVersion, admissionKey && toHex(admissionKey));
 
 /** The largest transaction still fits, so every round can include any transaction. */
 export const BLOCK_BYTES_FLOOR = 64 * 1024;

@@ -1,99 +1,24 @@
 // The vote on the rules, and what version 2 corrects. two-ledgers.test.ts covers the same rules on random chains.
 
 import { describe, expect, it } from "vitest";
-import {
-  commitOf,
-  ledgerWorld,
-  sampleGenesis,
-  transfer,
-  VALIDATORS,
-  walletOf,
-} from "../../test/ledger-fixtures.ts";
+import { sampleGenesis, transfer, walletOf } from "../../test/ledger-fixtures.ts";
+import { founder, keyOf, Ledger, signature } from "../../test/unsigned-ledger.ts";
 import { transactionSizeBytes } from "../codec/chain.ts";
 import { toHex } from "../codec/hex.ts";
 import { decodeMemberRequest, encodeMemberRequest } from "../codec/member-request.ts";
 import { ValidatorStateSchema } from "../codec/schemas.ts";
 import { encodeValidatorState, validatorStateFromWire } from "../codec/validator-state.ts";
-import { sha256 } from "../crypto/hash.ts";
 import { changeIdOf } from "../crypto/ids.ts";
 import { keyHashOf } from "../crypto/pure-keys.ts";
-import type { Genesis } from "../genesis.ts";
-import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { MAX_TX_OUTPUTS } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
 import { type RuleChange, rulesVersionOf } from "../types/rules.ts";
 import { NEVER } from "../types/validator-state.ts";
-import { effectsOf } from "./apply-block.ts";
-import { BlockMembers, refuseRequest } from "./block-members.ts";
-import { BlockState } from "./block-state.ts";
 import { readyHashOf, releaseTimeOf } from "./horizons.ts";
 import { trustPeriodOf } from "./light-client.ts";
-import { type LedgerParams, minimumFee, paramsAfter, requiredFee } from "./params.ts";
+import { minimumFee, requiredFee } from "./params.ts";
 import { APPROVAL_MS } from "./rule-changes.ts";
-import { outPointKey } from "./utxo-view.ts";
 import { checkSpend, identify } from "./validate-transaction.ts";
-
-const signature = new Uint8Array(64);
-const keyOf = (name: string) => sha256(new TextEncoder().encode(name));
-const founder = (i: number) => VALIDATORS[i]?.publicKey ?? new Uint8Array();
-
-/** The ledger alone, block by block. Requests are taken as if they were signed. */
-class Ledger {
-  readonly params: LedgerParams;
-  readonly outputs = new Map<string, Utxo>();
-  readonly view = { utxo: (at: Utxo["outPoint"]) => this.outputs.get(outPointKey(at)) };
-  head: ChainHead;
-  silent: Uint8Array | undefined;
-
-  constructor(parameters: Partial<Genesis["parameters"]> = {}) {
-    ({ params: this.params, head: this.head } = ledgerWorld(sampleGenesis(8, parameters)));
-  }
-
-  get state() {
-    return this.head.validatorState;
-  }
-
-  get current() {
-    return paramsAfter(this.state, this.params);
-  }
-
-  refusal(request: MemberRequest) {
-    return refuseRequest(request, this);
-  }
-
-  next(requests: readonly MemberRequest[] = [], afterMs = 50): void {
-    const { params, view } = this;
-    const members = new BlockMembers({ head: this.head, view, params, culprits: [] });
-    for (const request of requests) expect(members.take(request)).toMatchObject({ ok: true });
-    // No transaction pays the bonds here.
-    const bonds = requests.filter(({ kind }) => kind === "register").length;
-    const paid = { ...this.head, feePot: this.head.feePot + BigInt(bonds) * params.validatorBond };
-    const signers = this.state.lastValidators.map(({ publicKey }) => publicKey !== this.silent);
-    const lastCommit =
-      paid.height === 0 ? undefined : { ...commitOf(paid.height, paid.blockHash), signers };
-    const [height, timestampMs] = [paid.height + 1, paid.timestampMs + afterMs];
-    const proposer = this.state.validators[0]?.publicKey ?? new Uint8Array();
-    const state = new BlockState(view, height);
-    const fee = this.head.feePot - paid.feePot;
-    state.apply({ tx: transfer([], []), txid: keyOf(""), inputKeys: [], fee }, []);
-    const block = { head: paid, lastCommit, timestampMs, proposer };
-    const { created, spent, fees: _, ...rest } = effectsOf(block, { state, members }, params);
-    for (const { outPoint } of spent) this.outputs.delete(outPointKey(outPoint));
-    for (const utxo of created) this.outputs.set(outPointKey(utxo.outPoint), utxo);
-    this.head = { ...rest, height, timestampMs, blockHash: sha256(paid.blockHash) };
-  }
-
-  /** Three approvals, and the block before the activation. */
-  vote(change: RuleChange): void {
-    const voters = this.state.nextValidators.slice(0, 3);
-    this.next(voters.map(({ publicKey }) => ({ kind: "approve", publicKey, change, signature })));
-    this.next();
-  }
-
-  coinsOf(address: Uint8Array): Utxo[] {
-    return [...this.outputs.values()].filter((utxo) => toHex(utxo.address) === toHex(address));
-  }
-}
 
 const changeOf = (change: Partial<RuleChange> = {}): RuleChange => ({
   version: 2,

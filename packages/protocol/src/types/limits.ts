@@ -6,6 +6,8 @@ export const MAX_VALIDATORS = 256;
 export const FAST_VALIDATORS = 31;
 /** Counts current validators, registered ones, and former ones whose bond is still held. */
 export const MAX_MEMBERS = 1_024;
+/** The admissions and removals that one validator may approve at a time. */
+export const MAX_MEMBER_APPROVALS = 16;
 /** Validator sets are known at least this far back. A starting node needs them to find its own signatures. */
 export const MIN_EVIDENCE_AGE_BLOCKS = 100;
 /** Long enough that a restart or a short repair does not remove a validator. */

@@ -1,8 +1,9 @@
 // The validator requests that a transaction can carry: register, ready, exit and rotate
 // (docs/design/ledger.md#membership, docs/reference/protocol.md#membership), approve and report
-// (docs/design/ledger.md#rule-changes).
+// (docs/design/ledger.md#rule-changes), memberVote and withdraw (docs/design/ledger.md#votes-on-members).
 
 import type { BlockHeader, Round } from "./chain.ts";
+import type { MemberChange } from "./member-votes.ts";
 import type { RuleChange } from "./rules.ts";
 import type { Tier } from "./tiers.ts";
 
@@ -72,10 +73,35 @@ export interface ReportRequest {
   readonly signature: Uint8Array;
 }
 
+/** Approves the admission or the removal of a validator, or revokes that approval. */
+export interface MemberVoteRequest {
+  readonly kind: "memberVote";
+  /** 32 bytes: the key of the validator that votes. */
+  readonly publicKey: Uint8Array;
+  readonly change: MemberChange;
+  /** False revokes. */
+  readonly approves: boolean;
+  /** 64 bytes over memberVoteSignBytes. */
+  readonly signature: Uint8Array;
+}
+
+/** An exit that the owner of the bond signs, for a validator whose key is lost or stolen. */
+export interface WithdrawRequest {
+  readonly kind: "withdraw";
+  /** 32 bytes: the key of the owner's address. */
+  readonly publicKey: Uint8Array;
+  /** 32 bytes: names the validator, because a thief can rotate the validator's key. */
+  readonly nodeKey: Uint8Array;
+  /** 64 bytes over withdrawSignBytes. */
+  readonly signature: Uint8Array;
+}
+
 export type MemberRequest =
   | RegisterRequest
   | ReadyRequest
   | ExitRequest
   | RotateRequest
   | ApproveRequest
-  | ReportRequest;
+  | ReportRequest
+  | MemberVoteRequest
+  | WithdrawRequest;

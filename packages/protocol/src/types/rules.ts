@@ -3,9 +3,10 @@
 
 import type { Height, OutPoint, UnixMs } from "./chain.ts";
 import { MAX_BLOCK_BYTES, MAX_TX_BYTES, MAX_VALIDATORS, MIN_SILENT_BLOCKS } from "./limits.ts";
+import type { MemberApproval } from "./member-votes.ts";
 
 /** The newest version of the rules that this release can execute. It executes all earlier ones too. */
-export const NEWEST_RULES = 2;
+export const NEWEST_RULES = 3;
 
 /** The admission key of a chain that began with rules version 0. It encodes no point, so it can sign nothing. */
 export const CLOSED_ADMISSION_KEY: Uint8Array = new Uint8Array(32).fill(0xff);
@@ -45,7 +46,7 @@ export function refuseParameter(
 export interface RuleSettings {
   readonly version: number;
   readonly parameters: Readonly<Partial<Record<ParameterName, bigint>>>;
-  /** 32 bytes. Zeros open the network to anyone who locks the bond. */
+  /** 32 bytes. Zeros open the network to anyone who locks the bond. See also ADMISSION_BY_VOTE. */
   readonly admissionKey?: Uint8Array | undefined;
 }
 
@@ -92,7 +93,7 @@ export interface UncountedPrecommits {
   readonly missing: readonly boolean[];
 }
 
-/** The rules after block H, and the state that only version 2 has. The state root covers it. */
+/** The rules after block H, and the state that only versions 2 and later have. The state root covers it. */
 export interface RuleState {
   /** The rules of block H + 1. */
   readonly active: ActiveRules;
@@ -107,6 +108,8 @@ export interface RuleState {
   readonly uncounted: readonly UncountedPrecommits[];
   /** The last reward of each owner, ascending by the owners' addresses. It may have been spent since. */
   readonly rewardOutputs: readonly OutPoint[];
+  /** From version 3 on. Ascending by the encoded change, then by key. Absent instead of empty. */
+  readonly memberApprovals?: readonly MemberApproval[] | undefined;
 }
 
 export const NO_HORIZON: Horizon = { height: 0, checkpoints: [] };
