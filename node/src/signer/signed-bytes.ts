@@ -4,9 +4,17 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { DOMAINS } from "@timecoin/protocol/codec/domains";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { ProposalBodySchema, VoteBodySchema } from "@timecoin/protocol/codec/schemas";
+import {
+  MemberChangeSchema,
+  ProposalBodySchema,
+  VoteBodySchema,
+} from "@timecoin/protocol/codec/schemas";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { memberChangeFromWire } from "@timecoin/protocol/internal/codec/member-votes";
 import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
-import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { UNREADABLE_BYTES } from "@timecoin/sdk/node/signer-protocol";
+import { type MemberChangeView, memberChangeView } from "@timecoin/sdk/rules";
 import type { SignRequest, SignStep } from "../ports.ts";
 
 /** A vote or proposal. Hashes and keys are hex. */
@@ -28,12 +36,18 @@ const ADMINISTRATIVE = [
 export type SignedBytes =
   | ConsensusBytes
   | { readonly kind: "rotate"; readonly newKey: string }
+  | { readonly kind: "memberVote"; readonly change: MemberChangeView; readonly approves: boolean }
+  | { readonly kind: "withdraw"; readonly nodeId: string }
   | { readonly kind: (typeof ADMINISTRATIVE)[number] };
 
 const DOMAIN_BYTES = 16;
 const HEAD_BYTES = DOMAIN_BYTES + 32;
-/** An outpoint, the old key and the new key. */
-const ROTATE_BYTES = HEAD_BYTES + 36 + 32 + 32;
+/** A request continues with the first input of its transaction. */
+const REQUEST_HEAD_BYTES = HEAD_BYTES + 36;
+/** The old key and the new key. */
+const ROTATE_BYTES = REQUEST_HEAD_BYTES + 32 + 32;
+/** The node key. */
+const WITHDRAW_BYTES = REQUEST_HEAD_BYTES + 32;
 
 const STEP_OF_VOTE: ReadonlyMap<number, SignStep> = new Map([
   [PREVOTE, 2],
@@ -42,9 +56,7 @@ const STEP_OF_VOTE: ReadonlyMap<number, SignStep> = new Map([
 
 export function readSignedBytes(bytes: Uint8Array): Result<SignedBytes, "SIGNER_PROTOCOL"> {
   const read = bytes.length > HEAD_BYTES ? meaningOf(bytes) : undefined;
-  return read === undefined
-    ? fail("SIGNER_PROTOCOL", "the bytes are no message that a validator signs")
-    : ok(read);
+  return read === undefined ? fail("SIGNER_PROTOCOL", UNREADABLE_BYTES) : ok(read);
 }
 
 function meaningOf(bytes: Uint8Array): SignedBytes | undefined {
@@ -59,8 +71,25 @@ function meaningOf(bytes: Uint8Array): SignedBytes | undefined {
     return consensusBytes(bytes, ProposalBodySchema.deserialize(body), 1);
   if (has("rotate") && bytes.length === ROTATE_BYTES)
     return { kind: "rotate", newKey: toHex(bytes.subarray(-32)) };
+  if (has("memberVote")) return memberVoteIn(bytes.subarray(REQUEST_HEAD_BYTES));
+  if (has("withdraw") && bytes.length === WITHDRAW_BYTES)
+    return { kind: "withdraw", nodeId: nodeIdOf(bytes.subarray(-32)) };
   const kind = ADMINISTRATIVE.find(has);
   return kind && { kind };
+}
+
+/** `body` is a change of the members, and then 1 to approve or 0 to revoke. */
+function memberVoteIn(body: Uint8Array): SignedBytes | undefined {
+  const [encoded, last] = [body.subarray(0, -1), body.at(-1)];
+  if (encoded.length !== MemberChangeSchema.fixedSize || (last !== 0 && last !== 1))
+    return undefined;
+  try {
+    const change = memberChangeFromWire(MemberChangeSchema.deserialize(encoded));
+    return { kind: "memberVote", change: memberChangeView(change), approves: last === 1 };
+  } catch (error) {
+    if (error instanceof CodedError) return undefined;
+    throw error;
+  }
 }
 
 function consensusBytes(

@@ -9,7 +9,12 @@ import { connect } from "node:tls";
 import { concatBytes } from "@timecoin/protocol/codec/bytes";
 import { DOMAINS } from "@timecoin/protocol/codec/domains";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import {
+  memberVoteSignBytes,
+  proposalSignBytes,
+  voteSignBytes,
+  withdrawSignBytes,
+} from "@timecoin/protocol/codec/sign-bytes";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { rotatePayload } from "@timecoin/protocol/crypto/member-request";
 import {
@@ -19,6 +24,7 @@ import {
   signWithSeed,
 } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisValidatorOf } from "@timecoin/protocol/genesis/possession";
+import { fail } from "@timecoin/protocol/types/errors";
 import { MUTUAL_TLS, pinnedTlsSettings } from "@timecoin/runtime/pinned-tls";
 import { SignerClient } from "@timecoin/sdk/node/signer-client";
 import {
@@ -57,6 +63,13 @@ const vote = (height: number, block = 0) =>
     round: 0,
     blockHash: new Uint8Array(32).fill(block),
   });
+const firstInput = { txid: genesisHash, index: 1 };
+const removal = { kind: "remove", nodeKey: thief.publicKey } as const;
+const memberVote = memberVoteSignBytes(genesisHash, firstInput, {
+  change: removal,
+  approves: true,
+});
+const withdraw = withdrawSignBytes(genesisHash, firstInput, thief.publicKey);
 const toSign = (bytes: Uint8Array) =>
   ({ method: "sign", publicKey: toHex(validator.publicKey), bytes: toHex(bytes) }) as const;
 
@@ -131,6 +144,8 @@ it("gives each identity only its own kinds of signature", async () => {
     ),
     vote: vote(1),
     proposal,
+    memberVote,
+    withdraw,
   };
   async function signedFor(key: KeyPair): Promise<string> {
     const [client, names] = [clientOf(key), [] as string[]];
@@ -139,7 +154,9 @@ it("gives each identity only its own kinds of signature", async () => {
     return names.join(" ");
   }
   expect(await signedFor(thief)).toBe("");
-  expect(await signedFor(admin)).toBe("txSignature possession register ready exit rotate approve");
+  expect(await signedFor(admin)).toBe(
+    "txSignature possession register ready exit rotate approve memberVote withdraw",
+  );
   expect(await signedFor(node)).toBe("vote proposal");
   const chain = { genesisHash: toHex(genesisHash) };
   for (const request of [
@@ -164,11 +181,7 @@ it("makes the proofs and requests that the seed makes, but no rotation to a thie
   ).toEqual(
     genesisValidatorOf("chain-1", "val-0", { validatorSeed: validator.seed, nodeSeed: node.seed }),
   );
-  const context = {
-    genesisHash,
-    headHash: genesisHash,
-    firstInput: { txid: genesisHash, index: 1 },
-  };
+  const context = { genesisHash, headHash: genesisHash, firstInput };
   const rotateTo = (key: ValidatorKey) =>
     signedRequest((use) => ({
       locked: 0n,
@@ -178,6 +191,40 @@ it("makes the proofs and requests that the seed makes, but no rotation to a thie
     rotatePayload(signerOf(validator), signerOf(next), context),
   );
   await expect(rotateTo(signerOf(thief))).rejects.toThrow("both keys in the signer");
+});
+
+it("logs whom a vote on a member or a withdrawal is about, and signs no malformed one", async () => {
+  const client = clientOf(admin);
+  const change = { ...removal, kind: "admit", publicKey: next.publicKey } as const;
+  const revoke = memberVoteSignBytes(genesisHash, firstInput, { change, approves: false });
+  const nodeId = nodeIdOf(thief.publicKey);
+  for (const [bytes, entry] of [
+    [memberVote, { kind: "memberVote", approves: true, change: { kind: "remove", nodeId } }],
+    [revoke, { approves: false, change: { kind: "admit", publicKey: toHex(next.publicKey) } }],
+    [withdraw, { kind: "withdraw", nodeId }],
+  ] as const) {
+    logged = "";
+    const signature = await keyInSigner(client, validator.publicKey).sign(bytes);
+    expect(signature).toEqual(signWithSeed(validator.seed, bytes));
+    expect(JSON.parse(logged)).toMatchObject(entry);
+  }
+  const [kindAt, lastKeyByteAt, approvesAt] = [-66, -2, -1];
+  for (const bytes of [
+    ...[kindAt, lastKeyByteAt, approvesAt].map((at) => Uint8Array.from(memberVote).with(at, 3)),
+    ...[memberVote, withdraw].flatMap((valid) => [
+      valid.subarray(0, -1),
+      concatBytes(valid, Uint8Array.of(1)),
+    ]),
+  ])
+    expect(await client.request(toSign(bytes))).toMatchObject({ code: "SIGNER_PROTOCOL" });
+});
+
+it("tells an administrator to upgrade a signer of 0.2.0", async () => {
+  const refusal = fail("SIGNER_PROTOCOL", "the bytes are no message that a validator signs");
+  const old = keyInSigner({ request: () => Promise.resolve(refusal) }, validator.publicKey);
+  await expect(old.sign(memberVote)).rejects.toThrow("a vote on a member, because its release");
+  await expect(old.sign(withdraw)).rejects.toThrow("a withdrawal, because its release");
+  await expect(old.sign(genesisHash)).rejects.toThrow(refusal.reason);
 });
 
 it("gets no request from a client that expects another signer", async () => {
