@@ -2,9 +2,10 @@
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { MemberChange } from "@timecoin/protocol/types/member-votes";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
 import { prepareTransfer, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
-import { askToApprove } from "@timecoin/sdk/validator-requests";
+import { askToApprove, askToVoteOnMember } from "@timecoin/sdk/validator-requests";
 import { parseNetwork, type TimeCoinNetwork } from "../src/api/network.ts";
 import type { FakeChain } from "./fake-chain.ts";
 import { entryOf, seedsOf } from "./key-holder.ts";
@@ -59,6 +60,18 @@ export const approveAs = (
 export function approveOn(chain: FakeChain, number: number, change: RuleChange): Promise<void> {
   const validatorRequest = askToApprove(openSigningKey(seedsOf(number).validatorSeed), change);
   return send(chain, { to: BANK_ADDRESS, amount: 100_000_000n, validatorRequest });
+}
+
+/** A founder approves an admission or a removal, or revokes that. */
+export function voteAs(
+  bench: OperatorBench,
+  number: number,
+  change: MemberChange,
+  approves = true,
+): Promise<void> {
+  const key = openSigningKey(seedsOf(number).validatorSeed);
+  const validatorRequest = askToVoteOnMember(key, { change, approves });
+  return send(chainOf(bench), { to: BANK_ADDRESS, amount: 100_000_000n, validatorRequest });
 }
 
 interface Payment {

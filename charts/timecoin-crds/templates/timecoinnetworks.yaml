@@ -720,13 +720,14 @@ spec:
                                   - address
                                   - amount
                             admissionKey:
-                              description: The public key that this party accepts as the chain's admission key, or anyone for a
-                                chain without one. Required together with from
+                              description: The public key that this party accepts as the chain's admission key, vote for a chain
+                                that admits by vote, or anyone for a chain that anyone may join.
+                                Required together with from
                               type: string
                               maxLength: 64
                               x-kubernetes-validations:
-                                - rule: self.matches(r'^([0-9a-f]{64}|anyone)$')
-                                  message: must be 64 lowercase hex digits, or anyone
+                                - rule: self.matches(r'^([0-9a-f]{64}|anyone|vote)$')
+                                  message: must be 64 lowercase hex digits, vote, or anyone
                   required:
                     - id
                     - profile
@@ -823,12 +824,80 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[0-9a-f]{64}$')
                           message: must be 64 lowercase hex digits
+                    admitByVote:
+                      description: If true, a new validator needs the approval of more than two thirds of the validators,
+                        and no key admits. It needs version 3 or later. Otherwise the chain keeps
+                        its way of admission, unless admissionKey is set
+                      type: boolean
                     activationHeight:
                       description: First block under these rules. If unset or 0, two blocks after the vote
                       type: integer
                       minimum: 0
                   required:
                     - version
+                  x-kubernetes-validations:
+                    - rule: "!has(self.admitByVote) || !self.admitByVote || !has(self.admissionKey)"
+                      message: "a chain with admitByVote has no admissionKey: remove one of them"
+                    - rule: "!has(self.admitByVote) || !self.admitByVote || self.version >= 3"
+                      message: admitByVote needs version 3 or later
+                votes:
+                  description: What this network's validators approve, from rules version 3 on. The treasury pays. The
+                    operator also approves its own new validators, and revokes every other approval.
+                    An entry that is done may stay
+                  type: object
+                  properties:
+                    admit:
+                      description: Candidates that may join, if the chain admits by vote
+                      x-kubernetes-list-type: atomic
+                      maxItems: 128
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            description: A label for people, e.g. val-0.east
+                            type: string
+                            minLength: 1
+                            maxLength: 64
+                          publicKey:
+                            type: string
+                            maxLength: 64
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[0-9a-f]{64}$')
+                                message: must be 64 lowercase hex digits
+                            description: Its public validator key
+                          nodeKey:
+                            type: string
+                            maxLength: 64
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[0-9a-f]{64}$')
+                                message: must be 64 lowercase hex digits
+                            description: Its public node key
+                        required:
+                          - publicKey
+                          - nodeKey
+                    remove:
+                      description: Validators that should lose their vote, also against their will
+                      x-kubernetes-list-type: atomic
+                      maxItems: 128
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            description: A label for people, e.g. val-0.east
+                            type: string
+                            minLength: 1
+                            maxLength: 64
+                          nodeId:
+                            type: string
+                            maxLength: 40
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[0-9a-f]{40}$')
+                                message: must be 40 lowercase hex digits
+                            description: The id of its node
+                        required:
+                          - nodeId
                 validators:
                   type: object
                   properties:
@@ -6032,9 +6101,13 @@ spec:
                           minimum: 0
                           description: Total size of the transactions in a block
                     admissionKey:
-                      description: Public key that must sign the keys of a new validator. Absent if anyone may join
+                      description: Public key that must sign the keys of a new validator. Absent if anyone may join, and
+                        with admitsByVote
                       type: string
                       maxLength: 64
+                    admitsByVote:
+                      description: True if a quorum admits each new validator
+                      type: boolean
                     scheduled:
                       description: A change that a quorum has approved
                       type: object
@@ -6138,6 +6211,113 @@ spec:
                     - version
                     - since
                     - hasVotes
+                votes:
+                  description: The open admissions and removals, also those that only other parties approve
+                  x-kubernetes-list-type: atomic
+                  maxItems: 64
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      kind:
+                        type: string
+                        enum:
+                          - Admit
+                          - Remove
+                        description: Whether the validator would join or leave
+                      name:
+                        description: Its name in this network, or its label in spec.votes
+                        type: string
+                        maxLength: 64
+                      party:
+                        description: Its party, as in status.consortium.parties
+                        type: string
+                        maxLength: 64
+                      nodeId:
+                        type: string
+                        maxLength: 40
+                        description: The id of its node
+                      publicKey:
+                        description: "For Admit: its public validator key"
+                        type: string
+                        maxLength: 64
+                      nodeKey:
+                        description: Its public node key
+                        type: string
+                        maxLength: 64
+                      isWanted:
+                        type: boolean
+                        description: Whether this network is in favor
+                      approvals:
+                        type: integer
+                        minimum: 0
+                        description: Validators that approve it
+                      missing:
+                        type: integer
+                        minimum: 0
+                        description: Approvals that it still needs
+                      missingFrom:
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 64
+                        description: The parties with a validator that does not approve it. Empty once it has a quorum
+                        x-kubernetes-list-type: atomic
+                      shares:
+                        description: "With spec.consortium: the parties after this change alone"
+                        x-kubernetes-list-type: atomic
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            party:
+                              type: string
+                              maxLength: 64
+                              description: Name of the party
+                            validators:
+                              type: integer
+                              minimum: 0
+                              description: Its validators
+                            percent:
+                              type: integer
+                              minimum: 0
+                              description: Its share of the votes, rounded
+                          required:
+                            - party
+                            - validators
+                            - percent
+                      waiting:
+                        description: What it waits for, other than the missing approvals
+                        type: string
+                        maxLength: 1024
+                    required:
+                      - kind
+                      - nodeId
+                      - isWanted
+                      - approvals
+                      - missing
+                      - missingFrom
+                votedOut:
+                  description: The members that a vote has removed. The operator keeps them, and adds no replacement
+                  x-kubernetes-list-type: atomic
+                  maxItems: 256
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 32
+                        description: Name of the member
+                      nodeId:
+                        type: string
+                        maxLength: 40
+                        description: The id of its node
+                    required:
+                      - name
+                      - nodeId
                 endpoints:
                   description: Addresses for clients and peers. The Ready condition says whether they are served
                   type: object
@@ -6187,6 +6367,14 @@ spec:
                             type: integer
                             minimum: 0
                             description: Its validators that vote
+                          nodeIds:
+                            description: Their node ids
+                            x-kubernetes-list-type: atomic
+                            maxItems: 256
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 40
                           signing:
                             type: integer
                             minimum: 0

@@ -16,6 +16,7 @@ const PartySchema = z.object({
     .enum(["Own", "Partner", "Unlisted"])
     .describe("Whether it is this network, one of spec.consortium.partners, or neither"),
   validators: count("Its validators that vote"),
+  nodeIds: z.array(z.string().max(40)).max(256).optional().describe("Their node ids").meta(atomic),
   signing: count("Of these, the ones that sign"),
   approvals: count("Of these, the ones that approve status.rules.proposal").optional(),
 });

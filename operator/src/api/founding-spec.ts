@@ -19,12 +19,12 @@ export const GenesisAwaitedSchema = z
       .meta(atomic),
     admissionKey: text(
       64,
-      new RegExp(`^([0-9a-f]{64}|${ANYONE})$`),
-      `must be 64 lowercase hex digits, or ${ANYONE}`,
+      new RegExp(`^([0-9a-f]{64}|${ANYONE}|vote)$`),
+      `must be 64 lowercase hex digits, vote, or ${ANYONE}`,
     )
       .optional()
       .describe(
-        `The public key that this party accepts as the chain's admission key, or ${ANYONE} for a chain without one. Required together with from`,
+        `The public key that this party accepts as the chain's admission key, vote for a chain that admits by vote, or ${ANYONE} for a chain that anyone may join. Required together with from`,
       ),
   })
   .optional()

@@ -31,6 +31,7 @@ import { SignerSpecSchema } from "./signer-spec.ts";
 import { DiscardSchema, StartFromSchema } from "./storage-spec.ts";
 import { TemplateSchema } from "./template-spec.ts";
 import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
+import { VotesSpecSchema } from "./votes-spec.ts";
 
 export { VALIDATOR_GROUP } from "./group-spec.ts";
 export const MAX_NETWORK_NAME = 24;
@@ -246,6 +247,7 @@ export const NetworkSpecSchema = z
         "The status.chain.genesisHash of the chain that this network must continue. Set it once the chain exists. In an empty cluster the operator then creates no keys and no genesis, and waits until you restore them, by hand or with spec.restore",
       ),
     rules: RulesSpecSchema,
+    votes: VotesSpecSchema,
     validators: ValidatorsSchema,
     fullNodes: z
       .array(FullNodeGroupSchema)

@@ -20,6 +20,7 @@ import { StorageStatusSchema } from "./storage-spec.ts";
 import { StoredKeysStatusSchema } from "./stored-keys.ts";
 import { TaskPermitSchema } from "./task-permit.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
+import { VotedOutSchema, VotesStatusSchema } from "./votes-spec.ts";
 
 export const MAX_DISRUPTIONS = 32;
 
@@ -93,6 +94,8 @@ export const NetworkStatusSchema = z.object({
   rules: RulesStatusSchema.optional().describe(
     "The chain's rules, and the vote on spec.rules. Absent until there is a genesis",
   ),
+  votes: VotesStatusSchema,
+  votedOut: VotedOutSchema,
   endpoints: z
     .object({
       rpc: z.string().max(200).describe("URL of JSON-RPC within the cluster"),

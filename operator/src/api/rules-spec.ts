@@ -2,6 +2,7 @@
  * The rules that a network's chain should follow, and those that it does (docs/design/ledger.md#rule-changes). They are
  * not part of spec.chain, which is immutable.
  */
+import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import { CHANGEABLE_PARAMETERS, type ParameterName } from "@timecoin/protocol/types/rules";
 import { z } from "zod";
 import { hex } from "./external-spec.ts";
@@ -48,6 +49,10 @@ const ParametersSchema = z.object({
     .describe("Total size of the transactions in a block"),
 } satisfies Record<ParameterName, unknown>);
 
+const NOT_BY_VOTE = "!has(self.admitByVote) || !self.admitByVote";
+const VOTE_OR_KEY = "a chain with admitByVote has no admissionKey: remove one of them";
+const VOTE_VERSION = `admitByVote needs version ${MEMBER_VOTES_RULES} or later`;
+
 export const RulesSpecSchema = z
   .object({
     version: z.int().min(1).max(65_534).describe("Version of the rules. It can only rise"),
@@ -59,12 +64,26 @@ export const RulesSpecSchema = z
       .describe(
         "Public key that must sign the keys of each new validator. 64 zeros let anyone join who locks a bond",
       ),
+    admitByVote: z
+      .boolean()
+      .optional()
+      .describe(
+        "If true, a new validator needs the approval of more than two thirds of the validators, and no key admits. It needs version 3 or later. Otherwise the chain keeps its way of admission, unless admissionKey is set",
+      ),
     activationHeight: z
       .int()
       .min(0)
       .optional()
       .describe("First block under these rules. If unset or 0, two blocks after the vote"),
   })
+  .refine((spec) => spec.admitByVote !== true || spec.admissionKey === undefined, VOTE_OR_KEY)
+  .refine((spec) => spec.admitByVote !== true || spec.version >= MEMBER_VOTES_RULES, VOTE_VERSION)
+  .meta(
+    rules(
+      { rule: `${NOT_BY_VOTE} || !has(self.admissionKey)`, message: VOTE_OR_KEY },
+      { rule: `${NOT_BY_VOTE} || self.version >= ${MEMBER_VOTES_RULES}`, message: VOTE_VERSION },
+    ),
+  )
   .optional()
   .describe(
     "The rules that the chain should follow. A new genesis begins with them, except that of a copy. On a running chain the operator approves them with its validators, and the treasury pays. If unset, it starts no vote",
@@ -107,7 +126,10 @@ export const RulesStatusSchema = z.object({
     .string()
     .max(64)
     .optional()
-    .describe("Public key that must sign the keys of a new validator. Absent if anyone may join"),
+    .describe(
+      "Public key that must sign the keys of a new validator. Absent if anyone may join, and with admitsByVote",
+    ),
+  admitsByVote: z.boolean().optional().describe("True if a quorum admits each new validator"),
   scheduled: z
     .object({
       version: whole("Its version"),

@@ -14,6 +14,8 @@ export interface Identity {
   readonly keyHash: string;
   /** 40 hex digits. */
   readonly nodeID: string;
+  /** 64 hex digits: the key that `nodeID` is derived from. */
+  readonly nodeKey?: string;
   /** The name of the transit key, if the validator key is in Vault. */
   readonly vaultKey?: string | undefined;
 }

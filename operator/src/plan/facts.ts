@@ -291,10 +291,25 @@ export interface ChainValidator {
   readonly isSigning: boolean;
 }
 
+/** An entry of the chain's list: a validator that is registered, votes, or has left recently. */
+export interface ChainMember {
+  readonly publicKey: string;
+  readonly formerKey?: string | undefined;
+  readonly nodeId: string;
+  /** It matches `nodeId`. Nodes before rules version 3 do not report it. */
+  readonly nodeKey?: string | undefined;
+  /** The address that gets its rewards and its bond. */
+  readonly owner: string;
+  readonly state: ChainState;
+}
+
 /** The chain's validator set, as more than a third of the members report it. */
 export interface ChainFacts {
   readonly height: number;
   readonly validators?: readonly ChainValidator[];
+  readonly members?: readonly ChainMember[];
+  /** The keys in spec.votes.admit that belonged to members which the chain has dropped from its list. */
+  readonly retiredKeys?: readonly string[];
   /** The number of external validators that vote. */
   readonly others: number;
   /** How many of them sign, by responses younger than RECENT_MS. */

@@ -20,6 +20,7 @@ export function consortiumStatus(
     name: party.name,
     kind: party.kind,
     validators: party.validators.length,
+    nodeIds: party.validators.map(({ nodeId }) => nodeId),
     signing: party.validators.filter(({ member, isSigning }) =>
       member === undefined ? isSigning : health.signing.has(member),
     ).length,

@@ -1,6 +1,6 @@
 /**
- * Sends a validator's request to the chain: `register`, `ready`, `exit`, `rotate` or `approve`. The treasury pays. A
- * request is sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
+ * Sends a validator request to the chain, such as a registration, an exit or a vote. The treasury pays. A request is
+ * sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
  * payment of the treasury is pending. The chain also rejects duplicates.
  */
 
@@ -8,6 +8,7 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { admissionOf, rotatePayload } from "@timecoin/protocol/crypto/member-request";
 import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
+import { ADMISSION_BY_VOTE, type MemberChange } from "@timecoin/protocol/types/member-votes";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
 import type { Tier } from "@timecoin/protocol/types/tiers";
 import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
@@ -15,13 +16,20 @@ import type { AsyncValidatorRequest } from "@timecoin/sdk/draft-transfer";
 import { getRules } from "@timecoin/sdk/get-rules";
 import { signedRequest, type ValidatorKey } from "@timecoin/sdk/node/validator-key";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { CLOSED_ADMISSION, changeView, isAdmissionClosed } from "@timecoin/sdk/rules";
+import {
+  CLOSED_ADMISSION,
+  changeView,
+  isAdmissionClosed,
+  memberChangeView,
+} from "@timecoin/sdk/rules";
 import { prepareTransfer, refundAmount } from "@timecoin/sdk/send-transfer";
 import {
   askToApprove,
   askToExit,
   askToRegister,
   askToVote,
+  askToVoteOnMember,
+  askToWithdraw,
   signerOf,
 } from "@timecoin/sdk/validator-requests";
 import pLimit from "p-limit";
@@ -29,7 +37,7 @@ import { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { SigningKeys } from "../../observe/keys/signing-keys.ts";
 import type { Treasury } from "../../observe/keys/treasury-key.ts";
-import { ListSchema } from "../../observe/membership/validator-list.ts";
+import { ListSchema, nodeKeyOf } from "../../observe/membership/validator-list.ts";
 import type { RequestKind } from "../../plan/decision.ts";
 import type { ChainState } from "../../plan/facts.ts";
 import { chainStateOf } from "../../plan/membership/members.ts";
@@ -102,6 +110,72 @@ async function approveIfDue(
     { treasury, coins },
     signedRequest((use) => askToApprove(use(key), change)),
   );
+}
+
+interface MemberVote {
+  readonly key: ValidatorKey;
+  readonly change: MemberChange;
+  /** False revokes the approval. */
+  readonly approves: boolean;
+  readonly treasury: Treasury;
+}
+
+/** As sendRequest. An approval is not due once the change has a quorum. */
+export const sendMemberVote = (client: RpcClient, vote: MemberVote): Promise<string | undefined> =>
+  unlessRefused(voteIfDue(client, vote), vote.treasury);
+
+async function voteIfDue(client: RpcClient, vote: MemberVote): Promise<string | undefined> {
+  const { key, change, approves, treasury } = vote;
+  // In this order, so that a vote that is committed between two calls shows in the later one.
+  const coins = await coinsOf(client, treasury.address);
+  if (coins.hasPending) return undefined;
+  const { memberProposals = [], quorum } = await getRules(client);
+  const { kind, nodeId, publicKey } = memberChangeView(change);
+  const { approvals = [], power = 0 } =
+    memberProposals.find(
+      (each) => each.kind === kind && each.nodeId === nodeId && each.publicKey === publicKey,
+    ) ?? {};
+  const hasApproved = approvals.some((each) => each.publicKey === toHex(key.publicKey));
+  if (hasApproved === approves || (approves && power >= quorum)) return undefined;
+  const { members } = await ask(client, "getvalidators", {}, ListSchema);
+  const member = members.find((each) => each.nodeId === nodeId);
+  const hasHappened =
+    member?.until !== undefined || (kind === "admit" && member?.from !== undefined);
+  if (hasHappened) return undefined;
+  const request = signedRequest((use) => askToVoteOnMember(use(key), { change, approves }));
+  return await pay(client, { treasury, coins }, request);
+}
+
+interface Withdrawal {
+  /** Names the validator. */
+  readonly nodeId: string;
+  /** The key of the address that owns its bond. */
+  readonly owner: KeyPair;
+  /** What the plan knew about the set. If the set has changed since, nothing is sent. */
+  readonly setChanges: number | undefined;
+  readonly treasury: Treasury;
+}
+
+/** As sendRequest. */
+export const sendWithdrawal = (
+  client: RpcClient,
+  withdrawal: Withdrawal,
+): Promise<string | undefined> =>
+  unlessRefused(withdrawIfDue(client, withdrawal), withdrawal.treasury);
+
+async function withdrawIfDue(
+  client: RpcClient,
+  { nodeId, owner, setChanges, treasury }: Withdrawal,
+): Promise<string | undefined> {
+  const coins = await coinsOf(client, treasury.address);
+  if (coins.hasPending) return undefined;
+  const list = await ask(client, "getvalidators", {}, ListSchema);
+  if (list.setChanges !== setChanges) return undefined;
+  const member = list.members.find((each) => each.nodeId === nodeId);
+  const nodeKey = member && nodeKeyOf(member);
+  if (nodeKey === undefined || member?.until !== undefined) return undefined;
+  const request = signedRequest((use) => askToWithdraw(use(signerOf(owner)), fromHex(nodeKey)));
+  return await pay(client, { treasury, coins }, request);
 }
 
 async function unlessRefused(
@@ -212,16 +286,18 @@ async function pay(
 }
 
 /**
- * 64 bytes; undefined if anyone may join the chain.
+ * 64 bytes; undefined if no key admits to the chain.
  * @throws ScaleRefusal if no treasury has the admission key, and the spec has no admission.
  */
 function admissionFor(
   { keys: { validator, node }, treasury, firstTreasury, genesis, newcomer }: MemberRequest,
-  admissionKey: string | undefined,
+  { admissionKey, admitsByVote }: z.output<typeof ListSchema>,
 ): Uint8Array | undefined {
-  if (admissionKey === undefined) return undefined;
-  if (isAdmissionClosed(admissionKey))
-    throw new ScaleRefusal("AwaitingAdmission", `${CLOSED_ADMISSION}: set spec.rules.admissionKey`);
+  if (admissionKey === undefined || admitsByVote === true) return undefined;
+  if (isAdmissionClosed(admissionKey) || admissionKey === ADMISSION_BY_VOTE) {
+    const text = `${CLOSED_ADMISSION}: set spec.rules.admissionKey, or spec.rules.admitByVote`;
+    throw new ScaleRefusal("AwaitingAdmission", text);
+  }
   const keys = { publicKey: validator.publicKey, nodeKey: node.publicKey };
   const own = [treasury.key, firstTreasury].find(
     (key) => key !== undefined && toHex(key.publicKey) === admissionKey,
@@ -248,7 +324,7 @@ function validatorRequestFor(
     const terms = {
       tier,
       owner: keyHashOf(treasury.key.publicKey),
-      admission: admissionFor(request, list.admissionKey),
+      admission: admissionFor(request, list),
       validatorBond: BigInt(list.validatorBond.satoshi),
     };
     return signedRequest((use) => askToRegister(use(validator), use(node), terms));

@@ -19,7 +19,7 @@ import { type BuildContext, type GenesisFacts, ownedUnless } from "../context.ts
 import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "../labels.ts";
 import { firstRoster, formatRoster } from "../membership/roster.ts";
 import { genesisName } from "../names.ts";
-import { parametersOf } from "../rules/rule-change.ts";
+import { admissionKeyOf, parametersOf } from "../rules/rule-change.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
 import { pruneProtected } from "./prune-protection.ts";
 
@@ -96,7 +96,7 @@ export function genesisPlanOf(
   // A copy begins with the rules of its original, and then votes on those of the spec.
   const rules = genesis.create.copyOf === undefined ? network.spec.rules : undefined;
   const admissionKey =
-    rules?.admissionKey ?? (openToAll ? undefined : firstKey) ?? NO_ADMISSION_KEY;
+    admissionKeyOf(rules) ?? (openToAll ? undefined : firstKey) ?? NO_ADMISSION_KEY;
   const total = network.spec.validators.replicas + (genesis.create.externalValidators?.length ?? 0);
   return {
     chainId: id,

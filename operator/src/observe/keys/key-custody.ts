@@ -159,6 +159,7 @@ export const identityOfKeys = (nodeKey: Uint8Array, validatorKey?: Uint8Array): 
   publicKey: validatorKey && toHex(validatorKey),
   keyHash: toHex(keyHashOf(validatorKey ?? nodeKey)),
   nodeID: nodeIdOf(nodeKey),
+  nodeKey: toHex(nodeKey),
 });
 
 export function loadedFrom(

@@ -1,6 +1,8 @@
 /** Converts the chain's validator list for the plan. A list of another chain is ignored. */
+import { oncePer } from "@timecoin/protocol/types/once-per";
 import {
   type ChainFacts,
+  type ChainMember,
   type ChainState,
   FRESH_MS,
   type GenesisState,
@@ -8,7 +10,7 @@ import {
 } from "../../plan/facts.ts";
 import { toleratedFaults } from "../../plan/health/quorum.ts";
 import { chainStateOf, votersIn } from "../../plan/membership/members.ts";
-import type { KnownList } from "./validator-list.ts";
+import { type KnownList, nodeKeyOf } from "./validator-list.ts";
 
 /** The state of each validator of the roster, by member name; empty while unknown. */
 export function chainStatesOf(
@@ -35,6 +37,17 @@ export function currentKeysOf(
   const current = state.genesis.roster.validators.filter(({ publicKey }) => keys.has(publicKey));
   return new Set(current.map(({ name }) => name));
 }
+
+const chainMembersOf = oncePer(({ height, members }: KnownList): readonly ChainMember[] =>
+  members.map((each) => ({
+    publicKey: each.publicKey,
+    formerKey: each.formerKey,
+    nodeId: each.nodeId ?? "",
+    nodeKey: nodeKeyOf(each),
+    owner: each.rewardsTo ?? "",
+    state: chainStateOf({ height, members: [each] }, each.publicKey, { validators: [] }),
+  })),
+);
 
 /** `signedRecently`: by member, the validators in the last certificates, by responses up to an age. */
 export function chainFactsOf(
@@ -63,6 +76,7 @@ export function chainFactsOf(
   return {
     height,
     validators,
+    members: chainMembersOf(list),
     others: others.length,
     othersSigning: others.filter(({ isSigning }) => isSigning).length,
     othersSigningNow: others.filter(({ publicKey }) => signsNow(publicKey)).length,

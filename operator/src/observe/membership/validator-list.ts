@@ -3,11 +3,13 @@
  * members report the same hash, so a Byzantine or isolated member cannot change it.
  * At rest only a party requests it, because /status shows whether it has changed, but no open vote.
  */
+import { fromHex } from "@timecoin/protocol/codec/hex";
 import {
   listDigest,
   type MemberTimes,
   membersDigest,
 } from "@timecoin/protocol/crypto/members-digest";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_MEMBERS } from "@timecoin/protocol/types/limits";
 import { getRules } from "@timecoin/sdk/get-rules";
@@ -28,21 +30,33 @@ export const ListSchema = z.object({
       publicKey: z.string(),
       formerKey: z.string().optional(),
       nodeId: z.string().max(40).optional(),
+      nodeKey: z
+        .string()
+        .regex(/^[0-9a-f]{64}$/)
+        .optional(),
       rewardsTo: z.string().max(64).optional(),
       signsFrom: height.optional(),
       from: height.optional(),
       until: height.optional(),
       convictedAt: height.optional(),
+      lastSigned: height.optional(),
     }),
     MAX_MEMBERS,
   ),
   validatorBond: z.object({ satoshi: z.string().regex(/^\d{1,20}$/) }),
   admissionKey: z.string().optional(),
+  admitsByVote: z.boolean().optional(),
   minValidators: height,
   setChanges: height,
   maxSetChanges: height,
   nextEpoch: height,
 });
+
+export type ListEntry = z.output<typeof ListSchema>["members"][number];
+
+/** Undefined if the node has returned none, or one that is not this member's. */
+export const nodeKeyOf = ({ nodeKey, nodeId }: ListEntry): string | undefined =>
+  nodeKey !== undefined && nodeIdOf(fromHex(nodeKey)) === nodeId ? nodeKey : undefined;
 
 export interface KnownList extends z.output<typeof ListSchema> {
   /** The hash of the members; as in the nodes' status. */

@@ -64,6 +64,6 @@ export function foundingKeysPresent(facts: Facts): ConditionState | undefined {
 
 export function awaitingGenesis({ name, namespace }: Network): ConditionState {
   const command = "kubectl timecoin consortium";
-  const message = `send this party's entry to the assembler: ${command} entry ${name} -n ${namespace}. Then accept the result: ${command} accept ${name} founding.json -n ${namespace} --admitted-by PARTY`;
+  const message = `send this party's entry to the assembler: ${command} entry ${name} -n ${namespace}. Then accept the result: ${command} accept ${name} founding.json -n ${namespace} --admitted-by vote`;
   return { status: "True", reason: "AwaitingGenesis", message };
 }

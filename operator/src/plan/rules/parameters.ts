@@ -1,11 +1,12 @@
 /** The chain's parameters as the status shows them: with the names and units of spec.rules.parameters. */
 import { formatTime } from "@timecoin/protocol/codec/amount";
+import { ADMISSION_BY_VOTE, isAdmissionByVote } from "@timecoin/protocol/types/member-votes";
 import { PARAMETER_NAMES, type ParameterName } from "@timecoin/protocol/types/rules";
 import { type ChangeView, changeView, NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
 import { type NextStep, nextStep } from "../../api/next-steps.ts";
 import type { RulesSpec, RulesStatus, ShownParameters } from "../../api/rules-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
-import { changeOfSpec } from "../../desired/rules/rule-change.ts";
+import { admissionKeyOf, changeOfSpec } from "../../desired/rules/rule-change.ts";
 import type { Facts } from "../facts.ts";
 
 const AMOUNTS: ReadonlySet<string> = new Set<ParameterName>(["minFee", "dust", "slotReward"]);
@@ -19,6 +20,9 @@ function shown(values: ChangeView["parameters"]): ShownParameters {
   });
   return Object.fromEntries(entries);
 }
+
+const admissionKeyIn = ({ admitsByVote, admissionKey }: RulesStatus): string | undefined =>
+  admitsByVote === true ? ADMISSION_BY_VOTE : admissionKey;
 
 /**
  * `rules` with the values that belong to them. These come from one member's response, so they count only for the
@@ -35,11 +39,13 @@ export function withParameters(
   const source = ofGenesis ?? (active?.since === rules.since ? active : undefined);
   const kept = before?.since === rules.since ? before : undefined;
   const parameters = source ? shown(source.parameters) : kept?.parameters;
-  const { admissionKey } = source ?? kept ?? {};
+  const admissionKey = source ? source.admissionKey : kept && admissionKeyIn(kept);
   const current = {
     ...rules,
     ...(parameters && { parameters }),
-    ...(admissionKey && { admissionKey }),
+    ...(isAdmissionByVote(rules.version, admissionKey)
+      ? { admitsByVote: true }
+      : admissionKey && { admissionKey }),
   };
   if (rules.scheduled === undefined) return current;
   const { version, height } = rules.scheduled;
@@ -70,7 +76,9 @@ export const changeText = ({
   [
     `version ${version}`,
     parametersText(shown(parameters)),
-    admissionKey && `admissionKey ${admissionKey}`,
+    isAdmissionByVote(version, admissionKey)
+      ? "admitByVote true"
+      : admissionKey && `admissionKey ${admissionKey}`,
     activationHeight > 0 && `activationHeight ${activationHeight}`,
   ]
     .filter(Boolean)
@@ -83,14 +91,25 @@ export interface RuleDifference {
   readonly to: string | number;
 }
 
+function admissionText(key: string | undefined): string | undefined {
+  if (key === ADMISSION_BY_VOTE) return '"by vote"';
+  return key === NO_ADMISSION_KEY ? '"anyone"' : key && `key ${key}`;
+}
+
 /** What a vote for `spec` would change. */
 export function differencesOf(active: RulesStatus, spec: RulesSpec): readonly RuleDifference[] {
   const wanted = shown(changeView(changeOfSpec(spec)).parameters);
-  const { parameters, admissionKey = parameters && NO_ADMISSION_KEY } = active;
+  const { parameters } = active;
+  const [had, wants] = [
+    admissionKeyIn(active) ?? (parameters && NO_ADMISSION_KEY),
+    admissionKeyOf(spec),
+  ];
   return [
     { name: "version", from: active.version, to: spec.version },
     ...PARAMETER_NAMES.map((name) => ({ name, from: parameters?.[name], to: wanted[name] })),
-    { name: "admissionKey", from: admissionKey, to: spec.admissionKey },
+    [had, wants].includes(ADMISSION_BY_VOTE)
+      ? { name: "admission", from: admissionText(had), to: admissionText(wants) }
+      : { name: "admissionKey", from: had, to: wants },
   ].flatMap(({ name, from, to }) => (to === undefined || to === from ? [] : [{ name, from, to }]));
 }
 
@@ -100,15 +119,18 @@ export const differenceText = ({ name, from, to }: RuleDifference): string =>
 /** The step that adds `change` to spec.rules. It drops an activation height, which may have passed. */
 export function stepToSetRules(
   { network, chain }: Facts,
-  change: Pick<RulesSpec, "parameters" | "admissionKey">,
+  change: Partial<Pick<RulesSpec, "version" | "parameters" | "admissionKey" | "admitByVote">>,
 ): NextStep {
   const { rules } = network.spec;
   const active = chain?.rules?.active.version ?? network.status.rules?.version ?? 1;
+  const { admissionKey, admitByVote } =
+    (change.admissionKey ?? change.admitByVote) === undefined ? (rules ?? change) : change;
   const value: RulesSpec = {
     // A chain of version 0 can vote only for version 2 or later.
-    version: Math.max(active === 0 ? 2 : active, rules?.version ?? 0),
+    version: Math.max(active === 0 ? 2 : active, rules?.version ?? 0, change.version ?? 0),
     parameters: { ...rules?.parameters, ...change.parameters },
-    admissionKey: change.admissionKey ?? rules?.admissionKey,
+    admissionKey,
+    admitByVote,
   };
   return nextStep(network, "SetRules", { value: JSON.stringify(value) });
 }

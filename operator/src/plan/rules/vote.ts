@@ -6,6 +6,7 @@
 
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
 import { ACTIVATION_DELAY } from "@timecoin/protocol/ledger/rule-changes";
+import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import {
   type ChangeView,
@@ -49,7 +50,9 @@ function differenceOf(rules: Settings, wish: Settings): string | undefined {
   );
   if (name !== undefined) return `another ${name}`;
   const { admissionKey = NO_ADMISSION_KEY } = rules;
-  return (wish.admissionKey ?? admissionKey) === admissionKey ? undefined : "another admissionKey";
+  if ((wish.admissionKey ?? admissionKey) === admissionKey) return undefined;
+  if (admissionKey === ADMISSION_BY_VOTE) return "admission by vote";
+  return wish.admissionKey === ADMISSION_BY_VOTE ? "no admission by vote" : "another admissionKey";
 }
 
 /** The rules after the scheduled change. */
@@ -149,6 +152,8 @@ function whyImpossible({ active, height }: Rules, wish: ChangeView): string | un
   const { activationHeight } = wish;
   if (activationHeight > 0 && activationHeight <= height + ACTIVATION_DELAY)
     return `the chain has reached spec.rules.activationHeight ${activationHeight} without a quorum for these rules. Name a later height, or remove the field`;
+  if (wish.admissionKey === ADMISSION_BY_VOTE && wish.version < MEMBER_VOTES_RULES)
+    return `this spec.rules.admissionKey would admit nobody. For admission by vote, set version ${MEMBER_VOTES_RULES} and admitByVote`;
   const key = changeOf(wish).admissionKey;
   const isKey = key === undefined || wish.admissionKey === NO_ADMISSION_KEY || isTorsionFree(key);
   return isKey ? undefined : "spec.rules.admissionKey is not a valid public key";

@@ -21,6 +21,7 @@ import { awaitedFault } from "../keys/founding.ts";
 import { latencyFault } from "../membership/regions.ts";
 import { lacksGroup, missingGroupFault } from "../membership/shares.ts";
 import { ownPeersOf } from "../peers/peers.ts";
+import { uncheckedVersion } from "../rules/first-rules.ts";
 import { signerSpecFault } from "../signers/signer-state.ts";
 import { storageFault } from "../storage/spec-faults.ts";
 import { settingsCheckFault } from "../upgrade/settings-check.ts";
@@ -124,7 +125,9 @@ function chainFault(network: BuildContext["network"]): string | undefined {
   const twice = addresses.find((address, i) => addresses.indexOf(address) !== i);
   if (twice !== undefined)
     return `allocations: ${twice} is listed twice; list it once, and set coins`;
-  const checked = checkGenesisPlan(genesisPlanOf(network), network.spec.validators.replicas);
+  const plan = genesisPlanOf(network);
+  const parameters = { rulesVersion: uncheckedVersion(network), ...plan.parameters };
+  const checked = checkGenesisPlan({ ...plan, parameters }, network.spec.validators.replicas);
   return checked.ok ? undefined : withSpecFieldNames(checked.reason);
 }
 

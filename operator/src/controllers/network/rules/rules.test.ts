@@ -1,5 +1,7 @@
 // spec.rules against the real ledger: the vote, the rules of a new genesis, and images that lack the chain's rules.
 
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { entryOf } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
@@ -15,7 +17,10 @@ let bench: OperatorBench;
 
 beforeEach(async () => {
   bench = await OperatorBench.start();
-  bench.cluster.newestRules.set("old", 0).set("v3", 3);
+  bench.cluster.newestRules
+    .set("old", 0)
+    .set("0.2.0", 2)
+    .set("next", NEWEST_RULES + 1);
 });
 afterEach(() => bench.close());
 
@@ -89,7 +94,13 @@ describe("a new genesis", () => {
       "RulesRefused",
       undefined,
     ]);
-    expect([await settle({}), rules()?.version]).toEqual(["Complete", 2]);
+    expect([await settle({}), rules()?.version]).toEqual(["Complete", NEWEST_RULES]);
+  });
+
+  it("has version 2 with an image of 0.2.0, which cannot admit by vote", async () => {
+    const byVote = { rules: { version: 3, admitByVote: true } };
+    expect(await settle({ ...imageOf("0.2.0"), ...byVote })).toBe("RulesRefused");
+    expect([await settle(imageOf("0.2.0")), rules()?.version]).toEqual(["Complete", 2]);
   });
 });
 
@@ -150,11 +161,12 @@ describe("a chain of version 2", () => {
   });
 
   it("refuses what it cannot get, and pays nothing for it", async () => {
-    await settle({});
+    await settle(V2);
     for (const [spec, words] of [
       [{ rules: { version: 1 } }, "Name 2 or more"],
       [withFee("0.1", { activationHeight: 2 }), "Name a later height"],
       [withFee("0.1", { admissionKey: "f".repeat(64) }), "not a valid public key"],
+      [withFee("0.1", { admissionKey: ADMISSION_BY_VOTE }), "would admit nobody"],
     ] as const) {
       expect([await settle(spec), message()]).toEqual([
         "RulesRefused",
@@ -169,7 +181,7 @@ describe("a chain of version 2", () => {
   });
 
   it("can pay under the highest fee and dust, and does not undo a later vote", async () => {
-    await settle({});
+    await settle(V2);
     await settle({ rules: { version: 2, parameters: { minFee: "1", dust: "1" } } });
     await settle(withFee("0.5"));
     const status = bench.object("TimeCoinNetwork", "demo")?.status ?? {};
@@ -182,9 +194,16 @@ describe("a chain of version 2", () => {
     expect([paid(), message()]).toEqual([9, expect.stringContaining("overruled")]);
   });
 
+  it("adopts admission by vote together with version 3", async () => {
+    await settle(V2);
+    expect(await settle({ rules: { version: 3, admitByVote: true } })).toBe("Complete");
+    expect([rules(), paid()]).toMatchObject([{ version: 3, admitsByVote: true }, 3]);
+    expect(JSON.stringify([rules(), bench.events])).not.toContain(ADMISSION_BY_VOTE);
+  });
+
   it("reports a treasury that cannot pay", async () => {
     const chain = { id: "demo-1", profile: "Mainnet" } as const;
-    await settle({ chain });
+    await settle({ chain, ...V2 });
     expect(await settle({ chain, ...withFee("0.1") })).toBe("RulesRefused");
     expect(rules()?.waiting).toMatch(/Pay to TIME1/);
   });
@@ -192,14 +211,17 @@ describe("a chain of version 2", () => {
   it("is not taken back to an image that lacks a scheduled version", async () => {
     await settle({});
     const stable = `${repository}:1.4.0`;
-    await settle(imageOf("v3"));
-    const spec = { ...imageOf("v3"), rules: { version: 3, activationHeight: 9_000 } };
+    await settle(imageOf("next"));
+    const spec = {
+      ...imageOf("next"),
+      rules: { version: NEWEST_RULES + 1, activationHeight: 9_000 },
+    };
     apply(spec);
     await beats(10);
     expect(bench.condition("Progressing").reason).toBe("AwaitingActivation");
-    expect([rules()?.scheduled, paid()]).toEqual([{ version: 3, height: 9_000 }, 3]);
+    expect([rules()?.scheduled, paid()]).toEqual([{ version: NEWEST_RULES + 1, height: 9_000 }, 3]);
     // As if the vote had overtaken the end of the upgrade, which then fails.
-    const target = `${repository}:v3`;
+    const target = `${repository}:next`;
     const assigned = [{ image: target, members: ["val-0", "val-1", "val-2", "val-3"] }];
     const upgrade = { stable, target, assigned, stage: "Degraded", failure: "val-3 has crashed" };
     bench.change("TimeCoinNetwork", "demo", (network) => ({
@@ -211,6 +233,6 @@ describe("a chain of version 2", () => {
       expect.stringContaining("No member returns"),
     ]);
     expect(await settle({})).toBe("ImageTooOld");
-    expect([images(), bench.cluster.evicted.length]).toEqual([Array(4).fill("v3"), 4]);
+    expect([images(), bench.cluster.evicted.length]).toEqual([Array(4).fill("next"), 4]);
   });
 });
