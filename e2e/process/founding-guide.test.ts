@@ -59,13 +59,15 @@ it("every party signs the first blocks, and none is initialized again after a lo
     parties.push(new Party(root.path, name, { p2p: await freePort(), ops: await freePort() }));
   await Promise.all(parties.map((party) => party.type(makeEntry)));
   const assembled = await parties[0]?.type(
-    "time-cli --json genesis assemble ../*/party.json --admitted-by north --empty-block-interval 200ms --out ../founding.json",
+    "time-cli --json genesis assemble ../*/party.json --admitted-by vote --empty-block-interval 200ms --out ../founding.json",
   );
   const { genesisHash } = JSON.parse(assembled ?? "") as { genesisHash: string };
   for (const { folder } of parties)
     cpSync(join(root.path, "founding.json"), join(folder, "founding.json"));
   for (const printed of await Promise.all(parties.map((party) => party.type(init))))
-    expect(printed).toMatch(new RegExp(`genesis hash ${genesisHash}[^]*has signed nothing`));
+    expect(printed).toMatch(
+      new RegExp(`a vote of the validators[^]*genesis hash ${genesisHash}[^]*has signed nothing`),
+    );
   try {
     for (const party of parties) party.start();
     for (const { opsUrl } of parties) {

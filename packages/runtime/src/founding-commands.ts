@@ -9,6 +9,7 @@ import {
 import {
   admissionKeyNamed,
   assemble,
+  FIRST_RULES,
   type Founding,
   formatFounding,
   parseFounding,
@@ -17,6 +18,7 @@ import { type PartyEntry, parsePartyEntry } from "@timecoin/protocol/consortium/
 import { termsOf, warningsOf } from "@timecoin/protocol/consortium/terms";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { FAST_VALIDATORS, MAX_GENESIS_DURATION_MS } from "@timecoin/protocol/types/limits";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { type Command, Option } from "commander";
 import { millisecondsOption } from "./duration-option.ts";
 import { readText, writeNewFile } from "./local-files.ts";
@@ -28,11 +30,12 @@ export const PUBLIC_FILE_MODE = 0o644;
 export const admittedByOption = (): Option =>
   new Option(
     "--admitted-by <who>",
-    "who admits later validators: the name of a party, a public key, or anyone",
+    "who admits later validators: vote for a quorum of the validators, the name of a party, a public key, or anyone",
   );
 
 export interface AssembleOptions {
   readonly admittedBy: string;
+  readonly rulesVersion?: number;
   readonly maxSilentBlocks?: number;
   /** In milliseconds, as is the next. */
   readonly blockInterval?: number;
@@ -45,6 +48,11 @@ export const addAssemble = (parent: Command): Command =>
     .command("assemble <entries...>")
     .description("write founding.json, the genesis of a chain with the entries of its parties")
     .addOption(admittedByOption().makeOptionMandatory())
+    .option(
+      "--rules-version <number>",
+      "version of the chain's rules; defaults to the newest. Nodes of 0.2.0 need version 2, which cannot admit by vote",
+      wholeNumber(FIRST_RULES, NEWEST_RULES),
+    )
     .option(
       "--max-silent-blocks <count>",
       "remove a validator that signs none of this many blocks, and is silent for as many empty-block intervals: at least 100, or 0 for never; defaults to the empty blocks of a day",

@@ -75,6 +75,16 @@ it("writes the genesis and the peers once, and keeps them from another founding"
   await expect(accept(other)).rejects.toThrow("the genesis of another chain");
 });
 
+it("accepts a founding by vote, and warns of one in which a party admits", async () => {
+  const byEast = await assembled(entry, "--rules-version=2");
+  await expect(accept(byEast, { admittedBy: "vote" })).rejects.toThrow("accepts a vote");
+  expect(await accept(byEast)).toMatch(/rulesVersion: +2\n.*warning: party east can add/s);
+  for (const name of ["genesis.json", "peers.txt", "data"]) rmSync(own(name), { recursive: true });
+  const text = await accept(await assembled(entry, "--admitted-by=vote"), { admittedBy: "vote" });
+  expect(text).toMatch(/admittedBy: +a vote of the validators\n/);
+  expect(text).not.toContain("take the chain over");
+});
+
 it("does not replace a lost sign state, except with --signed-up-to", async () => {
   const founding = await assembled(entry);
   await accept(founding);

@@ -4,9 +4,10 @@
  */
 import { admissionKeyOf, lateStartersOf } from "@timecoin/protocol/consortium/acceptance";
 import { type Founding, formatParties } from "@timecoin/protocol/consortium/founding";
-import { nodesOf, type PartyEntry } from "@timecoin/protocol/consortium/party-entry";
+import { BY_VOTE, nodesOf, type PartyEntry, VOTE } from "@timecoin/protocol/consortium/party-entry";
 import { formatGenesis } from "@timecoin/protocol/genesis";
 import { CodedError, firstFaults } from "@timecoin/protocol/types/errors";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { checkFounding, readFounding, readPartyEntry } from "@timecoin/runtime/founding-commands";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { PARTIES_KEY } from "../../desired/consortium/party-entry.ts";
@@ -38,11 +39,13 @@ export async function accept(
 ): Promise<Output> {
   const founding = readFounding(file);
   const { network, entry } = await ownSide(kubectl, name, options);
-  const admittedBy = options.admittedBy ?? network?.spec.chain.genesis.awaited?.admissionKey;
+  const { admissionKey } = network?.spec.chain.genesis.awaited ?? {};
+  // The spec never names a party, not even one with the name "vote".
+  const admittedBy = options.admittedBy ?? (admissionKey === VOTE ? BY_VOTE : admissionKey);
   if (admittedBy === undefined)
     throw new PluginError(
       "PLUGIN_USAGE",
-      "say with --admitted-by who may admit later validators: the name of a party, a public key, or anyone",
+      "say with --admitted-by who may admit later validators: vote, the name of a party, a public key, or anyone",
     );
   const { value, lines } = checkFounding(founding, { entry, admittedBy }, Date.now());
   const running = network?.status.chain?.genesisHash;
@@ -97,9 +100,10 @@ function changeOf(network: string, founding: Founding, own: PartyEntry) {
   const name = `${network}-founding`;
   const text = formatGenesis(founding.genesis);
   const data = { [GENESIS_KEY]: text, [PARTIES_KEY]: `${formatParties(founding.parties)}\n` };
+  const key = admissionKeyOf(founding);
   const genesis = {
     from: { configMapRef: { name, key: GENESIS_KEY }, sha256: sha256Of(text) },
-    awaited: { admissionKey: admissionKeyOf(founding) },
+    awaited: { admissionKey: key === ADMISSION_BY_VOTE ? VOTE : key },
   };
   const partners = founding.parties
     .filter(({ party }) => party !== own.party)

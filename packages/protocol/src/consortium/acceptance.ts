@@ -2,9 +2,10 @@
 // chosen. Addresses and claims may differ, because addresses move and a restore brings new claims.
 
 import { toHex } from "../codec/hex.ts";
+import { ADMISSION_BY_VOTE } from "../types/member-votes.ts";
 import { differenceOf } from "./difference.ts";
 import type { Founding } from "./founding.ts";
-import { ANYONE, type PartyEntry } from "./party-entry.ts";
+import { ANYONE, type PartyEntry, VOTE } from "./party-entry.ts";
 
 const OWN = "this party's entry";
 
@@ -15,15 +16,17 @@ export const admissionKeyOf = ({ genesis: { parameters } }: Founding): string =>
 /** Who admits validators with this key, for people. */
 export function admitterOf({ parties }: Founding, key: string): string {
   if (key === ANYONE) return "nobody (anyone may join)";
+  if (key === ADMISSION_BY_VOTE) return "a vote of the validators";
   const names = parties.filter((each) => each.admissionKey === key).map(({ party }) => party);
   return `${names.join(" or ") || "a key that no party offers"} (${key})`;
 }
 
-/** Undefined if the chain's admission key is the accepted one. */
+/** Undefined if the chain's admission key is the accepted one: hex, "anyone" or "vote". */
 export function admissionFault(founding: Founding, accepted: string): string | undefined {
   const key = admissionKeyOf(founding);
-  if (key === accepted) return undefined;
-  return `new validators are admitted by ${admitterOf(founding, key)}, and this party accepts ${admitterOf(founding, accepted)}`;
+  const wanted = accepted === VOTE ? ADMISSION_BY_VOTE : accepted;
+  if (key === wanted) return undefined;
+  return `new validators are admitted by ${admitterOf(founding, key)}, and this party accepts ${admitterOf(founding, wanted)}`;
 }
 
 export const entryIn = ({ parties }: Founding, party: string): PartyEntry | undefined =>

@@ -22,7 +22,7 @@ const [NORTH, EAST, SOUTH, WEST] = [
   partyEntry("west"),
 ];
 const OTHERS = [EAST, SOUTH, WEST];
-const CHOICES = { admittedBy: "north", timeMs: 1_000 };
+const CHOICES = { admittedBy: "vote", timeMs: 1_000 };
 const SPARE = partyEntry("spare").validators[0] as PartyValidator;
 const VERIFIED = () => true;
 
@@ -121,7 +121,53 @@ describe("the assembly", () => {
     const open = found([NORTH, EAST], { admittedBy: "Anyone" });
     expect(admissionFault(open, "anyone")).toBeUndefined();
     expect(admissionFault(open, NORTH.admissionKey)).toContain("anyone may join");
-    expect(reasonOf(assemble(OTHERS, CHOICES))).toContain("(east, south, west)");
+    const absent = assemble(OTHERS, { ...CHOICES, admittedBy: "north" });
+    expect(reasonOf(absent)).toContain("(east, south, west)");
+  });
+
+  it("admits by vote, and a party that expects a vote refuses a key", () => {
+    expect(termsOf(FOUNDING).admittedBy).toBe("a vote of the validators");
+    expect(admissionFault(FOUNDING, "vote")).toBeUndefined();
+    expect(admissionFault(FOUNDING, NORTH.admissionKey)).toMatch(/by a vote .* accepts north/);
+    const byNorth = found([NORTH, ...OTHERS], { admittedBy: "north" });
+    expect(admissionFault(byNorth, "vote")).toMatch(
+      /by north .* accepts a vote of the validators$/,
+    );
+  });
+
+  it("lets a party keep the name vote, and warns that it is not the vote", () => {
+    const entries = [partyEntry("vote"), ...OTHERS];
+    const byParty = found(entries);
+    expect(termsOf(byParty).admittedBy).toBe(`vote (${entries[0]?.admissionKey})`);
+    expect(warningsOf(byParty, 1_000).join()).toMatch(/^party vote can add .* "by vote", because/);
+    expect(admissionFault(byParty, "vote")).toContain("accepts a vote");
+    expect(admissionFault(found(entries, { admittedBy: " By Vote" }), "vote")).toBeUndefined();
+  });
+
+  it("founds with rules version 2 on request, but not with admission by vote", () => {
+    const old = found([NORTH, ...OTHERS], { admittedBy: "north", rulesVersion: 2 });
+    expect(termsOf(orThrow(parseFounding(formatFounding(old)))).parameters.rulesVersion).toBe(2);
+    expect(warningsOf(old, 1_000)).toEqual([expect.stringContaining("take the chain over")]);
+    const refusalOf = (rulesVersion: number) =>
+      reasonOf(assemble(OTHERS, { ...CHOICES, rulesVersion }));
+    expect(refusalOf(2)).toContain("admission by vote needs rules version 3");
+    expect(refusalOf(1)).toContain("rules version 2 or later");
+  });
+
+  it.each([
+    ["north", /^party north can add .* with 1 more, it can halt .* with 6 more, it decides/],
+    [partyEntry("spare").admissionKey, /^the holder of .* with 2 more, .* with 9 more, /],
+  ])("explains the takeover if %s admits", (admittedBy, warning) => {
+    expect(warningsOf(found([NORTH, ...OTHERS], { admittedBy }), 1_000)).toEqual([
+      expect.stringMatching(warning),
+    ]);
+  });
+
+  it("warns of an address that owns validators of several parties", () => {
+    const owner = EAST.validators[0]?.owner ?? "";
+    expect(warningsOf(found([withValidator({ owner }), ...OTHERS]), 1_000)).toEqual([
+      expect.stringContaining(`${owner} owns validators of east, north. From rules version 3`),
+    ]);
   });
 
   it("shows the bonds, and warns of a higher tier and of a quick removal", () => {

@@ -16,11 +16,13 @@ import {
 } from "../genesis.ts";
 import { faultsOf, ok, type Result } from "../types/errors.ts";
 import { MIN_SILENT_BLOCKS } from "../types/limits.ts";
+import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "../types/member-votes.ts";
 import { STORED_FORMATS, whyOtherVersion } from "../types/stored-formats.ts";
 import { plainHex, shortened } from "../types/user-text.ts";
 import { differenceOf, holdingsOf } from "./difference.ts";
 import {
   ANYONE,
+  BY_VOTE,
   jsonOf,
   nodeIdIn,
   nodesOf,
@@ -29,6 +31,7 @@ import {
   refusal,
   typeOf,
   unionOf,
+  VOTE,
 } from "./party-entry.ts";
 
 export interface Founding {
@@ -44,14 +47,16 @@ export const refused = (reason: string) => refusal("FOUNDING_REFUSED", reason);
 /** A party and its partners. */
 const MAX_PARTIES = 33;
 /** The newest rules of the first release that assembles a genesis. */
-const FIRST_RULES = 2;
+export const FIRST_RULES = 2;
 const DAY_MS = 86_400_000;
 
 /** What the assembler chooses. The rest of the genesis follows from the entries. */
 export interface FoundingChoices {
-  /** A party's name, a public key, or "anyone". */
+  /** A party's name, a public key, "vote" or "anyone". */
   readonly admittedBy: string;
   readonly timeMs: number;
+  /** Defaults to the newest. Every party's node must support it. */
+  readonly rulesVersion?: number | undefined;
   /** Defaults to the empty blocks of a day. With 0, no validator is removed for its silence. */
   readonly maxSilentBlocks?: number | undefined;
   readonly emptyBlockIntervalMs?: number | undefined;
@@ -90,7 +95,7 @@ function conflictOf(parties: readonly PartyEntry[]): string | undefined {
   return undefined;
 }
 
-/** The key that `admittedBy` names, as hex, or "anyone". */
+/** The key that `admittedBy` names, as hex, or "anyone". A party that is named "vote" comes before the vote. */
 export function admissionKeyNamed(
   parties: readonly PartyEntry[],
   admittedBy: string,
@@ -99,9 +104,10 @@ export function admissionKeyNamed(
   if (name === ANYONE || /^[0-9a-f]{64}$/.test(plainHex(name))) return ok(plainHex(name));
   const entry = parties.find(({ party }) => party === name);
   if (entry !== undefined) return ok(entry.admissionKey);
+  if (name === VOTE || name === BY_VOTE) return ok(ADMISSION_BY_VOTE);
   const names = parties.map(({ party }) => party).join(", ");
   return refused(
-    `"${shortened(admittedBy, 80)}" cannot admit validators: name one of the parties (${names}), a public key of 64 hex digits, or ${ANYONE}`,
+    `"${shortened(admittedBy, 80)}" cannot admit validators: name ${VOTE}, one of the parties (${names}), a public key of 64 hex digits, or ${ANYONE}`,
   );
 }
 
@@ -112,8 +118,10 @@ export function foundingParameters(
 ): NonNullable<GenesisFile["parameters"]> {
   const { emptyBlockIntervalMs = 1_000, minBlockMs } = choices;
   const blocksOfDay = Math.max(MIN_SILENT_BLOCKS, Math.round(DAY_MS / emptyBlockIntervalMs));
+  const usual = parametersFor(validators);
   return {
-    ...parametersFor(validators),
+    ...usual,
+    rulesVersion: choices.rulesVersion ?? usual.rulesVersion,
     emptyBlockIntervalMs,
     minBlockMs,
     minValidators: Math.min(4, validators - Math.floor((validators - 1) / 3)),
@@ -134,6 +142,13 @@ export function assemble(
   if (conflict !== undefined) return refused(conflict);
   const key = admissionKeyNamed(parties, choices.admittedBy);
   if (!key.ok) return key;
+  const { rulesVersion = MEMBER_VOTES_RULES } = choices;
+  if (rulesVersion < FIRST_RULES)
+    return refused(`parties found a chain with rules version ${FIRST_RULES} or later`);
+  if (key.value === ADMISSION_BY_VOTE && rulesVersion < MEMBER_VOTES_RULES)
+    return refused(
+      `admission by vote needs rules version ${MEMBER_VOTES_RULES}. With version ${rulesVersion}, name the party that admits validators`,
+    );
   const union = unionOf(parties);
   const parameters = {
     ...foundingParameters(union.validators.length, choices),

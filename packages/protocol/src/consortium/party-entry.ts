@@ -17,6 +17,12 @@ import { TIERS } from "../types/tiers.ts";
 /** In place of an admission key: whoever locks a bond may join. */
 export const ANYONE = "anyone";
 
+/** In place of an admission key: a quorum of the validators approves each new one. A party may have this name. */
+export const VOTE = "vote";
+
+/** Means the same as VOTE, and is no party's name. */
+export const BY_VOTE = "by vote";
+
 /** Validators and other peers of one party, together. */
 const MAX_NODES = 100;
 

@@ -4,10 +4,11 @@ import { formatTime, parseTime } from "../codec/amount.ts";
 import { toHex } from "../codec/hex.ts";
 import { type Genesis, GenesisFileSchema, genesisHashOf } from "../genesis.ts";
 import { DEFAULT_EVIDENCE_AGE_MS } from "../ledger/params.ts";
+import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "../types/member-votes.ts";
 import { BONDS_OF_TIER, bondOfTier, TIERS } from "../types/tiers.ts";
 import { admissionKeyOf, admitterOf } from "./acceptance.ts";
 import { type Founding, foundingParameters } from "./founding.ts";
-import type { PartyEntry } from "./party-entry.ts";
+import { ANYONE, BY_VOTE, type PartyEntry, VOTE } from "./party-entry.ts";
 
 /** Clocks differ by less. */
 const CLOCK_SKEW_MS = 60_000;
@@ -92,21 +93,57 @@ export function warningsOf(founding: Founding, nowMs: number): readonly string[]
   );
   const shared = new Set(addresses.filter((each, index) => addresses.indexOf(each) !== index));
   for (const address of shared) warnings.push(`several nodes have the address ${address}`);
+  warnings.push(...takeoverWarnings(founding), ...ownerWarnings(founding));
   warnings.push(...tierWarnings(founding), ...membershipWarnings(genesis));
   if (genesis.timeMs > nowMs + CLOCK_SKEW_MS)
     warnings.push("the time of the genesis is in the future, and no block is decided before it");
   return [...warnings, ...editedParameters(founding)];
 }
 
+/** An admission key gives its holder the chain (docs/design/ledger.md#votes-on-members). */
+function takeoverWarnings(founding: Founding): readonly string[] {
+  const { genesis, parties } = founding;
+  const key = admissionKeyOf(founding);
+  if (key === ANYONE || key === ADMISSION_BY_VOTE) return [];
+  const holder = parties.find(({ admissionKey }) => admissionKey === key);
+  const own = holder?.validators.length ?? 0;
+  const others = genesis.validators.length - own;
+  const [forVeto, forQuorum] = [Math.ceil(others / 2) - own, 2 * others + 1 - own];
+  const powers = [
+    forVeto > 0 && `with ${forVeto} more, it can halt the chain and block every vote`,
+    forQuorum > 0 && `with ${forQuorum} more, it decides blocks and rules alone`,
+  ].filter((power) => power !== false);
+  const who = holder === undefined ? "the holder of the admission key" : `party ${holder.party}`;
+  const isWordTaken = parties.some(({ party }) => party === VOTE);
+  const choice = isWordTaken ? `"${BY_VOTE}", because ${VOTE} is the name of a party here` : VOTE;
+  const how = powers.length === 0 ? "" : `: ${powers.join("; ")}`;
+  return [
+    `${who} can add validators alone, and so take the chain over${how}. From rules version ${MEMBER_VOTES_RULES} on, a quorum can decide instead: use --admitted-by ${choice}`,
+  ];
+}
+
+function ownerWarnings({ parties }: Founding): readonly string[] {
+  const bonds = parties.flatMap(({ party, validators }) =>
+    validators.map(({ owner }) => ({ party, owner })),
+  );
+  return [...Map.groupBy(bonds, ({ owner }) => owner)].flatMap(([owner, owned]) => {
+    const names = [...new Set(owned.map(({ party }) => party))];
+    if (names.length < 2) return [];
+    return `${owner} owns validators of ${names.join(", ")}. From rules version ${MEMBER_VOTES_RULES} on, an owner can withdraw its validators without a vote, so each party should own its bonds`;
+  });
+}
+
 /** What a party should know of how validators join and are removed. */
 export function membershipWarnings({ parameters }: Genesis): readonly string[] {
-  const { admissionKey, maxSilentBlocks, emptyBlockIntervalMs } = parameters;
+  const { admissionKey, maxSilentBlocks, emptyBlockIntervalMs, rulesVersion = 1 } = parameters;
   const silenceMs = maxSilentBlocks * emptyBlockIntervalMs;
   const warnings: string[] = [];
   if (admissionKey === undefined)
     warnings.push("anyone who locks a bond may join, and silent validators can halt the chain");
   if (maxSilentBlocks === 0)
-    warnings.push("maxSilentBlocks is 0, so the validators of a lost party stay in the set");
+    warnings.push(
+      `maxSilentBlocks is 0, so the validators of a lost party stay in the set${rulesVersion < MEMBER_VOTES_RULES ? "" : " until a vote removes them"}`,
+    );
   else if (silenceMs < SHORT_SILENCE_MS)
     warnings.push(
       `a validator is removed permanently after as little as ${Math.round(silenceMs / 1_000)} s of silence (maxSilentBlocks x emptyBlockIntervalMs), and usually after a day`,
