@@ -12,6 +12,7 @@ import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { blockHashOf, validatorsHashOf } from "@timecoin/protocol/crypto/ids";
 import { signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import type { Rules } from "@timecoin/sdk/rules";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
@@ -69,7 +70,7 @@ afterAll(async () => {
   await network.remove();
 });
 
-it("leads to version 2, under which a new user's first payment costs the minimum", async () => {
+it("leads to version 3, under which a new user's first payment costs the minimum", async () => {
   const { testnetAddress } = await json<{ testnetAddress: string }>("keys generate new.json");
   await json(`send ${testnetAddress} 1000 --key payer.json`);
   const pay = `send ${network.plan.accounts[0]?.address} 1 --key new.json`;
@@ -80,7 +81,7 @@ it("leads to version 2, under which a new user's first payment costs the minimum
   );
 
   const printed = await as(1, `{ ${propose}} 2>&1`);
-  const [, id = ""] = /proposal (\w+): rules version 2, slotReward 50 TIME/.exec(printed) ?? [];
+  const [, id = ""] = /proposal (\w+): rules version 3, slotReward 50 TIME/.exec(printed) ?? [];
   expect(printed).toContain("it has 1 of the 3 approvals");
   expect(await as(1, `{ ${propose}} 2>&1 || true`)).toMatch(
     /VOTE_REFUSED.*approved this change already\n/,
@@ -89,7 +90,7 @@ it("leads to version 2, under which a new user's first payment costs the minimum
   for (const validator of [2, 3]) await as(validator, `PROPOSAL=${id}\n${approve}`);
   await expect
     .poll(async () => (await rules()).active)
-    .toMatchObject({ version: 2, parameters: { slotReward: "5000000000" } });
+    .toMatchObject({ version: 3, parameters: { slotReward: "5000000000" } });
   expect(await as(4, `PROPOSAL=${id}\n{ ${approve}} 2>&1 || true`)).toMatch(
     /PROPOSAL_UNKNOWN.*needs no more approvals/,
   );
@@ -112,8 +113,7 @@ it("convicts the signer of a forged header", async () => {
 });
 
 it("stops the nodes before a version that they lack, with a chain that a backup proves", async () => {
-  const vote =
-    "time-cli governance propose --rules-version 3 --key payer.json --validator-key validator-key.json";
+  const vote = `time-cli governance propose --rules-version ${NEWEST_RULES + 1} --key payer.json --validator-key validator-key.json`;
   expect(await as(1, `${vote} 2>&1 || true`)).toContain("Add --force");
   await as(1, `${vote} --force`);
   await as(2, `${vote} --force`);

@@ -1,7 +1,8 @@
 // Runs the commands of the standalone validator guides: a fifth daemon joins a running chain of four, signs, rotates its
-// key and leaves. A reward is then spent, and the payment is verified without trusting a node.
+// key and leaves. A reward is then spent, and the payment is verified without trusting a node. The chain then adopts
+// admission by vote. A candidate joins by vote and is withdrawn after a theft, and a founder is voted out.
 
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -22,6 +23,7 @@ const section = (page: string, heading: string) => blocksOf(page, heading).join(
 
 interface Member {
   readonly publicKey: string;
+  readonly nodeId: string;
   readonly state: string;
   readonly from?: number;
   readonly until?: number;
@@ -57,7 +59,8 @@ beforeAll(async () => {
   reader = await Reader.create();
   network = await LocalNetwork.create(4, {
     emptyBlockIntervalMs: 300,
-    setChangesPerEpoch: 4,
+    setChangesPerEpoch: 5,
+    minValidators: 3,
     rewardSlotMs: 5_000,
     admissionKey: await publicKeyBy("generate", "admission-key.json"),
   });
@@ -129,4 +132,56 @@ it("leads to a validator that signs, and out again, while the chain continues", 
     final: true,
     provenFrom: trust,
   });
+});
+
+/** Runs a command of a guide with the key of a founder. Returns both of its outputs. */
+const asFounder = (name: string, command: string): Promise<string> =>
+  reader.type(`{ ${command.replace("validator-key.json", network.paths.validatorKey(name))}} 2>&1`);
+
+async function asQuorum(command: string): Promise<string> {
+  let printed = "";
+  for (const name of ["node-1", "node-2", "node-3"]) printed += await asFounder(name, command);
+  return printed;
+}
+
+const statesOf = async (): Promise<string[]> => (await members()).map(({ state }) => state);
+const activeCount = async () => (await statesOf()).filter((state) => state === "active").length;
+
+it("adopts admission by vote, admits a candidate, and withdraws it after a theft", async () => {
+  const [adopt = "", check = ""] = blocksOf("adopt-admission-by-vote", "Vote", 2);
+  await asQuorum(adopt);
+  await expect.poll(() => network.node(0).rpc("getvalidators")).toHaveProperty("admitsByVote");
+  expect(await reader.type(check)).toContain("\n  admission by vote\n");
+
+  const inDirectory = (name: string) => join(reader.directory, name);
+  for (const name of ["data", "node-key.json", "validator-key.json"])
+    rmSync(inDirectory(name), { recursive: true });
+  const config = readFileSync(inDirectory("node.yaml"), "utf8");
+  writeFileSync(inDirectory("node.yaml"), config.replace(/^ *nextValidatorKeyFile.*\n/m, ""));
+  const publicKey = await publicKeyBy("generate", "validator-key.json");
+  const keys = `VALIDATOR_KEY=${publicKey} NODE_KEY=${await publicKeyBy("generate", "node-key.json")}`;
+  await reader.start(RUN);
+  const [approve = "", candidates = ""] = blocksOf("admit-by-vote", "Approve the candidate", 2);
+  expect(await asQuorum(`${keys}\n${approve}`)).toContain("it has 1 of the 3 approvals");
+  expect(await reader.type(candidates)).toContain("a quorum approves it");
+  await reader.type(joining);
+  expect((await commitWith(publicKey)).validators).toBe(5);
+
+  await cli("keys generate thief.json");
+  await reader.type(rotate.replace("new-validator-key.json", "thief.json --skip-node-check"));
+  const withdraw = section("withdraw-validator", "Withdraw");
+  expect(await reader.type(`{ ${withdraw}} 2>&1`)).toContain("has no vote from height");
+  await expect.poll(statesOf).not.toContain("leaving");
+  expect(await activeCount()).toBe(4);
+  expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
+});
+
+it("votes a running founder out, and continues without it", async () => {
+  const { nodeId } = await network.node(3).rpc<{ nodeId: string }>("getnetworkinfo");
+  await asQuorum(`NODE_ID=${nodeId}\n${section("vote-out-validator", "Remove the validator")}`);
+  const own = async () => (await members()).find((member) => member.nodeId === nodeId);
+  await expect.poll(own).toMatchObject({ state: "left" });
+  const { until = 0 } = (await own()) ?? {};
+  await network.node(0).waitForHeight(until + 1, WAIT_MS);
+  expect(await network.node(0).rpc("getcommit", [until])).toMatchObject({ validators: 3 });
 });

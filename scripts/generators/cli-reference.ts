@@ -35,7 +35,9 @@ time-cli genesis create --from genesis.yaml --out genesis.json
 chainId: demo-1
 profile: Testnet
 members: [eu-1.json, eu-2.json, us-1.json, us-2.json]
-parameters: {emptyBlockIntervalMs: 5s}   # or 5000
+parameters:
+  emptyBlockIntervalMs: 5s   # or 5000
+  admissionKey: vote         # or a public key; without it anyone may join
 allocations:
 - {address: TIME0…, amount: "1000000"}
 \`\`\`

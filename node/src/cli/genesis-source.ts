@@ -18,7 +18,9 @@ import {
 } from "@timecoin/protocol/genesis";
 import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
 import { settingInMs } from "@timecoin/runtime/pure/duration";
 import { yamlValueOf } from "@timecoin/runtime/pure/user-yaml";
@@ -63,6 +65,17 @@ export function allocationOf(text: string): { address: string; amount: string } 
   throw new CodedError("CLI_USAGE", `--allocation ${text}: expected ADDRESS=AMOUNT`);
 }
 
+/** An admission key as a user types it, or the word "vote", as hex. The result is not checked. */
+export function admissionKeyIn(typed: string): string {
+  const text = plainHex(typed);
+  return text === "vote" ? ADMISSION_BY_VOTE : text;
+}
+
+const parameterIn = (name: string, value: unknown): unknown =>
+  name === "admissionKey" && typeof value === "string"
+    ? admissionKeyIn(value)
+    : settingInMs(name, value);
+
 function readMember(path: string): unknown {
   const text = readText(path);
   try {
@@ -95,9 +108,9 @@ export function createGenesis(
 ): string {
   const { members, state, ...fields } = source;
   const inherited = state === undefined ? undefined : openWholeState(state).summary;
-  // genesis.json itself has only numbers and exact addresses: nodes of every version must read it.
+  // genesis.json itself has only numbers, keys and exact addresses: nodes of every version must read it.
   const parameters = Object.fromEntries(
-    Object.entries(source.parameters).map(([name, value]) => [name, settingInMs(name, value)]),
+    Object.entries(source.parameters).map(([name, value]) => [name, parameterIn(name, value)]),
   );
   const genesis = parseGenesis({
     ...fields,

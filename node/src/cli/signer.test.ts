@@ -18,6 +18,8 @@ import {
 import { formatGenesis } from "@timecoin/protocol/genesis";
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { fail, ok } from "@timecoin/protocol/types/errors";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
+import { firstRuleState } from "@timecoin/protocol/types/rules";
 import { SignerClient } from "@timecoin/sdk/node/signer-client";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { FakeNode, fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
@@ -217,6 +219,27 @@ describe("a key reference", () => {
     "genesis member --name v --chain-id c --validator-key ./validator.ref --node-key ./node",
     `${SEND} --dry-run`,
   ])("gives an administrator the same bytes as its key file: %s", async (line) => {
+    expect(await json(`${line} ${AS_ADMIN}`)).toEqual(await json(line.replaceAll(".ref", "")));
+    expect(await failure(line)).toEqual([2, "KEY_IN_SIGNER"]);
+    expect(await failure(`${line} --signer-identity ./node`)).toEqual([5, "SIGNER_FORBIDDEN"]);
+  });
+
+  it.each([
+    `validator approve ./next ./admin ${REQUEST}`,
+    `validator vote-out ./node --revoke ${REQUEST}`,
+    `validator withdraw ./node --owner-key ./validator.ref ${PAID}`,
+    "validator withdraw ./node --key ./validator.ref --max-fee 5 --dry-run",
+  ])("does so under rules version 3: %s", async (line) => {
+    const { genesis } = node;
+    const head = node.api.head();
+    const admissionKey = fromHex(ADMISSION_BY_VOTE, 32);
+    Object.assign(node.api, {
+      genesis: { ...genesis, parameters: { ...genesis.parameters, rulesVersion: 3, admissionKey } },
+      head: () => ({
+        ...head,
+        validatorState: { ...head.validatorState, rules: firstRuleState(3) },
+      }),
+    });
     expect(await json(`${line} ${AS_ADMIN}`)).toEqual(await json(line.replaceAll(".ref", "")));
     expect(await failure(line)).toEqual([2, "KEY_IN_SIGNER"]);
     expect(await failure(`${line} --signer-identity ./node`)).toEqual([5, "SIGNER_FORBIDDEN"]);

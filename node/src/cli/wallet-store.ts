@@ -14,9 +14,11 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { fromHex } from "@timecoin/protocol/codec/hex";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
 import { loadValidatorKey } from "@timecoin/sdk/node/key-reference";
+import type { ValidatorKey } from "@timecoin/sdk/node/validator-key";
 import type { PayingKey } from "@timecoin/sdk/signer";
 import {
   looksLikeWallet,
@@ -157,11 +159,13 @@ export async function changeWallet(
   }
 }
 
+export type UnlockedKey = KeyPair | ValidatorKey;
+
 /** The keys of a wallet file, or the one of a plain key file or a key reference. */
 export interface Keyring {
   readonly publicKeys: readonly [Uint8Array, ...Uint8Array[]];
   /** Asks for the passphrase, if there is one. */
-  unlock(io: CliIo, options: PassphraseOptions & IdentityOptions): Promise<readonly PayingKey[]>;
+  unlock(io: CliIo, options: PassphraseOptions & IdentityOptions): Promise<readonly UnlockedKey[]>;
 }
 
 export function wipeKeys(keys: readonly PayingKey[]): void {

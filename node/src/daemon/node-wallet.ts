@@ -10,13 +10,15 @@ import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
 import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf, type Genesis } from "@timecoin/protocol/genesis";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
+import { admitsByVote } from "@timecoin/protocol/ledger/params";
 import { CodedError, invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { keysOf } from "@timecoin/protocol/types/member-sets";
 import { bondOfTier } from "@timecoin/protocol/types/tiers";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
+import { admissionKindOf, requireApprovals } from "@timecoin/sdk/internal/admission";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
-import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
+import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import { prepareTransfer, refundAmount, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
 import {
@@ -195,6 +197,8 @@ async function send(request: WalletRequest, keys: Keys, api: NodeApi): Promise<s
   const client = ownClient(api);
   const validatorRequest = validatorRequestFor(request, keys, api);
   const publicKey = toHex(keys.validator.publicKey);
+  if (awaitsVote(request, keys, api))
+    await requireApprovals(client, { publicKey, nodeKey: toHex(keys.node.publicKey) });
   if (request.kind === "ready") await requireKeyMaySign(client, publicKey);
   if (request.kind === "exit" && !request.force) await requireQuorumWithout(client, publicKey);
   const { hex, txid } = await prepareTransfer({
@@ -214,6 +218,19 @@ async function send(request: WalletRequest, keys: Keys, api: NodeApi): Promise<s
   return txid;
 }
 
+/** False also if no approval would help. The chain then refuses the request with its own reason. */
+function awaitsVote({ kind }: WalletRequest, keys: Keys, api: NodeApi): boolean {
+  if (!admitsByVote(currentParams(api))) return false;
+  const member = api
+    .head()
+    .validatorState.members.find(({ validator }) =>
+      equalBytes(validator.nodeKey, keys.node.publicKey),
+    );
+  if (member === undefined) return kind === "register";
+  const isOwn = equalBytes(member.validator.publicKey, keys.validator.publicKey);
+  return kind === "ready" && isOwn && member.until === NEVER;
+}
+
 function validatorRequestFor(request: WalletRequest, keys: Keys, api: NodeApi): ValidatorRequest {
   const { genesis } = api;
   const [validator, node] = [signerOf(keys.validator), signerOf(keys.node)];
@@ -221,16 +238,17 @@ function validatorRequestFor(request: WalletRequest, keys: Keys, api: NodeApi): 
     return (request.kind === "ready" ? askToVote : askToExit)(validator);
   if (isKeyOf(keys.payer.publicKey, validator, node))
     throw new CodedError("WALLET_UNUSABLE", "admin.walletKeyFile is the validator key or node key");
-  const { validatorBond, admissionKey } = currentParams(api);
-  if (isAdmissionClosed(admissionKey && toHex(admissionKey)))
-    throw new CodedError("RPC_INVALID_PARAMS", CLOSED_ADMISSION);
-  if (admissionKey !== undefined && request.admission === undefined)
+  const params = currentParams(api);
+  const admissionKey = params.admissionKey && toHex(params.admissionKey);
+  const admission = admissionKindOf({ admissionKey, admitsByVote: admitsByVote(params) });
+  if (admission === "closed") throw new CodedError("RPC_INVALID_PARAMS", CLOSED_ADMISSION);
+  if (admission === "key" && request.admission === undefined)
     throw new CodedError(
       "RPC_INVALID_PARAMS",
-      `this network requires admission, which is missing. The holder of the key ${toHex(admissionKey)} creates it with time-cli validator admit`,
+      `this network requires admission, which is missing. The holder of the key ${admissionKey} creates it with time-cli validator admit`,
     );
   return askToRegister(validator, node, {
-    validatorBond,
+    validatorBond: params.validatorBond,
     tier: request.tier,
     owner: ownerOf(request.owner, keys, genesis),
     admission: request.admission === undefined ? undefined : fromHex(request.admission, 64),

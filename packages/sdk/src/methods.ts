@@ -1658,7 +1658,7 @@ export interface Methods {
       tier?: "Bronze" | "Silver" | "Gold";
       /** Address that receives the rewards and the returned bond. Default: the wallet's */
       owner?: string;
-      /** Output of `time-cli validator admit`, if the network requires admission */
+      /** Output of `time-cli validator admit`, if the network has an admission key. Not needed if it admits by vote */
       admission?: string;
       /** Maximum fee in TIME, like time-cli's --max-fee. Default: 0.1 */
       maxFee?: string;

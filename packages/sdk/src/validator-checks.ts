@@ -67,9 +67,17 @@ const SIGNING_BLOCKS = 10;
 
 /** @throws CodedError VALIDATOR_NEEDED if the validators that stay and sign are no quorum of those that stay. */
 export async function requireQuorumWithout(client: RpcClient, publicKey: string): Promise<void> {
+  await requireQuorumWithoutAll(client, [publicKey]);
+}
+
+/** The same, for several validators that leave together. */
+export async function requireQuorumWithoutAll(
+  client: RpcClient,
+  publicKeys: readonly string[],
+): Promise<void> {
   const { height, members, minValidators } = await ask(client, "getvalidators", {}, Members);
   const voting = members.filter(({ state }) => state === "active" || state === "joining");
-  const staying = voting.filter((member) => member.publicKey !== publicKey);
+  const staying = voting.filter(({ publicKey }) => !publicKeys.includes(publicKey));
   // The set does not change, or the ledger rejects the exit with its own error.
   if (staying.length === voting.length || staying.length < minValidators) return;
   const silent = staying.filter(

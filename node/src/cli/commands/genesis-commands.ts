@@ -11,7 +11,9 @@ import {
   parseGenesis,
 } from "@timecoin/protocol/genesis";
 import { firstSupplyOf, stateFileOf } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { admitsByVote } from "@timecoin/protocol/ledger/params";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import {
   type AssembleOptions,
@@ -21,6 +23,7 @@ import {
   writeFounding,
 } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { provenValidator } from "@timecoin/sdk/node/validator-key";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import { type Command, Option } from "commander";
@@ -96,6 +99,8 @@ interface CreateOptions {
   readonly member: readonly string[];
   readonly allocation: readonly string[];
   readonly state?: string;
+  readonly rulesVersion?: number;
+  readonly admissionKey?: string;
   readonly out: string;
 }
 
@@ -124,11 +129,26 @@ function addCreate(genesis: Command, io: CliIo): void {
       "--state <directory>",
       "inherit the coins and rules that `timed state create` has written",
     )
+    .option(
+      "--rules-version <version>",
+      "the first version of the rules; by default the newest, or that of --state. Nodes of 0.2.0 need 2 or less",
+      wholeNumber(1, NEWEST_RULES),
+    )
+    .option(
+      "--admission-key <hex>",
+      "the public key that admits new validators, or vote (a quorum admits them)",
+    )
     .requiredOption("--out <file>", "where to write")
     .action((options: CreateOptions, command: Command) => {
       const source = sourceOf(options);
+      const { rulesVersion, admissionKey } = options;
+      const parameters = {
+        ...source.parameters,
+        ...(rulesVersion !== undefined && { rulesVersion }),
+        ...(admissionKey !== undefined && { admissionKey }),
+      };
       const text = createGenesis(
-        { ...source, state: options.state ?? source.state },
+        { ...source, parameters, state: options.state ?? source.state },
         {
           nonce: io.randomBytes(32),
           timeMs: io.nowMs(),
@@ -155,6 +175,7 @@ const summaryOf = (genesis: Genesis) => ({
     admissionKey:
       genesis.parameters.admissionKey === undefined ? null : toHex(genesis.parameters.admissionKey),
   },
+  ...(admitsByVote(genesis.parameters) && { admitsByVote: true }),
   ...(genesis.parameters.rulesVersion === 0 && { note: CLOSED_ADMISSION }),
   supply: formatTime(firstSupplyOf(genesis)),
   ...(genesis.state && {

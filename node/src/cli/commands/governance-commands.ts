@@ -7,6 +7,11 @@ import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { closest } from "@timecoin/protocol/types/errors/closest";
 import {
+  ADMISSION_BY_VOTE,
+  isAdmissionByVote,
+  MEMBER_VOTES_RULES,
+} from "@timecoin/protocol/types/member-votes";
+import {
   PARAMETER_NAMES,
   type ParameterName,
   type RuleChange,
@@ -17,7 +22,6 @@ import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import { getRules } from "@timecoin/sdk/get-rules";
 import { signedRequest } from "@timecoin/sdk/node/validator-key";
-import { RemoteError } from "@timecoin/sdk/rpc-client";
 import {
   type ChangeView,
   CLOSED_ADMISSION,
@@ -30,13 +34,16 @@ import {
 import { askToApprove } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
+import { admissionKeyIn } from "../genesis-source.ts";
 import { readStoredKey } from "../stored-key.ts";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 import {
   hexOption,
+  isMadeFinal,
   type RequestOptions,
   sendValidatorRequest,
   VALIDATOR_KEY,
+  voteRefusal,
 } from "./request-tools.ts";
 import { addPayOptions } from "./send-command.ts";
 
@@ -78,7 +85,11 @@ const inTime = (satoshi: bigint): string => `${formatTime(satoshi)} TIME`;
 
 function admissionKeyOf(text: string): Uint8Array {
   if (text.trim().toLowerCase() === "none") return hexOption(NO_ADMISSION_KEY, 32, "none");
-  const key = hexOption(text, 32, "--admission-key");
+  const key = hexOption(
+    admissionKeyIn(text),
+    32,
+    "--admission-key takes vote, none or a public key",
+  );
   if (!isTorsionFree(key)) throw usage("--admission-key: is not a valid public key");
   return key;
 }
@@ -95,7 +106,7 @@ async function propose(io: CliIo, options: ProposeOptions, command: Command): Pr
   const rules = await getRules(clientOf(io, command));
   const version = rulesVersion ?? rules.active.version;
   if (version === 0)
-    throw usage("a chain of rules version 0 can change only with --rules-version 2");
+    throw usage("a chain of rules version 0 can change only with --rules-version 2 or more");
   const change = { version, activationHeight: atHeight, parameters, ...key };
   await vote(io, { change, rules }, options, command);
 }
@@ -136,6 +147,12 @@ async function vote(
   options: ApproveOptions,
   command: Command,
 ): Promise<void> {
+  const proposal = changeView(change);
+  const { admissionKey } = proposal;
+  if (admissionKey === ADMISSION_BY_VOTE && change.version < MEMBER_VOTES_RULES)
+    throw usage(
+      `admission by vote needs rules version ${MEMBER_VOTES_RULES}. Under version ${change.version}, this change would let no validator join: propose it with --rules-version ${MEMBER_VOTES_RULES}`,
+    );
   if (change.version > rules.newestVersion && options.force !== true)
     throw new CodedError(
       "RULES_UNSUPPORTED",
@@ -147,20 +164,26 @@ async function vote(
       command,
       `if this change wins, it cancels the scheduled one: ${describe(rules.scheduled)}`,
     );
+  if (
+    rules.active.admitsByVote === true &&
+    (admissionKey ?? ADMISSION_BY_VOTE) !== ADMISSION_BY_VOTE
+  )
+    warn(
+      io,
+      command,
+      `if this change wins, the chain no longer admits by vote, and ${admissionKey === NO_ADMISSION_KEY ? "anyone who locks the bond" : "the holder of that key"} can add validators alone`,
+    );
   if ((change.parameters.minFee ?? 0n) > usualFeeLimit({ amount: 0n, leastFee: 0n }))
     warn(io, command, "with this minFee, small payments and further votes need --max-fee");
   const validator = readStoredKey(options.validatorKey).open(options);
   const request = signedRequest((use) => askToApprove(use(validator), change));
-  const proposal = changeView(change);
-  try {
-    await sendValidatorRequest(io, request, options, command);
-  } catch (error) {
-    if (!(error instanceof RemoteError) || error.code !== "TX_MEMBERSHIP") throw error;
-    const [reason] = error.message.split("; this node does not know");
-    const message = `${options.validatorKey} (${toHex(validator.publicKey)}) cannot approve ${describe(proposal)}: ${reason}`;
-    throw new CodedError("VOTE_REFUSED", message, { cause: error });
-  }
-  const isFinal = options.wait && !options.dryRun && options.preview !== true;
+  await sendValidatorRequest(io, request, options, command).catch((error: unknown) => {
+    throw voteRefusal(
+      error,
+      `${options.validatorKey} (${toHex(validator.publicKey)}) cannot approve ${describe(proposal)}`,
+    );
+  });
+  const isFinal = isMadeFinal(options);
   // The approval is final, so a node that has stopped since is no failure.
   const after = isFinal ? await getRules(clientOf(io, command)).catch(() => undefined) : undefined;
   const state = after === undefined ? "" : `${stateOf(proposal, rules, after)}\n`;
@@ -189,7 +212,10 @@ function valuesOf(parameters: ChangeView["parameters"]): string[] {
   });
 }
 
-function admissionText(key: string): string {
+function admissionText(key: string, version: number): string {
+  if (isAdmissionByVote(version, key)) return "admission by vote";
+  if (key === ADMISSION_BY_VOTE)
+    return `admission by vote, which admits nobody before rules version ${MEMBER_VOTES_RULES}`;
   if (isAdmissionClosed(key)) return CLOSED_ADMISSION;
   return key === NO_ADMISSION_KEY ? "no admission key" : `admission key ${key}`;
 }
@@ -198,7 +224,7 @@ function describe({ version, parameters, admissionKey, activationHeight }: Chang
   return [
     `rules version ${version}`,
     ...valuesOf(parameters),
-    ...(admissionKey === undefined ? [] : [admissionText(admissionKey)]),
+    ...(admissionKey === undefined ? [] : [admissionText(admissionKey, version)]),
     activationHeight === 0 ? "as soon as it is approved" : `from block ${activationHeight}`,
   ].join(", ");
 }
@@ -211,9 +237,10 @@ function statusText(rules: Rules): string {
       : `, with the current parameters since block ${active.since}`;
   const lines = [
     `block ${height}: rules version ${active.version}${since}; this node has the versions up to ${rules.newestVersion}`,
-    ...[...valuesOf(active.parameters), admissionText(active.admissionKey ?? NO_ADMISSION_KEY)].map(
-      (line) => `  ${line}`,
-    ),
+    ...[
+      ...valuesOf(active.parameters),
+      admissionText(active.admissionKey ?? NO_ADMISSION_KEY, active.version),
+    ].map((line) => `  ${line}`),
     ...(scheduled === undefined ? [] : [`scheduled: ${describe(scheduled)}`]),
     ...proposals.flatMap((proposal) => [
       `proposal ${proposal.id}: ${describe(proposal)}`,
@@ -225,6 +252,9 @@ function statusText(rules: Rules): string {
     ]),
     ...(proposals.length === 0 ? ["no open proposal"] : []),
   ];
+  const memberVotes = rules.memberProposals?.length ?? 0;
+  if (memberVotes > 0)
+    lines.push(`open votes on members: ${memberVotes}, see time-cli validator candidates`);
   for (const { publicKey, connected } of missingValidators) {
     const cause = connected
       ? "runs a release without rule changes"
@@ -252,7 +282,10 @@ export function addGovernanceCommands(program: Command, io: CliIo): void {
         (text: string, before: readonly string[]) => [...before, text],
         [],
       )
-      .option("--admission-key <hex>", "the public key that admits new validators, or none")
+      .option(
+        "--admission-key <hex>",
+        "the public key that admits new validators, or vote (a quorum admits them), or none",
+      )
       .option(
         "--at-height <height>",
         "the first block under the new rules; without it, two blocks after the deciding approval",

@@ -24,12 +24,11 @@ import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/payment-store";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { type PreparedTransfer, transferOf } from "@timecoin/sdk/send-transfer";
 import type { SignedPayment } from "@timecoin/sdk/signed-payment";
-import type { PayingKey } from "@timecoin/sdk/signer";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
 import { type IdentityOptions, identityOption } from "../stored-key.ts";
-import { readKeyring, wipeKeys } from "../wallet-store.ts";
+import { readKeyring, type UnlockedKey, wipeKeys } from "../wallet-store.ts";
 import { amountOf, show, warn } from "./command-tools.ts";
 import { forPeople, PaymentSession } from "./payment-session.ts";
 
@@ -74,7 +73,7 @@ export class Payer implements Disposable {
   readonly #io: CliIo;
   readonly #keyring: ReturnType<typeof readKeyring>;
   readonly #fees: Pick<AttemptTerms, "leastFee" | "maxFee">;
-  #keys: readonly PayingKey[] | undefined;
+  #keys: readonly UnlockedKey[] | undefined;
 
   constructor(io: CliIo, options: KeyOptions) {
     const { key, fee, maxFee } = options;
@@ -95,7 +94,13 @@ export class Payer implements Disposable {
     this.stored = new StoredPayment(fileStore(paymentsDir), idempotencyKey);
   }
 
-  async termsOf({ client, genesis, genesisHash }: PaymentSession): Promise<AttemptTerms> {
+  async termsOf({
+    client,
+    genesis,
+    genesisHash,
+  }: PaymentSession): Promise<
+    Omit<AttemptTerms, "keys"> & { readonly keys: readonly UnlockedKey[] }
+  > {
     this.#keys ??= await this.#keyring.unlock(this.#io, this.options);
     return {
       client,
@@ -161,10 +166,19 @@ export function paymentsDirOf({
   return isFile ? `${realpathSync(key)}.payments` : undefined;
 }
 
+type RequestContext = Parameters<AsyncValidatorRequest["payloadFor"]>[0];
+
+/** A validator request that a payment carries. It may sign with the payer's keys, so that a wallet is unlocked once. */
+export interface CarriedRequest extends Pick<AsyncValidatorRequest, "locked"> {
+  readonly payloadFor: (
+    context: RequestContext,
+    paying?: readonly UnlockedKey[],
+  ) => ReturnType<AsyncValidatorRequest["payloadFor"]>;
+}
+
 interface Order {
   readonly spending: Spending;
-  /** A validator request that the payment carries. */
-  readonly validatorRequest?: AsyncValidatorRequest;
+  readonly validatorRequest?: CarriedRequest;
   /** Only the key with this index pays. */
   readonly onlyKey?: number | undefined;
 }
@@ -189,7 +203,11 @@ export async function pay(
     const terms = await payer.termsOf(session);
     const keys = payingAmong(terms.keys, order);
     const claim = options.dryRun ? undefined : stored?.claim.bind(stored);
-    const all = { ...terms, keys, ...(validatorRequest && { validatorRequest }) };
+    const request = validatorRequest && {
+      ...validatorRequest,
+      payloadFor: (context: RequestContext) => validatorRequest.payloadFor(context, keys),
+    };
+    const all = { ...terms, keys, ...(request && { validatorRequest: request }) };
     return await signAttempt(await draftAttempt(all, spending, claim), keys);
   };
   const journal =

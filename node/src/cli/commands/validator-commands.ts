@@ -2,7 +2,6 @@
 // three requests is a transaction that another key pays for; the validator's keys only sign, and stay in this
 // process or in their signer.
 
-import { existsSync } from "node:fs";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
@@ -10,11 +9,13 @@ import { admissionOf, rotatePayload } from "@timecoin/protocol/crypto/member-req
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { printable } from "@timecoin/runtime/pure/print";
+import { admissionKindOf, requireApprovals } from "@timecoin/sdk/internal/admission";
 import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
+import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
 import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/validator-requests";
 import { type Command, Option } from "commander";
@@ -24,8 +25,10 @@ import { readGenesisFile } from "../genesis-source.ts";
 import { readStoredKey } from "../stored-key.ts";
 import { readKeyring } from "../wallet-store.ts";
 import { clientOf, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
+import { addMemberCommands } from "./member-commands.ts";
 import { addReportCommand } from "./report-command.ts";
 import {
+  candidateIn,
   hexOption,
   networkOf,
   type RequestOptions,
@@ -37,7 +40,9 @@ import { addPayOptions } from "./send-command.ts";
 
 const Member = z.object({
   publicKey: z.string(),
+  formerKey: z.string().optional(),
   nodeId: z.string(),
+  nodeKey: z.string().optional(),
   signsFrom: z.int().optional(),
   state: z.string(),
   from: z.int().optional(),
@@ -60,7 +65,9 @@ const Validators = z.object({
   maxSetChanges: z.int(),
   nextEpoch: z.int(),
   admissionKey: z.string().optional(),
+  admitsByVote: z.boolean().optional(),
 });
+type Validators = z.infer<typeof Validators>;
 
 interface RegisterOptions extends RequestOptions {
   readonly nodeKey: string;
@@ -82,10 +89,11 @@ interface AdmitOptions {
 }
 
 /** The admission signature, if the network requires one. */
-function admissionIn({ admission }: RegisterOptions, admissionKey: string | undefined) {
-  if (isAdmissionClosed(admissionKey)) throw new CodedError("CLI_USAGE", CLOSED_ADMISSION);
+function admissionIn({ admission }: RegisterOptions, chain: Validators) {
+  const [kind, { admissionKey = "" }] = [admissionKindOf(chain), chain];
+  if (kind === "closed") throw new CodedError("CLI_USAGE", CLOSED_ADMISSION);
   if (admission !== undefined) return hexOption(admission, 64, "--admission");
-  if (admissionKey === undefined) return undefined;
+  if (kind !== "key") return undefined;
   throw new CodedError(
     "CLI_USAGE",
     `this network admits its validators: --admission is missing. The holder of the key ${printable(admissionKey)} makes it with time-cli validator admit`,
@@ -94,8 +102,8 @@ function admissionIn({ admission }: RegisterOptions, admissionKey: string | unde
 
 async function register(io: CliIo, options: RegisterOptions, command: Command): Promise<void> {
   const client = clientOf(io, command);
-  const { validatorBond, admissionKey } = await ask(client, "getvalidators", {}, Validators);
-  const admission = admissionIn(options, admissionKey);
+  const chain = await ask(client, "getvalidators", {}, Validators);
+  const admission = admissionIn(options, chain);
   const payers = readKeyring(options.key).publicKeys;
   const network = await networkOf(client);
   const ownerText = options.owner?.trim() ?? addressOf(payers[0], network);
@@ -108,33 +116,38 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
       `${options.key} pays, so it must be neither --validator-key nor --node-key: whoever breaks into the node would have its coins. Make another key with time-cli keys generate`,
     );
   if (equalBytes(owner, keyHashOf(validator.publicKey))) warn(io, command, OWNER_IS_VALIDATOR_KEY);
+  const keys = { publicKey: toHex(validator.publicKey), nodeKey: toHex(node.publicKey) };
+  // No approval helps keys that are in use, and the chain says so.
+  const isUsed = chain.members.some(
+    ({ publicKey, nodeKey }) => publicKey === keys.publicKey || nodeKey === keys.nodeKey,
+  );
+  if (chain.admitsByVote === true && !isUsed) await requireApprovals(client, keys);
   const terms = {
     owner,
     admission,
     tier: options.tier,
-    validatorBond: BigInt(validatorBond.satoshi),
+    validatorBond: BigInt(chain.validatorBond.satoshi),
   };
   const request = signedRequest((use) => askToRegister(use(validator), node, terms));
   await sendValidatorRequest(io, request, options, command);
 }
 
-const publicKeyIn = (hexOrFile: string, name: string): Uint8Array =>
-  existsSync(hexOrFile) ? readStoredKey(hexOrFile).publicKey : hexOption(hexOrFile, 32, name);
-
 /** Needs no node: the holder's machine may be offline. */
 function admit(
   io: CliIo,
-  [publicKey, nodeKey]: readonly [string, string],
+  typed: readonly [string, string],
   { admissionKey, genesis, votedKey }: AdmitOptions,
   command: Command,
 ): void {
-  const keys = {
-    publicKey: publicKeyIn(publicKey, "the validator's key"),
-    nodeKey: publicKeyIn(nodeKey, "its node's key"),
-  };
+  const keys = candidateIn(typed);
   const network = readGenesisFile(genesis, io);
-  const holder = signerIn(admissionKey);
   const named = network.parameters.admissionKey;
+  if (votedKey !== true && named !== undefined && toHex(named) === ADMISSION_BY_VOTE)
+    throw new CodedError(
+      "CLI_USAGE",
+      `${genesis} admits by vote, so each validator runs time-cli validator approve with these two keys. If the validators have since voted for an admission key, add --voted-key`,
+    );
+  const holder = signerIn(admissionKey);
   if (votedKey !== true && (named === undefined || !equalBytes(named, holder.publicKey)))
     throw new CodedError(
       "CLI_USAGE",
@@ -151,8 +164,11 @@ const MOST_BLOCKS_BEHIND = 20;
  * A validator that does not sign uses up one tolerated fault, so the queried node must be its own node or a peer of it.
  * False if its node is running but the queried node cannot show whether the key may sign.
  */
-async function requireItsNode(client: RpcClient, publicKey: string): Promise<boolean> {
-  const { height, members } = await ask(client, "getvalidators", { publicKey }, Validators);
+async function requireItsNode(
+  client: RpcClient,
+  publicKey: string,
+  { height, members }: Validators,
+): Promise<boolean> {
   const own = members[0]?.nodeId;
   // The chain itself rejects an unregistered key.
   if (own === undefined) return true;
@@ -177,7 +193,12 @@ async function requireItsNode(client: RpcClient, publicKey: string): Promise<boo
 async function ready(io: CliIo, options: RequestOptions, command: Command): Promise<void> {
   const validator = readStoredKey(options.validatorKey).open(options);
   const client = clientOf(io, command);
-  if (!(await requireItsNode(client, toHex(validator.publicKey))))
+  const publicKey = toHex(validator.publicKey);
+  const chain = await ask(client, "getvalidators", { publicKey }, Validators);
+  const { state, nodeKey } = chain.members[0] ?? {};
+  if (chain.admitsByVote === true && state === "registered" && nodeKey !== undefined)
+    await requireApprovals(client, { publicKey, nodeKey });
+  if (!(await requireItsNode(client, publicKey, chain)))
     warn(
       io,
       command,
@@ -264,6 +285,7 @@ function describe({ publicKey, state, from, until, ...rest }: z.infer<typeof Mem
     ...(rest.bondFreeAfterMs === undefined
       ? []
       : [`but not before ${new Date(rest.bondFreeAfterMs).toISOString()}`]),
+    `node ${rest.nodeId}`,
   ];
   return `${publicKey} ${parts.join(", ")}`;
 }
@@ -274,10 +296,12 @@ async function status(io: CliIo, keyFile: string | undefined, command: Command):
   const found = await ask(clientOf(io, command), "getvalidators", params, Validators);
   const { height, setChanges, maxSetChanges, nextEpoch, minValidators, members } = found;
   const { validatorBond, admissionKey } = found;
-  const condition = isAdmissionClosed(admissionKey)
-    ? `, but ${CLOSED_ADMISSION}`
-    : `, and needs an admission signed by key ${admissionKey}`;
-  const admitted = admissionKey === undefined ? "" : condition;
+  const admitted = {
+    open: "",
+    closed: `, but ${CLOSED_ADMISSION}`,
+    key: `, and needs an admission signed by key ${admissionKey}`,
+    vote: ", and is admitted by vote (see time-cli validator candidates)",
+  }[admissionKindOf(found)];
   const lines = [
     `block ${height}; joins and exits in this epoch: ${setChanges} of ${maxSetChanges}; the next epoch begins at height ${nextEpoch}`,
     `a new validator locks ${validatorBond.amount} TIME${admitted}; no exit leaves fewer than ${minValidators} validators`,
@@ -296,7 +320,7 @@ function addAdmitCommand(validator: Command, io: CliIo): void {
   validator
     .command("admit <validator-public-key> <node-public-key>")
     .description(
-      "admit a new validator: signs its two public keys with the genesis's admission key. Give each in hex, or as a key file or key reference",
+      "admit a new validator: signs its two public keys with the genesis's admission key. Give each in hex, or as a key file or key reference. A chain that admits by vote needs `validator approve` instead",
     )
     .requiredOption("--admission-key <file>", "key file that the genesis names as admissionKey")
     .requiredOption("--genesis <file>", "genesis.json of the network")
@@ -321,7 +345,10 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
       .requiredOption("--node-key <file>", "the key file of its node")
       .option("--owner <address>", "receives the bond back; defaults to the payer")
       .addOption(tierOption())
-      .option("--admission <hex>", "what `validator admit` printed, if the network requires it"),
+      .option(
+        "--admission <hex>",
+        "what `validator admit` printed, if the network has an admission key",
+      ),
   ).action((options: RegisterOptions, command: Command) => register(io, options, command));
   addAdmitCommand(validator, io);
   addPayOptions(
@@ -349,6 +376,7 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
       .requiredOption(...VALIDATOR_KEY)
       .option("--force", "send it even if too few of the remaining validators sign"),
   ).action((options: ExitOptions, command: Command) => exit(io, options, command));
+  addMemberCommands(validator, io);
   addReportCommand(validator, io);
   validator
     .command("status")

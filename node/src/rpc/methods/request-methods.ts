@@ -44,7 +44,9 @@ const registerValidator = defineMethod({
       .string()
       .regex(/^[0-9a-f]{128}$/, "expected 128 lowercase hex digits")
       .optional()
-      .describe("Output of `time-cli validator admit`, if the network requires admission"),
+      .describe(
+        "Output of `time-cli validator admit`, if the network has an admission key. Not needed if it admits by vote",
+      ),
     maxFee,
   }),
   result,

@@ -15,7 +15,8 @@ export const EXIT_CODES = {
   refused: { number: 5, meaning: "The node, the signer or the ledger's rules reject the request." },
   notFound: {
     number: 6,
-    meaning: "The node knows no such block, transaction, link or ban, or the signer no such key.",
+    meaning:
+      "The node knows no such block, transaction, validator, link or ban, or the signer no such key.",
   },
   timeout: {
     number: 7,
@@ -72,6 +73,7 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   FAUCET_PENDING: "timeout",
   RPC_UNREACHABLE: "unreachable",
   RPC_BAD_ANSWER: "unreachable",
+  VALIDATOR_UNKNOWN: "notFound",
   RPC_NOT_FOUND: "notFound",
   RPC_TIMEOUT: "timeout",
   RPC_STOPPING: "timeout",

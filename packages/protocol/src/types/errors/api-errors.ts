@@ -127,6 +127,14 @@ export const API_ERRORS = {
     "Without this validator, too few of the others are signing to form a quorum. The chain would halt, and no block could undo the exit. Nothing was sent.",
     "Bring the validators that are not signing back, or let them leave first. If they are in fact running, add --force.",
   ),
+  VALIDATOR_UNAPPROVED: entry(
+    "The chain admits by vote, and too few validators approve this candidate. Nothing was sent.",
+    "Send the command in the message to the validators, and try again once they have run it. `time-cli validator candidates` shows whose approval is missing.",
+  ),
+  VALIDATOR_UNKNOWN: entry(
+    "No validator has this node id, node key or validator key. The chain forgets a replaced key after the evidence age. Nothing was sent.",
+    "Name the validator by its node id, which never changes. `time-cli validator status` lists the ids.",
+  ),
   NEXT_KEY_NOT_LOADED: entry(
     "The validator's own node could not be confirmed as holding both keys. It would sign nothing from the key change until it is restarted with the new key. Nothing was sent.",
     "Set keys.nextValidatorKeyFile to the new key, restart the node, and pass its address as --rpc-url. Or accept the gap with --skip-node-check.",
@@ -165,7 +173,7 @@ export const API_ERRORS = {
   ),
   VOTE_REFUSED: entry(
     "The chain does not accept this approval now. Nothing was paid.",
-    "`time-cli governance status` shows the active rules, the open proposals and what a first vote waits for (docs/guides/standalone/rules.md).",
+    "`time-cli governance status` shows the active rules, the open proposals and what a first vote waits for (docs/guides/standalone/rules.md). `time-cli validator candidates` shows the votes on members.",
   ),
   PROPOSAL_UNKNOWN: entry(
     "No open proposal has this id. It may have won the vote, or its approvals may have ended.",

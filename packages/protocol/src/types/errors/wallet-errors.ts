@@ -8,7 +8,7 @@ export const WALLET_ERRORS = {
     "Fix the argument that the message names.",
   ),
   KEY_NOT_OWNER: entry(
-    "A payment spends a coin that none of the given keys owns.",
+    "A payment spends a coin that none of the given keys owns, or a withdrawal names a validator that none of them owns.",
     "Sign with the key or wallet of the address that the message names.",
   ),
   NOTHING_TO_MERGE: entry(
