@@ -14,7 +14,7 @@ const SIMULATED = [
   "node/sim/**/*.test.ts",
   "node/src/driver/**/*.test.ts",
   "operator/src/plan/**/{rollout,upgrade}.test.ts",
-  "packages/protocol/src/**/{two-ledgers,verify-differential}.test.ts",
+  "packages/protocol/src/**/{two-ledgers,two-ledgers-votes,verify-differential}.test.ts",
 ];
 
 /** They use real disks and sockets, or run the operator on a fake API server. */

@@ -6,6 +6,7 @@ import type { EvidenceKind } from "../src/types/evidence.ts";
 import type { MemberRequest } from "../src/types/member-request.ts";
 import { TIERS, type Tier } from "../src/types/tiers.ts";
 import { VALIDATORS } from "./ledger-fixtures.ts";
+import type { MotionPlan } from "./member-vote-plans.ts";
 import type { ChangePlan, ClaimPlan, LatePlan } from "./rule-plans.ts";
 
 export const WALLETS = 6;
@@ -81,10 +82,10 @@ const REQUEST_FAULTS = [
 
 /**
  * What a transaction asks for of its validator: one of the genesis (0 to 3), or one that may join (from 4 on).
- * A validator that rotates takes the next one's key. For an approval, `who` is a position in the set.
+ * A validator that rotates takes the next one's key. For an approval or a vote, `who` is a position in the set.
  */
 export interface RequestPlan {
-  readonly fault: (typeof REQUEST_FAULTS)[number] | "stranger" | "none";
+  readonly fault: (typeof REQUEST_FAULTS)[number] | "stranger" | "flipped" | "malformed" | "none";
   readonly kind: MemberRequest["kind"];
   readonly who: number;
   /** Of "register"; Bronze by default. */
@@ -95,6 +96,8 @@ export interface RequestPlan {
   readonly change?: ChangePlan;
   /** Of "report". */
   readonly claim?: ClaimPlan;
+  /** Of "memberVote". */
+  readonly motion?: MotionPlan;
 }
 
 export interface TxPlan {

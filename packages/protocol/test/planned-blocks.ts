@@ -7,10 +7,12 @@ import {
   admissionSignBytes,
   approveSignBytes,
   exitSignBytes,
+  memberVoteSignBytes,
   readySignBytes,
   registerSignBytes,
   rotateSignBytes,
   txSignBytes,
+  withdrawSignBytes,
 } from "../src/codec/sign-bytes.ts";
 import { certificateHashOf, txidOf } from "../src/crypto/ids.ts";
 import type { SigningKey } from "../src/crypto/keys.ts";
@@ -45,7 +47,16 @@ import {
   walletOf,
 } from "./ledger-fixtures.ts";
 import type { NaiveLedger } from "./naive/naive-ledger.ts";
-import { plannedChange, plannedReport, SIGNERS, voterAt } from "./planned-rules.ts";
+import {
+  memberNodeOf,
+  nodeKeyOf,
+  ownerKeyOf,
+  plannedChange,
+  plannedMotion,
+  plannedReport,
+  SIGNERS,
+  voterAt,
+} from "./planned-rules.ts";
 import { ADMISSION_KEY } from "./rule-plans.ts";
 
 /** Evidence for the block of `height`, spoiled as planned. */
@@ -73,60 +84,75 @@ export interface PlanContext {
   readonly chain: NaiveLedger;
 }
 
-const nodeKeyOf = (who: number): SigningKey => walletOf(150 + who).key;
+/** The key that a request names first. */
+function askingKey({ fault, kind, who }: RequestPlan, chain: NaiveLedger): SigningKey {
+  const isVote = kind === "approve" || kind === "memberVote";
+  if (!isVote && kind !== "withdraw") return SIGNERS[who] as SigningKey;
+  if (fault === "stranger") return walletOf(99).key;
+  return isVote ? voterAt(chain, chain.height + 2, who) : ownerKeyOf(chain, who);
+}
 
-function plannedPayload(
-  { fault, kind, who, back, tier = "Bronze", ...plan }: RequestPlan,
-  firstInput: OutPoint,
-  chain: NaiveLedger,
-): Uint8Array {
-  const { hashes } = chain.validators;
-  const voter = fault === "stranger" ? walletOf(5).key : voterAt(chain, chain.height + 2, who);
-  const key = kind === "approve" ? voter : (SIGNERS[who] as SigningKey);
-  const { publicKey } = key;
-  const signer = fault === "otherSigner" ? nodeKeyOf(who) : key;
+function plannedPayload(plan: RequestPlan, firstInput: OutPoint, chain: NaiveLedger): Uint8Array {
+  const { fault } = plan;
   const input =
     fault === "otherInput" ? { ...firstInput, index: firstInput.index + 1 } : firstInput;
-  const encoded = encodeMemberRequest(request());
+  const encoded = encodeMemberRequest(plannedRequest(plan, input, chain));
+  // An approval becomes a revocation or the reverse, and a change of the members gets the next kind.
+  if (fault === "flipped") return encoded.with(0, 19 - (encoded[0] ?? 0));
+  if (fault === "malformed") return encoded.with(97, 1 + (encoded[97] ?? 0));
   return fault === "short" ? encoded.subarray(0, -1) : encoded;
+}
 
-  function request(): MemberRequest {
-    if (plan.claim !== undefined) return { publicKey, ...plannedReport(plan.claim, signer, chain) };
-    if (plan.change !== undefined) {
-      const change = plannedChange(plan.change, chain);
-      const signature = signer.sign(approveSignBytes(GENESIS_HASH, input, change));
-      return { kind: "approve", publicKey, change, signature };
-    }
-    if (kind === "exit")
-      return { kind, publicKey, signature: signer.sign(exitSignBytes(GENESIS_HASH, input)) };
-    if (kind === "ready") {
-      const blockHash = fromHex(hashes.at(-1 - back) ?? hashes[0] ?? "", 32);
-      const signature = signer.sign(readySignBytes(GENESIS_HASH, input, blockHash));
-      return { kind, publicKey, blockHash, signature };
-    }
-    if (kind === "rotate") {
-      const next = SIGNERS[(who + 1) % SIGNERS.length] as SigningKey;
-      const keys = { publicKey, newKey: next.publicKey };
-      const signBytes = rotateSignBytes(GENESIS_HASH, input, keys);
-      const newSignature = next.sign(signBytes);
-      return { kind, ...keys, signature: signer.sign(signBytes), newSignature };
-    }
-    const nodeKey = nodeKeyOf(fault === "nodeKey" ? 4 : who).publicKey;
-    const owner = who === 4 ? keyHashOf(publicKey) : walletOf(who % WALLETS).address;
-    const keys = { publicKey, nodeKey, owner, tier };
-    const signed = fault === "otherTier" ? { ...keys, tier: "Silver" as const } : keys;
-    const signBytes = registerSignBytes(GENESIS_HASH, input, signed);
-    const nodeSignature = nodeKeyOf(who).sign(signBytes);
-    const admittedBy = fault === "notAdmitted" ? key : ADMISSION_KEY;
-    const admission = admittedBy.sign(admissionSignBytes(GENESIS_HASH, keys));
-    return {
-      kind: "register",
-      ...keys,
-      signature: signer.sign(signBytes),
-      nodeSignature,
-      admission,
-    };
+function plannedRequest(plan: RequestPlan, input: OutPoint, chain: NaiveLedger): MemberRequest {
+  const { fault, kind, who, back, tier = "Bronze" } = plan;
+  const { hashes } = chain.validators;
+  const key = askingKey(plan, chain);
+  const { publicKey } = key;
+  const signer = fault === "otherSigner" ? nodeKeyOf(who) : key;
+  if (plan.motion !== undefined) {
+    const vote = { change: plannedMotion(plan.motion), approves: plan.motion.revokes !== true };
+    const signature = signer.sign(memberVoteSignBytes(GENESIS_HASH, input, vote));
+    return { kind: "memberVote", publicKey, ...vote, signature };
   }
+  if (kind === "withdraw") {
+    const signature = signer.sign(withdrawSignBytes(GENESIS_HASH, input, memberNodeOf(who)));
+    return { kind, publicKey, nodeKey: memberNodeOf(who), signature };
+  }
+  if (plan.claim !== undefined) return { publicKey, ...plannedReport(plan.claim, signer, chain) };
+  if (plan.change !== undefined) {
+    const change = plannedChange(plan.change, chain);
+    const signature = signer.sign(approveSignBytes(GENESIS_HASH, input, change));
+    return { kind: "approve", publicKey, change, signature };
+  }
+  if (kind === "exit")
+    return { kind, publicKey, signature: signer.sign(exitSignBytes(GENESIS_HASH, input)) };
+  if (kind === "ready") {
+    const blockHash = fromHex(hashes.at(-1 - back) ?? hashes[0] ?? "", 32);
+    const signature = signer.sign(readySignBytes(GENESIS_HASH, input, blockHash));
+    return { kind, publicKey, blockHash, signature };
+  }
+  if (kind === "rotate") {
+    const next = SIGNERS[(who + 1) % SIGNERS.length] as SigningKey;
+    const keys = { publicKey, newKey: next.publicKey };
+    const signBytes = rotateSignBytes(GENESIS_HASH, input, keys);
+    const newSignature = next.sign(signBytes);
+    return { kind, ...keys, signature: signer.sign(signBytes), newSignature };
+  }
+  const nodeKey = nodeKeyOf(fault === "nodeKey" ? 4 : who).publicKey;
+  const owner = who === 4 ? keyHashOf(publicKey) : walletOf(who % WALLETS).address;
+  const keys = { publicKey, nodeKey, owner, tier };
+  const signed = fault === "otherTier" ? { ...keys, tier: "Silver" as const } : keys;
+  const signBytes = registerSignBytes(GENESIS_HASH, input, signed);
+  const nodeSignature = nodeKeyOf(who).sign(signBytes);
+  const admittedBy = fault === "notAdmitted" ? key : ADMISSION_KEY;
+  const admission = admittedBy.sign(admissionSignBytes(GENESIS_HASH, keys));
+  return {
+    kind: "register",
+    ...keys,
+    signature: signer.sign(signBytes),
+    nodeSignature,
+    admission,
+  };
 }
 
 export function plannedTx(
@@ -199,7 +225,7 @@ function withWitnessFault(
 /** The largest sum of outputs for which inputs of `sum` still pay the least fee. */
 function mostPayable(sum: bigint, law: LedgerParams, shape: Omit<TxShape, "outputsSum">): bigint {
   const outputsSum = (sum * 1000n) / 1001n;
-  if (law.rulesVersion === 2) return sum - requiredFee({ ...shape, outputsSum }, law);
+  if ((law.rulesVersion ?? 1) >= 2) return sum - requiredFee({ ...shape, outputsSum }, law);
   return outputsSum < sum - law.minFee ? outputsSum : sum - law.minFee;
 }
 

@@ -5,10 +5,14 @@ import { fromHex } from "../src/codec/hex.ts";
 import { voteSignBytes } from "../src/codec/sign-bytes.ts";
 import { blockHashOf, validatorsHashOf } from "../src/crypto/ids.ts";
 import type { SigningKey } from "../src/crypto/keys.ts";
+import { keyHashOf } from "../src/crypto/pure-keys.ts";
 import { type LatePrecommit, PRECOMMIT } from "../src/types/chain.ts";
 import type { ReportRequest } from "../src/types/member-request.ts";
+import type { MemberChange } from "../src/types/member-votes.ts";
 import type { RuleChange } from "../src/types/rules.ts";
-import { GENESIS_HASH, VALIDATOR_KEYS, walletOf } from "./ledger-fixtures.ts";
+import { WALLETS } from "./block-plans.ts";
+import { GENESIS_HASH, VALIDATOR_KEYS, VALIDATORS, walletOf } from "./ledger-fixtures.ts";
+import type { MotionPlan } from "./member-vote-plans.ts";
 import { hexOf } from "./naive/naive-bytes.ts";
 import type { NaiveLedger } from "./naive/naive-ledger.ts";
 import { keysOf } from "./naive/naive-members.ts";
@@ -16,6 +20,26 @@ import { type ChangePlan, type ClaimPlan, type LatePlan, SETTINGS } from "./rule
 
 /** Those of the genesis, then some that may join. */
 export const SIGNERS = [...VALIDATOR_KEYS, ...[100, 101, 102].map((i) => walletOf(i).key)];
+
+export const nodeKeyOf = (who: number): SigningKey => walletOf(150 + who).key;
+
+/** The node key of a validator of the genesis, or of one that may join. */
+export const memberNodeOf = (who: number): Uint8Array =>
+  VALIDATORS[who]?.nodeKey ?? nodeKeyOf(who).publicKey;
+
+/** The key of a member's owner: the one that it began with, unless the owner has followed a validator key. */
+export function ownerKeyOf({ validators }: NaiveLedger, who: number): SigningKey {
+  const member = validators.members.people().find(({ node }) => node === hexOf(memberNodeOf(who)));
+  const first = who === 4 ? (SIGNERS[who] as SigningKey) : walletOf(who % WALLETS).key;
+  const isOwner = ({ publicKey }: SigningKey) => hexOf(keyHashOf(publicKey)) === member?.owner;
+  return SIGNERS.find(isOwner) ?? first;
+}
+
+export function plannedMotion({ kind, whom, isMismatched }: MotionPlan): MemberChange {
+  const nodeKey = memberNodeOf(whom);
+  const { publicKey } = SIGNERS[whom + (isMismatched ? 1 : 0)] ?? walletOf(110 + whom).key;
+  return kind === "admit" ? { kind, nodeKey, publicKey } : { kind, nodeKey };
+}
 
 /** The key at a position of the set of `height`, counted round and round. */
 export function voterAt({ validators }: NaiveLedger, height: number, position: number): SigningKey {

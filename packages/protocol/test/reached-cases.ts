@@ -4,6 +4,30 @@ import type { Block } from "../src/types/chain.ts";
 import { isSameChange } from "./naive/naive-changes.ts";
 import type { NaiveLedger } from "./naive/naive-ledger.ts";
 import { wishesIn } from "./naive/naive-validators.ts";
+import type { Wish } from "./naive/naive-wishes.ts";
+
+function voteCasesOf(block: Block, before: NaiveLedger, after: NaiveLedger) {
+  const { height } = block.header;
+  const [law, next] = [before.law.next(), after.law.next()];
+  const wishes = wishesIn(block);
+  const has = (kind: Wish["kind"]): boolean => wishes.some((wish) => wish.kind === kind);
+  const voters = after.validators.keysAt(height + 1);
+  const { votes } = before.validators;
+  const removals = votes.approved(voters).filter(({ kind }) => kind === "remove");
+  const people = after.validators.members.people();
+  const targets = people.filter((one) => removals.some(({ node }) => node === one.node));
+  return {
+    "admission by vote is adopted": next.admitsByVote && !law.admitsByVote,
+    "a member joins by vote": law.admitsByVote && has("ready"),
+    "a member is voted out": targets.some(({ exited }) => exited === height),
+    "a removal waits": targets.some(({ leaves }) => leaves > height + 2),
+    "a member is withdrawn": has("withdraw"),
+    "a vote is revoked": wishes.some(({ revokes }) => revokes),
+    "a vote ends with its key": votes.backings.some(({ key }) => !voters.includes(key)),
+    "a vote outlasts an activation": next.isNew && after.validators.votes.backings.length > 0,
+    "a vote meets a scheduled change": has("member") && before.law.scheduled !== undefined,
+  };
+}
 
 /** `before` and `after` are the ledger on the two sides of the block. */
 export function casesOf(block: Block, before: NaiveLedger, after: NaiveLedger): string[] {
@@ -31,7 +55,8 @@ export function casesOf(block: Block, before: NaiveLedger, after: NaiveLedger): 
   const isScheduled = scheduled !== undefined && !isSameChange(scheduled, before.law.scheduled);
   const lapsed = isScheduled || next.isNew ? [] : ended;
   const cases = {
-    "version 2 is activated": next.rulesVersion > law.rulesVersion,
+    ...voteCasesOf(block, before, after),
+    [`version ${next.rulesVersion} is activated`]: next.rulesVersion > law.rulesVersion,
     [`parameters change under version ${law.rulesVersion}`]:
       next.isNew && next.rulesVersion === law.rulesVersion,
     "a second change is activated": next.isNew && before.law.active.height > 0,

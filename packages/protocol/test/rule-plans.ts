@@ -14,6 +14,7 @@ import {
   WALLETS,
 } from "./block-plans.ts";
 import { walletOf } from "./ledger-fixtures.ts";
+import { BY_VOTE } from "./naive/naive-law.ts";
 
 /** Signs whom the network admits, if the rules name it. */
 export const ADMISSION_KEY = walletOf(190).key;
@@ -24,9 +25,11 @@ export const SETTINGS = {
   dear: { parameters: { minFee: 1_501n, dust: 700n } },
   cheap: { parameters: { minFee: 333n, slotReward: 2_000_001n } },
   sets: { parameters: { minValidators: 2n, setChangesPerEpoch: 2n } },
+  three: { parameters: { minValidators: 3n } },
   limits: { parameters: { maxSilentBlocks: 100n, maxBlockBytes: 70_000n } },
   closed: { parameters: {}, admissionKey: ADMISSION_KEY.publicKey },
   open: { parameters: {}, admissionKey: new Uint8Array(32) },
+  byVote: { parameters: {}, admissionKey: Uint8Array.from(Buffer.from(BY_VOTE, "hex")) },
   outOfBounds: { parameters: { maxSilentBlocks: 99n } },
   unsoundKey: { parameters: {}, admissionKey: new Uint8Array(32).fill(2) },
 } as const;
@@ -34,7 +37,7 @@ export const SETTINGS = {
 export interface ChangePlan {
   readonly settings: keyof typeof SETTINGS;
   /** "same": the active one. */
-  readonly version: "same" | 1 | 2;
+  readonly version: "same" | 1 | 2 | 3;
   /** The activation is this many blocks after the approval; 0 leaves it open. "even": at a multiple of 6. */
   readonly ahead: number | "even";
 }
@@ -59,7 +62,10 @@ export interface LatePlan {
 const LATE_FAULTS = ["counted", "old", "parent", "otherBlock", "otherSigner", "twice"] as const;
 
 const changePlan: fc.Arbitrary<ChangePlan> = fc.record({
-  settings: fc.constantFrom(...(Object.keys(SETTINGS) as ChangePlan["settings"][])),
+  settings: fc.constantFrom(
+    ...(["nothing", "dear", "cheap", "sets", "limits", "closed", "open"] as const),
+    ...(["outOfBounds", "unsoundKey"] as const),
+  ),
   version: fc.constantFrom<ChangePlan["version"]>("same", "same", 1, 2, 2),
   ahead: fc.constantFrom<ChangePlan["ahead"]>(0, 0, 0, 1, 2, 3, 5, "even"),
 });
@@ -87,6 +93,9 @@ export const requesting = (request: Parameters<typeof asking>[0]): BlockPlan => 
   ...EMPTY_BLOCK,
   txs: [asking(request)],
 });
+
+export const emptyBlocks = (count: number, stepMs = 1): BlockPlan[] =>
+  Array.from({ length: count }, () => ({ ...EMPTY_BLOCK, stepMs }));
 
 const positions = fc.uniqueArray(fc.nat(3), { minLength: 1, maxLength: 4 });
 
@@ -145,7 +154,7 @@ const oldEvidence = fc
   .tuple(evidencePlan, fc.integer({ min: 3, max: 9 }))
   .map(([piece, age]) => ({ evidence: [{ ...piece, fault: "none" as const, age }] }));
 
-const contents: fc.Arbitrary<Partial<BlockPlan>> = fc.oneof(
+export const contents: fc.Arbitrary<Partial<BlockPlan>> = fc.oneof(
   { weight: 8, arbitrary: fc.record({ txs: fc.tuple(payment) }) },
   { weight: 8, arbitrary: fc.record({ late: fc.array(latePlan, { minLength: 1, maxLength: 2 }) }) },
   { weight: 6, arbitrary: memberPlan.map(({ txs }) => ({ txs })) },
@@ -166,16 +175,15 @@ const pace = fc.record({
   commitRound: fc.nat(1),
 });
 
+/** Whole blocks of these contents, each with its time and its certificate. */
+export const paced = (blocks: readonly Partial<BlockPlan>[]): fc.Arbitrary<BlockPlan[]> =>
+  fc.tuple(...blocks.map((block) => pace.map((at) => ({ ...EMPTY_BLOCK, ...block, ...at }))));
+
 const episode: fc.Arbitrary<Partial<BlockPlan>[]> = fc.oneof(
   { weight: 1, arbitrary: votes },
   { weight: 4, arbitrary: fc.tuple(contents) },
 );
 
 export const rulePlans: fc.Arbitrary<BlockPlan[]> = fc
-  .array(
-    episode.chain((blocks) =>
-      fc.tuple(...blocks.map((block) => pace.map((at) => ({ ...EMPTY_BLOCK, ...block, ...at })))),
-    ),
-    { minLength: 35, maxLength: 45 },
-  )
+  .array(episode.chain(paced), { minLength: 35, maxLength: 45 })
   .map((episodes) => episodes.flat());

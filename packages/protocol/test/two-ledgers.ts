@@ -234,6 +234,14 @@ export class TwoLedgers {
   }
 }
 
+/** Plays blocks that must all be valid. */
+export function playAll(
+  ledgers: TwoLedgers,
+  ...plans: readonly (BlockPlan | readonly BlockPlan[])[]
+): void {
+  for (const plan of plans.flat()) expect(ledgers.play(plan)).toBeUndefined();
+}
+
 /**
  * Whether the coin alone pays the largest planned fee and three outputs above the dust limit. A plan without a fault
  * must give a valid transaction, and a reward may be as small as 1 satoshi.

@@ -33,6 +33,7 @@ import {
   witnessIdOf,
 } from "../crypto/ids.ts";
 import { utxoElement } from "../ledger/state-root.ts";
+import { firstRuleState, type RuleState } from "../types/rules.ts";
 import {
   decodeBlock,
   decodeTransaction,
@@ -51,6 +52,7 @@ import { decodeMemberRequest, encodeMemberRequest } from "./member-request.ts";
 import {
   admissionSignBytes,
   exitSignBytes,
+  memberVoteSignBytes,
   proposalSignBytes,
   readySignBytes,
   registerSignBytes,
@@ -58,6 +60,7 @@ import {
   statementSignBytes,
   txSignBytes,
   voteSignBytes,
+  withdrawSignBytes,
 } from "./sign-bytes.ts";
 import { encodeValidatorState } from "./validator-state.ts";
 
@@ -147,6 +150,44 @@ describe("golden encodings", () => {
   it("decode to what they came from", () => {
     expect(decodeTransaction(fromHex(expected["transaction"] ?? ""))).toEqual(TRANSACTION);
     expect(decodeBlock(fromHex(expected["block"] ?? ""))).toEqual(BLOCK);
+  });
+});
+
+describe("golden votes on members", () => {
+  const expected = golden("member-votes");
+  const [publicKey, nodeKey] = [bytes(32, 0x80), bytes(32, 0x81)];
+  const admit = { kind: "admit", nodeKey, publicKey: bytes(32, 0x89) } as const;
+  const remove = { kind: "remove", nodeKey } as const;
+  const vote = { kind: "memberVote", publicKey, signature: bytes(64, 0x8c) } as const;
+  const owner = { publicKey: bytes(32, 0x8d), signature: bytes(64, 0x8e) };
+  const requests = {
+    approveAdmission: { ...vote, change: admit, approves: true },
+    revokeRemoval: { ...vote, change: remove, approves: false },
+    withdraw: { kind: "withdraw", ...owner, nodeKey },
+  } as const;
+
+  it.each(Object.entries(requests))("%s", (name, request) => {
+    expect(toHex(encodeMemberRequest(request))).toBe(expected[name]);
+    expect(decodeMemberRequest(fromHex(expected[name] ?? ""))).toEqual(request);
+    const signBytes =
+      request.kind === "withdraw"
+        ? withdrawSignBytes(GENESIS_HASH, FIRST_INPUT, nodeKey)
+        : memberVoteSignBytes(GENESIS_HASH, FIRST_INPUT, request);
+    expect(toHex(signBytes)).toBe(expected[`${name}SignBytes`]);
+  });
+
+  it("end the validators' state, and take no space if there are none", () => {
+    const memberApprovals = [admit, remove].map((change, i) => ({
+      publicKey,
+      change,
+      expiresAtMs: 1_800_000_000_000 + i,
+    }));
+    // The rule state follows the other fields, which need one more offset for it.
+    const start = encodeValidatorState(VALIDATOR_STATE).length + 4;
+    const tailOf = (rules: RuleState): string =>
+      toHex(encodeValidatorState({ ...VALIDATOR_STATE, rules }).subarray(start));
+    expect(tailOf(firstRuleState(3))).toBe(expected["ruleState"]);
+    expect(tailOf({ ...firstRuleState(3), memberApprovals })).toBe(expected["ruleStateWithVotes"]);
   });
 });
 

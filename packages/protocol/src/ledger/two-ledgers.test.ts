@@ -6,13 +6,14 @@ import { type BlockPlan, blockPlan, EMPTY_BLOCK, memberPlan } from "../../test/b
 import {
   ADMISSION_KEY,
   type ClaimPlan,
+  emptyBlocks,
   requesting,
   rulePlans,
   voting,
 } from "../../test/rule-plans.ts";
-import { TwoLedgers } from "../../test/two-ledgers.ts";
+import { playAll, TwoLedgers } from "../../test/two-ledgers.ts";
 
-const version = fc.constantFrom(1, 2);
+const version = fc.constantFrom(1, 2, 3);
 
 describe("two ledgers", () => {
   it("give the same verdict and the same root on random chains", () => {
@@ -151,14 +152,6 @@ describe("two ledgers", () => {
     expect(seen.least).toBeLessThan(4);
   });
 });
-
-/** Plays blocks that must all be valid. */
-function playAll(ledgers: TwoLedgers, ...plans: readonly (BlockPlan | BlockPlan[])[]): void {
-  for (const plan of plans.flat()) expect(ledgers.play(plan)).toBeUndefined();
-}
-
-const emptyBlocks = (count: number, stepMs = 1): BlockPlan[] =>
-  Array.from({ length: count }, () => ({ ...EMPTY_BLOCK, stepMs }));
 
 const TO_VERSION_2 = voting({ version: 2, settings: "nothing", ahead: 0 });
 

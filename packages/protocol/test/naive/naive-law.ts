@@ -2,16 +2,19 @@
 // Written from docs/reference/protocol.md#rule-versions. Shares only types with src/ledger.
 
 import type { LedgerParams } from "../../src/ledger/params.ts";
-import { container, hexOf, little, optional } from "./naive-bytes.ts";
+import { container, hexOf, little, optional, sha } from "./naive-bytes.ts";
 import { type Change, changeBytes, isSameChange, NO_KEY, PARAMETERS } from "./naive-changes.ts";
 import type { Wish } from "./naive-wishes.ts";
 
-const WEEK_MS = 7 * 24 * 60 * 60 * 1_000;
+export const WEEK_MS = 7 * 24 * 60 * 60 * 1_000;
 const READY_MS = 30_000;
+/** The admission key that selects admission by vote. */
+export const BY_VOTE = hexOf(sha(Buffer.from("TIME/admission-by-vote/2")));
 
 /** All that judges one block. */
 export interface Law extends LedgerParams {
   readonly rulesVersion: number;
+  readonly admitsByVote: boolean;
   /** This is the first block after a change. */
   readonly isNew: boolean;
   /** The oldest evidence height. */
@@ -106,6 +109,7 @@ export class NaiveLaw {
       ...Object.fromEntries(changed),
       admissionKey: admitting === NO_KEY ? undefined : Buffer.from(admitting, "hex"),
       rulesVersion: version,
+      admitsByVote: version >= 3 && admitting === BY_VOTE,
       isNew: height === this.height + 1,
       oldest: version < 2 ? byBlocks : Math.min(byBlocks, evidence.height),
       silentBelow: version < 2 ? Infinity : silence.height,
@@ -186,8 +190,8 @@ export class NaiveLaw {
     this.approvals = [];
   }
 
-  /** The rule state, with its last two fields given. Undefined if the chain has none. */
-  bytes(uncounted: Buffer, rewardOutputs: Buffer): Buffer | undefined {
+  /** The rule state, with its last three fields given. Undefined if the chain has none. */
+  bytes(uncounted: Buffer, rewardOutputs: Buffer, votes: Buffer | undefined): Buffer | undefined {
     if (!this.hasState) return undefined;
     const approvals = this.approvals.map(({ key, endMs, change }) =>
       container(Buffer.from(key, "hex"), little(endMs, 8), [changeBytes(change)]),
@@ -200,6 +204,7 @@ export class NaiveLaw {
       ...[evidence, silence, ready].map(horizonBytes),
       uncounted,
       rewardOutputs,
+      ...(votes === undefined ? [] : [votes]),
     ];
     return container(...fields.map((one) => [one] as const));
   }

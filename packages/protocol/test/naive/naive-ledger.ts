@@ -176,7 +176,8 @@ export class NaiveLedger {
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, key]) => key.split("/"))
       .flatMap(([txid = "", index]) => [Buffer.from(txid, "hex"), little(Number(index), 4)]);
-    return this.law.bytes(this.late.bytes(this.law.height), Buffer.concat(outpoints));
+    const uncounted = this.late.bytes(this.law.height);
+    return this.law.bytes(uncounted, Buffer.concat(outpoints), this.validators.votes.bytes());
   }
 
   /** The root that a Byzantine proposer would put into the header of an invalid block. */
@@ -357,8 +358,8 @@ export class NaiveLedger {
   }
 
   #headerFault({ header, lastCommit }: Block, { rulesVersion }: Law): string | undefined {
-    if (rulesVersion > 2) return "unknown rules";
-    if (header.version !== (rulesVersion === 2 ? 3 : 2)) return "version";
+    if (rulesVersion > 3) return "unknown rules";
+    if (header.version !== rulesVersion + 1) return "version";
     if (header.height !== this.height + 1) return "height";
     if (hexOf(header.parentHash) !== this.tip) return "parent";
     if (header.timestampMs <= this.timestampMs) return "time";

@@ -5,7 +5,8 @@ import type { LedgerParams } from "../../src/ledger/params.ts";
 import type { Validator, ValidatorSet } from "../../src/types/chain.ts";
 import { hexOf, little, sha, tag } from "./naive-bytes.ts";
 import type { Law } from "./naive-law.ts";
-import { newKeysIn, type Wish } from "./naive-wishes.ts";
+import { isSameMotion } from "./naive-votes.ts";
+import { type Motion, newKeysIn, type Wish } from "./naive-wishes.ts";
 
 /** Where a number of the state has no value yet. */
 const NONE = 2 ** 53 - 1;
@@ -26,7 +27,7 @@ export interface Person {
   joins: number;
   leaves: number;
   guilty: number;
-  /** The block of its exit request. */
+  /** The block of its exit, withdrawal or removal by vote. */
   exited?: number;
 }
 
@@ -43,16 +44,24 @@ export interface Deed {
   readonly convicted: readonly string[];
   readonly wishes: readonly Wish[];
   readonly silent?: string | undefined;
+  /** What a quorum has approved before this block, and the node keys that leave for that reason. */
+  readonly approved?: readonly Motion[];
+  readonly removed?: readonly string[];
 }
 
 export type MemberRules = Pick<LedgerParams, "validatorBond">;
 
-const addressOf = (key: string): string => hexOf(sha(Buffer.from(key, "hex"))).slice(0, 40);
+export const addressOf = (key: string): string => hexOf(sha(Buffer.from(key, "hex"))).slice(0, 40);
 
 function convict(person: Person, height: number): void {
   person.guilty = height;
   person.leaves = Math.min(person.leaves, height + 2);
   person.bond -= person.bond / 20n;
+}
+
+function leave(person: Person, height: number): void {
+  person.leaves = height + 2;
+  person.exited = height;
 }
 
 /** A validator of the genesis, and who has locked its bond, if anybody has. */
@@ -85,7 +94,8 @@ export class NaiveMembers {
   }
 
   add(deed: Deed): void {
-    const isQuiet = deed.convicted.length + deed.wishes.length === 0 && deed.silent === undefined;
+    const { convicted, wishes, removed = [], silent } = deed;
+    const isQuiet = convicted.length + wishes.length + removed.length === 0 && silent === undefined;
     this.#oldest[deed.height] = deed.law.oldest;
     if (isQuiet && !deed.law.isNew) return;
     this.#deeds.push(deed);
@@ -125,12 +135,13 @@ export class NaiveMembers {
       }),
     );
     for (const deed of this.#deeds) {
-      const { height, convicted, wishes, silent, law } = deed;
+      const { height, convicted, wishes, silent, removed = [], law } = deed;
       if (law.isNew) for (const person of people) this.#follow(person, deed);
       const isGuilty = (one: Person) => keysOf(one).some((key) => convicted.includes(key));
       for (const person of people.filter(isGuilty)) convict(person, height);
       const quiet = people.find(({ key }) => key === silent);
       if (quiet !== undefined) quiet.leaves = height + 2;
+      for (const person of people) if (removed.includes(person.node)) leave(person, height);
       for (const wish of wishes) this.#grant(wish, people, deed);
     }
     return people.sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -144,11 +155,13 @@ export class NaiveMembers {
       people.push({ key, node, owner, power: 1, bonds, bond: this.#worthOf(bonds), ...start });
       return;
     }
-    const person = people.find((one) => keysOf(one).includes(key));
+    const person = people.find((one) =>
+      kind === "withdraw" ? one.node === rest[0] : keysOf(one).includes(key),
+    );
     if (person === undefined) return;
     if (kind === "report") convict(person, height);
     if (kind === "ready") person.joins = height + 2;
-    if (kind === "exit") Object.assign(person, { leaves: height + 2, exited: height });
+    if (kind === "exit" || kind === "withdraw") leave(person, height);
     if (kind !== "rotate") return;
     Object.assign(person, { key: rest[0], keyed: height, old: { key, until: height + 2 } });
     this.#follow(person, deed);
@@ -182,6 +195,26 @@ export class NaiveMembers {
     return isLong && voting.length > minValidators
       ? voting[quietSince.indexOf(first)]?.key
       : undefined;
+  }
+
+  /** The node keys of the approved removals that the limits allow. */
+  removedIn(deed: Deed): string[] {
+    const removed: string[] = [];
+    for (const { node } of deed.approved?.filter(({ kind }) => kind === "remove") ?? []) {
+      const before = this.copy();
+      before.add({ ...deed, wishes: [], removed: [...removed] });
+      const person = before.people().find((one) => one.node === node && one.leaves === NONE);
+      if (person !== undefined && before.#exitFault(person, deed) === undefined) removed.push(node);
+    }
+    return removed;
+  }
+
+  /** Whether the approvals of a motion end. */
+  isSettled({ kind, node, key }: Motion): boolean {
+    const person = this.people().find((one) => one.node === node);
+    if (person === undefined) return false;
+    if (person.leaves !== NONE) return true;
+    return kind === "admit" && (person.joins !== NONE || person.key !== key);
   }
 
   /** Keys that leave a mark with the block of `height`, as nothing they signed can convict any more. */
@@ -310,34 +343,74 @@ export class NaiveMembers {
   }
 
   /** Judges one wish. The earlier ones of its block are granted already. */
-  #wishFault(wish: Wish, { height, law }: Deed, recent: readonly string[]): string | undefined {
-    const { kind, key } = wish;
-    if (kind === "register" || kind === "approve") return undefined;
+  #wishFault(wish: Wish, deed: Deed, recent: readonly string[]): string | undefined {
+    const { height } = deed;
+    const { kind, key, motion } = wish;
+    if (motion !== undefined) return wish.revokes ? undefined : this.#motionFault(motion, deed);
+    if (kind === "approve") return undefined;
+    if (kind === "register")
+      return isAdmitted(key, wish.rest[0] ?? "", deed) ? undefined : "register without votes";
     const people = this.known(height - 1);
-    const stay = people.filter(({ joins, leaves }) => joins < height + 2 && height + 2 < leaves);
     if (kind === "report") {
       const person = people.find((one) => keysOf(one).includes(key));
       if (person === undefined) return "report of no member";
       if (person.guilty > 0) return "report again";
-      return stay.length === 1 && stay[0] === person ? "report against all" : undefined;
+      return stays(person, height) && this.#staying(height) <= 1 ? "report against all" : undefined;
     }
-    const person = people.find((one) => one.key === key);
+    const person = people.find((one) =>
+      kind === "withdraw" ? one.node === wish.rest[0] : one.key === key,
+    );
     if (person === undefined || person.leaves !== NONE) return kind;
+    if (kind === "withdraw" && person.owner !== addressOf(key)) return "withdraw of no owner";
     if (kind === "rotate") {
       if (person.joins === NONE) return "rotate";
       return person.old === undefined ? undefined : "rotated before";
     }
-    if (kind === "ready") {
-      if (person.joins !== NONE) return "ready";
-      if (!recent.includes(wish.rest[0] ?? "")) return "an old block";
-      const left = people.filter(({ exited, joins }) => exited === height && joins !== NONE);
-      if (this.setAt(height + 2).length + left.length >= 256) return "too many";
-    } else if (person.joins === NONE) return undefined;
-    else if (stay.length <= law.minValidators) return "too few";
+    if (kind !== "ready") return this.#exitFault(person, deed);
+    if (person.joins !== NONE) return "ready";
+    if (!recent.includes(wish.rest[0] ?? "")) return "an old block";
+    if (!isAdmitted(key, person.node, deed)) return "ready without votes";
+    const left = people.filter(({ exited, joins }) => exited === height && joins !== NONE);
+    if (this.setAt(height + 2).length + left.length >= 256) return "too many";
+    return this.#paceFault(deed);
+  }
+
+  #motionFault(motion: Motion, { law }: Deed): string | undefined {
+    const isMember = this.people().some(({ node }) => node === motion.node);
+    const isOpen = isMember && !this.isSettled(motion);
+    if (motion.kind === "remove") return isOpen ? undefined : "removal of no member";
+    if (!law.admitsByVote) return "admission where a key admits";
+    const isUnused = this.#used().every((key) => key !== motion.key && key !== motion.node);
+    return isOpen || isUnused ? undefined : "admission of used keys";
+  }
+
+  /** A join frees no capacity, not even for the withdrawal of the same member. */
+  #staying(height: number): number {
+    const people = this.people();
+    const fleeting = people.filter(
+      ({ joins, exited }) => joins === height + 2 && exited === height,
+    );
+    return people.filter((one) => stays(one, height)).length - fleeting.length;
+  }
+
+  #exitFault({ joins }: Person, deed: Deed): string | undefined {
+    if (joins === NONE) return undefined;
+    const isTooFew = this.#staying(deed.height) <= deed.law.minValidators;
+    return isTooFew ? "too few" : this.#paceFault(deed);
+  }
+
+  #paceFault({ height, law }: Deed): string | undefined {
     const most = Math.max(law.setChangesPerEpoch, Math.floor(this.setAt(height + 1).length / 10));
     return this.#changes(height) >= most ? "too many changes" : undefined;
   }
 }
+
+/** Whether it votes before and after the changes of the block of `height`. */
+const stays = ({ joins, leaves }: Person, height: number): boolean =>
+  joins < height + 2 && height + 2 < leaves;
+
+const isAdmitted = (key: string, node: string, { law, approved = [] }: Deed): boolean =>
+  !law.admitsByVote || approved.some((one) => isSameMotion(one, { kind: "admit", node, key }));
 
 /** The outpoint of a used key's marker. */
 export const markOf = (key: string): string =>

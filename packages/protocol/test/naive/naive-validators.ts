@@ -13,6 +13,7 @@ import {
   type MemberRules,
   NaiveMembers,
 } from "./naive-members.ts";
+import { NaiveVotes } from "./naive-votes.ts";
 import { type Claim, type Wish, wishIn } from "./naive-wishes.ts";
 
 const memberBytes = (v: Validator): Buffer =>
@@ -47,6 +48,7 @@ export class NaiveValidators {
   readonly #genesis: readonly Founder[];
   readonly #rules: MemberRules;
   #members: NaiveMembers;
+  votes = new NaiveVotes();
   /** By height; that of genesis is 0. */
   readonly hashes: string[];
   /** By height, from 1: leader keys in order. */
@@ -64,6 +66,7 @@ export class NaiveValidators {
   copy(): NaiveValidators {
     const other = new NaiveValidators(this.#genesis, this.hashes[0] ?? "", this.#rules);
     other.#members = this.#members.copy();
+    other.votes = this.votes;
     other.hashes.push(...this.hashes.slice(1));
     other.#orders.push(...this.#orders.slice(1));
     other.#rounds.push(...this.#rounds.slice(1));
@@ -80,13 +83,21 @@ export class NaiveValidators {
 
   /** Adds a block, whose hash follows once its root is known. */
   advance(
-    block: Pick<Block, "lastCommit" | "evidence" | "transactions">,
+    block: Pick<Block, "lastCommit" | "evidence" | "transactions"> & {
+      readonly header: { readonly timestampMs: number };
+    },
     law: Law,
     lastSigned: (key: string) => number,
   ): void {
     this.#orders.push(this.leaders());
     this.#members.add(this.#deedOf(block, law, lastSigned));
     this.#rounds.push(block.lastCommit?.round);
+    this.votes = this.votes.after({
+      timeMs: block.header.timestampMs,
+      wishes: wishesIn(block),
+      voters: this.keysAt(this.#height + 1),
+      isSettled: (motion) => this.#members.isSettled(motion),
+    });
   }
 
   #deedOf(
@@ -96,7 +107,9 @@ export class NaiveValidators {
   ): Deed {
     const convicted = block.evidence.map(({ publicKey }) => hexOf(publicKey));
     const deed = { height: this.#height + 1, law, convicted, wishes: wishesIn(block) };
-    return { ...deed, silent: this.#members.silentIn(deed, lastSigned) };
+    const approved = this.votes.approved(this.keysAt(deed.height + 1));
+    const begun = { ...deed, approved, silent: this.#members.silentIn(deed, lastSigned) };
+    return { ...begun, removed: this.#members.removedIn(begun) };
   }
 
   keysAt(height: number): string[] {
@@ -114,6 +127,12 @@ export class NaiveValidators {
     lastSigned: (key: string) => number,
   ): string | undefined {
     const recent = [...this.hashes.slice(-20), ...law.checkpoints];
+    for (const wish of wishesIn(block)) {
+      if (law.rulesVersion < 3 && (wish.kind === "member" || wish.kind === "withdraw"))
+        return `${wish.kind} before version 3`;
+      const fault = this.votes.fault(wish, this.keysAt(this.#height + 2));
+      if (fault !== undefined) return fault;
+    }
     return this.#members.fault(this.#deedOf(block, law, lastSigned), recent);
   }
 

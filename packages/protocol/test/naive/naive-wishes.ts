@@ -18,17 +18,29 @@ export interface Claim {
   readonly round: number;
 }
 
+/** A change of the members, in hex. The vote key of a removal is zeros. */
+export interface Motion {
+  readonly kind: "admit" | "remove";
+  readonly node: string;
+  readonly key: string;
+}
+
+export const motionBytes = ({ kind, node, key }: Motion): Buffer =>
+  Buffer.from((kind === "admit" ? "01" : "02") + node + key, "hex");
+
 /** A payload cut into its parts, in hex. */
 export interface Wish {
-  readonly kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
+  readonly kind: (typeof LAYOUT)[keyof typeof LAYOUT][0] | "approve" | "member";
   readonly key: string;
-  /** Node key and owner, or the named block, or the new key. */
+  /** Node key and owner, or the named block, or the new key, or the withdrawn node key. */
   readonly rest: readonly string[];
   readonly signatures: readonly string[];
   /** Bonds that it locks: none but where somebody registers. */
   readonly bonds: number;
   readonly change?: Change;
   readonly claim?: Claim;
+  readonly motion?: Motion;
+  readonly revokes?: boolean;
 }
 
 const LAYOUT = {
@@ -39,6 +51,7 @@ const LAYOUT = {
   5: ["register", [32, 20], 3, 10],
   6: ["register", [32, 20], 3, 100],
   8: ["report", [278, 4], 1, 0],
+  11: ["withdraw", [32], 1, 0],
 } as const;
 
 function approvalIn(payload: Buffer): Wish | undefined {
@@ -46,6 +59,16 @@ function approvalIn(payload: Buffer): Wish | undefined {
   const change = changeIn(payload.subarray(101));
   const [key, signature] = [hexOf(payload.subarray(1, 33)), hexOf(payload.subarray(33, 97))];
   return change && { kind: "approve", key, rest: [], signatures: [signature], bonds: 0, change };
+}
+
+function voteIn(payload: Buffer): Wish | undefined {
+  if (payload.length !== 162) return undefined;
+  const cut = (from: number, size: number): string => hexOf(payload.subarray(from, from + size));
+  const [node, key] = [cut(98, 32), cut(130, 32)];
+  if (payload[97] !== 1 && (payload[97] !== 2 || key !== NO_KEY)) return undefined;
+  const motion = { kind: payload[97] === 1 ? "admit" : "remove", node, key } as const;
+  const signed = { key: cut(1, 32), signatures: [cut(33, 64)] };
+  return { kind: "member", ...signed, rest: [], bonds: 0, motion, revokes: payload[0] === 10 };
 }
 
 function claimIn(payload: Buffer): Claim | undefined {
@@ -63,6 +86,7 @@ function claimIn(payload: Buffer): Claim | undefined {
 /** Undefined: the payload is no request. */
 export function wishIn(payload: Uint8Array): Wish | undefined {
   if (payload[0] === 7) return approvalIn(Buffer.from(payload));
+  if (payload[0] === 9 || payload[0] === 10) return voteIn(Buffer.from(payload));
   const layout = LAYOUT[payload[0] as keyof typeof LAYOUT];
   if (layout === undefined) return undefined;
   const [kind, sizes, signatures, bonds] = layout;
@@ -95,9 +119,10 @@ function isSound(key: string): boolean {
 
 /** Whether the keys of a wish have signed it, in a transaction with this first input. */
 export function isSigned(
-  { kind, key, rest, signatures, bonds, change, claim }: Wish,
+  { kind, key, rest, signatures, bonds, change, claim, motion, revokes }: Wish,
   { inputs }: Transaction["body"],
   rules: Pick<LedgerParams, "genesisHash" | "admissionKey"> & {
+    readonly admitsByVote: boolean;
     readonly verify: typeof verifyByOpenSsl;
   },
 ): boolean {
@@ -111,6 +136,8 @@ export function isSigned(
     rotate: [...place, bytes(key), ...rest.map(bytes)],
     approve: change === undefined ? [] : [...place, changeBytes(change)],
     report: [],
+    member: motion === undefined ? [] : [...place, motionBytes(motion), little(revokes ? 0 : 1, 1)],
+    withdraw: [...place, ...rest.map(bytes)],
   };
   const message =
     claim === undefined
@@ -121,7 +148,7 @@ export function isSigned(
   const signers = hasTwo ? [key, rest[0] ?? ""] : [key];
   if (kind === "register" && !isSound(key)) return false;
   if (hasTwo && !isSound(rest[0] ?? "")) return false;
-  if (kind === "register" && rules.admissionKey !== undefined) {
+  if (kind === "register" && rules.admissionKey !== undefined && !rules.admitsByVote) {
     const admitted = [tag("TIME/admission/1"), rules.genesisHash, ...signers.map(bytes)];
     const admission = bytes(signatures[2] ?? "");
     if (!rules.verify(admission, Buffer.concat(admitted), rules.admissionKey)) return false;
