@@ -269,8 +269,10 @@ export class Checks {
       this.report(`time: ${subject} decides a block of ${aheadMs} ms ahead`);
     const { coins, genesis } = this.#options.chain;
     // Coins are minted only in reward slots. The second ledger checks when.
-    const minted = coinsIn(head) - coins;
-    if (minted < 0n || minted % genesis.parameters.slotReward !== 0n)
+    const minted = coinsIn(head) + this.decisions.burnedBy(height) - coins;
+    // A block that was written in one batch with later ones may come with their sums (headAt).
+    const isOwnState = height >= machine.height || this.decisions.burnedBy(Infinity) === 0n;
+    if (isOwnState && (minted < 0n || minted % genesis.parameters.slotReward !== 0n))
       this.report(`coins: ${subject} has ${coinsIn(head)} with fees and bonds, from ${coins}`);
     const inRound = this.#rounds.get(machine);
     if (inRound?.height === height && certified.certificate.round < inRound.round)
@@ -305,6 +307,11 @@ export class Checks {
     this.#heights.set(machine, machine.height);
     this.#shown.wiped(machine);
     this.#ownMessages.wiped(machine);
+  }
+
+  /** It has loaded a snapshot, and goes on from there. */
+  joined(machine: Machine): void {
+    this.#heights.set(machine, machine.height);
   }
 
   /** Handles a log line of a node. */

@@ -101,7 +101,16 @@ const STORAGE_COUNTERS = [
   "archiveJoins",
 ] as const;
 
+/** The counters of takeover runs, which need no others. */
+export const TAKEOVER_COUNTERS = [
+  /** What the majority and the owners achieved. */
+  "admissionsByVote",
+  "removalsByVote",
+  "withdrawals",
+] as const;
+
 const ALL_COUNTERS = [
+  ...TAKEOVER_COUNTERS,
   ...COUNTERS,
   ...RULE_COUNTERS,
   ...SIGNER_COUNTERS,

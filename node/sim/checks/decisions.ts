@@ -1,5 +1,5 @@
 // Checks the blocks that honest validators decide: one block and one state root per height, each valid on its parent
-// and certified by the set of its height, no honest validator convicted, and none removed too early.
+// and certified by the set of its height, no honest validator convicted, and no seat changed without a cause.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -9,7 +9,7 @@ import { type Chain, indexOfKey } from "../world/chain.ts";
 import { commitFault } from "./commit-proof.ts";
 import { Coverage } from "./coverage.ts";
 import { Laws } from "./laws.ts";
-import { Removals } from "./removals.ts";
+import { Seats } from "./seats.ts";
 import { SecondLedger } from "./second-ledger.ts";
 import { Sets } from "./sets.ts";
 
@@ -34,12 +34,11 @@ export class Decisions {
   /** The first height at which two honest validators were seen to decide differently. */
   forkedAt: Height | undefined;
   readonly laws: Laws;
+  readonly second: SecondLedger | undefined;
   readonly #options: ChecksOptions;
   readonly #coverage: Coverage;
-  /** Undefined if the chain removes nobody for silence. */
-  readonly #removals: Removals | undefined;
+  readonly #seats: Seats;
   readonly #report: (what: string) => void;
-  readonly #second: SecondLedger | undefined;
   /** By height. */
   readonly #decided: (Decision | undefined)[];
   /** Height of the block that convicted a validator, by its index in the chain's set. */
@@ -58,14 +57,12 @@ export class Decisions {
     this.#options = options;
     this.#report = report;
     const { chain, history = [], second = false } = options;
-    this.#second = second ? new SecondLedger(chain, history) : undefined;
+    this.second = second ? new SecondLedger(chain, history) : undefined;
     this.#decided = [chain.state.head, ...history.map(({ head }) => head)];
     this.#sets = new Sets(chain);
     this.laws = new Laws(chain);
-    const { timeMs: genesisMs, parameters } = chain.genesis;
     const setAt = (height: Height) => this.setAt(height);
-    if (parameters.maxSilentBlocks > 0)
-      this.#removals = new Removals({ genesisMs, setAt, coverage, report });
+    this.#seats = new Seats({ genesisMs: chain.genesis.timeMs, setAt, coverage, report });
     for (const { certified, head } of history) this.#advance(certified.block, head);
   }
 
@@ -76,6 +73,15 @@ export class Decisions {
   /** Validators that evidence in a block has convicted. */
   get convicted(): number {
     return this.#convictions.size;
+  }
+
+  /** What convictions have burned up to a height: a twentieth of each bond. Only founders are ever convicted. */
+  burnedBy(height: Height): bigint {
+    const { validators, parameters } = this.#options.chain.genesis;
+    const bonded = [...this.#convictions].filter(
+      ([index, at]) => at <= height && validators[index]?.owner !== undefined,
+    );
+    return BigInt(bonded.length) * (parameters.validatorBond / 20n);
   }
 
   /** The validator set of a height. A change in block h takes effect at h + 2. */
@@ -99,11 +105,11 @@ export class Decisions {
     const known = this.#decided[height];
     if (known === undefined) {
       this.#decided[height] = head;
-      // After a fork, the block may have a different parent.
-      if (!this.isForked) this.#checkBlock(subject, certified, head);
       this.#convict(block);
       this.#count(block, head);
       this.#advance(block, head);
+      // After a fork, the block may have a different parent.
+      if (!this.isForked) this.#checkBlock(subject, certified, head);
     } else if (!equalBytes(known.blockHash, head.blockHash)) {
       this.forkedAt ??= height;
       if (this.#options.mayFork !== true) {
@@ -117,8 +123,11 @@ export class Decisions {
 
   #advance(block: Block, { validatorState }: ChainHead): void {
     const { height } = block.header;
-    const silent = this.#removals?.decided(block, validatorState.members, this.laws.at(height));
-    this.#sets.move(block, silent?.map(({ validator }) => validator.publicKey) ?? []);
+    const removed = this.#seats.decided(block, validatorState.members, this.laws.at(height));
+    this.#sets.move(
+      block,
+      removed.map(({ validator }) => validator.publicKey),
+    );
     this.laws.move(block, this.setAt(height + 1));
   }
 
@@ -151,7 +160,7 @@ export class Decisions {
       if (this.#spent.has(coin)) this.#report(`coins: ${subject} spends one that is spent`);
       this.#spent.add(coin);
     }
-    const fault = this.#second?.fault(block);
+    const fault = this.second?.fault(block);
     if (fault !== undefined) this.#report(`validity: ${subject} decides a bad block: ${fault}`);
   }
 

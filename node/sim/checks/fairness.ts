@@ -47,7 +47,10 @@ export class Fairness {
       if (hasSigned) this.#count(header.height - 1, index);
     for (const { height, validatorIndex } of latePrecommits) this.#count(height, validatorIndex);
     if (header.height > heights[0]) this.#checkMembers(head);
-    if (header.height === heights[1] + PAY_BLOCKS && chain.genesis.parameters.rulesVersion === 2)
+    if (
+      header.height === heights[1] + PAY_BLOCKS &&
+      (chain.genesis.parameters.rulesVersion ?? 1) >= 2
+    )
       this.#checkPay();
   }
 

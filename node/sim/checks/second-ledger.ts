@@ -15,22 +15,23 @@ import { fakeVerify } from "../world/keyring.ts";
 const beginnings = new WeakMap<readonly BlockCommit[], NaiveLedger>();
 
 export class SecondLedger {
-  readonly #ledger: NaiveLedger;
+  /** As of the last decided block. */
+  readonly ledger: NaiveLedger;
 
   /** @param history the blocks that exist when the run begins. */
   constructor(chain: Chain, history: readonly BlockCommit[]) {
     const beginning = beginnings.get(history) ?? newBeginning(chain, history);
     beginnings.set(history, beginning);
-    this.#ledger = beginning.copy();
+    this.ledger = beginning.copy();
   }
 
   /** Why the next decided block is invalid; undefined if it is valid. */
   fault(block: Block): string | undefined {
     const { header } = block;
-    const leaders = this.#ledger.validators.leaders();
+    const leaders = this.ledger.validators.leaders();
     const leader = leaders[(header.height + header.round) % leaders.length];
     if (hexOf(header.proposer) !== leader) return "proposer does not lead its round";
-    return this.#ledger.apply(block);
+    return this.ledger.apply(block);
   }
 }
 
@@ -38,7 +39,10 @@ function newBeginning(
   { genesis, genesisHash, set, founders, state }: Chain,
   history: readonly BlockCommit[],
 ): NaiveLedger {
-  const ledger = new NaiveLedger(ledgerParamsOf(genesis, genesisHash), set.slice(0, founders), {
+  const first = set
+    .slice(0, founders)
+    .map((validator, index) => ({ ...validator, owner: genesis.validators[index]?.owner }));
+  const ledger = new NaiveLedger(ledgerParamsOf(genesis, genesisHash), first, {
     timestampMs: state.head.timestampMs,
     coins: state.utxos.map(({ address, value }) => [address, value] as const),
     verify: fakeVerify,

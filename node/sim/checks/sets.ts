@@ -37,17 +37,17 @@ export class Sets {
     return voters;
   }
 
-  /** A block is decided. `silent`: the keys that it removes for their silence. */
-  move({ header, evidence, transactions }: Block, silent: readonly Uint8Array[]): void {
+  /** A block is decided. `removed`: the keys that it removes against their will, which seats.ts has judged. */
+  move({ header, evidence, transactions }: Block, removed: readonly Uint8Array[]): void {
     const change = (key: Uint8Array, what: keyof Times): void => {
       const times = this.#times[indexOfKey(this.#chain, key)];
       if (times !== undefined) times[what] = Math.min(times[what], header.height + 2);
       this.#known.clear();
     };
     for (const { kind, key } of transactions.flatMap(({ body }) => wishIn(body.payload) ?? []))
-      if (kind !== "register" && kind !== "approve")
+      if (kind === "ready" || kind === "rotate" || kind === "exit" || kind === "report")
         change(Buffer.from(key, "hex"), kind === "report" ? "exit" : kind);
-    for (const key of [...evidence.map(({ publicKey }) => publicKey), ...silent])
+    for (const key of [...evidence.map(({ publicKey }) => publicKey), ...removed])
       change(key, "exit");
   }
 

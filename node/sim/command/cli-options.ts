@@ -200,7 +200,7 @@ function changeOf(json: string): PlanChange {
     const kind = kindOf(drawn.get(part));
     if (kindOf(value) !== kind) throw new RangeError(`--plan: "${part}" is a ${kind}`);
   }
-  if ("rulesVersion" in change && change.rulesVersion !== 1 && change.rulesVersion !== 2)
-    throw new RangeError('--plan: "rulesVersion" is 1 or 2');
+  if ("rulesVersion" in change && ![1, 2, 3].some((one) => one === change.rulesVersion))
+    throw new RangeError('--plan: "rulesVersion" is 1, 2 or 3');
   return change;
 }

@@ -176,7 +176,7 @@ describe("simCli", () => {
     [["--mode", "half"], "--mode is one of: fast, whole"],
     [["--members", "--nodes", "7"], "sizes of their own"],
     [["--rules", "--members"], "--rules is a fixed set"],
-    [["--plan", '{"rulesVersion":3}'], "is 1 or 2"],
+    [["--plan", '{"rulesVersion":4}'], "is 1, 2 or 3"],
     [["--twins", "--mode", "whole"], "--twins is four fast nodes"],
     [["--pauses", "--signers"], "--pauses draws its own"],
     [["--dance"], "dance"],

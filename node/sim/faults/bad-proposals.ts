@@ -39,7 +39,7 @@ export function badBlock(culprit: CulpritAdapter, message: ProposalMessage): Pro
     () => other({ timestampMs: Math.max(0, header.timestampMs - MINUTE_MS) }),
     () => other({ round: header.round + 1 }),
     () => other({ proposer: wrong }),
-    () => other({ version: header.version === 2 ? 3 : 2 }),
+    () => other({ version: header.version === 2 ? 3 : header.version - 1 }),
     () => repeatedPrecommit(block),
     () => badCommit(block, culprit.rng),
     () => overfull(block, 1),

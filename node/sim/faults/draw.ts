@@ -68,14 +68,14 @@ const AGAIN = 0.5;
 const BAD_PAYMENTS = 0.4;
 /** How often clients flood a run whose Byzantine validators abuse forwarding. */
 const ABUSED_FLOODS = 0.7;
-/** How often a chain has version 1 of the rules. The others have version 2, as new chains do. */
+/** How often a chain has version 1 of the rules, and how often one of the others has version 2. New chains have 3. */
 const OLD_RULES = 0.25;
 const LAST_WALLET = WALLETS - 1;
 
 const NOTHING: FaultPlan = {
   delayMs: 1,
   healAtMs: 0,
-  rulesVersion: 2,
+  rulesVersion: 3,
   clockErrorMs: 20,
   inRegions: false,
   spread: 0,
@@ -119,8 +119,11 @@ const NOTHING: FaultPlan = {
 /** Parts that are drawn for every plan, because they follow from other parts. */
 const ALWAYS: ReadonlySet<FaultName> = new Set<FaultName>(["forgets"]);
 
-export const drawRulesVersion = (seed: number): number =>
-  newRng(seed, "rulesVersion").chance(OLD_RULES) ? 1 : 2;
+export function drawRulesVersion(seed: number): number {
+  const rng = newRng(seed, "rulesVersion");
+  if (rng.chance(OLD_RULES)) return 1;
+  return rng.chance(OLD_RULES) ? 2 : 3;
+}
 
 /** The plan of a run; parts in `change` replace what was drawn. */
 export function drawFaults(options: FaultOptions): FaultPlan {

@@ -68,7 +68,7 @@ export class SteadyClient {
     this.#blocksLeft = blocks;
     this.#urgentAtBlocksLeft = blocks - URGENT_AFTER_BLOCKS;
     // The first approval of an older chain waits for every validator's support.
-    this.#mayApprove = options.mayApprove && chain.genesis.parameters.rulesVersion === 2;
+    this.#mayApprove = options.mayApprove && (chain.genesis.parameters.rulesVersion ?? 1) >= 2;
     time.startTimer(atMs, () => this.#offer());
   }
 
@@ -164,7 +164,8 @@ export class SteadyClient {
     const { chain, machine } = this.#options;
     const { index } = machine.options;
     this.#mayApprove = false;
-    const change = { version: 2, activationHeight: 0, parameters: { dust: BigInt(index) } };
+    const { rulesVersion: version = 1 } = chain.genesis.parameters;
+    const change = { version, activationHeight: 0, parameters: { dust: BigInt(index) } };
     const firstInput = coins[0]?.outPoint ?? { txid: chain.genesisHash, index: 0 };
     const terms = { genesisHash: chain.genesisHash, firstInput };
     const payload = approvePayload(keyOf(chain, index), change, terms);

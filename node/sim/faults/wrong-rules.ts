@@ -39,11 +39,11 @@ const borderlinePayment: Premises = ({ rng, world }, { view }, rules) => {
   return { candidates: checkedOf([tx], view, { ...rules, params }) };
 };
 
-/** The scheduled rules too early, or else the other version. */
+/** The scheduled rules too early, or else a neighbouring version. */
 const otherRules: Premises = (_culprit, { head }) => {
   const { rules = firstRuleState(1) } = head.validatorState;
   const { scheduled, active } = rules;
-  const other = scheduled ?? { ...active, version: active.version === 1 ? 2 : 1 };
+  const other = scheduled ?? { ...active, version: active.version === 1 ? 2 : active.version - 1 };
   const changed = { ...rules, active: { ...other, since: active.since } };
   return { head: { ...head, validatorState: { ...head.validatorState, rules: changed } } };
 };

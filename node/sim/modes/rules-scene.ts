@@ -43,6 +43,9 @@ export interface Scene {
   readonly silence?: { readonly lastSigned: number; readonly intervalMs: number } | undefined;
 }
 
+/** The newest version that nodes must execute. Stated here, because the product's may be the bug. */
+export const KNOWN_VERSION = 3;
+
 const FROM_VERSION_1 = 0.75;
 const SECOND_BALLOT = 0.3;
 const UNKNOWN_VERSION = 0.12;
@@ -59,9 +62,11 @@ export const settingsOf = ({ version, settings }: Ballot): RuleSettings => ({
 export function drawScene(seed: number): Scene {
   const rng = newRng(seed, "rules");
   const hasSilence = rng.chance(SILENCE);
-  // Only version 2 has a time limit for silence.
-  const from = rng.chance(hasSilence ? 1 - FROM_VERSION_1 : FROM_VERSION_1) ? 1 : 2;
-  const ballots = drawBallots(from, rng);
+  const versions = newRng(seed, "rules versions");
+  // Version 1 has no time limit for silence.
+  const isFirst = rng.chance(hasSilence ? 1 - FROM_VERSION_1 : FROM_VERSION_1);
+  const from = isFirst ? 1 : versions.pick([2, 2, 3]);
+  const ballots = drawBallots(from, rng, versions);
   const isAssumed = rng.chance(ASSUMED);
   const isOld = from === 1 && !isAssumed && rng.chance(OLD_PROTOCOL);
   // The limit of 50 blocks has passed at height 61 for a last signature up to height 10.
@@ -80,13 +85,13 @@ export function drawScene(seed: number): Scene {
   };
 }
 
-function drawBallots(from: number, rng: Rng): readonly Ballot[] {
+function drawBallots(from: number, rng: Rng, versions: Rng): readonly Ballot[] {
   const count = rng.chance(SECOND_BALLOT) ? 2 : 1;
   const ballots: Ballot[] = [];
   for (let version = from; ballots.length < count; ) {
     const before = version;
-    if (rng.chance(0.75)) version = 2;
-    if (ballots.length === count - 1 && rng.chance(UNKNOWN_VERSION)) version = 3;
+    if (rng.chance(0.75)) version = Math.max(version, versions.pick([2, 3, 3]));
+    if (ballots.length === count - 1 && rng.chance(UNKNOWN_VERSION)) version = KNOWN_VERSION + 1;
     const names = Object.keys(SETTINGS) as SettingName[];
     const unused = names.filter((name) => name !== ballots[0]?.settings);
     const settings = version === before || rng.chance(0.5) ? rng.pick(unused) : undefined;

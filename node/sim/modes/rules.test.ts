@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import type { RunReport } from "../command/run-report.ts";
 import { simulateRules } from "./rules.ts";
-import type { Scene } from "./rules-scene.ts";
+import { KNOWN_VERSION, type Scene } from "./rules-scene.ts";
 
 const UPGRADE: Scene = {
   from: 1,
@@ -44,8 +44,13 @@ describe("runs across activations", () => {
     expect(play({ oldProtocol: 4 })).toMatchObject({ votesKeptOut: 1, activations: 1 });
   });
 
+  it("raise the version to 2, and then to 3", () => {
+    const ballots = [2, 3].map((version) => ({ version, ahead: 0 }));
+    expect(play({ ballots })).toMatchObject({ activations: 2, unsupportedStops: 0 });
+  });
+
   it("stop every node before a version that it lacks", () => {
-    const coverage = play({ ballots: [{ version: 3, ahead: 4 }] });
+    const coverage = play({ ballots: [{ version: KNOWN_VERSION + 1, ahead: 4 }] });
     expect(coverage).toMatchObject({ unsupportedStops: 1, strandedNodes: 0 });
   });
 

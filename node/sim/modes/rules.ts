@@ -24,11 +24,9 @@ import { newRng, type Rng } from "../world/rng.ts";
 import { type End, OK } from "./checked-run.ts";
 import { RuleProbes } from "./rule-probes.ts";
 import { RIVAL_MIN_FEE, RuleVoters } from "./rule-voters.ts";
-import { drawScene, type Scene } from "./rules-scene.ts";
+import { drawScene, KNOWN_VERSION, type Scene } from "./rules-scene.ts";
 import { SHORT_AGE, Simulation, type SimulationOptions } from "./simulation.ts";
 
-/** The newest version that nodes must execute. Stated here, because the product's may be the bug. */
-const KNOWN_VERSION = 2;
 const PROBE_WALLETS = 20;
 const MOST_BLOCKS = 200;
 /** Blocks under the last rules. */

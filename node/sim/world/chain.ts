@@ -35,7 +35,7 @@ export const BORDERLINE_SPENDS = [
   // Less than the share of version 1, and than the minFee of the genesis.
   { outputs: 1, fee: 1_000n },
   { outputs: 1, fee: 500n },
-  // Enough for that share, but not for a raised minFee, nor for 20 outputs under version 2.
+  // Enough for that share, but not for a raised minFee, nor for 20 outputs from version 2 on.
   { outputs: 1, fee: 11_000n },
   { outputs: 20, fee: 11_000n },
   // Only a raised dust limit forbids it.
@@ -72,7 +72,7 @@ export interface Chain {
   readonly joiners: ReadonlyMap<number, Joiner>;
   /** Node ids, by validator index. */
   readonly nodeIds: readonly string[];
-  /** Supply and fee pot of every state of this chain. */
+  /** Supply and bonds at the genesis. */
   readonly coins: bigint;
 }
 
@@ -107,6 +107,8 @@ export interface ChainOptions {
   readonly joiners?: number;
   /** WALLETS by default. */
   readonly wallets?: number | undefined;
+  /** Each founder has a bond, which `ownerKey` owns. */
+  readonly hasOwners?: boolean;
   /** Parameters that replace the simulator's defaults. */
   readonly parameters?: Partial<Genesis["parameters"]>;
 }
@@ -197,6 +199,7 @@ function keyBytes(kind: number, index: number): Uint8Array {
 }
 
 export const walletKey = (index: number): SigningKey => fakeKey(keyBytes(3, index));
+export const ownerKey = (index: number): SigningKey => fakeKey(keyBytes(10, index));
 const nodeKey = (index: number): Uint8Array => keyBytes(2, index);
 
 /** A joiner's keys are real, because the ledger checks that they are valid points. */
@@ -224,7 +227,7 @@ const joinersOf = (count: number): readonly Joiner[] =>
   );
 
 const PARAMETERS: Genesis["parameters"] = {
-  rulesVersion: 2,
+  rulesVersion: 3,
   minBlockMs: 5,
   emptyBlockIntervalMs: 20,
   maxBlockBytes: 64 * 1024,
@@ -262,6 +265,7 @@ function newChain(validators: number, options: ChainOptions): Chain {
       nodeKey: nodeKey(index),
       possession: proof,
       nodePossession: proof,
+      ...(options.hasOwners === true && { owner: keyHashOf(ownerKey(index).publicKey) }),
     })),
     allocations: Array.from({ length: wallets + REQUESTS * joiners }, (_, index) => ({
       address: keyHashOf(walletKey(index).publicKey),
@@ -270,7 +274,8 @@ function newChain(validators: number, options: ChainOptions): Chain {
   };
   const genesisHash = genesisHashOf(genesis);
   const state = genesisState(genesis, genesisHash);
-  const coins = state.head.supply + state.head.feePot;
+  const { supply, validatorState } = state.head;
+  const coins = validatorState.members.reduce((sum, { bond }) => sum + bond, supply);
   const joining = joinersOf(joiners);
   const later = joining.map(({ vote, node }) => ({
     publicKey: vote.publicKey,
