@@ -7405,11 +7405,12 @@ spec:
                     the requested number of validators blocked? False when healthy. DiskFull: Is a
                     member down because its disk is full? False when healthy. StorageAtRisk: Does a
                     disk, or the last copy of the old blocks, need attention? False when healthy.
-                    BackedUp: Does the bucket have the backups that spec.backup asks for? True when
-                    healthy. KeysSaved: Were the validators' keys saved outside the cluster? True
-                    when healthy. Reconciling: Is a creation or a change in progress? False when
-                    healthy. Stalled: Does the network need manual intervention to reach its spec?
-                    False when healthy."
+                    MembershipAtRisk: Was a validator voted out, or can one party of a consortium
+                    add validators alone? False when healthy. BackedUp: Does the bucket have the
+                    backups that spec.backup asks for? True when healthy. KeysSaved: Were the
+                    validators' keys saved outside the cluster? True when healthy. Reconciling: Is a
+                    creation or a change in progress? False when healthy. Stalled: Does the network
+                    need manual intervention to reach its spec? False when healthy."
                   maxItems: 16
                   type: array
                   items:

@@ -170,7 +170,9 @@ describe.each(RECORDINGS)("the custom resources of %s", (source) => {
     it("each network reports the same last backup, signers and parties", () => {
       expectKept("TimeCoinNetwork", ({ status }) => {
         const { backup, signers, consortium } = NetworkStatusSchema.parse(status);
-        return { backup, signers, parties: consortium?.parties };
+        // Not every recorded release reports the node ids.
+        const parties = consortium?.parties.map((party) => ({ ...party, nodeIds: undefined }));
+        return { backup, signers, parties };
       });
     });
 

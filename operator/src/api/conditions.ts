@@ -169,7 +169,8 @@ export const NETWORK_CONDITIONS = {
         "Validators are joining or leaving the chain, one at a time. The message names the validator and what it is waiting for.",
       AwaitingSupport:
         "The vote on spec.rules waits for a member whose image lacks the version, or for a validator that is not connected.",
-      Voting: "The network's validators approve spec.rules, one at a time.",
+      Voting:
+        "The network's validators approve spec.rules or spec.votes, or revoke an approval, one at a time.",
       AwaitingApprovals:
         "The network's validators have approved spec.rules, and external ones must too. The message has the command.",
       AwaitingActivation: "A quorum has approved spec.rules, and their height is not reached yet.",
@@ -218,7 +219,7 @@ export const NETWORK_CONDITIONS = {
       AwaitingKeyStorage:
         "spec.backup.keys is set, and the new validator's key is not in the bucket yet. The message has the cause.",
       AwaitingAdmission:
-        "The chain's admission key is not the treasury's key. The message has the command.",
+        "A new validator needs the approvals of other parties, or the chain's admission key is not the treasury's key. The message says what to send to whom.",
       AwaitingExit:
         "membership.mode is Manual, and a member that should leave is still in the validator set. The message has the command.",
       AwaitingRemoval:
@@ -266,6 +267,19 @@ export const NETWORK_CONDITIONS = {
         "No member that keeps all blocks is known to have them. Until one has, nobody prunes, and removed full nodes stay.",
       DiskLow:
         "A member has less than a tenth of its disk free, or less than half and seven days, and its claim does not grow.",
+    },
+  },
+  MembershipAtRisk: {
+    question: "Was a validator voted out, or can one party of a consortium add validators alone?",
+    good: "False",
+    reasons: {
+      None: "No validator of this network was voted out, and it has no consortium in which one party can admit.",
+      VotedOut:
+        "A quorum has removed a validator of this network. It keeps its key and its data, and is replaced only once you give it state Leave.",
+      SingleKeyAdmits:
+        "The holder of the admission key could take over the consortium's chain. The message has the spec.rules that adopt admission by vote.",
+      AnyoneMayJoin:
+        "Anyone with enough coins could take over the consortium's chain. The message has the spec.rules that adopt admission by vote.",
     },
   },
   BackedUp: {

@@ -1,4 +1,4 @@
-/** The admissions and removals that a network approves, and those that are open (docs/design/ledger.md#votes-on-members). */
+/** The admissions and removals that a network approves, and those that are open (docs/design/rollouts.md#votes-on-members). */
 import { z } from "zod";
 import { MAX_PARTIES } from "./consortium-status.ts";
 import { hex } from "./external-spec.ts";

@@ -43,8 +43,14 @@ import type { CollectedResponse, CollectorTarget, NodeCollector } from "./health
 import { sourceFaultOf } from "./keys/genesis-source.ts";
 import { type Identities, identitiesOf } from "./keys/identities.ts";
 import { reservationsOf } from "./keys/reservations.ts";
-import { chainFactsOf, chainStatesOf, currentKeysOf } from "./membership/chain-facts.ts";
+import {
+  chainFactsOf,
+  chainStatesOf,
+  currentKeysOf,
+  votedOutOf,
+} from "./membership/chain-facts.ts";
 import { foundBeside, foundRoster, membersNow } from "./membership/found-members.ts";
+import { votesToFollow } from "./membership/member-history.ts";
 import { isConfirmedBy, type KnownList } from "./membership/validator-list.ts";
 import {
   checkFactsOf,
@@ -86,8 +92,7 @@ export async function observeForPlan(
 ): Promise<Observation | undefined> {
   const observation = await observe(options, network, from);
   const { key, facts } = observation;
-  const followsVotes = network.spec.consortium !== undefined;
-  options.collector.track(key, targetsOf(observation), { followsVotes });
+  options.collector.track(key, targetsOf(observation), votesToFollow(facts));
   if (!options.collector.hasAsked(key) || awaitsCordons(options, network)) return undefined;
   const reservations = await reservationsOf(options, observation);
   const sourceFault = await sourceFaultOf(options, facts);
@@ -183,9 +188,10 @@ export function factsFrom(options: FactSources, found: Found): Observation {
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
   const list = options.collector.listOf(key);
-  const chainStates = chainStatesOf(genesis, list);
+  const votedOut = votedOutOf(genesis, list, network.status);
+  const chainStates = chainStatesOf(genesis, list, votedOut);
   const current = currentKeysOf(genesis, list);
-  const read = { ...found, options, network, key, chainStates, current, list };
+  const read = { ...found, options, network, key, chainStates, votedOut, current, list };
   const others = [...found.signers].filter(([name]) => !members.some((each) => each.name === name));
   const facts: Facts = {
     nowMs: options.clock.epochMs(),
@@ -251,6 +257,7 @@ interface ReadContext extends Identities {
   readonly signers: ReadonlyMap<string, SignerFacts>;
   readonly list: KnownList | undefined;
   readonly chainStates: ReadonlyMap<string, ChainState>;
+  readonly votedOut: ReadonlySet<string>;
   readonly current: ReadonlySet<string> | undefined;
 }
 
@@ -278,6 +285,7 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
     member,
     ...(isConfirmedBy(list, collected?.status) && { confirmsList: true }),
     chainState: read.chainStates.get(member.name) ?? "Unknown",
+    ...(read.votedOut.has(member.name) && { isVotedOut: true }),
     isKeyCurrent: read.current?.has(member.name),
     identity,
     nextIdentity: read.nextIdentities?.get(member.name),

@@ -7,6 +7,7 @@ import type { RulesStatus } from "../api/rules-spec.ts";
 import type { StorageStatus } from "../api/storage-spec.ts";
 import type { TaskPermit } from "../api/task-permit.ts";
 import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
+import type { VoteStatus } from "../api/votes-spec.ts";
 import type { StateJob } from "../desired/copy/state-pod.ts";
 import type { ValidatorBudgetInput } from "../desired/drain/budgets.ts";
 import type { Check } from "../desired/upgrade/check-pod.ts";
@@ -37,6 +38,7 @@ export interface Decision {
   readonly isScaling: boolean;
   readonly upgrade: UpgradeDecision;
   readonly rules?: RulesDecision;
+  readonly votes?: VotesDecision;
   readonly storage?: StorageDecision;
   readonly signers?: SignersDecision;
   /** The three kinds of permit, as they are to be written to the status (permits/holder.ts). */
@@ -77,6 +79,9 @@ export interface Findings {
   /** rules/: why the chain does not follow spec.rules, and an image of the spec that cannot run it. */
   readonly vote?: ConditionState | undefined;
   readonly imageTooOld?: ConditionState | undefined;
+  /** votes/: the vote on a member that is being sent, and the condition MembershipAtRisk. */
+  readonly memberVote?: ConditionState | undefined;
+  readonly membershipRisk?: ConditionState | undefined;
   /** permits/rollout.ts: True if the next pod replacement waits. */
   readonly rolloutWait: ConditionState;
   /** membership/scaling.ts: True if the next join or exit waits. */
@@ -206,6 +211,18 @@ interface RulesDecision {
   readonly firstVersion?: number | undefined;
   /** The member that approves spec.rules now. */
   readonly approver?: string | undefined;
+}
+
+/** A validator of this network approves an admission or a removal, or revokes that. */
+export interface VoteStep extends Pick<VoteStatus, "kind" | "name" | "nodeId" | "publicKey"> {
+  readonly nodeKey: string;
+  readonly voter: string;
+  readonly approves: boolean;
+}
+
+interface VotesDecision {
+  readonly status: readonly VoteStatus[];
+  readonly step?: VoteStep | undefined;
 }
 
 export interface UpgradeDecision {

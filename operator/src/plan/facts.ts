@@ -333,6 +333,8 @@ export interface ChainFacts {
 export interface MemberFacts {
   readonly member: Member;
   readonly chainState: ChainState;
+  /** A vote has removed it. */
+  readonly isVotedOut?: true;
   /** The chain has the roster's key, and no successor of it. Undefined while unknown. */
   readonly isKeyCurrent?: boolean | undefined;
   /** Its node has caught up, and has the list from which the chain states are taken. */

@@ -52,6 +52,7 @@ import { withTestFailure, withTestProgress } from "./upgrade/test-progress.ts";
 import { planUpgrade } from "./upgrade/upgrade.ts";
 import { acceptedState } from "./validation/checks.ts";
 import { hasNeverStarted, membersToWrite, specFault } from "./validation/spec-checks.ts";
+import { withVotes } from "./votes/votes.ts";
 
 /** Requeue interval at rest. A change of any object triggers a reconcile at once. */
 const REST_MS = 10_000;
@@ -75,6 +76,7 @@ export function plan(facts: Facts): Decision {
   decision = withReservations(facts, decision);
   decision = withStorage(facts, decision);
   decision = withRules(facts, decision);
+  decision = withVotes(facts, decision);
   decision = withCopy(facts, decision);
   return withSigners(facts, decision);
 }

@@ -22,7 +22,7 @@ export interface ActionResults {
   readonly refused?: ConditionState | undefined;
   /** A disruption budget refused an eviction. */
   readonly evictionRefused?: ConditionState | undefined;
-  /** The treasury or the chain refused a join or an exit. */
+  /** The treasury or the chain refused a join, an exit or a vote on a member. */
   readonly scaleRefused?: ConditionState | undefined;
   /** The treasury or the chain refused an approval of spec.rules. */
   readonly voteRefused?: ConditionState | undefined;
@@ -99,6 +99,7 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ resuming }) => resuming,
     // The chain's rules, if no member is changing: plan/rules/.
     ({ change, imageTooOld, vote }) => change.reason === "Complete" && (imageTooOld ?? vote),
+    ({ change, memberVote }) => change.reason === "Complete" && memberVote,
     ({ change, digestUnchanged }) => change.reason === "Complete" && digestUnchanged,
     // A fault of the spec, or else the change in progress: plan/progress.ts.
     ({ change, drain }) => ({
@@ -129,6 +130,8 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ storageRisk }) => storageRisk,
     () => none("no disk and no block is at risk"),
   ],
+  // plan/votes/membership-risk.ts
+  MembershipAtRisk: [({ membershipRisk }) => membershipRisk, () => none("no risk is known")],
 };
 
 export type Conditions = Readonly<Record<ConditionType, ConditionState>>;

@@ -42,6 +42,7 @@ const CONDITION_ORDER: readonly (ConditionType | "BackedUp" | "KeysSaved")[] = [
   "ScaleRefused",
   "DiskFull",
   "StorageAtRisk",
+  "MembershipAtRisk",
   "BackedUp",
   "KeysSaved",
 ];
@@ -74,6 +75,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...chainStatus(facts, assessment),
     ...copyStatus(facts),
     ...rulesStatus(assessment),
+    ...votesStatus(facts, assessment),
     ...endpointsStatus(facts),
     ...accessStatus(facts, assessment.httpRoute),
     ...(assessment.faucet === undefined ? {} : { faucet: assessment.faucet }),
@@ -200,6 +202,23 @@ function copyStatus(facts: Facts): Pick<NetworkStatus, "copiedFrom"> {
 function rulesStatus({ rules, findings: { vote } }: Assessment): Pick<NetworkStatus, "rules"> {
   if (rules?.status === undefined) return {};
   return { rules: { ...rules.status, ...(vote && { waiting: vote.message.slice(0, 2048) }) } };
+}
+
+function votesStatus(
+  { genesis, members, network }: Facts,
+  { votes: { status: votes } = { status: [] } }: Assessment,
+): Pick<NetworkStatus, "votes" | "votedOut"> {
+  const names = members.filter((each) => each.isVotedOut).map(({ member }) => member.name);
+  const votedOut =
+    genesis.state === "Present"
+      ? genesis.genesis.roster.validators
+          .filter(({ name }) => names.includes(name))
+          .map(({ name, nodeID }) => ({ name, nodeId: nodeID }))
+      : (network.status.votedOut ?? []);
+  return {
+    ...(votes.length > 0 && { votes: [...votes] }),
+    ...(votedOut.length > 0 && { votedOut }),
+  };
 }
 
 function quorumStatus(

@@ -63,7 +63,7 @@ const joined = (...texts: readonly string[]): string =>
 
 /** Causes come before their effects. */
 function troublesOf(facts: Facts, assessment: Assessment, { Reconciling }: Kstatus): Summary[] {
-  const { Accepted, Ready, DiskFull } = assessment.conditions;
+  const { Accepted, Ready, DiskFull, MembershipAtRisk } = assessment.conditions;
   const crashing = facts.members.find((each) => !isStopped(facts, each) && crashes(facts, each));
   const alone = noPeersText(facts);
   const [ofSigner] = assessment.findings.causes?.signers ?? [];
@@ -75,6 +75,7 @@ function troublesOf(facts: Facts, assessment: Assessment, { Reconciling }: Kstat
     alone === undefined ? undefined : { doing: "NoPeers", detail: alone },
     Ready.status === "True" ? undefined : toSummary(Ready),
     Reconciling.status === "True" ? toSummary(Reconciling) : undefined,
+    MembershipAtRisk.reason === "VotedOut" ? toSummary(MembershipAtRisk) : undefined,
     memberDown(facts),
     Ready.status === "True" ? slowness(facts, assessment) : undefined,
   ].filter((each) => each !== undefined);

@@ -96,6 +96,8 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   version: rest.version,
   upgrade: rest.upgrade,
   rules: rest.rules && { ...rest.rules, waiting: rest.rules.waiting !== undefined },
+  votes: rest.votes?.map((vote) => ({ ...vote, waiting: vote.waiting !== undefined })),
+  votedOut: rest.votedOut,
   pinnedImages: rest.pinnedImages,
   disruptions: rest.disruptions,
   experiment: rest.experiment,

@@ -29,6 +29,7 @@ import { keepSigners, retireSigners } from "./signers/signers.ts";
 import { keepArchivedHeights } from "./storage/archived-height.ts";
 import { growClaims } from "./storage/grow-claims.ts";
 import { keepCheckPods } from "./upgrade/check-pods.ts";
+import { voteOnMember } from "./votes/vote.ts";
 
 /** The actions in their order. A refusal skips those that depend on it; any other failure ends them all. */
 export async function act(options: ReconcileOptions, view: NetworkView, work: Work): Promise<void> {
@@ -107,6 +108,9 @@ async function sendRequests(
   const vote = { what: `approve the rules of network ${key}`, intent, maxPauseMs: PAY_MS };
   if (decision.rules?.approver !== undefined)
     await refusals.ofVote(options.backoff.run(vote, () => approveRules(options, view, work)));
+  const onMember = { ...vote, what: `vote on a member of network ${key}` };
+  if (decision.votes?.step !== undefined)
+    await refusals.isDone(options.backoff.run(onMember, () => voteOnMember(options, view, work)));
   await options.backoff.run(
     { what: `${scaleText(decision)} of network ${key}`, intent, maxPauseMs: PAY_MS },
     () => takeScaleStep(options, view, work),

@@ -246,6 +246,7 @@ const ANNOUNCED: Readonly<Partial<Record<ConditionType | "BackedUp", Condition["
   ScaleRefused: "True",
   DiskFull: "True",
   StorageAtRisk: "True",
+  MembershipAtRisk: "True",
 };
 
 const PROGRESS_FAULTS: ReadonlySet<string> = new Set([

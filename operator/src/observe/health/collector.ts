@@ -10,6 +10,7 @@ import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import pLimit from "p-limit";
 import { type Clock, sleep } from "../../kube/clock.ts";
 import { type FinalityFacts, SIGNING_WINDOW } from "../../plan/facts.ts";
+import { type HistoryQuery, NO_QUERY, withHistory } from "../membership/member-history.ts";
 import {
   agreeingMembers,
   isListCurrent,
@@ -84,6 +85,7 @@ interface Tracked {
   list: KnownList | undefined;
   /** Other parties may open a vote, which /status does not show. */
   followsVotes: boolean;
+  query: HistoryQuery;
   readonly prover: BlockProver;
   askedAtMs: number;
   asking: boolean;
@@ -152,12 +154,13 @@ export class NodeCollector {
   track(
     networkKey: string,
     targets: readonly CollectorTarget[],
-    { followsVotes = false } = {},
+    { followsVotes = false, query = NO_QUERY } = {},
   ): void {
     const known = this.#networks.get(networkKey);
     if (known !== undefined) {
       known.targets = targets;
       known.followsVotes = followsVotes;
+      known.query = query;
       return;
     }
     this.#networks.set(networkKey, {
@@ -166,6 +169,7 @@ export class NodeCollector {
       responses: new Map(),
       list: undefined,
       followsVotes,
+      query,
       prover: new BlockProver(this.#options.clock),
       askedAtMs: Number.NEGATIVE_INFINITY,
       asking: false,
@@ -334,7 +338,11 @@ export class NodeCollector {
     if (source === undefined) return;
     const isAtRest = tracked.attention === "Relaxed" && !tracked.followsVotes;
     if (isAtRest && isListCurrent(tracked.list, source.status)) return;
-    const list = await readList(this.#options.probe.rpc(source.target), source);
+    const client = this.#options.probe.rpc(source.target);
+    const read = await readList(client, source);
+    if (read === undefined) return;
+    const known = { before: tracked.list, query: tracked.query };
+    const list = await withHistory(client, read, known);
     if (list !== undefined) tracked.list = withNewestRules(list, tracked.list);
   }
 

@@ -70,7 +70,7 @@ export interface ProbeOptions {
 
 /**
  * The largest honest response is `listunspent` with 10,000 coins of the treasury: 2.8 MB. `getvalidators` with 1,024
- * members has 0.7 MB. The operator asks for no block.
+ * members has 0.7 MB. A block has a little over 2 MB as hex.
  */
 const MAX_RPC_BYTES = 3 * 1024 * 1024;
 /** Far more than a node takes. */

@@ -1,5 +1,6 @@
 /** Converts the chain's validator list for the plan. A list of another chain is ignored. */
 import { oncePer } from "@timecoin/protocol/types/once-per";
+import type { NetworkStatus } from "../../api/network-status.ts";
 import {
   type ChainFacts,
   type ChainMember,
@@ -16,15 +17,36 @@ import { type KnownList, nodeKeyOf } from "./validator-list.ts";
 export function chainStatesOf(
   state: GenesisState,
   list: KnownList | undefined,
+  votedOut: ReadonlySet<string> = new Set(),
 ): ReadonlyMap<string, ChainState> {
   if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return new Map();
   const { genesis } = state;
   return new Map(
-    genesis.roster.validators.map(({ name, publicKey }) => [
-      name,
-      chainStateOf(list, publicKey, genesis),
-    ]),
+    genesis.roster.validators.map(({ name, publicKey }) => {
+      const chainState = chainStateOf(list, publicKey, genesis);
+      // It stays a member after the list has dropped it.
+      return [name, chainState === "New" && votedOut.has(name) ? "Left" : chainState];
+    }),
   );
+}
+
+/** The names of the validators that a vote has removed. The status remembers them for longer than the chain does. */
+export function votedOutOf(
+  state: GenesisState,
+  list: KnownList | undefined,
+  { votedOut = [], chain }: NetworkStatus,
+): ReadonlySet<string> {
+  if (state.state !== "Present") return new Set();
+  const { hash, roster } = state.genesis;
+  const current = list?.genesisHash === hash ? list : undefined;
+  const remembered = chain?.genesisHash === hash ? votedOut.map(({ nodeId }) => nodeId) : [];
+  const isOut = (nodeId: string): boolean => {
+    const listed = current?.members.find((each) => each.nodeId === nodeId);
+    // A restore from a backup can undo the removal.
+    if (listed !== undefined && listed.until === undefined) return false;
+    return current?.votedOut?.get(nodeId) === true || remembered.includes(nodeId);
+  };
+  return new Set(roster.validators.filter(({ nodeID }) => isOut(nodeID)).map(({ name }) => name));
 }
 
 /** The names of the validators whose key in the roster is their newest on the chain; undefined while that is not known. */
@@ -77,6 +99,9 @@ export function chainFactsOf(
     height,
     validators,
     members: chainMembersOf(list),
+    retiredKeys: [...(list.retiredKeys ?? [])].flatMap(([key, isRetired]) =>
+      isRetired ? key : [],
+    ),
     others: others.length,
     othersSigning: others.filter(({ isSigning }) => isSigning).length,
     othersSigningNow: others.filter(({ publicKey }) => signsNow(publicKey)).length,

@@ -63,6 +63,10 @@ export interface KnownList extends z.output<typeof ListSchema> {
   readonly hash: string;
   readonly genesisHash: string;
   readonly rules?: Rules | undefined;
+  /** By node id, for the network's validators that leave or have left (member-history.ts). */
+  readonly votedOut?: ReadonlyMap<string, boolean>;
+  /** By key, for the candidates in spec.votes. */
+  readonly retiredKeys?: ReadonlyMap<string, boolean>;
 }
 
 interface ListSource<Target> {

@@ -63,7 +63,10 @@ export function missingApprovalsText(facts: Facts, id: string): string {
   const names = partiesOf(facts)
     .filter((each) => each.kind !== "Own" && approvalsOf(facts, each, id) < each.validators.length)
     .map(({ name }) => name);
-  if (names.length === 0) return "";
+  return namesText(names);
+}
+
+export function namesText(names: readonly string[]): string {
   const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : "";
   return `${names.slice(0, MAX_NAMED).join(", ")}${more}`;
 }

@@ -24,6 +24,7 @@ import { lacksGuest, wantedReserve, wantedValidators } from "../permits/experime
 import { permitHolder } from "../permits/holder.ts";
 import { lacksSigner } from "../signers/signer-state.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
+import { approvalWait, nextNewcomer } from "../votes/newcomers.ts";
 import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
 import {
   awaitsRemoval,
@@ -197,8 +198,11 @@ function nextPlan(
       ? addition(facts, gap.short)
       : waits("too few members report the validator set", "ProbeUnanswered");
   const wanted = wantedValidators(facts).replicas;
+  // A replacement for one that is voted out could be voted out again, so the spec must ask for it.
+  const mayGo = (each: MemberFacts) => each.isVotedOut !== true || gap.surplus.includes(each);
   const gone = validators.find(
-    (each) => each.chainState === "Left" || !(isVoter(each) || keyed.includes(each)),
+    (each) =>
+      (each.chainState === "Left" && mayGo(each)) || !(isVoter(each) || keyed.includes(each)),
   );
   if (gone !== undefined) {
     const task = permitHolder(network, "RemoveMember");
@@ -206,9 +210,7 @@ function nextPlan(
   }
   const leaving = validators.find(({ chainState }) => chainState === "Leaving");
   if (leaving !== undefined) return waits(`${leaving.member.name} votes for the last time`);
-  const isNew = ({ chainState }: MemberFacts) =>
-    chainState === "New" || chainState === "Registered";
-  const newcomer = validators.find(isNew);
+  const newcomer = nextNewcomer(facts);
   if (isClosed(gap) && newcomer === undefined) return undefined;
   const holder = permitHolder(network, "ChangeValidators");
   if (holder !== undefined) return waits(holder.message, holder.reason);
@@ -270,6 +272,8 @@ function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
   if (lacksSigner(newcomer)) return waits(`${name} waits for its signer`);
   const unstored = keyStorageWait(facts, name, identity);
   if (unstored !== undefined) return waits(unstored, "AwaitingKeyStorage");
+  const unapproved = approvalWait(facts, newcomer);
+  if (unapproved !== undefined) return waits(unapproved.message, unapproved.reason);
   if (chainState === "New") {
     return { step: { kind: "Register", member: name }, text: `${name} is registered` };
   }

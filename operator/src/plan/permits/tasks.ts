@@ -191,9 +191,12 @@ export function whyNotAdopted(
   const isKeyless = isDown && subjects.every((each) => lacksKey(facts, each));
   const rescues = onlyReads && (isKeyless || needsCopy(facts));
   const isRepair = repairs === "Chain" || rescues || (isBroken && repairs === "Member");
-  // The chain may take a day to remove a validator whose key is lost.
-  const awaitsRemoval = Progressing.reason === "Scaling" && hasLostKey(facts);
-  if (Progressing.status === "True" && !isRepair && !awaitsRemoval)
+  // The chain may take a day to remove a validator whose key is lost, and others may take longer to admit a new one.
+  const awaitsAdmission = network.status.conditions?.some(
+    ({ reason }) => reason === "AwaitingAdmission",
+  );
+  const awaitsOthers = Progressing.reason === "Scaling" && (awaitsAdmission || hasLostKey(facts));
+  if (Progressing.status === "True" && !isRepair && !awaitsOthers)
     return `network ${network.name} is not at rest: ${Progressing.message}`;
   return subjects
     .map((each) => whyNotStop(facts, task, each, "Soon"))

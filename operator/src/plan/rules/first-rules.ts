@@ -3,7 +3,6 @@
  * lacks, and a genesis never changes. So a pod first asks each of the members' images for its newest version.
  */
 
-import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import type { ConditionState } from "../../api/condition.ts";
 import { type Check, checkName } from "../../desired/upgrade/check-pod.ts";
@@ -20,14 +19,9 @@ export interface FirstRules {
   readonly progress?: ConditionState;
 }
 
-/**
- * The version if nothing is known about the images. A version that this operator lacks is voted on later. The successor
- * of a chain that admits by vote has no spec.rules, and inherits the admission key.
- */
-export function uncheckedVersion({ spec }: Pick<Facts["network"], "spec">): number {
-  const isByVote = spec.chain.genesis.create.admissionKey === ADMISSION_BY_VOTE;
-  return Math.min(spec.rules?.version ?? (isByVote ? MEMBER_VOTES_RULES : 1), NEWEST_RULES);
-}
+/** The version if nothing is known about the images. A version that this operator lacks is voted on later. */
+export const uncheckedVersion = ({ spec }: Pick<Facts["network"], "spec">): number =>
+  Math.min(spec.rules?.version ?? 1, NEWEST_RULES);
 
 export function firstRulesOf(facts: Facts): FirstRules {
   const { network } = facts;
@@ -62,10 +56,9 @@ export function firstRulesOf(facts: Facts): FirstRules {
   const old = results.find(({ pod }) => pod?.hasPassed === true && (pod.newestRules ?? 0) < wanted);
   if (old === undefined)
     return { version: results.every(({ pod }) => pod?.hasPassed) ? wanted : unchecked, checks };
-  const common = Math.min(...results.map(({ pod }) => pod?.newestRules ?? 1));
-  if (rules === undefined && common >= unchecked) return { version: common, checks };
-  const need = rules === undefined ? "admission by vote" : `spec.rules.version ${rules.version}`;
-  const message = `no genesis is created: ${old.check.image} cannot run ${need}, because ${supportText(old.pod?.newestRules ?? 0)}. Name a newer image, or a lower version`;
+  if (rules === undefined)
+    return { version: Math.min(...results.map(({ pod }) => pod?.newestRules ?? 1)), checks };
+  const message = `no genesis is created: ${old.check.image} cannot run spec.rules.version ${rules.version}, because ${supportText(old.pod?.newestRules ?? 0)}. Name a newer image, or a lower version`;
   return {
     version: undefined,
     checks,

@@ -105,7 +105,7 @@ export function differencesOf(active: RulesStatus, spec: RulesSpec): readonly Ru
     admissionKeyOf(spec),
   ];
   return [
-    { name: "version", from: active.version, to: spec.version },
+    { name: "version", from: active.version, to: Math.max(active.version, spec.version) },
     ...PARAMETER_NAMES.map((name) => ({ name, from: parameters?.[name], to: wanted[name] })),
     [had, wants].includes(ADMISSION_BY_VOTE)
       ? { name: "admission", from: admissionText(had), to: admissionText(wants) }
@@ -125,12 +125,23 @@ export function stepToSetRules(
   const active = chain?.rules?.active.version ?? network.status.rules?.version ?? 1;
   const { admissionKey, admitByVote } =
     (change.admissionKey ?? change.admitByVote) === undefined ? (rules ?? change) : change;
+  const parameters = { ...rules?.parameters, ...change.parameters };
   const value: RulesSpec = {
     // A chain of version 0 can vote only for version 2 or later.
     version: Math.max(active === 0 ? 2 : active, rules?.version ?? 0, change.version ?? 0),
-    parameters: { ...rules?.parameters, ...change.parameters },
+    parameters: Object.keys(parameters).length === 0 ? undefined : parameters,
     admissionKey,
     admitByVote,
   };
   return nextStep(network, "SetRules", { value: JSON.stringify(value) });
+}
+
+/** As stepToSetRules, in words. Parties must approve the very same change, so none adds its own spec.rules to it. */
+export function rulesToSet(facts: Facts, change: Parameters<typeof stepToSetRules>[1]): string {
+  const { network } = facts;
+  if (network.spec.consortium === undefined)
+    return `set spec.rules to ${stepToSetRules(facts, change).value}`;
+  const without = { ...network, spec: { ...network.spec, rules: undefined } };
+  const { value } = stepToSetRules({ ...facts, network: without }, change);
+  return `have every party set spec.rules to ${value}`;
 }

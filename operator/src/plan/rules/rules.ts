@@ -13,10 +13,10 @@ import { hasNeverStarted } from "../validation/spec-checks.ts";
 import { newestOf, observedRules, whyTooOld } from "./chain-rules.ts";
 import { firstRulesOf } from "./first-rules.ts";
 import { withMigration } from "./migration.ts";
-import { planVote } from "./vote.ts";
+import { planVote, wantedRules } from "./vote.ts";
 
 /** A vote has one step for each block. */
-const VOTING_MS = 1_000;
+export const VOTING_MS = 1_000;
 
 export function withRules(facts: Facts, decision: Decision): Decision {
   const { genesis, network } = facts;
@@ -26,7 +26,7 @@ export function withRules(facts: Facts, decision: Decision): Decision {
 }
 
 function withVote(facts: Facts, genesis: GenesisFacts, decision: Decision): Decision {
-  const { rules } = facts.network.spec;
+  const rules = wantedRules(facts);
   const vote = rules === undefined ? {} : planVote(facts, rules, obstacleIn(facts, decision));
   const observed = observedRules(facts, genesis);
   const { progress = rules && lagOf(facts, observed), approver, ...status } = vote;

@@ -40,6 +40,17 @@ const refused = (message: string): Vote => ({
   progress: { status: "False", reason: "RulesRefused", message },
 });
 
+/**
+ * spec.rules as the operator votes on them. A manifest that names version 2 keeps working on a chain that began with a
+ * later version. That follows from the genesis, so all parties approve the same change.
+ */
+export function wantedRules({ network, genesis }: Facts): RulesSpec | undefined {
+  const { rules } = network.spec;
+  const first = genesis.state === "Present" ? genesis.genesis.firstRules?.version : undefined;
+  if (rules === undefined || rules.version < 2) return rules;
+  return { ...rules, version: Math.max(rules.version, first ?? 0) };
+}
+
 type Settings = Pick<ChangeView, "version" | "parameters" | "admissionKey">;
 
 /** The first setting of `wish` that `rules` lack, as "version 1"; undefined if they have all. */

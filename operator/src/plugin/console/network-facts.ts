@@ -27,6 +27,7 @@ const NOT_FAILURES: ReadonlySet<string> = new Set([
   "DisruptionBlocked",
   "FaultTolerant",
   "StorageAtRisk",
+  "MembershipAtRisk",
   "BackedUp",
   "KeysSaved",
 ]);

@@ -427,7 +427,10 @@ export function refuseRequest(
 }
 
 /** The outpoint of a used key's marker. No transaction has such an id. */
-const markOf = (key: Uint8Array): OutPoint => ({ txid: sha256(DOMAINS.usedKey, key), index: 0 });
+export const markOf = (key: Uint8Array): OutPoint => ({
+  txid: sha256(DOMAINS.usedKey, key),
+  index: 0,
+});
 
 /** An address whose key nobody has. */
 const NOBODY = new Uint8Array(20);

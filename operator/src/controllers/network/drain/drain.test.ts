@@ -142,6 +142,12 @@ describe("Replace", () => {
     expect(bench.condition("Progressing").message).toBe("all members run the current spec");
   });
 
+  it("replaces validators on local disks if the chain admits by vote", async () => {
+    await start(LOCAL, { ...REPLACE, rules: { version: 3, admitByVote: true } });
+    await drain(80);
+    expect([numbers(), chain().voters.length, bench.cluster.stalls]).toEqual([[2, 3, 4, 5], 4, []]);
+  });
+
   it("moves nobody whom the chain needs", async () => {
     await start(ZONAL);
     bench.cluster.halt("demo-val-3-0");

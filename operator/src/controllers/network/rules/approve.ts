@@ -4,6 +4,7 @@ import { changeView } from "@timecoin/sdk/rules";
 import { changeOfSpec } from "../../../desired/rules/rule-change.ts";
 import { signingKeysOf } from "../../../observe/keys/signing-keys.ts";
 import { differencesOf, differenceText } from "../../../plan/rules/parameters.ts";
+import { wantedRules } from "../../../plan/rules/vote.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { sendApproval } from "../../shared/member-requests.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
@@ -19,7 +20,7 @@ export async function approveRules(
   { decision, object }: Work,
 ): Promise<void> {
   const { network, members } = view.facts;
-  const { rules } = network.spec;
+  const rules = wantedRules(view.facts);
   const member = members.find((each) => each.member.name === decision.rules?.approver)?.member;
   if (rules === undefined || member === undefined) return;
   const client = options.collector.clientOf(view.key);

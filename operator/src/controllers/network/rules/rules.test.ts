@@ -97,6 +97,13 @@ describe("a new genesis", () => {
     expect([await settle({}), rules()?.version]).toEqual(["Complete", NEWEST_RULES]);
   });
 
+  it("of a later version still takes spec.rules that name version 2", async () => {
+    await settle({});
+    expect([await settle(V2), paid()]).toEqual(["Complete", 0]);
+    expect(await settle({ rules: { version: 2, parameters: { minFee: "0.1" } } })).toBe("Complete");
+    expect(rules()).toMatchObject({ version: NEWEST_RULES, parameters: { minFee: "0.1" } });
+  });
+
   it("has version 2 with an image of 0.2.0, which cannot admit by vote", async () => {
     const byVote = { rules: { version: 3, admitByVote: true } };
     expect(await settle({ ...imageOf("0.2.0"), ...byVote })).toBe("RulesRefused");

@@ -1,0 +1,113 @@
+/**
+ * The open admissions and removals, in the order in which this network gives them its validators' slots, and why it
+ * cannot or will not approve some of them now.
+ */
+
+import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import { counted } from "../../api/wording.ts";
+import type { Decision } from "../decision.ts";
+import type { Facts } from "../facts.ts";
+import { quorumOf } from "../health/quorum.ts";
+import { rulesToSet } from "../rules/parameters.ts";
+import { type Proposal, proposalsOn, quorumOn } from "./voters.ts";
+import { chainMemberOf, isSameChange, wantedChanges } from "./wanted.ts";
+
+export interface OpenVote extends Proposal {
+  readonly isWanted: boolean;
+  /** Why this network gives it no further approval. */
+  readonly hold?: string | undefined;
+}
+
+/** The wanted changes first. */
+export function openVotesOf(facts: Facts, decision: Decision): readonly OpenVote[] {
+  const proposals = proposalsOn(facts);
+  const wanted = wantedChanges(facts).map((change) => ({
+    approvers: [],
+    ...proposals.find((each) => isSameChange(each, change)),
+    ...change,
+    isWanted: true,
+  }));
+  const others = proposals
+    .filter((each) => !wanted.some((one) => isSameChange(one, each)))
+    .map((each) => ({ ...each, isWanted: false }))
+    .toSorted((a, b) => b.approvers.length - a.approvers.length);
+  const all = [...ranked(facts, wanted), ...others];
+  const unsafe = unsafeRemovals(facts, decision, all);
+  return all.map((each) =>
+    each.isWanted ? { ...each, hold: whyImpossible(facts, each) ?? unsafe.get(each) } : each,
+  );
+}
+
+/**
+ * A validator can approve only 16 changes at a time, so all parties must choose the same ones. Removals come first, so
+ * that absent candidates cannot keep them out, then the network's own newcomers. Within each kind, a change that
+ * another party approves comes before one that only this party may want. The node id decides the rest.
+ */
+function ranked(facts: Facts, wanted: readonly OpenVote[]): readonly OpenVote[] {
+  const { chain, genesis } = facts;
+  const roster = genesis.state === "Present" ? genesis.genesis.roster.validators : [];
+  const ofOthers = (chain?.validators ?? []).filter(({ member }) => member === undefined);
+  const otherKeys = new Set(ofOthers.map(({ publicKey }) => publicKey));
+  const rankOf = ({ kind, nodeId, publicKey = "", approvers }: OpenVote): string => {
+    const isOwn = roster.some(({ nodeID }) => nodeID === nodeId);
+    const isAlone = !approvers.some((key) => otherKeys.has(key));
+    return `${kind === "Remove" ? 0 : isOwn ? 1 : 2}${Number(isAlone)}${nodeId}${publicKey}`;
+  };
+  return wanted
+    .map((vote) => ({ vote, rank: rankOf(vote) }))
+    .toSorted((a, b) => (a.rank < b.rank ? -1 : 1))
+    .map(({ vote }) => vote);
+}
+
+/** Why the chain would refuse an approval. */
+function whyImpossible(facts: Facts, vote: OpenVote): string | undefined {
+  const { kind, nodeId, nodeKey, publicKey = "" } = vote;
+  const { rules, members = [], retiredKeys = [] } = facts.chain ?? {};
+  const version = MEMBER_VOTES_RULES;
+  if (kind === "Remove")
+    return (rules?.active.version ?? 0) >= version
+      ? undefined
+      : `a removal needs rules version ${version}. Next step: ${rulesToSet(facts, { version })}`;
+  if (rules?.active.admitsByVote !== true)
+    return `the chain does not admit by vote. To change that, ${rulesToSet(facts, { version, admitByVote: true })}`;
+  const registered = chainMemberOf(facts, nodeId);
+  if (registered?.publicKey === publicKey) return undefined;
+  const used = members.flatMap((each) => [each.publicKey, each.formerKey, each.nodeKey]);
+  return [...used, ...retiredKeys].some((key) => key === publicKey || key === nodeKey)
+    ? "the chain has seen one of these keys before, and takes each key only once. Correct spec.votes.admit"
+    : undefined;
+}
+
+/**
+ * The removals that would leave too few signing validators, after those before them. Removing a validator that does not
+ * sign never does. A validator cannot protect itself by stopping others, because the quorum that removes it still signs.
+ */
+function unsafeRemovals(
+  facts: Facts,
+  { health, disruptions, task }: Decision,
+  votes: readonly OpenVote[],
+): ReadonlyMap<OpenVote, string> {
+  const stopping = [...disruptions.map(({ member }) => member), ...(task?.held ?? [])];
+  const staying = (facts.chain?.validators ?? []).filter(
+    ({ nodeId }) => chainMemberOf(facts, nodeId)?.state === "Voting",
+  );
+  const signers = staying.filter(({ member, isSigning }) =>
+    member === undefined ? isSigning : health.signing.has(member) && !stopping.includes(member),
+  );
+  const removals = votes.filter(
+    ({ kind, nodeId }) => kind === "Remove" && signers.some((each) => each.nodeId === nodeId),
+  );
+  const isDecided = ({ approvers }: OpenVote) => approvers.length >= quorumOn(facts);
+  let gone = removals.filter(isDecided).length;
+  const unsafe = new Map<OpenVote, string>();
+  for (const vote of removals.filter((each) => each.isWanted && !isDecided(each))) {
+    const [total, signing] = [staying.length - gone - 1, signers.length - gone - 1];
+    if (signing >= quorumOf(total)) gone++;
+    else
+      unsafe.set(
+        vote,
+        `this network holds back its approval: afterwards ${signing} of ${counted(total, "validator")} would sign, and a block needs ${quorumOf(total)}. First bring back or remove the validators that do not sign`,
+      );
+  }
+  return unsafe;
+}
