@@ -262,9 +262,11 @@ export class Driver implements DriverCallbacks {
   // From one height to the next.
 
   #onCommitted({ certified, applied }: DecidedBlock): void {
-    const { pool, log, flow, transactions, gossip, timing, onCommit } = this.#parts;
+    const { chain, pool, log, flow, transactions, gossip, timing, onCommit } = this.#parts;
     const { height, round } = certified.certificate;
     log.info({ height, round, txs: applied.txids.length }, "block committed");
+    if (chain.selfIndexAt(height + 1) === undefined && chain.selfIndexAt(height) !== undefined)
+      log.info({ height }, "this node's key has left the validator set: it follows without a vote");
     this.#meter.committed(certified.block);
     timing.committed();
     pool.committed(applied, certified.block);

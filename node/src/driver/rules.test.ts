@@ -12,7 +12,7 @@ import { judgeLightBlock } from "@timecoin/protocol/ledger/light-client";
 import { identify } from "@timecoin/protocol/ledger/validate-transaction";
 import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { type BlockHeader, type OutPoint, PRECOMMIT } from "@timecoin/protocol/types/chain";
-import type { RuleChange } from "@timecoin/protocol/types/rules";
+import { NEWEST_RULES, type RuleChange } from "@timecoin/protocol/types/rules";
 import { NEVER } from "@timecoin/protocol/types/validator-state";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type DriverNetworkOptions, nodeSeed } from "../../test/driver-network.ts";
@@ -90,7 +90,7 @@ describe("a vote on the rules", () => {
 
   it("stops a node before a version that it lacks, with nothing signed under it", () => {
     const network = started();
-    vote(network, { ...VERSION_2, version: 3, activationHeight: 12 });
+    vote(network, { ...VERSION_2, version: NEWEST_RULES + 1, activationHeight: 12 });
     network.until("all have stopped", () => network.nodes.every(({ fatal }) => fatal.length > 0));
     network.at(0).crash();
     network.at(0).start();

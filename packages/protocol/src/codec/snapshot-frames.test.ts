@@ -38,7 +38,7 @@ it("a rest follows the fixed part of a manifest, and adds nothing if it is absen
   expect(long.subarray(64 + fields.length)).toEqual(short.subarray(64));
 });
 
-it("the largest validator state of rules version 2 fits into a frame with a rest", () => {
+it("the largest validator state of rules version 2 or later fits into a frame with a rest", () => {
   const { maxSize, fields } = ValidatorStateSchema;
   // Version 2 keeps at most two counts for each member.
   const unusedBytes =

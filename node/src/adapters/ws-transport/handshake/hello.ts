@@ -16,7 +16,7 @@ import type { PeerRole } from "../../../ports.ts";
 /**
  * The newest and oldest supported peer protocol versions. 2 adds snapshots, 3 adds height reports,
  * 4 adds forwarded transactions, 5 announces that the node counts votes on the rules, 6 adds
- * reports of that support, and 7 adds block parts.
+ * reports of that support, and 7 adds block parts and snapshots with approvals of members.
  */
 export const PROTOCOL_VERSION = 7;
 export const OLDEST_PROTOCOL_VERSION = 1;
