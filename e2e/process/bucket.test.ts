@@ -310,17 +310,28 @@ describe("a backup", () => {
     },
   );
 
-  it("of format 1 is still restored", async () => {
-    const folder = join(scratch, "stored");
+  it.each([
+    [1, "fixtures/rules-2-backup.tar.gz"],
+    [2, "fixtures/rules-3-backup.tar.gz"],
+  ])("of format %i is still restored, and written for %s", async (format, fixture) => {
+    await using source = await serveChain(fixture);
+    const folder = join(scratch, `stored-${format}`);
     mkdirSync(folder);
-    await run("tar", ["-xzf", fromRoot("fixtures", "bucket-backup-1.tar.gz"), "-C", folder], LIMIT);
+    await run(
+      "tar",
+      ["-xzf", fromRoot("fixtures", `bucket-backup-${format}.tar.gz`), "-C", folder],
+      LIMIT,
+    );
     for (const file of readdirSync(folder, { recursive: true, withFileTypes: true })) {
       const path = join(file.parentPath, file.name);
       if (file.isFile()) await store.write(NAME, root + relative(folder, path), readFileSync(path));
     }
-    const { backup } = await restoreFromBucket(repositoryOf(), { dataDir });
-    expect(backup).toMatchObject({ series: "stored", signer: chain.nodeId });
-    expect(await headIn(dataDir)).toEqual(headOf(chain));
+    const { backup } = await restoreFromBucket(repositoryOf(source), { dataDir });
+    expect(backup).toMatchObject({ series: "stored", signer: source.nodeId });
+    expect(await headIn(dataDir)).toEqual(headOf(source));
+    const { id } = (await create({}, source)).backup;
+    const manifest = await store.read(NAME, repositoryOf(source).keyOf(id, "manifest.json"));
+    expect(String(manifest)).toContain(`"timecoin/bucket-backup/${format}"`);
   });
 
   it("of a pruned node whose validators have changed is proven by its signer or its last hash", async () => {
@@ -715,9 +726,9 @@ describe("a restore refuses, and keeps the chain,", () => {
     ],
     [
       "a later format",
-      replace("manifest.json", "backup/1", "backup/2"),
+      replace("manifest.json", "backup/1", "backup/3"),
       "FORMAT_VERSION",
-      "bucket-backup/2",
+      "bucket-backup/3",
     ],
     [
       "another genesis",
@@ -854,7 +865,7 @@ describe("retention", () => {
       await make({ series: "b" }),
     ];
     await store.remove(NAME, keyOf(leftover, "manifest.json"));
-    await store.write(NAME, keyOf(newer, "manifest.json"), '{"type":"timecoin/bucket-backup/2"}');
+    await store.write(NAME, keyOf(newer, "manifest.json"), '{"type":"timecoin/bucket-backup/3"}');
     const { prefix } = repositoryOf();
     const foreign = [
       keyOf(old, "notes.txt"),

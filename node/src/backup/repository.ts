@@ -15,7 +15,7 @@ import {
 } from "@timecoin/sdk/node/backup";
 import type * as z from "zod";
 import type { Bucket } from "../adapters/s3/bucket.ts";
-import { MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
+import { isBackupType, MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
 import { type Reading, readingsOf } from "../daemon/genesis-file.ts";
 import {
   backupOf,
@@ -270,10 +270,9 @@ export class Repository {
 
   #manifestIn(id: string, bytes: Buffer): Manifest {
     const [name, type] = [this.#nameOf(id, MANIFEST), typeInJson(bytes.toString())];
-    refuseOtherVersion(name, STORED_FORMATS.bucketBackup, type);
+    if (!isBackupType(type)) refuseOtherVersion(name, STORED_FORMATS.bucketBackupWithVotes, type);
     const manifest = this.#parsed(Manifest, id, MANIFEST, bytes);
-    if (type !== STORED_FORMATS.bucketBackup)
-      throw this.damaged(id, MANIFEST, "its type is unknown");
+    if (!isBackupType(type)) throw this.damaged(id, MANIFEST, "its type is unknown");
     if (manifest.genesisHash !== this.genesisHash)
       throw new CodedError("BACKUP_FOREIGN", `${name} is of a chain with another genesis hash`);
     // The id decides which backup is the newest.

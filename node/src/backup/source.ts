@@ -7,7 +7,7 @@ import { get as httpGet, type IncomingMessage } from "node:http";
 import { get as httpsGet } from "node:https";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
-import { STORED_FORMATS, typeInJson } from "@timecoin/protocol/types/stored-formats";
+import { typeInJson } from "@timecoin/protocol/types/stored-formats";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
 import {
@@ -18,6 +18,7 @@ import {
   FRAME,
   type Frame,
   framesOf,
+  isBackupType,
 } from "../daemon/backup/chain-stream.ts";
 
 /** How long the node may send nothing while the receiver waits for it. */
@@ -115,7 +116,7 @@ class Source {
   async #open(path: string): Promise<{ about: About; frames: AsyncIterator<Frame> }> {
     const frames = framesOf(this.#chunksOf(await this.#request(path)));
     const aboutText = await this.#text(frames, FRAME.about);
-    const isOurs = typeInJson(aboutText) === STORED_FORMATS.bucketBackup;
+    const isOurs = isBackupType(typeInJson(aboutText));
     const about = isOurs ? About.safeParse(JSON.parse(aboutText)).data : undefined;
     if (about === undefined)
       throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it sends the format of another release");

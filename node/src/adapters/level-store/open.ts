@@ -40,8 +40,7 @@ import {
   HeightRecord,
   KEYS,
   MIGRATED_FORMAT_VERSION,
-  RULES_FORMAT_VERSION,
-  SINGLE_CERTIFICATE_FORMAT_VERSION,
+  SINGLE_VOTES_FORMAT_VERSION,
   seal,
   VersionRecord,
 } from "./records.ts";
@@ -255,8 +254,7 @@ async function checkVersion(db: LevelDatabase): Promise<void> {
 
 /** @throws CodedError STORE_VERSION. */
 export function refuseOtherFormat(directory: string, format: number): void {
-  if ([FORMAT_VERSION, RULES_FORMAT_VERSION, SINGLE_CERTIFICATE_FORMAT_VERSION].includes(format))
-    return;
+  if (format >= FORMAT_VERSION && format <= SINGLE_VOTES_FORMAT_VERSION) return;
   const origin =
     format === MIGRATED_FORMAT_VERSION
       ? "`timed migrate` converts it"
@@ -265,7 +263,7 @@ export function refuseOtherFormat(directory: string, format: number): void {
         : "A later release has written it";
   throw new CodedError(
     "STORE_VERSION",
-    `chain database ${directory}: format ${format}, this node reads ${FORMAT_VERSION} to ${SINGLE_CERTIFICATE_FORMAT_VERSION}. ${origin}`,
+    `chain database ${directory}: format ${format}, this node reads ${FORMAT_VERSION} to ${SINGLE_VOTES_FORMAT_VERSION}. ${origin}`,
   );
 }
 

@@ -23,6 +23,7 @@ import {
   KEYS,
   outPointOfKey,
   SINGLE_CERTIFICATE_FORMAT_VERSION,
+  SINGLE_VOTES_FORMAT_VERSION,
   UTXO_RANGE,
   UtxoRecord,
   unseal,
@@ -66,8 +67,10 @@ export function refuseUnfinishedMigration(directory: string): void {
   throw new CodedError("STORE_VERSION", `chain database ${directory}: ${reason}`);
 }
 
-export const hasSingleFormat = (db: LevelDatabase): boolean =>
-  readRecord(db, KEYS.version, VersionRecord)?.version === SINGLE_CERTIFICATE_FORMAT_VERSION;
+export function hasSingleFormat(db: LevelDatabase): boolean {
+  const format = readRecord(db, KEYS.version, VersionRecord)?.version;
+  return format === SINGLE_CERTIFICATE_FORMAT_VERSION || format === SINGLE_VOTES_FORMAT_VERSION;
+}
 
 /**
  * Copies what can be read of `from` into `to`, which is empty, in the same format. The headers of pruned blocks are

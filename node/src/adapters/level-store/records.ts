@@ -11,7 +11,7 @@
 // | "p"                          | base: the lowest height whose block is kept; absent: 1 |
 // | "b" height                   | block (block-records.ts); below the base, without its  |
 // |                              | transactions                                           |
-// | "c" slot                     | from format 7 on: the certificate of a recent block    |
+// | "c" slot                     | in formats 7 and 9: the certificate of a recent block  |
 // | "n" block hash               | height                                                 |
 // | "t" txid                     | height, index in the block                             |
 // | "u" txid index               | unspent output: value, address, height                 |
@@ -46,6 +46,10 @@ export const FORMAT_VERSION = 5;
 export const RULES_FORMAT_VERSION = 6;
 /** The records of either, and blocks that are stored without their own certificate. */
 export const SINGLE_CERTIFICATE_FORMAT_VERSION = 7;
+/** Format 6, once the rules have votes on members. Releases without them would take the head for damaged. */
+export const VOTES_FORMAT_VERSION = 8;
+/** The same for format 7. */
+export const SINGLE_VOTES_FORMAT_VERSION = 9;
 
 /** This many of the newest blocks keep the certificate by which this node decided them. */
 export const CERTIFICATE_SLOTS = 256;

@@ -5,6 +5,9 @@ import { encodeValidatorState } from "@timecoin/protocol/codec/validator-state";
 import { pooledEncoding } from "@timecoin/protocol/crypto/pooled-bytes";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
+import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import { rulesVersionOf } from "@timecoin/protocol/types/rules";
+import type { ValidatorState } from "@timecoin/protocol/types/validator-state";
 import type { ChainedBatch } from "classic-level";
 import { type BlockRecord, encodeBlockRecord } from "./block-records.ts";
 import {
@@ -21,14 +24,17 @@ import {
 import type { LevelDatabase } from "./reads.ts";
 import {
   EncodedHeadRecord,
+  FORMAT_VERSION,
   HeightRecord,
   KEYS,
   RULES_FORMAT_VERSION,
   type Schema,
   SINGLE_CERTIFICATE_FORMAT_VERSION,
+  SINGLE_VOTES_FORMAT_VERSION,
   type StoredHead,
   seal,
   VersionRecord,
+  VOTES_FORMAT_VERSION,
 } from "./records.ts";
 
 export interface Write {
@@ -41,13 +47,13 @@ export function put<T>(key: Uint8Array, schema: Schema<T>, value: T): Write {
   return { type: "put", key, value: seal(key, pooledEncoding(schema, value)) };
 }
 
-const putFormat = (version: number): Write => ({
-  type: "put",
-  key: KEYS.version,
-  value: seal(KEYS.version, VersionRecord.serialize({ version })),
-});
-const PUT_RULES_FORMAT = putFormat(RULES_FORMAT_VERSION);
-const PUT_SINGLE_FORMAT = putFormat(SINGLE_CERTIFICATE_FORMAT_VERSION);
+/** It follows the version of the rules, which never falls, and not the approvals, which come and go. */
+function formatOf(state: ValidatorState, hasSingle: boolean): number {
+  if (rulesVersionOf(state) >= MEMBER_VOTES_RULES)
+    return hasSingle ? SINGLE_VOTES_FORMAT_VERSION : VOTES_FORMAT_VERSION;
+  if (hasSingle) return SINGLE_CERTIFICATE_FORMAT_VERSION;
+  return state.rules === undefined ? FORMAT_VERSION : RULES_FORMAT_VERSION;
+}
 
 /**
  * The head, and the format version if the head or a block raises it. They must be written together.
@@ -56,8 +62,9 @@ const PUT_SINGLE_FORMAT = putFormat(SINGLE_CERTIFICATE_FORMAT_VERSION);
 export function putHead({ head, utxoCount }: StoredHead, hasSingle = false): Write[] {
   const validatorState = encodeValidatorState(head.validatorState);
   const record = put(KEYS.head, EncodedHeadRecord, { ...head, validatorState, utxoCount });
-  if (hasSingle) return [PUT_SINGLE_FORMAT, record];
-  return head.validatorState.rules === undefined ? [record] : [PUT_RULES_FORMAT, record];
+  const version = formatOf(head.validatorState, hasSingle);
+  if (version === FORMAT_VERSION) return [record];
+  return [put(KEYS.version, VersionRecord, { version }), record];
 }
 
 export const putBase = (height: Height): Write => put(KEYS.base, HeightRecord, { height });

@@ -12,7 +12,6 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
-import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { BACKUP_BLOCKS_PATH, backupToken } from "@timecoin/sdk/node/backup";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { ChainExport } from "../../adapters/level-store/chain-export.ts";
@@ -26,6 +25,7 @@ import {
   type About,
   aboutSignBytes,
   BLOCKS_AT_ONCE_BYTES,
+  backupTypeOf,
   CHAIN_STREAM_TYPE,
   encodeFrame,
   encodeHead,
@@ -189,7 +189,7 @@ class BackupRoute {
     const { identity, genesisHash } = this.#options;
     const hashes = { genesisHash: toHex(genesisHash), blockHash: toHex(head.blockHash) };
     const about: About = {
-      type: STORED_FORMATS.bucketBackup,
+      type: backupTypeOf(head),
       ...hashes,
       firstHeight: base,
       height: head.height,

@@ -12,6 +12,10 @@ import {
   validatorStateFromWire,
 } from "@timecoin/protocol/codec/validator-state";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import { rulesVersionOf } from "@timecoin/protocol/types/rules";
+import { STORED_FORMATS, type StoredFormat } from "@timecoin/protocol/types/stored-formats";
 import { Backup } from "@timecoin/sdk/node/backup";
 import * as z from "zod";
 import {
@@ -45,6 +49,15 @@ export interface Frame {
 }
 
 const hex = (sizeBytes: number) => z.string().regex(new RegExp(`^[0-9a-f]{${2 * sizeBytes}}$`));
+
+/** A release that lacks the votes on members would take a head with their approvals for damaged. */
+export const backupTypeOf = ({ validatorState }: ChainHead): StoredFormat =>
+  rulesVersionOf(validatorState) >= MEMBER_VOTES_RULES
+    ? STORED_FORMATS.bucketBackupWithVotes
+    : STORED_FORMATS.bucketBackup;
+
+export const isBackupType = (type: unknown): boolean =>
+  type === STORED_FORMATS.bucketBackup || type === STORED_FORMATS.bucketBackupWithVotes;
 
 /** What a node says of the chain that it sends. Its node key signs the two hashes. */
 export const About = Backup.pick({

@@ -1,9 +1,11 @@
-// The backup in the formats of rules version 2 (fixtures/README.md): today's code reads it, and computes the same chain.
+// The backups in the formats of rules versions 2 and 3 (fixtures/README.md): today's code reads them, and computes the
+// same chains.
 
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/verify";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
@@ -13,15 +15,31 @@ import { outPointText } from "@timecoin/protocol/ledger/utxo-view";
 import { invariant, orThrow } from "@timecoin/protocol/types/errors";
 import { expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
+import { openDatabase, readRecord } from "../../adapters/level-store/reads.ts";
+import { KEYS, VersionRecord } from "../../adapters/level-store/records.ts";
+import { appendBlocks } from "../../backup/shipped/append-blocks.ts";
 import { readGenesis } from "../genesis-file.ts";
 import { finished } from "../open-chain.ts";
+import { restoreChain } from "./chain-copy.ts";
 
-const ARCHIVE = join(import.meta.dirname, "../../../../fixtures/rules-2-backup.tar.gz");
+const FIXTURES = join(import.meta.dirname, "../../../../fixtures");
 
-it("opens whole, and its blocks lead from its genesis to its head", async () => {
+function unpack(name: string): string {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-stored-backup-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  execFileSync("tar", ["-xzf", ARCHIVE, "-C", folder]);
+  execFileSync("tar", ["-xzf", join(FIXTURES, `${name}.tar.gz`), "-C", folder]);
+  return folder;
+}
+
+async function formatOf(directory: string): Promise<number | undefined> {
+  const db = await openDatabase(directory);
+  const record = readRecord(db, KEYS.version, VersionRecord);
+  await db.close();
+  return record?.version;
+}
+
+/** Checks that the backup opens whole, and that its blocks lead from its genesis to its head. */
+async function replay(folder: string) {
   const { genesis, genesisHash } = readGenesis(join(folder, "genesis.json")).choose(undefined);
   const directory = join(folder, "chain");
   const store = await openLevelStore({
@@ -47,6 +65,11 @@ it("opens whole, and its blocks lead from its genesis to its head", async () => 
   }
   expect(store.head()).toEqual(head);
   await finished((done) => store.close(done));
+  return { head, latePrecommits };
+}
+
+it("of rules version 2 has a vote, merged rewards and late precommits", async () => {
+  const { head, latePrecommits } = await replay(unpack("rules-2-backup"));
   expect(toHex(head.blockHash)).toBe(
     "12e017f7f3d5cdd5d3e3e444073a90a266d00bc954e722b6b961ed8233dacbc2",
   );
@@ -56,4 +79,45 @@ it("opens whole, and its blocks lead from its genesis to its head", async () => 
     approvals: [{ change: { parameters: { maxSilentBlocks: 1_000n } } }],
     rewardOutputs: { length: 4 },
   });
+});
+
+it.each([
+  ["two-certificates", 8],
+  ["backup", 9],
+])("%s of rules version 3 keeps its approvals and format %i in a restore", async (name, format) => {
+  const folder = unpack("rules-3-backup");
+  const [backup, dataDir] = [join(folder, name), join(folder, "data")];
+  const { head } = await replay(backup);
+  expect(toHex(head.blockHash)).toBe(
+    "6070001670ddf76ba4f8487025dd77e89341fd897bb2334e89196c85801f8585",
+  );
+  const removal = { change: { kind: "remove" } };
+  expect(head.validatorState.rules?.memberApprovals).toMatchObject([removal, removal]);
+  await restoreChain({ dataDir, backup, genesisFile: join(backup, "genesis.json") });
+  const formats = [await formatOf(join(backup, "chain")), await formatOf(join(dataDir, "chain"))];
+  expect(formats).toEqual([format, format]);
+});
+
+it("a database gets its new format with the last block before version 3", async () => {
+  const folder = unpack("rules-3-backup");
+  const { genesis, genesisHash } = readGenesis(join(folder, "backup/genesis.json")).choose(
+    undefined,
+  );
+  const whole = await openLevelStore({ directory: join(folder, "backup/chain") });
+  const since = whole.head()?.validatorState.rules?.active.since ?? 0;
+  const blocks = Array.from({ length: since - 1 }, (_, i) => whole.block(i + 1));
+  await finished((done) => whole.close(done));
+  const directory = join(folder, "chain");
+  const options = { params: ledgerParamsOf(genesis, genesisHash), prunedHeight: 0 };
+  const formats = [];
+  for (const some of [blocks.slice(0, -1), blocks.slice(-1)]) {
+    const store = await openLevelStore({ directory });
+    const { utxos, head } = genesisState(genesis, genesisHash);
+    if (store.head() === undefined)
+      await finished((done) => store.initialise(genesisHash, utxos, head, done));
+    await appendBlocks(store, Readable.from(some), options);
+    await finished((done) => store.close(done));
+    formats.push(await formatOf(directory));
+  }
+  expect(formats).toEqual([7, 9]);
 });

@@ -153,7 +153,7 @@ it.each([
   ],
   ["format 3", "STORE_VERSION", setFormat(3)],
   ["format 4", "STORE_VERSION", setFormat(4)],
-  ["a later format", "STORE_VERSION", setFormat(8)],
+  ["a later format", "STORE_VERSION", setFormat(10)],
   ["a lost block", "STORE_CORRUPT", () => edit((db) => db.del(KEYS.block(7)))],
   ["a lost output", "STORE_CORRUPT", () => edit(loseOutput)],
   [

@@ -9,6 +9,7 @@ export const STORED_FORMATS = {
   backup: "timecoin/backup/1",
   bans: "timecoin/bans/1",
   bucketBackup: "timecoin/bucket-backup/1",
+  bucketBackupWithVotes: "timecoin/bucket-backup/2",
   devnet: "timecoin/devnet/1",
   diskUsage: "timecoin/disk-usage/1",
   draft: "timecoin/draft/1",
