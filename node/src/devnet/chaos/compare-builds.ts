@@ -14,7 +14,7 @@ import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-file
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
-import { timedProgramOf } from "../timed-program.ts";
+import { RULES_OF_OTHER_BUILDS, timedProgramOf } from "../timed-program.ts";
 import { buildArgument, pathArgument, programIn } from "./replay.ts";
 import { type DevnetRunOptions, makeParents, removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
 
@@ -168,6 +168,7 @@ export async function compareOnDevnets(options: DevnetOptions): Promise<CompareR
         randomBytes: options.randomBytes,
         directory: own,
         timedEntry: builds[side].entry,
+        rulesVersion: RULES_OF_OTHER_BUILDS,
       },
     );
     say([finished?.outcome ?? "stopped", ...(finished?.reasons.slice(0, 1) ?? [])].join(": "));

@@ -10,7 +10,7 @@ import type { Report, RunName } from "@timecoin/chaos/verdict/report";
 import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import type { ApplicationCommand } from "@timecoin/runtime/internal/application-options";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
-import { timedProgramOf } from "../timed-program.ts";
+import { RULES_OF_OTHER_BUILDS, timedProgramOf } from "../timed-program.ts";
 import { buildArgument, pathArgument, programIn } from "./replay.ts";
 import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
 
@@ -85,6 +85,7 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
     const seen = await runOnDevnet({
       ...network,
       upgradeTo,
+      rulesVersion: (timed ?? upgradeTo) === undefined ? undefined : RULES_OF_OTHER_BUILDS,
       basePort: options.basePort,
       application,
       say,

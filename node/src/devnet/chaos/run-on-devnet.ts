@@ -25,6 +25,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, parseGenesis } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import type { StopSignals } from "@timecoin/runtime/stop-on-signals";
 import { reachFirstBlock } from "../await-first-block.ts";
@@ -53,6 +54,8 @@ const LOG_LEVEL = "info";
 export interface DevnetRunOptions extends UpgradeOptions {
   readonly spec: ExperimentSpec;
   readonly validators: number;
+  /** The newest by default. */
+  readonly rulesVersion?: number | undefined;
   /** Directory for the devnet's files. It must not exist yet. */
   readonly directory: string;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
@@ -98,7 +101,7 @@ const needsNames = ({ steps }: ExperimentSpec): boolean =>
   steps.some(({ faults }) => faults.some(({ dns }) => dns !== undefined));
 
 function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): DevnetPlan {
-  const { directory, randomBytes } = options;
+  const { directory, randomBytes, rulesVersion = NEWEST_RULES } = options;
   makeFolder(directory);
   return writeDevnet({
     directory,
@@ -107,7 +110,7 @@ function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): Devne
     accounts: ACCOUNTS,
     amount: AMOUNT,
     logLevel: LOG_LEVEL,
-    parameters: { faultInjection: true },
+    parameters: { faultInjection: true, rulesVersion },
     randomBytes,
     nowMs: Date.now(),
   });
