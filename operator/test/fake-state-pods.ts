@@ -82,6 +82,7 @@ type Reader = (
 export class FakeStatePods {
   owners = 3;
   parameters = ACTIVE_PARAMETERS;
+  admissionKey: StateSummary["admissionKey"];
   /** The state of a reading container that does not end. */
   stuck: JsonObject | undefined;
   isSending = true;
@@ -129,7 +130,10 @@ export class FakeStatePods {
     if ("error" in found) return ended(1, JSON.stringify(found));
     const { summary, chunks, report } = stateAfter(found, this.owners, this.parameters);
     this.#chunks.set(pod.metadata.uid, chunks);
-    this.#bench.fake.logs.set(pod.metadata.name ?? "", summary);
+    this.#bench.fake.logs.set(pod.metadata.name ?? "", {
+      ...summary,
+      admissionKey: this.admissionKey,
+    });
     return ended(0, JSON.stringify({ ...report, backup: found.backup }));
   }
 }

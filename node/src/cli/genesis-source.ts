@@ -16,6 +16,7 @@ import {
   parseGenesis,
   parseGenesisFor,
 } from "@timecoin/protocol/genesis";
+import { inheritedParametersOf } from "@timecoin/protocol/internal/genesis/inherited-state";
 import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
@@ -114,7 +115,11 @@ export function createGenesis(
   );
   const genesis = parseGenesis({
     ...fields,
-    parameters: { ...parametersFor(members.length), ...inherited?.parameters, ...parameters },
+    parameters: {
+      ...parametersFor(members.length),
+      ...(inherited && inheritedParametersOf(inherited)),
+      ...parameters,
+    },
     state: inherited?.state,
     allocations: source.allocations.map((one) => ({ ...one, address: one.address.trim() })),
     nonce: source.nonce ?? toHex(nonce),

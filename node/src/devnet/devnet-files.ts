@@ -18,6 +18,7 @@ import {
   parametersFor,
   parseGenesis,
 } from "@timecoin/protocol/genesis";
+import { inheritedParametersOf } from "@timecoin/protocol/internal/genesis/inherited-state";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
@@ -140,7 +141,7 @@ function writeGenesis(spec: DevnetSpec, plan: DevnetPlan, members: readonly Memb
       timeMs: spec.nowMs,
       parameters: {
         ...parametersFor(spec.nodes.length),
-        ...inherited?.parameters,
+        ...(inherited && inheritedParametersOf(inherited)),
         ...spec.parameters,
       },
       state: inherited?.state,

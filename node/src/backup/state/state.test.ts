@@ -12,10 +12,15 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { toHex } from "@timecoin/protocol/codec/hex";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { formatGenesis, type Genesis } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
+import {
+  activeSettingsOf,
+  inheritedParametersOf,
+} from "@timecoin/protocol/internal/genesis/inherited-state";
 import type { TxOutput } from "@timecoin/protocol/types/chain";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { close, commit } from "../../../test/store-commits.ts";
@@ -107,6 +112,18 @@ describe("create", () => {
       );
     },
   );
+
+  it("passes admission by vote on to a copy, also that of a genesis, but no key", async () => {
+    const summary = await create({ backup: join(unpack("rules-3-backup"), "backup") });
+    const byVote = { rulesVersion: 3, admissionKey: ADMISSION_BY_VOTE };
+    expect(inheritedParametersOf(summary)).toMatchObject(byVote);
+    const ofKey = { ...summary, admissionKey: "ab".repeat(32) };
+    expect(inheritedParametersOf(ofKey)).not.toHaveProperty("admissionKey");
+    const own = { rulesVersion: 3, admissionKey: fromHex(ADMISSION_BY_VOTE, 32) };
+    const genesis = { ...copy.genesis, parameters: { ...copy.genesis.parameters, ...own } };
+    const { head } = genesisState(genesis, copy.genesisHash);
+    expect(activeSettingsOf(head, genesis, copy.genesisHash).admissionKey).toBe(ADMISSION_BY_VOTE);
+  });
 
   it("refuses what is foreign, damaged or no backup, and leaves no summary", async () => {
     const damaged = unpack("rules-2-backup");

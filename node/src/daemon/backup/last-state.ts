@@ -13,7 +13,7 @@ import type {
   LastStateOutput,
 } from "@timecoin/protocol/genesis/last-state";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
-import { paramsAfter } from "@timecoin/protocol/ledger/params";
+import { admitsByVote, paramsAfter } from "@timecoin/protocol/ledger/params";
 import type { TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
@@ -207,7 +207,7 @@ function settingsAfter(
 ): Pick<LastState, "parameters" | "admissionKey"> {
   const params = paramsAfter(validatorState, ledgerParamsOf(genesis, genesisHashOf(genesis)));
   const { minValidators, setChangesPerEpoch, maxSilentBlocks, maxBlockBytes } = params;
-  const isVoted = validatorState.rules?.active.admissionKey !== undefined;
+  const isVoted = admitsByVote(params) || validatorState.rules?.active.admissionKey !== undefined;
   const admissionKey = params.admissionKey === undefined ? null : toHex(params.admissionKey);
   return {
     parameters: {

@@ -3,6 +3,8 @@
 import { readFileSync } from "node:fs";
 import type { GenesisFile } from "@timecoin/protocol/genesis";
 import type { LastState } from "@timecoin/protocol/genesis/last-state";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { argsOf } from "../../../test/fake-bucket.ts";
@@ -62,7 +64,11 @@ function read(pod: KubeObject): void {
   if (argsOf(pod)[0] === "state") {
     const { summary, report } = stateAfter(block, statePods.owners);
     const ancestors = [1, 2, 3].map((back) => hashAt(block.height - back));
-    bench.fake.logs.set(name, { ...summary, admissionKey: null, ancestors });
+    bench.fake.logs.set(name, {
+      ...summary,
+      admissionKey: statePods.admissionKey ?? null,
+      ancestors,
+    });
     terminated = isOld
       ? { exitCode: 2, reason: "Error", message: "error: unknown option '--json'" }
       : { exitCode: 0, message: JSON.stringify(report) };
@@ -199,6 +205,19 @@ describe("a chain that has lost two of four keys", () => {
     expect(statePods.pods()).toEqual([]);
     expect(successorSpec().validators?.membership?.treasurySecretRef?.name).toBe("demo-treasury");
     expect(bench.names("Secret")).not.toContain("next-treasury");
+  });
+
+  it("passes admission by vote on, as a rule of the spec and without the old votes", async () => {
+    statePods.admissionKey = ADMISSION_BY_VOTE;
+    const votes = { remove: [{ nodeId: "ab".repeat(20) }] };
+    bench.change("TimeCoinNetwork", "demo", (network) => ({
+      ...network,
+      spec: { ...network.spec, votes },
+    }));
+    await runUntil("Done");
+    expect(successorSpec().rules).toEqual({ version: NEWEST_RULES, admitByVote: true });
+    expect(record()?.data?.["successor.yaml"]).not.toMatch(/admissionKey|votes:/);
+    expect((await startSuccessor()).parameters?.admissionKey).toBe(ADMISSION_BY_VOTE);
   });
 
   it("keeps the successor's treasury from being deleted with the old network", async () => {

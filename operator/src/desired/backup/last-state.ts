@@ -9,6 +9,8 @@ import {
   type StateSummary,
   votedParametersOf,
 } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { stringify } from "yaml";
 import { z } from "zod";
@@ -78,9 +80,13 @@ function fieldsOf(network: string, end: ChainEnd): Partial<GenesisFields> {
     maxSilentBlocks: maxSilentBlocks === 0 ? undefined : maxSilentBlocks,
     ...(admissionKey === undefined
       ? {}
-      : { admissionKey: admissionKey ?? undefined, openToAll: admissionKey === null }),
+      : { admissionKey: keyOf(admissionKey), openToAll: admissionKey === null }),
   };
 }
+
+/** Admission by vote is a field of spec.rules. */
+const keyOf = (key: string | null): string | undefined =>
+  key === null || key === ADMISSION_BY_VOTE ? undefined : key;
 
 /** The old spec, without what applied only to the old members or to a moment of the old chain. */
 export function successorSpec(
@@ -93,6 +99,7 @@ export function successorSpec(
     restartedAt: _restartedAt,
     externalPeers: _peers,
     rules: _rules,
+    votes: _votes,
     expectedGenesisHash: _genesisHash,
     restore: _restore,
     ...lasting
@@ -109,6 +116,9 @@ export function successorSpec(
     suspend: false,
     paused: false,
     upgrade,
+    ...(end.summary.admissionKey === ADMISSION_BY_VOTE && {
+      rules: { version: NEWEST_RULES, admitByVote: true },
+    }),
     ...(spec.discardOldBlocksOf === undefined ? {} : { discardOldBlocksOf: chainId }),
     chain: { id: chainId, profile: spec.chain.profile, genesis: { create } },
     validators: { ...spec.validators, members: [], membership },

@@ -3,9 +3,11 @@
 import type { GenesisPlan } from "@timecoin/protocol/genesis";
 import type { LastState } from "@timecoin/protocol/genesis/last-state";
 import {
+  inheritedParametersOf,
   type StateSummary,
   votedParametersOf,
 } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 
 type Parameters = NonNullable<GenesisPlan["parameters"]>;
@@ -13,7 +15,9 @@ type Parameters = NonNullable<GenesisPlan["parameters"]>;
 /** The spec has its own field for maxSilentBlocks. */
 function ofSuccessor(own: Parameters, voted: LastState["parameters"]): Parameters {
   const { maxSilentBlocks: _, ...carried } = voted;
-  return { ...own, ...carried };
+  // A plan that is only checked has no version yet.
+  const rules = own.admissionKey === ADMISSION_BY_VOTE && { rulesVersion: MEMBER_VOTES_RULES };
+  return { ...rules, ...own, ...carried };
 }
 
 /** The copy keeps its pace, its admission key and its fault injection, and what must suit its number of validators. */
@@ -48,10 +52,14 @@ export function withState<Plan extends GenesisPlan>(
   summary: StateSummary,
 ): Plan {
   const { parameters: own = {} } = plan;
+  const { copyOf, admissionKey, openToAll } = chain.genesis.create;
+  // Admission by vote replaces the treasury's key, which is only the default.
+  const isChosen = admissionKey !== undefined || openToAll === true;
+  const byVote = isChosen ? undefined : inheritedParametersOf(summary).admissionKey;
   const parameters =
-    chain.genesis.create.copyOf === undefined
+    copyOf === undefined
       ? ofSuccessor(own, votedParametersOf(summary))
-      : ofCopy(own, summary, validators.replicas);
+      : ofCopy({ ...own, admissionKey: byVote ?? own.admissionKey }, summary, validators.replicas);
   return { ...plan, parameters, state: summary.state };
 }
 

@@ -7,10 +7,11 @@ import { formatTime, parseTime } from "../codec/amount.ts";
 import { isZero } from "../codec/bytes.ts";
 import { fromHex, toHex } from "../codec/hex.ts";
 import { evidenceAgeMsOf } from "../ledger/horizons.ts";
-import { paramsAfter } from "../ledger/params.ts";
+import { admitsByVote, paramsAfter } from "../ledger/params.ts";
 import type { Satoshi } from "../types/chain.ts";
 import type { ChainHead } from "../types/ledger.ts";
 import { MIN_EVIDENCE_AGE_BLOCKS } from "../types/limits.ts";
+import { ADMISSION_BY_VOTE, isAdmissionByVote } from "../types/member-votes.ts";
 import { rulesVersionOf } from "../types/rules.ts";
 import { STORED_FORMATS } from "../types/stored-formats.ts";
 import { FIXED_PARAMETERS, parametersOfFormat0 } from "./genesis-0.ts";
@@ -115,11 +116,23 @@ export function activeSettingsOf(
     ...(rulesVersion >= 2 && { maxEvidenceAgeMs: evidenceAgeMsOf(params) }),
   };
   const own = rulesVersion === 0 ? parametersOfFormat0(all) : all;
-  const voted = validatorState.rules?.active.admissionKey;
+  const voted = admitsByVote(params)
+    ? params.admissionKey
+    : validatorState.rules?.active.admissionKey;
   return {
     parameters: ParametersSchema.parse({ ...own, rulesVersion }),
     ...(voted && { admissionKey: isZero(voted) ? null : toHex(voted) }),
   };
+}
+
+/** The parameters of a copy. Admission by vote is among them, because it names nobody's key. */
+export function inheritedParametersOf({
+  parameters,
+  admissionKey,
+}: StateSummary): StateSummary["parameters"] & { readonly admissionKey?: string } {
+  return isAdmissionByVote(parameters.rulesVersion, admissionKey ?? undefined)
+    ? { ...parameters, admissionKey: ADMISSION_BY_VOTE }
+    : parameters;
 }
 
 /** The parameters that a vote may change. A successor takes only these, with the newest rules. */

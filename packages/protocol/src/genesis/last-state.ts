@@ -22,7 +22,7 @@ export const LastStateSchema = z.object({
     maxSilentBlocks: z.int(),
     maxBlockBytes: z.int(),
   }),
-  /** Present only if a vote has set it. Null if the vote has removed the key. */
+  /** Present only if a vote has set it, or the chain admits by vote. Null if a vote has removed the key. */
   admissionKey: hash.nullable().optional(),
   /** One for each owner, ascending by address. They sum to all coins: outputs, bonds and the fee pot. */
   allocations: GenesisFileSchema.shape.allocations,

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import type { Backup, BackupFailed } from "@timecoin/sdk/node/backup";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
@@ -246,6 +247,14 @@ it("starts with signers, and then votes on spec.rules", async () => {
   apply({}, { rules, validators: { replicas: 4, signer: { vault: VAULT } } });
   await world.until(() => world.status().rules?.parameters?.minFee?.startsWith("0.001") === true);
   expect(genesis().parameters?.minFee).toBe(ACTIVE_PARAMETERS.minFee);
+});
+
+it("of a chain that admits by vote admits by vote too", async () => {
+  pods.parameters = { ...ACTIVE_PARAMETERS, rulesVersion: 3 };
+  pods.admissionKey = ADMISSION_BY_VOTE;
+  apply();
+  await world.until(isCopied);
+  expect(genesis().parameters).toMatchObject({ rulesVersion: 3, admissionKey: ADMISSION_BY_VOTE });
 });
 
 it("copies a chain of rules version 0, whose validators have no bonds", async () => {
