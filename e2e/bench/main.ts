@@ -60,7 +60,7 @@ npm run release:checks -- list                          show their state and exp
   --validators N,M  only these sizes: perf.*, net.faults, net.overhead, stress.fifty, consensus.processes
   --repeats N       N runs: perf.*, sync.thousand, devnet.hundred, stress.fifty
   --part K/N        the Kth of N parts. With --small: of the benchmarks; safety: of the seeds;
-                    chain.rules-upgrade: 1/2 on kind, 2/2 simulated;
+                    chain.rules-upgrade: 1/3 on kind, 2/3 simulated, 3/3 from 0.2.0 on loopback;
                     chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine;
                     cluster.restore: 1/4 with volumes, 2/4 from files, 3/4 without volumes, 4/4 version 0.1.0
 

@@ -1,9 +1,8 @@
-// chain.rules-upgrade: a network of the oldest supported release gets this checkout's image and then rules version 2,
-// by two edits of its spec and under load. Two new full nodes then sync across the activation. `--part 1/2` runs only
-// that, and `--part 2/2` only the simulated runs.
+// chain.rules-upgrade has three parts. On kind, a network of the oldest supported release gets this checkout's image and
+// then rules version 3, by two edits of its spec and under load. Two new full nodes then sync across the activation.
+// The second part is simulated, and the third runs daemons of 0.2.0 on loopback (upgrade-processes.ts).
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { loadVariant } from "../../tools/network/image-variants.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
@@ -17,12 +16,17 @@ import { atLeast, atMost, check, exactly, figure, timed } from "../figure.ts";
 import { CHANGE_MS, changeUnderLoad } from "../operator/under-load.ts";
 import { settleUnder } from "../operator/upgrade-benchmarks.ts";
 import { SETTLED_MS, SpreadNetwork } from "../operator/workers.ts";
+import { problemsOf } from "../small-form.ts";
 import { Payer } from "../stress/stress-network.ts";
+import { upgradeProcesses } from "./upgrade-processes.ts";
 
 const NAME = "rules-upgrade";
 const LOAD_MARGIN_MS = 30_000;
-/** Each validator makes a snapshot every 1,000 blocks, and an idle chain makes one block per second. */
-const SNAPSHOT_MS = 1_200_000;
+const RULES = 3;
+/** The load goes on for this many blocks under the new rules, and a snapshot is made as often. */
+const BLOCKS = { whole: 200, small: 5 };
+/** An idle chain makes one block per second. */
+const SNAPSHOT_MS = 600_000;
 
 async function edit(network: SpreadNetwork, spec: object): Promise<void> {
   await network.patch(spec);
@@ -58,7 +62,7 @@ async function joinFreshNodes(network: SpreadNetwork): Promise<readonly number[]
   for (const { name } of fullNodes) {
     const { height, blockHash } = await waitFor(`${name} has synced`, SETTLED_MS, async () => {
       const status = (await network.nodeStatuses()).get(`${NAME}-${name}-0-0`);
-      return status !== undefined && status.height > top && status.rules?.version === 2
+      return status !== undefined && status.height > top && status.rules?.version === RULES
         ? { done: status }
         : { waiting: `height ${status?.height} of ${top}` };
     });
@@ -72,7 +76,6 @@ async function joinFreshNodes(network: SpreadNetwork): Promise<readonly number[]
   return bases;
 }
 
-/** The image of the small form makes a snapshot every five blocks. */
 async function upgrade(
   kube: KubeAccess,
   old: InstalledProduct,
@@ -88,18 +91,18 @@ async function upgrade(
   await network.waitUntilHealthy();
   const current = await settleUnder(network, fromRoot());
   if (current.tag === old.tag) throw new Error("this checkout has the node image of the release");
-  const tag = isSmall ? await loadVariant(kube.cluster, "snapshots") : current.tag;
+  const blocks = isSmall ? BLOCKS.small : BLOCKS.whole;
+  const template = { settings: { store: { snapshotEveryBlocks: blocks } } };
   let since = 0;
   const load = await changeUnderLoad(network, { payer, txPerSec: isSmall ? 10 : 20 }, async () => {
     const endMs = performance.now() + CHANGE_MS - LOAD_MARGIN_MS;
-    await edit(network, { image: { ...current, tag } });
-    say(`all validators run ${tag}`);
-    await edit(network, { rules: { version: 2 } });
+    await edit(network, { image: current, template });
+    say(`all validators run ${current.tag}`);
+    await edit(network, { rules: { version: RULES } });
     const { rules } = await network.nodeStatus(`${NAME}-val-0-0`);
-    since = rules?.version === 2 ? rules.since : 0;
+    since = rules?.version === RULES ? rules.since : 0;
     say(`rules version ${rules?.version} since height ${since}`);
-    // The load brings the next snapshot closer, for as long as it lasts.
-    const goal = isSmall ? since : Math.ceil((since + 100) / 1_000) * 1_000;
+    const goal = since + blocks;
     while (performance.now() < endMs && (await network.height()) < goal) await sleep(1_000);
   });
   await awaitSnapshot(network, since);
@@ -116,7 +119,7 @@ async function upgrade(
       timed("longest time without a block", load.longestIntervalMs / 1_000, atMost(3), "s"),
       synced(joined),
     ],
-    detail: `version 2 since height ${since}; ${load.refused} payments refused; a node joined at height ${joined}`,
+    detail: `version ${RULES} since height ${since}; ${load.refused} payments refused; a node joined at height ${joined}`,
     control: { fault: "a node that starts from no snapshot", figure: synced(replayed) },
   };
 }
@@ -127,18 +130,23 @@ const onKind = (say: Say, isSmall: boolean): Promise<SmallRun> =>
 export const RULES_UPGRADE_BENCHMARK: Benchmark = {
   name: "chain.rules-upgrade",
   target:
-    "on kind no payment lost, no gap above 3 s, and new nodes sync; 5,000 simulated runs without a violation; every planted bug found",
-  what: "a running network gets a new image and rules version 2, under 20 payments a second; simulated votes with faults",
+    "on kind no payment lost, no gap above 3 s, and new nodes sync; 5,000 simulated runs without a violation; every planted bug found; from 0.2.0 no payment lost, a validator joins by vote, a late node continues, and a wallet and the SDK of 0.2.0 pay",
+  what: "a running network gets a new image and rules version 3, under 20 payments a second; simulated votes with faults; daemons of 0.2.0 are upgraded and adopt admission by vote, under 100 payments a second",
   async measure(say, scale, { part } = {}) {
-    const { figures, detail = "" } =
-      part?.number === 2 ? { figures: [] } : await onKind(say, false);
-    const isKindOnly = part?.number === 1 && part.count > 1;
-    const simulated = isKindOnly ? [] : await measureSimulatedUpgrades(say, scale);
-    return { figures: [...figures, ...simulated], detail };
+    const runs = (number: number) =>
+      part === undefined || part.count === 1 || part.number === number;
+    const processes = runs(3) ? (await upgradeProcesses(say, scale < 1)).figures : [];
+    const { figures, detail = "" } = runs(1) ? await onKind(say, false) : { figures: [] };
+    const simulated = runs(2) ? await measureSimulatedUpgrades(say, scale) : [];
+    return { figures: [...figures, ...simulated, ...processes], detail };
   },
   async small(say) {
+    // It has a control of its own.
+    const processes = await upgradeProcesses(say, true);
+    const problems = problemsOf(processes);
+    if (problems.length > 0) throw new Error(problems.join("; "));
     const simulated = await measureSimulatedUpgrades(say, 0.002);
     const run = await onKind(say, true);
-    return { ...run, figures: [...run.figures, ...simulated] };
+    return { ...run, figures: [...run.figures, ...simulated, ...processes.figures] };
   },
 };

@@ -1,4 +1,4 @@
-// Half of chain.rules-upgrade: simulated runs across activations, and the planted bugs that only such runs can show.
+// A part of chain.rules-upgrade: simulated runs across activations, and the planted bugs that only such runs can show.
 
 import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
 import { runProgram } from "../../tools/run-command.ts";

@@ -20,7 +20,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "chain.migration", minutes: 15 },
   { name: "cluster.upgrade", minutes: 25 },
   { name: "operator.upgrade", minutes: 20 },
-  { name: "chain.rules-upgrade", minutes: 45 },
+  { name: "chain.rules-upgrade", minutes: 30 },
   {
     name: "release.rehearsal",
     minutes: 20,
