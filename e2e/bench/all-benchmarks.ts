@@ -24,6 +24,7 @@ import { MUTATION_BENCHMARK } from "./consensus/mutation-benchmark.ts";
 import { PAUSES_BENCHMARK } from "./consensus/pauses-benchmark.ts";
 import { PLANTS_BENCHMARK } from "./consensus/plants-benchmark.ts";
 import { SAFETY_BENCHMARK } from "./consensus/seed-benchmarks.ts";
+import { TAKEOVER_BENCHMARK } from "./consensus/takeover-benchmark.ts";
 import { VIEW_CHANGE_BENCHMARK } from "./consensus/view-change-benchmark.ts";
 import { CONSOLE_BENCHMARK } from "./console/console-benchmark.ts";
 import { DAEMON_BENCHMARK } from "./daemon-benchmarks.ts";
@@ -106,6 +107,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   EXACTLY_ONCE_BENCHMARK,
   SAFETY_BENCHMARK,
   PLANTS_BENCHMARK,
+  TAKEOVER_BENCHMARK,
   VIEW_CHANGE_BENCHMARK,
   MUTATION_BENCHMARK,
   PROCESSES_BENCHMARK,

@@ -14,7 +14,15 @@ export interface SeedRange {
   readonly firstSeed: number;
   readonly runs: number;
   /** Default fast. All but the first two are the simulator's flags of those names. `members` sets the number of nodes itself. */
-  readonly mode?: "fast" | "whole" | "members" | "rules" | "fair" | "storage" | "pauses";
+  readonly mode?:
+    | "fast"
+    | "whole"
+    | "members"
+    | "rules"
+    | "fair"
+    | "storage"
+    | "pauses"
+    | "takeover";
 }
 
 /** The last line of the simulator's output. */
@@ -48,6 +56,7 @@ const WEIGHTS = {
   fair: 8,
   storage: 16,
   pauses: 2,
+  takeover: 16,
 } as const;
 
 /** Cuts ranges into jobs of about equal work. */

@@ -65,6 +65,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "chaos.mesh", minutes: 25 },
   { name: "cluster.rehearse", minutes: 12, guides: ["guides/testing/rehearse.md"] },
   { name: "chain.pauses", minutes: 10 },
+  { name: "chain.takeover", minutes: 12 },
   { name: "sim.plants", minutes: 30 },
   { name: "cluster.platforms", minutes: 60 },
   { name: "start.paths", minutes: 60 },

@@ -101,12 +101,54 @@ const STORAGE_COUNTERS = [
   "archiveJoins",
 ] as const;
 
+/** Blocks of a Byzantine leader that an honest validator has refused, by what was forged in them. */
+export const FORGERY_COUNTERS = [
+  /** The culprits' candidate registers with the signature of the old admission key; it is ready after that. */
+  "unapprovedRegistrations",
+  "sleeperReadies",
+  /** An approval that was revoked; that its key has given already; that is its key's 17th. */
+  "replayedApprovals",
+  "repeatedApprovals",
+  "excessApprovals",
+  /** A vote in an honest validator's name; of a replaced key or a candidate; before rules version 3. */
+  "forgedVotes",
+  "outsiderVotes",
+  "earlyVotes",
+  /** An honest validator is withdrawn with a culprit's key; in its owner's name; removed without any request. */
+  "foreignWithdrawals",
+  "forgedWithdrawals",
+  "forgedEvictions",
+] as const;
+
 /** The counters of takeover runs, which need no others. */
 export const TAKEOVER_COUNTERS = [
   /** What the majority and the owners achieved. */
   "admissionsByVote",
   "removalsByVote",
   "withdrawals",
+  "adoptions",
+  ...FORGERY_COUNTERS,
+  /** An honest node refused such a forgery as a transaction. */
+  "refusedRequests",
+  /** A culprit approved with its key and again with the next one. */
+  "rotatedApprovals",
+  /** The target left although it had rotated meanwhile; although that block held a request of its own. */
+  "rotatedTargets",
+  "busyTargets",
+  /** A removal waited for minValidators; for the end of an epoch whose changes a culprit's exit had used up. */
+  "heldByMinimum",
+  "usedUpEpochs",
+  /** A culprit asked for the first change of an epoch while the target's departure waited. */
+  "contestedEpochs",
+  /** Runs with votes on members while a change of the rules was scheduled. */
+  "votesBesideRules",
+  /** Evidence convicted the target after it had left; the rest of its bond returned. */
+  "lateConvictions",
+  "returnedBonds",
+  /** A node started from a state with votes on members: its own, or a snapshot. */
+  "restartsWithVotes",
+  "snapshotsWithVotes",
+  "lightClients",
 ] as const;
 
 const ALL_COUNTERS = [
@@ -123,12 +165,14 @@ export const countersOf = ({
   rules,
   signers,
   storage,
+  takeover,
 }: {
+  readonly takeover?: boolean | undefined;
   readonly storage?: boolean | undefined;
   readonly signers?: boolean | undefined;
   readonly rules?: boolean | undefined;
 }): readonly Counter[] => [
-  ...(storage === true ? STORAGE_COUNTERS : COUNTERS),
+  ...(takeover === true ? TAKEOVER_COUNTERS : storage === true ? STORAGE_COUNTERS : COUNTERS),
   ...(rules === true ? RULE_COUNTERS : []),
   ...(signers === true ? SIGNER_COUNTERS : []),
 ];

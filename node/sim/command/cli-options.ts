@@ -10,6 +10,7 @@ import { FAULT_NAMES } from "../faults/weights.ts";
 import { TWINS_VALIDATORS } from "../modes/twins-scenario.ts";
 import { plantedName } from "../planted/plant.ts";
 import { PLANTED_BUGS } from "../planted/planted-bugs.ts";
+import { LEAST_NODES } from "../takeover/scene.ts";
 import { DEFAULT_MODE, MIXED_SIZES, MODES, type Mode, type RunRequest } from "./run-request.ts";
 import { wholeNumber } from "./tool-options.ts";
 
@@ -53,6 +54,7 @@ const OPTIONS = {
   fair: flag,
   pauses: flag,
   storage: flag,
+  takeover: flag,
   signers: flag,
   idle: flag,
   whole: flag,
@@ -67,7 +69,7 @@ export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
 
 export const USAGE = `npm run sim -- [--seed N|commit|today] [--nodes 4,7|mixed] [--heights H] [--mode fast|whole|timed]
   [--runs N | --seconds S | --minutes M] [--jobs N|all] [--idle] [--json] [--trace] [--covers]
-  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair|--pauses|--storage]
+  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair|--pauses|--storage|--takeover]
   [--signers] [--plant "bug"]
   Tables of timed runs have options of their own: npm run sim -- --table scaling --help
   What each option does: node/sim/README.md`;
@@ -99,7 +101,7 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
   if (rules && (twins || members || faulty !== "f")) {
     throw new RangeError("--rules is a fixed set with f faulty: no f+1, no --twins, no --members");
   }
-  checkSceneOptions(args);
+  checkSceneOptions(args, values.nodes);
   const only = values["only-faults"];
   return {
     seed: seedOf(values.seed, nowMs),
@@ -122,13 +124,14 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
     fair,
     pauses: values.pauses,
     storage: values.storage,
+    takeover: values.takeover,
     signers,
     idle,
   };
 }
 
-/** Runs with `--fair`, `--pauses` or `--storage` draw a scene instead of a fault plan. */
-function checkSceneOptions(args: readonly string[]): void {
+/** Runs with `--fair`, `--pauses`, `--storage` or `--takeover` draw a scene instead of a fault plan. */
+function checkSceneOptions(args: readonly string[], nodes: string): void {
   const has = (pattern: RegExp): boolean => args.some((arg) => pattern.test(arg));
   const hasPlan = has(/^--(twins|members|rules|mode|whole|faulty|plan|only-faults|without)\b/);
   const takes = "it takes only --nodes and --heights";
@@ -138,6 +141,11 @@ function checkSceneOptions(args: readonly string[]): void {
     throw new RangeError(`--pauses draws its own links and faults: ${takes}`);
   if (args.includes("--storage") && (hasPlan || has(/^--(fair|pauses|heights)\b/)))
     throw new RangeError("--storage draws its own links and full nodes: it takes only --nodes");
+  if (!args.includes("--takeover")) return;
+  if (hasPlan || has(/^--(fair|pauses|storage|signers|heights)\b/))
+    throw new RangeError("--takeover draws its own culprits and votes: it takes only --nodes");
+  if (sizesOf(nodes).some((size) => size < LEAST_NODES))
+    throw new RangeError(`--takeover needs a culprit: --nodes lists sizes from ${LEAST_NODES} on`);
 }
 
 const sizesOf = (given: string): readonly number[] =>

@@ -179,6 +179,8 @@ describe("simCli", () => {
     [["--plan", '{"rulesVersion":4}'], "is 1, 2 or 3"],
     [["--twins", "--mode", "whole"], "--twins is four fast nodes"],
     [["--pauses", "--signers"], "--pauses draws its own"],
+    [["--takeover", "--rules"], "--takeover draws its own"],
+    [["--takeover", "--nodes", "3"], "--takeover needs a culprit"],
     [["--dance"], "dance"],
   ])("returns 2 to %j", async (args, message) => {
     const { code, logged, errors } = await call(...args);

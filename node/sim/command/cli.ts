@@ -73,7 +73,8 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
   return isFine ? 0 : 1;
 }
 
-function sceneOf({ rules, fair, pauses, storage, heights }: CliOptions): string {
+function sceneOf({ rules, fair, pauses, storage, takeover, heights }: CliOptions): string {
+  if (takeover === true) return "against a takeover";
   if (pauses === true) return "with validators down, frozen or late";
   if (storage === true) return "that prune, beside an archive";
   if (fair === true) return "on uneven links";
@@ -121,10 +122,11 @@ function* batchesOf(
 }
 
 const requestOf = (options: CliOptions, nodes: number): RunRequest => {
-  const { seed, heights, mode, twins, members, rules, fair, pauses, storage } = options;
+  const { seed, heights, mode, twins, members, rules, fair, pauses, storage, takeover } = options;
   const { signers, faulty, only, without, change } = options;
   const faults = { signers, faulty, only, without, change };
-  return { seed, nodes, heights, mode, twins, members, rules, fair, pauses, storage, ...faults };
+  const kind = { twins, members, rules, fair, pauses, storage, takeover };
+  return { seed, nodes, heights, mode, ...kind, ...faults };
 };
 
 function explain({ request, report }: Failure, shrinks: boolean, out: Console): void {

@@ -10,6 +10,7 @@ import { simulate } from "../modes/simulation.ts";
 import { simulateStorage } from "../modes/storage.ts";
 import { simulateTwins } from "../modes/twins.ts";
 import { plantedName } from "../planted/plant.ts";
+import { simulateTakeover } from "../takeover/takeover.ts";
 import type { RunReport } from "./run-report.ts";
 
 /** fast: disks without file formats. whole: with them. timed: as fast, and work takes time. */
@@ -38,6 +39,8 @@ export interface RunRequest {
   readonly pauses?: boolean | undefined;
   /** Nodes prune, beside an archive (modes/storage.ts). Of the other fields, it uses only `nodes`. */
   readonly storage?: boolean | undefined;
+  /** A minority attacks the votes on members (takeover/takeover.ts). Of the other fields, it uses only `nodes`. */
+  readonly takeover?: boolean | undefined;
   /** Adds faulty signers, also to runs with `members`, `rules`, `fair` or `storage`. */
   readonly signers?: boolean | undefined;
   readonly faulty: "f" | "f+1";
@@ -59,6 +62,7 @@ export function runRequest(request: RunRequest, trace?: (line: string) => void):
   try {
     if (twins) return simulateTwins({ seed, trace });
     if (members) return simulateMembers({ seed, signers, trace });
+    if (request.takeover === true) return simulateTakeover({ ...request, trace });
     if (request.storage === true) return simulateStorage({ ...request, trace });
     if (request.fair === true) return simulateFair({ ...request, trace });
     if (request.pauses === true) return simulatePauses({ ...request, trace });
@@ -75,7 +79,8 @@ export function runRequest(request: RunRequest, trace?: (line: string) => void):
 export function replayLine({ seed, nodes, heights, ...rest }: RunRequest): string {
   const { mode, twins, members, faulty, only, without, change } = rest;
   const scene = twins ? "--twins" : "--members";
-  const extent = rest.storage === true ? "--storage" : `--heights ${heights}`;
+  const ownLength = (["storage", "takeover"] as const).find((kind) => rest[kind] === true);
+  const extent = ownLength === undefined ? `--heights ${heights}` : `--${ownLength}`;
   const size = twins || members ? scene : `--nodes ${nodes} ${extent}`;
   const parts = [`npm run sim -- --seed ${seed} ${size}`];
   if (rest.rules === true) parts.push("--rules");

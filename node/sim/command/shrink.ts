@@ -22,10 +22,8 @@ export function kindOf({ outcome, reason }: RunReport): string {
 
 /** The smallest request found that fails as `report` does. Runs with a scene of their own are left as they are. */
 export function shrink(request: RunRequest, report: RunReport): RunRequest {
-  if (
-    [request.twins, request.members, request.fair, request.pauses, request.storage].includes(true)
-  )
-    return request;
+  const { twins, members, fair, pauses, storage, takeover } = request;
+  if ([twins, members, fair, pauses, storage, takeover].includes(true)) return request;
   const kind = kindOf(report);
   let smallest = request;
   let runs = 0;

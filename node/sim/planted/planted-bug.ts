@@ -25,6 +25,8 @@ export interface PlantedBug {
   readonly fair?: true;
   /** Shows only in the runs with pruning, an archive, distance and load. */
   readonly storage?: true;
+  /** Shows only if validators vote on members, or owners withdraw them. */
+  readonly takeover?: true;
   /** Shows in the runs that measure pauses. */
   readonly pauses?: true;
   /** Shows only if validators have signers. */
@@ -59,6 +61,9 @@ export const ofSigners = (planted: PlantedBug): PlantedBug => ({ ...planted, sig
 
 /** A bug that shows only in storage runs. */
 export const ofStorage = (planted: PlantedBug): PlantedBug => ({ ...planted, storage: true });
+
+/** A bug that shows only in takeover runs. */
+export const ofTakeovers = (planted: PlantedBug): PlantedBug => ({ ...planted, takeover: true });
 
 /** The source with the edit made. */
 export function editSource(source: string, { file, find, replace }: Edit): string {

@@ -53,6 +53,7 @@ describe("a planted bug", () => {
     "blocks are not asked for",
     "a change is activated a block late",
     "a validator that decides before its precommit signs none",
+    "a member of the old admission key needs no votes",
     "the signer allows a conflict",
     "a collector keeps mixed prevotes, and payments postpone the rebroadcast",
   ];

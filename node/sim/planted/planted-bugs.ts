@@ -12,6 +12,7 @@ import { PAYMENT_BUGS } from "./bugs/payment-bugs.ts";
 import { RULE_BUGS } from "./bugs/rule-bugs.ts";
 import { GUARD_BUGS, WAITING_BUGS } from "./bugs/signer-bugs.ts";
 import { STORAGE_BUGS } from "./bugs/storage-bugs.ts";
+import { TAKEOVER_BUGS } from "./bugs/takeover-bugs.ts";
 import { VOTING_BUGS } from "./bugs/voting-bugs.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 
@@ -24,6 +25,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...LEDGER_BUGS,
   ...MEMBER_BUGS,
   ...RULE_BUGS,
+  ...TAKEOVER_BUGS,
   ...FAIRNESS_BUGS,
   ...STORAGE_BUGS,
   LATE_PROPOSAL_BUG,

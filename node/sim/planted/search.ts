@@ -43,23 +43,25 @@ export interface TrialResult {
 /** Each run has its own seed. The same seed at another size or mode would repeat most faults. */
 export function* runsFrom(
   position: SearchPosition,
-  bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair" | "pauses" | "storage" | "signers">,
+  bug: Omit<PlantedBug, "name" | "edits">,
 ): Generator<RunRequest, never> {
   const { seed } = position;
   for (let { runs } = position; ; runs++) {
     const rng = newRng(seed + runs, "search");
-    const { members = false, fair, pauses } = bug;
+    const { members = false, fair, pauses, storage, takeover } = bug;
+    const hasScene = members || storage || takeover || fair || pauses;
     yield {
       seed: seed + runs,
       nodes: pauses ? PAUSES_SIZE : rng.pick(fair ? FAIR_SIZES : SIZES),
       heights: HEIGHTS,
-      mode: rng.pick(members || bug.storage || fair || pauses ? (["fast"] as const) : MODES),
+      mode: rng.pick(hasScene ? (["fast"] as const) : MODES),
       twins: false,
       members,
       rules: bug.rules,
       fair,
       pauses,
-      storage: bug.storage,
+      storage,
+      takeover,
       signers: bug.signers,
       faulty: bug.faulty ?? "f",
       only: undefined,

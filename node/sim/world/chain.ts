@@ -213,7 +213,8 @@ export const soundKey = (kind: number, index: number): SigningKey =>
   fakeKey(publicKeyOf(keyBytes(kind, index)));
 
 /** For a vote that closes the network. */
-export const ADMISSION_KEY: Uint8Array = soundKey(7, 0).publicKey;
+export const ADMISSION_SIGNER: SigningKey = soundKey(7, 0);
+export const ADMISSION_KEY: Uint8Array = ADMISSION_SIGNER.publicKey;
 
 const newJoiner = (index: number): Joiner => ({
   vote: soundKey(4, index),
