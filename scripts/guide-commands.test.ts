@@ -39,7 +39,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
 const read = (path: string): string => readFileSync(path, "utf8");
 const tests = globSync([
   "e2e/{cluster,image,process}/*.test.ts",
-  "operator/src/plugin/*.test.ts",
+  "operator/src/plugin/{*,consortium/*}.test.ts",
   "e2e/bench/clusters/*.ts",
   "e2e/tools/network/{consortium-tutorial,plugin-console,restore-guide}.ts",
 ]).map(read);

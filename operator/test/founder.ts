@@ -16,6 +16,8 @@ export class Founder {
   readonly verbs: string[] = [];
   /** What each of these calls was about. */
   readonly plurals: string[] = [];
+  /** What the user replies to the plugin's next questions. */
+  readonly answers: string[] = [];
 
   private constructor(bench: OperatorBench, party: string) {
     this.bench = bench;
@@ -52,12 +54,18 @@ export class Founder {
   }
 
   /** Runs `kubectl timecoin consortium`. */
-  async consortium(...args: readonly string[]): Promise<{ code: number; text: string }> {
+  consortium(...args: readonly string[]): Promise<{ code: number; text: string }> {
+    return this.plugin("consortium", ...args);
+  }
+
+  /** Runs `kubectl timecoin`. */
+  async plugin(...args: readonly string[]): Promise<{ code: number; text: string }> {
     let text = "";
     const print = (more: string) => void (text += more);
     const run: Kubectl["run"] = (words, call) => this.#kubectl(words, call?.input);
-    const io = { connect: () => ({ run }) as Kubectl, out: print, err: print };
-    const code = await runPlugin(io, ["consortium", ...args]);
+    const readLine = () => Promise.resolve(this.answers.shift() ?? "");
+    const io = { connect: () => ({ run }) as Kubectl, out: print, err: print, readLine };
+    const code = await runPlugin(io, args);
     return { code, text };
   }
 

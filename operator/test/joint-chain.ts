@@ -80,7 +80,7 @@ interface Payment {
   readonly validatorRequest?: ValidatorRequest;
 }
 
-async function send(chain: FakeChain, payment: Payment): Promise<void> {
+export async function send(chain: FakeChain, payment: Payment): Promise<void> {
   const client = chain.client();
   const { hex } = await prepareTransfer({
     client,

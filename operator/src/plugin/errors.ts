@@ -104,7 +104,7 @@ export const PLUGIN_ERRORS = {
   ),
   PLUGIN_INVITATION: entry(
     "The file is no valid invitation, or is for another chain or party. Nothing was changed.",
-    "Send your current entry to the holder of the admission key, and use the file that `consortium admit` writes.",
+    "Send your current entry to every party, and use the file that `consortium admit` writes.",
   ),
   PLUGIN_NO_FAUCET: entry(
     "The network has no faucet. Nothing was paid.",

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FakeDisks } from "../../test/fake-disks.ts";
 import { Founder } from "../../test/founder.ts";
@@ -148,7 +149,7 @@ it("plans a vote for a change of spec.rules", async () => {
 
 it("shows the chain's parameters, and what a change of spec.rules does to them", async () => {
   const planFor = async (parameters: object, ...flags: string[]) => {
-    const patch = JSON.stringify({ spec: { rules: { version: 2, parameters } } });
+    const patch = JSON.stringify({ spec: { rules: { version: NEWEST_RULES, parameters } } });
     const before = bench.object("TimeCoinNetwork", "demo")?.spec ?? {};
     const { text } = await plugin("plan", "demo", "--patch", patch, ...flags);
     // This kubectl has no dry run.
@@ -161,7 +162,7 @@ it("shows the chain's parameters, and what a change of spec.rules does to them",
     parameters: { minValidators: 4 },
     ruleChanges: [{ name: "minFee", to: "0.5" }],
   });
-  bench.applyNetwork({ spec: { ...SPEC, rules: { version: 2, parameters } } });
+  bench.applyNetwork({ spec: { ...SPEC, rules: { version: NEWEST_RULES, parameters } } });
   await bench.settle();
   expect(await planFor({ minFee: null })).toContain("minFee stays 0.5 TIME");
   bench.applyNetwork({ spec: SPEC });

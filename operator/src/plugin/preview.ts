@@ -29,6 +29,7 @@ import { planUpgrade, upgradeOrder } from "../plan/upgrade/upgrade.ts";
 import { specFault } from "../plan/validation/spec-checks.ts";
 import { patchArgs } from "./changes.ts";
 import { PluginError } from "./errors.ts";
+import { votesPreview } from "./member-votes.ts";
 import { columns, type Output } from "./output.ts";
 import { turnText } from "./parties.ts";
 import { FACT_KINDS, reportedFacts } from "./reported-facts.ts";
@@ -95,11 +96,13 @@ export async function showPlan(view: View, proposal: Proposal): Promise<Output> 
   const network = await proposed(view, proposal);
   const { steps, obstacles } = planOf(network, view.members, await childrenBy(view, FACT_KINDS));
   const { changes: ruleChanges, notes: ofRules } = rulesPreview(view.network, network);
-  const notes = [...warningsOf(view.network), ...ofRules, ...obstacles];
+  const ofVotes = votesPreview(view.network, network);
+  const notes = [...warningsOf(view.network), ...ofRules, ...ofVotes, ...obstacles];
   const rows = steps.map((step, i) => [`${i + 1}.`, verbOf(step), step.subject, step.why]);
   const lines = steps.length === 0 ? ["no member is started or stopped"] : columns(rows);
   const parameters = view.network.status.rules?.parameters;
-  const active = parameters ? [`active parameters: ${parametersText(parameters)}`] : [];
+  const admission = view.network.status.rules?.admitsByVote ? "; admission by vote" : "";
+  const active = parameters ? [`active parameters: ${parametersText(parameters)}${admission}`] : [];
   return {
     value: { steps, notes, parameters, ruleChanges },
     lines: [...lines, ...notes, ...active],

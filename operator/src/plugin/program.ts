@@ -357,7 +357,7 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     );
   addConsole(program, { connect: io.connect, print });
   addLogLevel(program, { connect: io.connect, print });
-  addConsortium(program, { connect: io.connect, print });
+  addConsortium(program, { connect: io.connect, print, dialog: dialogOf(io, program) });
   const chaos = program.command("chaos").description("run fault injection experiments");
   addChaosRun(chaos, io, end);
   addChaosValidate(chaos, io, end);

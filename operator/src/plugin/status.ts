@@ -6,6 +6,7 @@ import type { NetworkStatus } from "../api/network-status.ts";
 import { counted } from "../api/wording.ts";
 import { parametersText } from "../plan/rules/parameters.ts";
 import { backupLines } from "./backup/backup.ts";
+import { admitterText, voteLines } from "./member-votes.ts";
 import { columns, type Output } from "./output.ts";
 import { partyLines, turnText } from "./parties.ts";
 import { nextStepLines, withoutNextSteps } from "./suggestions.ts";
@@ -40,6 +41,7 @@ export function showStatus({ network, members }: View): Output {
     ["height", chain?.height && `${chain.height} at ${chain.observedAt}`],
     ["rules", status.rules && rulesText(status.rules)],
     ["parameters", parametersText(status.rules?.parameters) || undefined],
+    ["admission", admitterText(network)],
     [
       "vote",
       status.rules?.waiting === conditionIn(status, "Progressing")?.message
@@ -64,6 +66,7 @@ export function showStatus({ network, members }: View): Output {
       `${namespace}/${name}${party === undefined ? "" : `, party ${party}`}`,
       ...treeOf(status, members),
       ...partyLines(status),
+      ...voteLines(status),
       "",
       ...columns([...figures, ...conditionRows(status, trouble)]).map((line) =>
         withoutNextSteps(line, status),

@@ -17,8 +17,10 @@ import type { KubeObject } from "../../kube/types.ts";
 import { fileIn } from "../../observe/keys/key-custody.ts";
 import { secretNameOf } from "../../observe/keys/treasury-key.ts";
 import { PluginError } from "../errors.ts";
+import { admissionText } from "../member-votes.ts";
 import type { Output } from "../output.ts";
 import { type View, warningsOf } from "../view.ts";
+import { admitsByVote, candidacyOf } from "./candidates.ts";
 import { formatInvitation, type Invitation } from "./invitation.ts";
 import {
   changeLines,
@@ -34,6 +36,7 @@ export interface PartnerOptions {
   /** Also if the entry moves or drops a node of the partner of its name. */
   readonly replace?: true;
   readonly manifests?: string;
+  readonly dryRun?: true;
 }
 
 export interface AdmitOptions extends PartnerOptions {
@@ -67,7 +70,7 @@ interface Listing {
 }
 
 /** The partners with the party of this entry. */
-function partnersWith(view: View, entry: PartyEntry, { replace }: PartnerOptions): Listing {
+export function partnersWith(view: View, entry: PartyEntry, { replace }: PartnerOptions): Listing {
   const { party, partners = [] } = consortiumOf(view);
   const { id, profile } = view.network.spec.chain;
   if (entry.chainId !== id || entry.profile !== profile)
@@ -94,10 +97,7 @@ function partnersWith(view: View, entry: PartyEntry, { replace }: PartnerOptions
       ? partners.map((each) => (each === known ? added : each))
       : [...partners, added],
     change,
-    report: [
-      ...changeLines(change, added.name, known !== undefined),
-      ...sizeWarnings(view, entry, change),
-    ],
+    report: changeLines(change, added.name, known !== undefined),
   };
 }
 
@@ -118,9 +118,22 @@ function sizeWarnings(
   ];
 }
 
-function setPartners(view: View, partners: Parties, party: string, options: PartnerOptions) {
+/** Listing a partner changes no approval, which is easy to overlook. */
+function approvalNotes({ network }: View, entry: PartyEntry): readonly string[] {
+  if (!admitsByVote(network)) return [];
+  const { unapproved, outdated } = candidacyOf(network, entry);
+  return [
+    ...unapproved.map((each) => `only consortium admit approves ${admissionText(each)}`),
+    ...outdated.map(
+      (each) => `warning: this party still approves ${admissionText(each)}, which the entry lacks`,
+    ),
+  ];
+}
+
+async function setPartners(view: View, partners: Parties, party: string, options: PartnerOptions) {
+  if (options.dryRun) return "nothing is changed";
   const to = { kubectl: view.kubectl, name: view.network.name, manifests: options.manifests };
-  return carryOut(to, { spec: { consortium: { partners } } }, `${party} is a partner`);
+  return await carryOut(to, { spec: { consortium: { partners } } }, `${party} is a partner`);
 }
 
 export async function addPartner(
@@ -130,10 +143,11 @@ export async function addPartner(
 ): Promise<Output> {
   const { partners, change, report } = partnersWith(view, entry, options);
   const done = await setPartners(view, partners, entry.party, options);
-  return { value: { partners, change }, lines: [...report, done] };
+  const notes = [...sizeWarnings(view, entry, change), ...approvalNotes(view, entry)];
+  return { value: { partners, change }, lines: [...report, ...notes, done] };
 }
 
-async function invitationOf(view: View, partners: Parties): Promise<Invitation> {
+export async function invitationOf(view: View, partners: Parties): Promise<Invitation> {
   const { name, status } = view.network;
   const { trustedBlock } = status.chain ?? {};
   if (trustedBlock === undefined)
@@ -146,14 +160,21 @@ async function invitationOf(view: View, partners: Parties): Promise<Invitation> 
   return { trustedBlock, parties: [ownParty(view), ...partners], admissions: [], genesis };
 }
 
-function written(view: View, invitation: Invitation, file: string): Output {
+export function refuseExisting(file: string): void {
+  if (existsSync(file)) throw new PluginError("PLUGIN_FILE", `${file} exists`);
+}
+
+/** The admission key that an entry offers is its treasury's. */
+export const treasuryOf = ({ admissionKey, profile }: PartyEntry): string =>
+  addressOf(fromHex(admissionKey, 32), addressNetworkOf(profile));
+
+export function written(invitation: Invitation, file: string) {
   writeNewFile(file, formatInvitation(invitation), PUBLIC_FILE_MODE);
   const { trustedBlock, genesis } = invitation;
   const genesisHash = toHex(genesisHashOf(genesis));
   return {
     value: { file, genesisHash, trustedBlock, admitted: invitation.admissions.map((a) => a.name) },
     lines: [
-      ...warningsOf(view.network),
       `genesis hash ${genesisHash}`,
       `trusted block ${trustedBlock}`,
       `wrote ${file}: send it to the other party`,
@@ -162,7 +183,9 @@ function written(view: View, invitation: Invitation, file: string): Output {
 }
 
 export async function invite(view: View, file: string): Promise<Output> {
-  return written(view, await invitationOf(view, consortiumOf(view).partners ?? []), file);
+  const invitation = await invitationOf(view, consortiumOf(view).partners ?? []);
+  const { value, lines } = written(invitation, file);
+  return { value, lines: [...warningsOf(view.network), ...lines] };
 }
 
 async function treasuryKeyOf(view: View): Promise<KeyPair> {
@@ -205,24 +228,32 @@ async function admissionsOf(
   }
 }
 
-export async function admit(view: View, entry: PartyEntry, options: AdmitOptions): Promise<Output> {
+/** For a chain that does not admit by vote. */
+export async function admitByKey(
+  view: View,
+  entry: PartyEntry,
+  options: AdmitOptions,
+): Promise<Output> {
+  // A dry run signs nothing, so all that remains is the change of the partners.
+  if (options.dryRun) return await addPartner(view, entry, options);
   const { out, admissionKey: keyFile } = options;
-  if (existsSync(out)) throw new PluginError("PLUGIN_FILE", `${out} exists`);
+  refuseExisting(out);
   const { partners, change, report } = partnersWith(view, entry, options);
   const invitation = await invitationOf(view, partners);
   const genesisHash = genesisHashOf(invitation.genesis);
   const admissions = await admissionsOf(view, entry, { genesisHash, keyFile });
   const done = await setPartners(view, partners, entry.party, options);
-  const { value, lines } = written(view, { ...invitation, admissions }, out);
-  // The admission key that an entry offers is its treasury's.
-  const treasury = addressOf(fromHex(entry.admissionKey, 32), addressNetworkOf(entry.profile));
+  const { value, lines } = written({ ...invitation, admissions }, out);
+  const treasury = treasuryOf(entry);
   return {
-    value: { ...(value as object), treasury, change },
+    value: { ...value, treasury, change },
     lines: [
       ...report,
+      ...sizeWarnings(view, entry, change),
       ...admissions.map(({ name, publicKey }) => `admitted ${name}, key ${publicKey}`),
       done,
       `its treasury ${treasury} pays the bonds and fees`,
+      ...warningsOf(view.network),
       ...lines,
     ],
   };

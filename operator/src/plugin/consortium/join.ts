@@ -5,11 +5,13 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import {
   ANYONE,
+  BY_VOTE,
   type PartyEntry,
   validatorNameOf,
 } from "@timecoin/protocol/consortium/party-entry";
 import { mainParametersOf, membershipWarnings } from "@timecoin/protocol/consortium/terms";
-import { formatGenesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { formatGenesis, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { MAX_PARTNERS } from "../../api/consortium-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -82,6 +84,12 @@ function changeOf({ network, party }: Newcomer, invitation: Invitation): SpecCha
   return { configMap, spec: { ...spec, chain: { genesis: { awaited: null, from } } } };
 }
 
+/** The admission key as hex, or words for a chain without one that can sign. */
+function admitterIn({ parameters: { admissionKey } }: Genesis): string {
+  const key = admissionKey === undefined ? ANYONE : toHex(admissionKey);
+  return key === ADMISSION_BY_VOTE ? BY_VOTE : key;
+}
+
 function warningsOf({ network, party }: Newcomer, invitation: Invitation): readonly string[] {
   const { owner, allocations = [] } = network.spec.chain.genesis.awaited ?? {};
   const isIgnored = network.status.chain === undefined && (owner ?? allocations[0]) !== undefined;
@@ -91,6 +99,8 @@ function warningsOf({ network, party }: Newcomer, invitation: Invitation): reado
   const earlier = network.spec.consortium?.trustedBlock ?? invitation.trustedBlock;
   return [
     ...membershipWarnings(invitation.genesis),
+    ![ANYONE, BY_VOTE].includes(admitterIn(invitation.genesis)) &&
+      "the holder of the admission key can add validators alone, and so take the chain over, unless the chain has since adopted admission by vote",
     earlier !== invitation.trustedBlock &&
       "a member's pod keeps the earlier trusted block until it exits with TRUST_OLD, or you delete it",
     isIgnored &&
@@ -101,13 +111,12 @@ function warningsOf({ network, party }: Newcomer, invitation: Invitation): reado
 
 /** The parameters are those of the genesis. A vote may have changed them since. */
 function termsOf({ party }: Newcomer, { genesis, parties }: Invitation) {
-  const { admissionKey } = genesis.parameters;
   return {
     chainId: genesis.chainId,
     profile: genesis.profile,
     genesisParameters: {
       ...mainParametersOf(genesis),
-      admissionKey: admissionKey ? toHex(admissionKey) : ANYONE,
+      admissionKey: admitterIn(genesis),
     },
     partners: parties
       .filter(({ name }) => name !== party)
