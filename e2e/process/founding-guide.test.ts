@@ -1,8 +1,9 @@
-// Four parties without Kubernetes found a chain, with the commands of docs/guides/consortium/consortium-standalone.md.
+// Four parties without Kubernetes found a chain and vote one out, with the commands of docs/guides/consortium/consortium-standalone.md.
 
 import { cpSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readPartyEntry } from "@timecoin/runtime/founding-commands";
 import { readStatus } from "@timecoin/sdk/ops-client";
 import { expect, it } from "vitest";
 import { blocksOf, installPrograms } from "../tools/network/guides.ts";
@@ -23,7 +24,7 @@ class Party extends DaemonProcess {
   readonly opsUrl: string;
   readonly #env: Record<string, string>;
 
-  constructor(root: string, name: string, ports: { readonly p2p: number; readonly ops: number }) {
+  constructor(root: string, name: string, ports: Readonly<Record<"p2p" | "rpc" | "ops", number>>) {
     super(join(root, `${name}.log`));
     this.folder = join(root, name);
     this.opsUrl = `http://127.0.0.1:${ports.ops}`;
@@ -35,7 +36,8 @@ class Party extends DaemonProcess {
       HOST: "127.0.0.1",
       PORT: String(ports.p2p),
       TIMECOIN_P2P_HOST: "127.0.0.1",
-      TIMECOIN_RPC_PORT: "0",
+      TIMECOIN_RPC_PORT: String(ports.rpc),
+      URL: `http://127.0.0.1:${ports.rpc}`,
       TIMECOIN_OPS_HOST: "127.0.0.1",
       TIMECOIN_OPS_PORT: String(ports.ops),
     };
@@ -51,12 +53,30 @@ class Party extends DaemonProcess {
   }
 }
 
-it("every party signs the first blocks, and none is initialized again after a loss", async () => {
+/** North, east and south vote west out, and their treasuries pay. */
+async function voteOutWest(parties: readonly Party[]): Promise<void> {
+  const { validators } = readPartyEntry(join(parties[3]?.folder ?? "", "party.json"));
+  // Without --force, the command refuses until a block has the signature of the party that started last.
+  const vote = `time-cli -r "$URL" validator vote-out ${validators[0]?.nodeKey} --validator-key validator-key.json --key treasury-key.json --force`;
+  await Promise.all(parties.slice(0, 3).map((party) => party.type(vote)));
+  await waitFor("three validators remain", WAIT_MS, async () => {
+    const count = (await readStatus(parties[0]?.opsUrl ?? "", 2_000))?.validators.count;
+    return count === 3 ? { done: undefined } : { waiting: `${count} validators` };
+  });
+}
+
+it("every party signs the first blocks, three vote the fourth out, and none is initialized again after a loss", async () => {
   using root = mkdtempDisposableSync(join(tmpdir(), "timecoin-founding-"));
   installPrograms(root.path);
   const parties: Party[] = [];
   for (const name of ["north", "east", "south", "west"])
-    parties.push(new Party(root.path, name, { p2p: await freePort(), ops: await freePort() }));
+    parties.push(
+      new Party(root.path, name, {
+        p2p: await freePort(),
+        rpc: await freePort(),
+        ops: await freePort(),
+      }),
+    );
   await Promise.all(parties.map((party) => party.type(makeEntry)));
   const assembled = await parties[0]?.type(
     "time-cli --json genesis assemble ../*/party.json --admitted-by vote --empty-block-interval 200ms --out ../founding.json",
@@ -81,6 +101,7 @@ it("every party signs the first blocks, and none is initialized again after a lo
         expect.stringMatching(/new|kept/),
       ]);
     }
+    await voteOutWest(parties);
   } finally {
     await Promise.all(parties.map((party) => party.end("SIGKILL")));
   }
