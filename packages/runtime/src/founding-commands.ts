@@ -4,6 +4,7 @@
 import {
   admissionFault,
   entryFault,
+  entryIn,
   entryWarnings,
 } from "@timecoin/protocol/consortium/acceptance";
 import {
@@ -14,7 +15,12 @@ import {
   formatFounding,
   parseFounding,
 } from "@timecoin/protocol/consortium/founding";
-import { type PartyEntry, parsePartyEntry } from "@timecoin/protocol/consortium/party-entry";
+import {
+  BY_VOTE,
+  type PartyEntry,
+  parsePartyEntry,
+  VOTE,
+} from "@timecoin/protocol/consortium/party-entry";
 import { termsOf, warningsOf } from "@timecoin/protocol/consortium/terms";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { FAST_VALIDATORS, MAX_GENESIS_DURATION_MS } from "@timecoin/protocol/types/limits";
@@ -107,6 +113,13 @@ export function writeFounding(
   return { value, lines: [...lines, `wrote ${out}: send it to every party`] };
 }
 
+/** A founder could call itself "vote", so that the others accept its key as the admission key. */
+function ambiguityOf(founding: Founding, admittedBy: string): string | undefined {
+  const namesake = admittedBy.trim().toLowerCase() === VOTE ? entryIn(founding, VOTE) : undefined;
+  if (namesake === undefined) return undefined;
+  return `a party is named ${VOTE}, so --admitted-by ${VOTE} is ambiguous. Write "${BY_VOTE}" to accept a vote of the validators, or ${namesake.admissionKey} to accept that party's key`;
+}
+
 /** @throws CodedError FOUNDING_REFUSED unless the founding has the party's entry, and its choice of who admits. */
 export function checkFounding(
   founding: Founding,
@@ -115,6 +128,7 @@ export function checkFounding(
 ): FoundingReport {
   const fault =
     entryFault(founding, entry) ??
+    ambiguityOf(founding, admittedBy) ??
     admissionFault(founding, orThrow(admissionKeyNamed(founding.parties, admittedBy)));
   if (fault !== undefined) throw new CodedError("FOUNDING_REFUSED", fault);
   const warnings = [...warningsOf(founding, nowMs), ...entryWarnings(founding, entry)];
