@@ -84,7 +84,7 @@ const LOAD_FUND = "100000000";
 const SET_CHANGES_PER_EPOCH = 20;
 const MIN_VALIDATORS = 4;
 
-/** The part of a genesis that follows from the spec alone, without the version. Nonce and time are placeholders. */
+/** The part of a genesis that follows from the spec alone. Nonce and time are placeholders. */
 export function genesisPlanOf(
   network: BuildContext["network"],
   treasury: GenesisTreasury = { address: PLACEHOLDER_ADDRESS },
@@ -104,6 +104,8 @@ export function genesisPlanOf(
     nonce: "0".repeat(64),
     timeMs: 1,
     parameters: {
+      // Admission by vote is valid only together with its version.
+      ...(rules?.admitByVote === true && { rulesVersion: rules.version }),
       messageDelayMs: parametersFor(total).messageDelayMs,
       ...(blockInterval === undefined ? {} : { minBlockMs: durationMs(blockInterval) }),
       emptyBlockIntervalMs: durationMs(emptyBlockInterval),
