@@ -1963,9 +1963,9 @@ spec:
                               - Stop
                               - Leave
                           keyLost:
-                            description: Declares that no copy of this validator's key is left. The operator manages the other
-                              members again, and replaces this validator once the chain has removed
-                              it. It has no effect while the key works
+                            description: Declares that no copy of this validator's key is left, or that a thief has replaced the
+                              key. The operator has the chain remove this validator permanently, and
+                              replaces it. It has no effect while the key works
                             type: boolean
                           image:
                             description: Overrides spec.image for this validator. The image is checked before the validator

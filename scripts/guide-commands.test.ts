@@ -27,6 +27,10 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "start/install.md: Install": SETS_VARIABLES,
   "incidents/lost-key.md: Steps":
     "operator/src/controllers/network/keys/lost-keys.test.ts makes these changes on the fake API server",
+  "incidents/lost-key.md: The chain has older rules":
+    "operator/src/controllers/network/keys/lost-keys.test.ts makes these changes on the fake API server",
+  "incidents/stolen-key.md: Steps":
+    "operator/src/controllers/network/keys/lost-keys.test.ts rotates a key as a thief, and declares it lost on the fake API server",
   "guides/production/vault.md: Log in with service accounts":
     "e2e/bench/signer/cluster-vault.ts sets up the same login and policy through Vault's API",
   "examples/README.md: Start the service": "it needs a machine that systemd has booted",

@@ -1,12 +1,15 @@
 /** A running chain of four outside validators, and the network `demo` as a further party of it. */
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
+import { rotatePayload } from "@timecoin/protocol/crypto/member-request";
 import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { MemberChange } from "@timecoin/protocol/types/member-votes";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
 import { prepareTransfer, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
 import { askToApprove, askToVoteOnMember } from "@timecoin/sdk/validator-requests";
 import { parseNetwork, type TimeCoinNetwork } from "../src/api/network.ts";
+import { parseNode } from "../src/api/node.ts";
 import type { FakeChain } from "./fake-chain.ts";
 import { entryOf, seedsOf } from "./key-holder.ts";
 import type { OperatorBench } from "./operator-bench.ts";
@@ -46,9 +49,18 @@ export function signWith(bench: OperatorBench, numbers: readonly number[]): void
   chainOf(bench).signingKeys.splice(0, Number.POSITIVE_INFINITY, ...keys);
 }
 
+/** From now on the nodes report that this member's key signs nothing. */
+export function silenceKeyOf(bench: OperatorBench, member: string): void {
+  const { publicKey = "" } = parseNode(bench.object("TimeCoinNode", `demo-${member}`)).status;
+  bench.cluster.outsiders.set(publicKey, false);
+}
+
 /** Pays from the allocation of the genesis. */
 export const payTo = (bench: OperatorBench, to: string, time: bigint): Promise<void> =>
-  send(chainOf(bench), { to, amount: time * 100_000_000n });
+  payOn(chainOf(bench), to, time);
+
+export const payOn = (chain: FakeChain, to: string, time: bigint): Promise<void> =>
+  send(chain, { to, amount: time * 100_000_000n });
 
 /** A founder approves a change of the rules. */
 export const approveAs = (
@@ -69,9 +81,29 @@ export function voteAs(
   change: MemberChange,
   approves = true,
 ): Promise<void> {
+  return voteOn(chainOf(bench), number, change, approves);
+}
+
+export function voteOn(
+  chain: FakeChain,
+  number: number,
+  change: MemberChange,
+  approves = true,
+): Promise<void> {
   const key = openSigningKey(seedsOf(number).validatorSeed);
   const validatorRequest = askToVoteOnMember(key, { change, approves });
-  return send(chainOf(bench), { to: BANK_ADDRESS, amount: 100_000_000n, validatorRequest });
+  return send(chain, { to: BANK_ADDRESS, amount: 100_000_000n, validatorRequest });
+}
+
+/** Replaces a validator's key with one that the network lacks, and returns that key. */
+export async function rotateAsThief(chain: FakeChain, stolen: SigningKey): Promise<string> {
+  const own = openSigningKey(new Uint8Array(32).fill(201));
+  const validatorRequest: ValidatorRequest = {
+    locked: 0n,
+    payloadFor: (place) => rotatePayload(stolen, own, place),
+  };
+  await send(chain, { to: BANK_ADDRESS, amount: 100_000_000n, validatorRequest });
+  return toHex(own.publicKey);
 }
 
 interface Payment {

@@ -48,8 +48,8 @@ export const GUARDS = {
   "a joiner gets time to sign": ["upgrade/canary.ts", "chain?.lastJoinHeight ?? 0", "0"],
   "a change of the set needs fresh responses": [
     "membership/scaling.ts",
-    "fresh < needed ?",
-    "false ?",
+    "fresh < needed ? waits(",
+    "false ? waits(",
   ],
   "a change of the set keeps the reserve": [
     "membership/scaling.ts",
@@ -58,8 +58,8 @@ export const GUARDS = {
   ],
   "the changes of an epoch": [
     "membership/scaling.ts",
-    "chain.setChanges >= chain.maxSetChanges",
-    "false",
+    "chain.setChanges < chain.maxSetChanges",
+    "true",
   ],
   "scaling waits for a rollout": ["permits/holder.ts", '"Task", "Rollout"]', '"Task"]'],
   "scaling waits for an experiment": [
@@ -67,7 +67,11 @@ export const GUARDS = {
     '"Experiment", "Task", "Rollout"]',
     '"Task", "Rollout"]',
   ],
-  "only one that has left is removed": ["membership/scaling.ts", '=== "Left"', '.startsWith("Le")'],
+  "only one that has left is removed": [
+    "membership/scaling.ts",
+    '=== "Left" && mayGo',
+    '.startsWith("Le") && mayGo',
+  ],
   "the least size of the set": ["membership/gap.ts", "total - 1 < least", "false"],
   "a scale-down keeps the spec's reserve": ["membership/gap.ts", "!isScaleDown ||", "true ||"],
   "an exit may be on its way": ["membership/gap.ts", "- exits, reserve) + exits", ", reserve)"],
@@ -143,6 +147,10 @@ export const RECOVERY_FAULTS: Faults = {
   "a lost key blocks the other validators": [
     ["plan/keys/lost-keys.ts", "isGivenUp(facts, subject) &&", "false &&"],
   ],
+  "the treasury withdraws no validator": [
+    ["plan/membership/scaling.ts", "nextWithdrawal(facts, health)", "undefined"],
+  ],
+  "no validator votes out a lost key": [["plan/votes/wanted.ts", "...ownRemovals(facts)", "...[]"]],
   "a restore needs every key": [
     ["plan/keys/lost-keys.ts", '["StateLost", "KeyMissing"]', '["StateLost"]'],
     ["controllers/task/recover-quorum/plan.ts", "!lacksKey(facts, each) &&", ""],
@@ -165,6 +173,8 @@ export const RECOVERY_FAULTS: Faults = {
 
 /** The features that a planted fault needs. Its trial skips the seeds without them, which saves several minutes. */
 const NEEDED_FEATURES: Readonly<Record<string, readonly string[]>> = {
+  "the treasury withdraws no validator": ["keys=stolen", "rules=admitByKey"],
+  "no validator votes out a lost key": ["keys=lostWithTreasury", "rules=admitByVote"],
   "a restore needs every key": ["keys=lost"],
   "a party's restore needs its light client": ["restore=true", "others=parties", "age=old"],
   "a party cannot restore behind pruned partners": [
@@ -263,7 +273,7 @@ interface RecoveryTrial {
 
 const RECOVERIES = 2_000;
 /** Fewer histories may miss a pair of features. */
-const COVERING_RECOVERIES = 100;
+const COVERING_RECOVERIES = 150;
 /** Fewer histories are not worth the start of another process. */
 const MIN_SHARE = 10;
 
@@ -355,7 +365,7 @@ export const MODEL_BENCHMARKS: readonly Benchmark[] = [
     name: "operator.recovery",
     target:
       "2,000 histories that cover every valid pair of features: no violation of safety, no endless wait, no advice that fails, and each planted fault is noticed",
-    what: "the controllers against a model with signers, pruning, buckets, parties and lost keys, whose user follows status.nextSteps",
+    what: "the controllers against a model with signers, pruning, buckets, parties, and lost and stolen keys, whose user follows status.nextSteps",
     measure: (say, scale) => exploreRecoveries(say, Math.ceil(RECOVERIES * scale)),
     small: (say) => exploreRecoveries(say, 3, ["a lost key blocks the other validators"]),
   },

@@ -145,18 +145,16 @@ export async function loseKey({ network, vault }: Scene, member: string): Promis
 
 /** Follows docs/incidents/lost-key.md, but does not save the new validator's key. */
 export async function replaceValidator({ network, journal }: Scene, member: string): Promise<void> {
-  const patch = (spec: object): Promise<string> =>
-    network.shell(`kubectl patch tcn demo --type=merge -p '${JSON.stringify({ spec })}'`);
   await journal.stage(`declare the key of ${member} lost`, async () => {
     await network.shell(`kubectl timecoin declare-lost demo ${member} --yes`);
-    await patch({ rules: { version: 2, parameters: { maxSilentBlocks: 100 } } });
   });
   await journal.stage(`wait for the removal of ${member}`, async () => {
     await network.untilStatus(`${member} is removed`, ({ conditions }) =>
       JSON.stringify(conditions).includes(`${member} is not a member`),
     );
   });
-  await patch({ validators: { members: [] }, rules: { parameters: { maxSilentBlocks: 0 } } });
+  const patch = JSON.stringify({ spec: { validators: { members: [] } } });
+  await network.shell(`kubectl patch tcn demo --type=merge -p '${patch}'`);
   await network.untilHealthy();
 }
 

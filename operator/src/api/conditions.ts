@@ -222,10 +222,9 @@ export const NETWORK_CONDITIONS = {
         "A new validator needs the approvals of other parties, or the chain's admission key is not the treasury's key. The message says what to send to whom.",
       AwaitingExit:
         "membership.mode is Manual, and a member that should leave is still in the validator set. The message has the command.",
-      AwaitingRemoval:
-        "A validator's key is lost, and the chain has yet to remove that validator for its silence.",
+      AwaitingRemoval: "A validator's key is lost, and the chain has yet to remove that validator.",
       RemovalNeedsVote:
-        "A validator's key is lost, and the chain removes no silent validator. The message has the spec.rules to set.",
+        "A validator's key is lost, and its removal needs other rules, an entry in spec.votes.remove, or the approval of other parties. The message has the step.",
       TreasuryMissing:
         "The treasury's Secret does not exist or has no key, or a lost treasury was the admission key.",
       TreasuryEmpty:

@@ -88,6 +88,20 @@ export const NEXT_STEPS = {
     guide: "incidents/lost-key.md",
     text: (_, { value }) => `set spec.rules to ${value}`,
   },
+  RemoveValidator: {
+    meaning:
+      "Add the node id in `value` to `spec.votes.remove`, if nobody has the key of that validator. The removal is permanent.",
+    guide: "incidents/lost-key.md#the-validator-joined-after-your-backup",
+    text: (_, { value }) =>
+      `make sure that nobody will start that validator again, and add {nodeId: "${value}"} to spec.votes.remove`,
+  },
+  AskForRemoval: {
+    meaning:
+      "Ask the owner of the validator with the node id in `value` to withdraw that validator, or ask the other parties to vote it out.",
+    guide: "incidents/lost-key.md#the-treasury-does-not-own-the-validator",
+    text: (_, { value }) =>
+      `have its owner run time-cli validator withdraw ${value}, or ask the other parties to add {nodeId: "${value}"} to their spec.votes.remove`,
+  },
   AssumeRuleSupport: {
     meaning:
       "Set `consensus.assumeRuleSupport` in `spec.template.settings`, and restart the members.",

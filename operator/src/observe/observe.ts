@@ -43,6 +43,7 @@ import type { CollectedResponse, CollectorTarget, NodeCollector } from "./health
 import { sourceFaultOf } from "./keys/genesis-source.ts";
 import { type Identities, identitiesOf } from "./keys/identities.ts";
 import { reservationsOf } from "./keys/reservations.ts";
+import { bondOwnersOf } from "./membership/bond-owners.ts";
 import {
   chainFactsOf,
   chainStatesOf,
@@ -100,7 +101,8 @@ export async function observeForPlan(
   const zones = await options.workerZones.zonesOf(facts);
   const provenBlock = options.collector.proveBlocks(key, proofTaskOf(options, facts));
   const copy = await copyFactsOf(options, facts);
-  const more = { reservations, sourceFault, copy, zones, provenBlock, ...cordons };
+  const bondOwners = await bondOwnersOf(options, facts);
+  const more = { reservations, sourceFault, copy, bondOwners, zones, provenBlock, ...cordons };
   return { ...observation, facts: { ...facts, ...more } };
 }
 

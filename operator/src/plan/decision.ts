@@ -173,6 +173,8 @@ export type ScaleStep =
   /** Create the key of the next validator number, and add it to this group. */
   | { readonly kind: "Add"; readonly group: string; readonly isGuest?: true }
   | { readonly kind: RequestKind; readonly member: string }
+  /** The owner of the bond signs the exit. For an external validator, `member` is a description. */
+  | { readonly kind: "Withdraw"; readonly member: string; readonly nodeId: string }
   /** Delete the objects of a validator that has no vote. */
   | { readonly kind: "Remove"; readonly member: string };
 

@@ -357,6 +357,11 @@ export interface MemberFacts {
     | undefined;
 }
 
+/** What the rules for taking a vote read of a validator. An external one has no response. */
+export interface Voter extends Pick<MemberFacts, "response"> {
+  readonly member: Pick<Member, "name">;
+}
+
 /** The genesis ConfigMap: missing, present, or unusable. */
 export type GenesisState =
   | {
@@ -429,6 +434,8 @@ export interface Facts {
   readonly zones?: ReadonlyMap<string, string>;
   /** Why the cordons are not known. */
   readonly cordonFault?: string;
+  /** The address of the treasury, then that of an earlier one. Read only for a withdrawal; absent if the treasury is missing. */
+  readonly bondOwners?: readonly string[] | undefined;
   readonly checks: readonly CheckFacts[];
   /** Objects of an earlier network of this name, which Kubernetes is about to remove with it. */
   readonly leftovers: readonly string[];

@@ -10,14 +10,20 @@ import { durationMs } from "../api/quantity.ts";
 import type { TimeCoinTask } from "../api/task.ts";
 import { stateOfRun } from "../plan/backup/facts.ts";
 import { hasLeft } from "../plan/consortium/membership.ts";
-import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
+import { type Facts, isStopped, type MemberFacts } from "../plan/facts.ts";
 import { mayHaveBlocks } from "../plan/health/chain-copy.ts";
 import { hasFullDisk, repairOf, takesPart, whatFails } from "../plan/health/failing.ts";
 import { hasNoPeers } from "../plan/health/no-peers.ts";
 import { lostQuorumAdvice, noSnapshotAdvice } from "../plan/health/repairs.ts";
 import { provenOf } from "../plan/health/trusted-block.ts";
 import { othersOf } from "../plan/keys/external-validators.ts";
-import { isKeyLost, lacksKey, stepsIfKeyIsLost } from "../plan/keys/lost-keys.ts";
+import {
+  hasNewerKey,
+  isKeyLost,
+  lacksKey,
+  newerKeyText,
+  stepsIfKeyIsLost,
+} from "../plan/keys/lost-keys.ts";
 import { lacksSigner, signerTrouble } from "../plan/signers/signer-state.ts";
 import {
   blockedScalingAdvice,
@@ -164,12 +170,9 @@ function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
     (each) => noSnapshotAdvice(facts, each) ?? repairOf(facts, each) ?? [],
   );
   if (ofMember !== undefined) return ofMember;
-  const retired = failing.find((each) => isVoter(each) && each.isKeyCurrent === false);
+  const retired = failing.find(hasNewerKey);
   if (retired !== undefined)
-    return advice(
-      `the chain expects a newer key for ${retired.member.name}, and no Secret has that key`,
-      ...stepsIfKeyIsLost(facts, retired),
-    );
+    return advice(newerKeyText(retired.member.name), ...stepsIfKeyIsLost(facts, retired));
   // spec.restore recovers the quorum by itself, and a member that is down may still have the missing blocks.
   const restore = assessment.bucket?.restore;
   const recoversItself = isRestoreOpen(restore) && !restore.awaitsNetwork;

@@ -16,6 +16,7 @@ import {
 import { crashes, hasFullDisk, whatFails } from "../plan/health/failing.ts";
 import { type Health, signingResponse } from "../plan/health/health.ts";
 import { noPeersText } from "../plan/health/no-peers.ts";
+import { hasNewerKey, newerKeyText } from "../plan/keys/lost-keys.ts";
 import { signerTrouble, usesSigner } from "../plan/signers/signer-state.ts";
 import type { Assessment } from "./conditions.ts";
 import { diskStatus } from "./disk-status.ts";
@@ -145,5 +146,8 @@ function signingState(facts: Facts, subject: MemberFacts, health: Health): Condi
     : undefined;
   if (trouble !== undefined)
     return { status: "False", reason: "SignerUnavailable", message: trouble };
-  return { status: "False", reason: "NotSigning", message: "it signed none of the last heights" };
+  const message = hasNewerKey(subject)
+    ? newerKeyText(subject.member.name)
+    : "it signed none of the last heights";
+  return { status: "False", reason: "NotSigning", message };
 }

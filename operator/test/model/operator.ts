@@ -159,6 +159,7 @@ export class Operator {
     const { cluster, chain, judge } = this.#options;
     if (scale?.kind === "Add") this.#add(scale.isGuest === true);
     if (scale === undefined || scale.kind === "Add") return;
+    if (scale.kind === "Withdraw") throw new Error(`${scale.member} is withdrawn, but has its key`);
     const seat = this.#seat(scale.member);
     // Like the controller, it rereads the chain, and the treasury pays for one request at a time.
     if (seat === undefined || chain.chainStateOf(seat) !== seat.observed) return;

@@ -2,7 +2,9 @@
 
 import { STATEMENT } from "../../src/api/backup-spec.ts";
 import { rfc3339 } from "../../src/api/rfc3339.ts";
+import { rotateAsThief } from "../joint-chain.ts";
 import { pick } from "./recovery-features.ts";
+import { validatorKeysIn } from "./recovery-judge.ts";
 import { MINUTE_MS, type RecoveryRun } from "./recovery-run.ts";
 import { restoreKeys } from "./recovery-steps.ts";
 
@@ -69,13 +71,29 @@ export const FAULTS = {
   },
 } satisfies Record<string, Fault>;
 
+const validatorFor = (member: string): string => (member.startsWith("val-") ? member : "val-0");
+
+function loseKey(run: RecoveryRun, member: string): void {
+  const validator = validatorFor(member);
+  run.saved.delete(`demo-${validator}-keys`);
+  lose(run, `demo-${validator}-(keys|0|signer-0)`);
+}
+
 /** The faults and tasks that a feature asks for. */
 export const FEATURE_EVENTS = {
   move: (run, member) => void run.createTask({ action: "Move", member, move: { size: "20Gi" } }),
-  loseKey(run, member) {
-    const validator = member.startsWith("val-") ? member : "val-0";
-    run.saved.delete(`demo-${validator}-keys`);
-    lose(run, `demo-${validator}-(keys|0|signer-0)`);
+  loseKey,
+  loseKeyAndTreasury(run, member) {
+    loseKey(run, member);
+    run.saved.delete("demo-treasury");
+    lose(run, "demo-treasury");
+  },
+  /** The thief rotates the key, and runs no node. */
+  async stealKey({ world, judge: { chain }, saved }, member) {
+    const secret = saved.get(`demo-${validatorFor(member)}-keys`);
+    const key = world.nodes.signingKeyOf(secret && validatorKeysIn(secret)[0]);
+    if (key === undefined) throw new Error(`${member} has no key to steal`);
+    await rotateAsThief(chain.ledgerAt(chain.newest), key);
   },
   /** The user then follows docs/incidents/restore.md, and may leave out the keys or the statement. */
   async loseNamespace(run) {

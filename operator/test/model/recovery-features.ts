@@ -26,16 +26,33 @@ const FEATURES = {
 
 type Drawn = { readonly [Name in keyof typeof FEATURES]: (typeof FEATURES)[Name][number] };
 
-export interface Features extends Drawn {
+/** Version 3 with an admission key or with admission by vote, and version 2 with images that have or lack version 3. */
+const RULES = ["admitByKey", "admitByVote", "version2", "oldImages"] as const;
+/** How a key is lost. A thief rotates a stolen key, and the treasury may be lost with a key. */
+const LOSSES = ["lost", "stolen", "lostWithTreasury"] as const;
+
+export interface Features extends Omit<Drawn, "keys"> {
+  readonly keys: Drawn["keys"] | (typeof LOSSES)[number];
+  readonly rules: (typeof RULES)[number];
   /** spec.backup.continuous. With "damaged", a shipped object is damaged when the namespace is lost. */
   readonly shipping: "none" | "intact" | "damaged";
 }
 
-/** The seed itself decides, so each combination of the other features comes with and without shipping. */
-function withShipping(drawn: Drawn, seed: number): Features {
-  if (drawn.bucket === "none" || seed % 2 === 0) return { ...drawn, shipping: "none" };
-  return { ...drawn, shipping: drawn.restore && seed % 4 === 1 ? "damaged" : "intact" };
+function shippingOf({ bucket, restore }: Drawn, seed: number): Features["shipping"] {
+  if (bucket === "none" || seed % 2 === 0) return "none";
+  return restore && seed % 4 === 1 ? "damaged" : "intact";
 }
+
+/** The seed itself decides these, so each combination of the other features comes with each of them. */
+const withFeaturesOfSeed = (drawn: Drawn, seed: number): Features => ({
+  ...drawn,
+  keys: drawn.keys === "lost" ? (LOSSES[seed % LOSSES.length] ?? "lost") : drawn.keys,
+  rules: RULES[Math.floor(seed / 4) % RULES.length] ?? "admitByKey",
+  shipping: shippingOf(drawn, seed),
+});
+
+/** These seeds have every pair of the features that a seed decides. */
+const COVERING_SEEDS = Array.from({ length: 16 }, (_, seed) => seed);
 
 const isValid = ({ bucket, restore, others }: Drawn): boolean =>
   !(restore && bucket === "none") && !(bucket === "shared" && others === "none");
@@ -56,7 +73,7 @@ export function pick<T>(random: SeededRandom, items: readonly T[]): T {
 }
 
 export const drawFeatures = (random: SeededRandom, seed: number): Features =>
-  withShipping(pick(random, COMBINATIONS), seed);
+  withFeaturesOfSeed(pick(random, COMBINATIONS), seed);
 
 const valuesOf = (features: Features): readonly string[] =>
   Object.entries(features).map(([name, value]) => `${name}=${value}`);
@@ -76,7 +93,7 @@ export function pairsOf(features: Features): readonly string[] {
 export const validPairs = (): ReadonlySet<string> =>
   new Set(
     COMBINATIONS.flatMap((drawn) =>
-      [0, 1, 3].flatMap((seed) => pairsOf(withShipping(drawn, seed))),
+      COVERING_SEEDS.flatMap((seed) => pairsOf(withFeaturesOfSeed(drawn, seed))),
     ),
   );
 
@@ -90,6 +107,13 @@ export const externalsOf = ({ others }: Features): readonly number[] =>
 export const externalIdOf = (number: number): string =>
   nodeIdOf(publicKeyOf(seedsOf(number).nodeSeed));
 
+const RULES_SPECS = {
+  admitByKey: { version: 3 },
+  admitByVote: { version: 3, admitByVote: true },
+  version2: { version: 2 },
+  oldImages: { version: 2 },
+} as const satisfies Record<Features["rules"], NetworkSpecInput["rules"]>;
+
 export function specOf(features: Features): Partial<NetworkSpecInput> {
   const { signers, retention, archive, bucket, others } = features;
   const externals = externalsOf(features);
@@ -98,7 +122,7 @@ export function specOf(features: Features): Partial<NetworkSpecInput> {
     nodes: [`${externalIdOf(number)}@party${number}.example:24100`],
   }));
   const create = {
-    allocations: [{ address: BANK_ADDRESS, amount: "100" }],
+    allocations: [{ address: BANK_ADDRESS, amount: "10000" }],
     ...(others !== "none" && { externalValidators: externals.map(entryOf) }),
   };
   const place = {
@@ -110,7 +134,7 @@ export function specOf(features: Features): Partial<NetworkSpecInput> {
   const settings = { store: { snapshotEveryBlocks: RETAIN_BLOCKS / 3 } };
   return {
     chain: { id: "demo-1", profile: "Testnet", genesis: { create } },
-    rules: { version: 2 },
+    rules: RULES_SPECS[features.rules],
     validators: {
       replicas: others === "parties" ? 1 : 4,
       ...(signers !== "none" && { signer: signers === "vault" ? { vault: VAULT } : {} }),

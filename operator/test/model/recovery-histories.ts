@@ -57,6 +57,8 @@ function drawEvents({ features, random }: RecoveryRun): readonly EventName[] {
   const asked: EventName[] = [];
   if (features.move) asked.push("move");
   if (features.keys === "lost") asked.push("loseKey");
+  if (features.keys === "stolen") asked.push("stealKey");
+  if (features.keys === "lostWithTreasury") asked.push("loseKeyAndTreasury");
   if (features.restore) asked.push("loseNamespace");
   const length = random.below(3) + Number(asked.length === 0);
   const events = Array.from({ length }, () => pick(random, names));
@@ -92,7 +94,9 @@ async function start(
   const random = new SeededRandom(seed);
   const features = script?.features ?? drawFeatures(random, seed);
   trace?.(JSON.stringify(features));
-  const world = await RestoreWorld.start(specOf(features), { isOld: false, waitBlocks: 10 });
+  const newestRules = features.rules === "oldImages" ? 2 : undefined;
+  const options = { isOld: false, waitBlocks: 10, newestRules };
+  const world = await RestoreWorld.start(specOf(features), options);
   const { bench } = world;
   // The keys have their own generator, so that a change of the operator does not change the faults of a seed.
   const keys = new SeededRandom(random.uint32());

@@ -4,6 +4,7 @@
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import { VAULT_KEY_FILE } from "../../src/desired/keys/keys-secret.ts";
 import { KINDS } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/types.ts";
@@ -66,6 +67,12 @@ export class RecoveryJudge {
       throw new Error("safety: the last copy of block 1 is deleted");
     if ([...top.voters.keys()].some((key) => before.keys.has(key) && !keys.has(key)))
       throw new Error("safety: the last copy of a validator's key is deleted");
+    const staying = new Set(top.voters.values());
+    const isRemoved = ([key, nodeId]: [string, string]) => keys.has(key) && !staying.has(nodeId);
+    // Under earlier rules, the user may have accepted that the chain removes any silent validator.
+    const isChosen = (this.#world.spec.rules?.version ?? 0) >= MEMBER_VOTES_RULES;
+    if (isChosen && [...before.top.voters].some(isRemoved))
+      throw new Error("safety: a validator is removed, although its key has a copy");
   }
 
   /** The chain, or its successor, continues from this height. */

@@ -2,13 +2,18 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
+import { fromHex } from "@timecoin/protocol/codec/hex";
 import { generateKeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { MemberChange } from "@timecoin/protocol/types/member-votes";
+import { RemoteError } from "@timecoin/sdk/rpc-client";
 import type { Condition } from "../../src/api/condition.ts";
 import type { NetworkStatus } from "../../src/api/network-status.ts";
 import { NETWORK_LABEL } from "../../src/desired/labels.ts";
 import { KINDS } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/types.ts";
 import type { Mutation } from "../fake-apiserver/object-table.ts";
+import { voteOn } from "../joint-chain.ts";
 import { seedsOf } from "../key-holder.ts";
 import type { TaskFields } from "../task-bench.ts";
 import {
@@ -42,6 +47,8 @@ export class RecoveryRun {
   readonly judge: RecoveryJudge;
   /** The user's file of keys, by the objects' names. */
   readonly saved = new Map<string, KubeObject>();
+  /** The node ids of the validators that the user has asked the partners to vote out. */
+  readonly askedRemovals = new Set<string>();
   readonly #genesis: string;
   readonly #trace: RunOptions["trace"];
   readonly #traced = new Map<string, string>();
@@ -110,8 +117,29 @@ export class RecoveryRun {
     const awaitsTurn = seconds > 0 && this.#awaitsTurn();
     await this.world.runNodes(seconds, () => awaitsTurn && this.#isOwnTurnBeginning());
     await this.world.step(writes);
+    await this.#letPartnerVote();
     if (this.#trace !== undefined) this.#traceChanges();
     this.judge.checkNothingLost();
+  }
+
+  /** The partners approve each candidate of this network, and a removal on request. One vote fits into a block. */
+  async #letPartnerVote(): Promise<void> {
+    const { chain } = this.judge;
+    const vote = this.status.votes?.find(
+      ({ kind, nodeId, missing }) =>
+        missing > 0 && (kind === "Admit" || this.askedRemovals.has(nodeId)),
+    );
+    if (vote?.nodeKey === undefined) return;
+    const nodeKey = fromHex(vote.nodeKey);
+    const change: MemberChange =
+      vote.publicKey === undefined
+        ? { kind: "remove", nodeKey }
+        : { kind: "admit", nodeKey, publicKey: fromHex(vote.publicKey) };
+    for (const number of externalsOf(this.features))
+      if (await isAccepted(voteOn(chain.ledgerAt(chain.newest), number, change))) {
+        this.#idleSteps = 0;
+        return;
+      }
   }
 
   #awaitsTurn(): boolean {
@@ -203,6 +231,17 @@ export class RecoveryRun {
       if (this.#traced.get(name) !== text) this.note(`  ${name}: ${text}`);
       this.#traced.set(name, text);
     }
+  }
+}
+
+/** The chain refuses a vote that it has already, or that another payment of the same coin precedes. */
+async function isAccepted(sending: Promise<void>): Promise<boolean> {
+  try {
+    await sending;
+    return true;
+  } catch (error) {
+    if (error instanceof RemoteError || error instanceof CodedError) return false;
+    throw error;
   }
 }
 

@@ -1,12 +1,14 @@
 /** How the model's user performs each action of the catalogue of next steps, from the step's data alone. */
 
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { type RestoreSpec, STATEMENT } from "../../src/api/backup-spec.ts";
 import type { NextAction, StepTarget } from "../../src/api/next-steps.ts";
 import { rfc3339 } from "../../src/api/rfc3339.ts";
 import type { RulesSpec } from "../../src/api/rules-spec.ts";
+import { TREASURY_KEY_FILE } from "../../src/desired/keys/treasury-secret.ts";
 import { changeOfSpec } from "../../src/desired/rules/rule-change.ts";
 import type { KubeObject } from "../../src/kube/types.ts";
-import { approveOn } from "../joint-chain.ts";
+import { approveOn, payOn } from "../joint-chain.ts";
 import type { TaskFields } from "../task-bench.ts";
 import { externalsOf } from "./recovery-features.ts";
 import type { RecoveryRun } from "./recovery-run.ts";
@@ -93,7 +95,6 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   CorrectSpec: nothingIsBroken,
   ChangeImage: nothingIsBroken,
   RecreateService: nothingIsBroken,
-  FundTreasury: nothingIsBroken,
   RepairStorage: nothingIsBroken,
   FreeDisk: nothingIsBroken,
   RepairSigner: nothingIsBroken,
@@ -101,9 +102,8 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   PutObjectBack: nothingIsBroken,
   Investigate: nothingIsBroken,
   StopDuplicate: nothingIsBroken,
-  // The chain has the newest rules, its treasury is saved, and no key is imported.
+  // The chain began with rule changes, and no key is imported.
   AssumeRuleSupport: nothingIsBroken,
-  ReplaceTreasury: nothingIsBroken,
   ImportKey: nothingIsBroken,
   RejoinChain: nothingIsBroken,
 
@@ -133,6 +133,24 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
       await run.world.runNodes(1, () => false);
     }
     return commit(run, { rules });
+  },
+  RemoveValidator(run, { value: nodeId = "" }) {
+    const { remove: named = [] } = run.world.spec.votes ?? {};
+    return commit(run, { votes: { remove: [...named, { nodeId }] } });
+  },
+  AskForRemoval(run, { value = "" }) {
+    run.askedRemovals.add(value);
+    return run.features.others !== "none";
+  },
+  ReplaceTreasury(run, { object: name = "" }) {
+    const data = { [TREASURY_KEY_FILE]: btoa(formatSeed(new Uint8Array(32).fill(7))) };
+    return createMissing(run, [{ apiVersion: "v1", kind: "Secret", metadata: { name }, data }]);
+  },
+  async FundTreasury({ world, judge: { chain } }, { value = "" }) {
+    // A partner's vote may be pending, and the same coin pays for both.
+    await world.runNodes(1, () => false);
+    await payOn(chain.ledgerAt(chain.newest), value, 2_500n);
+    return true;
   },
 
   // The model starts no copy and no successor.

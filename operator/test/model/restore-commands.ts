@@ -1,6 +1,5 @@
 /** What the pods of checks, tasks and backups do to the restore model's volumes. */
 
-import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import type { BackupChecked } from "@timecoin/sdk/node/backup";
 import { rfc3339 } from "../../src/api/rfc3339.ts";
 import { CHECK_LABEL } from "../../src/desired/labels.ts";
@@ -65,7 +64,8 @@ export class RestoreCommands {
 
   /** Returns the state of the pod's container. */
   run(pod: KubeObject, mounts: Mounts): JsonObject {
-    if (pod.metadata.labels?.[CHECK_LABEL] !== undefined) return ended(0, `rules ${NEWEST_RULES}`);
+    if (pod.metadata.labels?.[CHECK_LABEL] !== undefined)
+      return ended(0, `rules ${this.#nodes.newestRules}`);
     const line = argsOf(pod).join(" ");
     const { volumes } = mounts;
     const data = volumes.get("data") ?? volumes.get("running-data") ?? new Volume();

@@ -7,6 +7,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { firstStartToken } from "@timecoin/sdk/node/first-start";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import type { NodeProbe } from "../../src/observe/health/collector.ts";
@@ -19,6 +20,8 @@ export interface NodesOptions {
   readonly isOld: boolean;
   /** The blocks that a validator with a lost sign state waits for. */
   readonly waitBlocks: number;
+  /** The newest version of the rules that the image reports. Defaults to this release's. */
+  readonly newestRules?: number | undefined;
 }
 
 export class RestoreNodes implements NodeProbe {
@@ -41,6 +44,10 @@ export class RestoreNodes implements NodeProbe {
     this.#options = options;
   }
 
+  get newestRules(): number {
+    return this.#options.newestRules ?? NEWEST_RULES;
+  }
+
   get running(): readonly RestoreNode[] {
     return [...this.own.values(), ...this.external].filter((each) => each.exitCode === undefined);
   }
@@ -60,6 +67,10 @@ export class RestoreNodes implements NodeProbe {
     const key = toHex(publicKey);
     if (!this.#signingKeys.has(key)) this.#signingKeys.set(key, openSigningKey(seed.slice()));
     return key;
+  }
+
+  signingKeyOf(publicKey: string | undefined): SigningKey | undefined {
+    return this.#signingKeys.get(publicKey ?? "");
   }
 
   /** False for an old copy, which must never be restored (docs/reference/signing.md#limits). */
@@ -126,7 +137,9 @@ export class RestoreNodes implements NodeProbe {
 
   async status({ address }: ProbeTarget): Promise<NodeResponse | undefined> {
     const response = await this.#at(address)?.status();
-    if (response === undefined || !this.#options.isOld) return response;
+    if (response?.rules === undefined) return response;
+    if (!this.#options.isOld)
+      return { ...response, rules: { ...response.rules, newest: this.newestRules } };
     const { firstStartNonce: _, rules: __, storage: ___, ...old } = response;
     return old;
   }

@@ -34,6 +34,13 @@ it("reports the state of each validator", () => {
   expect(chainStatesOf(genesis, { ...list, genesisHash: "another" }).size).toBe(0);
 });
 
+it("knows a member by its node id after the chain has forgotten its stolen key", () => {
+  const nodeId = genesis.genesis.validators[0]?.nodeID;
+  const list = listOf([{ publicKey: foreign, nodeId, from: 1 }]);
+  expect(chainStatesOf(genesis, list).get("val-0")).toBe("Voting");
+  expect(chainFactsOf(genesis, list, () => [])?.others).toBe(0);
+});
+
 it("reports from which height the newest validator votes", () => {
   const list = listOf([
     { publicKey: keyOf(0), from: 51 },

@@ -1,6 +1,7 @@
 /** Converts the chain's validator list for the plan. A list of another chain is ignored. */
 import { oncePer } from "@timecoin/protocol/types/once-per";
 import type { NetworkStatus } from "../../api/network-status.ts";
+import type { GenesisValidatorFacts } from "../../desired/context.ts";
 import {
   type ChainFacts,
   type ChainMember,
@@ -13,6 +14,17 @@ import { toleratedFaults } from "../../plan/health/quorum.ts";
 import { chainStateOf, votersIn } from "../../plan/membership/members.ts";
 import { type KnownList, nodeKeyOf } from "./validator-list.ts";
 
+/**
+ * The key by which the list has this validator. A member whose key someone else has rotated is still a member. The chain
+ * forgets the former key once evidence has expired, and then only the node id connects the two.
+ */
+function listedKeyOf({ members }: KnownList, { publicKey, nodeID }: GenesisValidatorFacts): string {
+  const listed =
+    members.find((each) => each.publicKey === publicKey || each.formerKey === publicKey) ??
+    members.find(({ nodeId }) => nodeId === nodeID);
+  return listed?.publicKey ?? publicKey;
+}
+
 /** The state of each validator of the roster, by member name; empty while unknown. */
 export function chainStatesOf(
   state: GenesisState,
@@ -22,8 +34,9 @@ export function chainStatesOf(
   if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return new Map();
   const { genesis } = state;
   return new Map(
-    genesis.roster.validators.map(({ name, publicKey }) => {
-      const chainState = chainStateOf(list, publicKey, genesis);
+    genesis.roster.validators.map((entry) => {
+      const { name } = entry;
+      const chainState = chainStateOf(list, listedKeyOf(list, entry), genesis);
       // It stays a member after the list has dropped it.
       return [name, chainState === "New" && votedOut.has(name) ? "Left" : chainState];
     }),
@@ -78,19 +91,20 @@ export function chainFactsOf(
   signedRecently: (maxAgeMs: number) => readonly (readonly string[])[],
 ): ChainFacts | undefined {
   if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return undefined;
-  const names = new Map(state.genesis.roster.validators.map((each) => [each.publicKey, each.name]));
+  const names = new Map(
+    state.genesis.roster.validators.map((each) => [listedKeyOf(list, each), each.name]),
+  );
   const signsWithin = (maxAgeMs: number): ((publicKey: string) => boolean) => {
     const reported = signedRecently(maxAgeMs).map((keys) => new Set(keys));
     const believed = toleratedFaults(reported.length) + 1;
     return (publicKey) => reported.filter((keys) => keys.has(publicKey)).length >= believed;
   };
   const [signs, signsNow] = [signsWithin(RECENT_MS), signsWithin(FRESH_MS)];
-  const validators = votersIn(list).map(({ publicKey, formerKey = "", nodeId, rewardsTo }) => ({
+  const validators = votersIn(list).map(({ publicKey, nodeId, rewardsTo }) => ({
     publicKey,
     nodeId: nodeId ?? "",
     owner: rewardsTo ?? "",
-    // A member whose key was rotated manually is still a member.
-    member: names.get(publicKey) ?? names.get(formerKey),
+    member: names.get(publicKey),
     isSigning: signs(publicKey),
   }));
   const others = validators.filter(({ member }) => member === undefined);

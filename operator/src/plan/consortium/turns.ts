@@ -17,6 +17,7 @@ import {
   type MemberFacts,
   RECENT_MS,
   STALE_MS,
+  type Voter,
 } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { toleratedFaults } from "../health/quorum.ts";
@@ -79,11 +80,7 @@ export function isCutOff(facts: Facts, subject: MemberFacts): boolean {
  * Why the vote of `subject` may not be taken from the chain now; undefined if it may.
  * @param spare how many more of the other validators sign than are needed.
  */
-export function turnWait(
-  facts: Facts,
-  subject: MemberFacts,
-  spare: number,
-): ConditionState | undefined {
+export function turnWait(facts: Facts, subject: Voter, spare: number): ConditionState | undefined {
   if (!takesTurns(facts)) return undefined;
   const isSilent = validResponse(facts, subject, FRESH_MS)?.turn?.isSilent === true;
   const wait = isSilent ? undefined : windowWait(facts, subject);
@@ -97,7 +94,7 @@ export function turnWait(
 }
 
 /** Says that `subject` waits for the party's turn; undefined in its window. */
-export function windowWait(facts: Facts, subject: MemberFacts): ConditionState | undefined {
+export function windowWait(facts: Facts, subject: Voter): ConditionState | undefined {
   const own = (facts.chain?.validators ?? []).filter(({ member }) => member !== undefined);
   const isOpen = isBelieved(reportedTurns(facts, FRESH_MS), ({ turn, ageMs }) =>
     own.some(({ nodeId }) => nodeId === holderOfWindow(turn, ageMs)),
@@ -126,7 +123,7 @@ function returnedValidators(facts: Facts): readonly ChainValidator[] {
   );
 }
 
-function awaitingTurn(facts: Facts, { member, response }: MemberFacts): ConditionState {
+function awaitingTurn(facts: Facts, { member, response }: Voter): ConditionState {
   const next = nextOwnTurn(facts);
   const lacksTurns = response?.commitAgeMs !== undefined && response.turn === undefined;
   const when = lacksTurns

@@ -20,6 +20,7 @@ import {
   STALE_MS,
 } from "../facts.ts";
 import { isAtRisk } from "../keys/at-risk.ts";
+import { hasNewerKey, newerKeyText } from "../keys/lost-keys.ts";
 import { reportsSignerFailure, signerTrouble } from "../signers/signer-state.ts";
 import { unfinishedMove } from "../storage/transfer.ts";
 import { type Health, validResponse } from "./health.ts";
@@ -212,6 +213,8 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
   if (pod.crash !== undefined && !pod.halted && crashes(facts, subject))
     return `${member.name} has crashed with ${pod.crash.cause}: read kubectl logs --previous ${pod.name}`;
   if (hasNoPeers(facts, subject)) return `${member.name} has no peers`;
+  if (pod.ready && hasNewerKey(subject) && pod.nextKey === undefined)
+    return newerKeyText(member.name);
   if (pod.ready)
     return (
       signerTrouble(facts, member.name, subject) ?? `${member.name} is ready but does not sign`

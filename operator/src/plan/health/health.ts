@@ -14,6 +14,7 @@ import {
   type MemberFacts,
   SIGNING_WINDOW,
   STALE_MS,
+  type Voter,
 } from "../facts.ts";
 import { emptyBlockMsOf, isShared, othersOf } from "../keys/external-validators.ts";
 import { crowdedRegion } from "../membership/regions.ts";
@@ -40,7 +41,7 @@ const chainHash = ({ genesis, network }: Facts): string | undefined =>
   genesis.state === "Present" ? genesis.genesis.hash : network.status.chain?.genesisHash;
 
 /** The response, if it is recent enough and about this chain. */
-export function validResponse(facts: Facts, { response }: MemberFacts, maxAgeMs: number) {
+export function validResponse(facts: Facts, { response }: Voter, maxAgeMs: number) {
   if (response === undefined || response.ageMs > maxAgeMs) return undefined;
   return response.genesisHash === chainHash(facts) ? response : undefined;
 }

@@ -2,16 +2,21 @@ import { expect, it } from "vitest";
 import {
   assessed,
   CHAIN,
+  genesisOf,
   healthyFacts,
   outdated,
   withMembers,
 } from "../../../test/facts-fixture.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import { syncWait } from "../consortium/membership.ts";
-import type { Facts, MemberFacts } from "../facts.ts";
+import type { ChainMember, Facts, MemberFacts } from "../facts.ts";
+import { ownRemovals } from "../membership/keyless-removal.ts";
 
 const NO_SECRET: Partial<MemberFacts> = { identity: { state: "Missing" }, wanted: undefined };
 const GONE: Partial<MemberFacts> = { ...NO_SECRET, pod: undefined, response: undefined };
+
+const TREASURY = "our treasury";
+const EXTERNAL = "b".repeat(40);
 
 /** The first validators get these changes, and their keys are declared lost. */
 function declared(
@@ -19,9 +24,36 @@ function declared(
   replicas = 4,
   more: Partial<NetworkSpecInput> = {},
 ): Facts {
-  const members = changes.map((_, i) => ({ name: `val-${i}`, keyLost: true }));
-  const facts = healthyFacts({ spec: { validators: { replicas, members }, ...more } });
-  return withMembers(facts, (each, i) => ({ ...each, ...changes[i] }));
+  const lost = changes.map((_, i) => ({ name: `val-${i}`, keyLost: true }));
+  const validators = { replicas, members: lost, ...more.validators };
+  const facts = healthyFacts({ spec: { ...more, validators } });
+  const members = genesisOf(replicas).validators.map(
+    ({ publicKey, nodeID }, i): ChainMember => ({
+      publicKey,
+      nodeId: nodeID,
+      owner: TREASURY,
+      state: changes[i]?.chainState ?? "Voting",
+    }),
+  );
+  const listed = { ...facts, chain: { ...CHAIN, members }, bondOwners: [TREASURY] };
+  return withMembers(listed, (each, i) => ({ ...each, ...changes[i] }));
+}
+
+function underVersion3({ network, ...facts }: Facts): Facts {
+  const rules = { version: 3, since: 0, hasVotes: true };
+  return { ...facts, network: { ...network, status: { ...network.status, rules } } };
+}
+
+/** Adds a validator that is no member. */
+function withExternal(facts: Facts, owner: string, isSigning = false): Facts {
+  const own = { publicKey: "aa", nodeId: "a", owner: TREASURY, member: "val-0", isSigning: true };
+  const other = { publicKey: "bb", nodeId: EXTERNAL, owner, member: undefined, isSigning };
+  const members = [...(facts.chain?.members ?? []), { ...other, state: "Voting" } as const];
+  const signing = { othersSigning: Number(isSigning), othersSigningNow: Number(isSigning) };
+  return {
+    ...facts,
+    chain: { ...CHAIN, ...signing, others: 1, validators: [own, other], members },
+  };
 }
 
 it.each([
@@ -74,18 +106,52 @@ it("no vote is advised while another validator needs a repair", () => {
 });
 
 it.each([
-  ["our treasury", "RemovalNeedsVote"],
-  ["a partner", "QuorumReserve"],
-])("a join that waits for a silent external validator of %s reports %s", (owner, reason) => {
+  [TREASURY, "RemovalNeedsVote", ["RemoveValidator"]],
+  ["a partner", "QuorumReserve", undefined],
+])("a join that waits for a silent external validator of %s reports %s", (owner, reason, steps) => {
   const facts = withMembers(declared([], 5), (each, i) =>
     i === 4 ? { ...each, chainState: "Registered" } : each,
   );
-  const validators = [
-    { publicKey: "aa", nodeId: "a", owner: "our treasury", member: "val-0", isSigning: true },
-    { publicKey: "bb", nodeId: "b", owner, member: undefined, isSigning: false },
-  ];
-  const chain = { ...CHAIN, others: 1, validators };
-  expect(assessed({ ...facts, chain }).conditions.ScaleRefused.reason).toBe(reason);
+  const { scale, conditions } = assessed(underVersion3(withExternal(facts, owner)));
+  const { reason: found, nextSteps } = conditions.ScaleRefused;
+  expect([scale, found, nextSteps?.map(({ action }) => action)]).toEqual([
+    undefined,
+    reason,
+    steps,
+  ]);
+});
+
+it("withdraws lost keys without a reserve, which only their exits bring back", () => {
+  const facts = underVersion3(declared([GONE, GONE, GONE], 10));
+  expect(assessed(facts).scale).toMatchObject({ kind: "Withdraw", member: "val-0" });
+});
+
+it("withdraws a validator of spec.votes.remove if the treasury owns it, and in turn if it signs", () => {
+  const stepFor = (owner: string, isSigning: boolean, more = {}) => {
+    const facts = declared([], 4, { votes: { remove: [{ nodeId: EXTERNAL }] }, ...more });
+    return assessed(underVersion3(withExternal(facts, owner, isSigning))).scale?.kind;
+  };
+  const party = { consortium: { party: "north" } };
+  expect(stepFor("a partner", false)).toBeUndefined();
+  expect(stepFor(TREASURY, true)).toBe("Withdraw");
+  expect(stepFor(TREASURY, false, party)).toBe("Withdraw");
+  expect(stepFor(TREASURY, true, party)).toBeUndefined();
+});
+
+it("withdraws no signing validator that the reserve needs", () => {
+  const facts = withMembers(
+    declared([], 7, { votes: { remove: [{ nodeId: EXTERNAL }] } }),
+    (each, i) => (i < 2 ? { ...each, response: undefined } : each),
+  );
+  expect(assessed(underVersion3(withExternal(facts, TREASURY, true))).scale).toBeUndefined();
+});
+
+it("under Manual, names the command and neither withdraws nor votes", () => {
+  const validators = { replicas: 5, membership: { mode: "Manual" } } as const;
+  const facts = underVersion3(declared([GONE], 5, { validators }));
+  const { scale, conditions } = assessed(facts);
+  expect([scale?.kind, ownRemovals({ ...facts, bondOwners: [] })]).toEqual(["Add", []]);
+  expect(conditions.Progressing.message).toContain("time-cli validator withdraw");
 });
 
 it("a party keeps a keyless member that is missing only from the list of a syncing node", () => {

@@ -25,9 +25,12 @@ const lacksSecret = ({ genesis }: Facts, subject: MemberFacts): boolean =>
   subject.identity.state !== "Unknown" &&
   usableIdentity(genesis.genesis, subject) === undefined;
 
-/** The chain has replaced the roster's key, as after a restore of keys that were saved before a rotation. */
-const hasNewerKey = (subject: MemberFacts): boolean =>
+/** The chain has replaced the roster's key: a thief has rotated it, or the keys were saved before a rotation. */
+export const hasNewerKey = (subject: MemberFacts): boolean =>
   isVoter(subject) && subject.isKeyCurrent === false;
+
+export const newerKeyText = (member: string): string =>
+  `the chain expects a newer key for ${member}, and no Secret has that key. If you did not rotate the key, a thief did (docs/incidents/stolen-key.md)`;
 
 /**
  * Whether the validator's next pod could not sign. A Secret does not show whether Vault still has its key, or whether
@@ -38,7 +41,8 @@ export function lacksKey(facts: Facts, subject: MemberFacts): boolean {
   if (!isValidator(subject) || facts.genesis.state !== "Present") return false;
   if (lacksSecret(facts, subject)) return true;
   if (!isDeclaredLost(facts.network.spec, member)) return false;
-  const isUnproven = identity.state === "Unknown" || isInVault(identity) || hasNewerKey(subject);
+  const isReplaced = subject.isKeyCurrent === false && subject.chainState !== "New";
+  const isUnproven = identity.state === "Unknown" || isInVault(identity) || isReplaced;
   return isUnproven && !healthOf(facts).signing.has(member.name);
 }
 

@@ -5,7 +5,14 @@
 
 import type { ConditionState } from "../../api/condition.ts";
 import { counted } from "../../api/wording.ts";
-import { type ChainState, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
+import {
+  type ChainState,
+  type Facts,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+  type Voter,
+} from "../facts.ts";
 import type { Health } from "../health/health.ts";
 import { neededBeside, reserveOf } from "../health/quorum.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
@@ -51,7 +58,7 @@ export function gapOf(facts: Facts, all: readonly MemberFacts[], { signing }: He
 /** Why this voting member may not leave, with the next step; undefined if it may. */
 export function whyItStays(
   facts: Facts,
-  { member }: MemberFacts,
+  { member }: Pick<Voter, "member">,
   { total }: Health,
 ): Omit<ConditionState, "status"> | undefined {
   const { validators, disruption } = facts.network.spec;

@@ -28,8 +28,10 @@ import { approvalWait, nextNewcomer } from "../votes/newcomers.ts";
 import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
 import {
   awaitsRemoval,
-  keylessVoter,
-  orphanedVoter,
+  keylessLeavers,
+  type Leaver,
+  nextWithdrawal,
+  orphanOf,
   removalAwaitsJoin,
   removalWait,
 } from "./keyless-removal.ts";
@@ -99,12 +101,17 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   const wanted = wantedValidators(facts).replicas;
   if (facts.genesis.state !== "Present") return AT_REST;
   // The last one stays without a vote, because the operator sees the chain through it.
-  if (hasLeft(facts) && validators.length <= 1) return AT_REST;
+  const isOut = hasLeft(facts) && validators.length <= 1;
+  if (isOut && nextWithdrawal(facts, input.health) === undefined) return AT_REST;
   const syncing = syncWait(facts);
   if (syncing !== undefined) return { ...AT_REST, progress: syncing };
   const gap = gapOf(facts, validators, input.health);
   if (facts.chain === undefined && isClosed(gap)) return AT_REST;
-  const next = withKeylessVoter(facts, input.health, nextPlan(facts, validators, gap, input));
+  const next = withKeylessVoter(
+    facts,
+    input,
+    isOut ? undefined : nextPlan(facts, validators, gap, input),
+  );
   if (next === undefined) return AT_REST;
   const {
     step,
@@ -121,28 +128,66 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     step,
     progress: `${votersText(voting, wanted)}; ${text}`,
     refused,
-    isSetChanging: isLeaving || step?.kind === "Begin" || step?.kind === "Exit",
+    isSetChanging: isLeaving || ["Begin", "Exit", "Withdraw"].includes(step?.kind ?? ""),
     needsFreshResponses,
   };
 }
 
-/** Other steps continue while the chain has yet to remove a validator whose key is lost. */
-function withKeylessVoter(facts: Facts, health: Health, next: Plan | undefined): Plan | undefined {
-  const keyless = keylessVoter(facts);
+/** A withdrawal comes first, and other steps continue while a validator without its key has yet to leave. */
+function withKeylessVoter(
+  facts: Facts,
+  input: ScalingInput,
+  next: Plan | undefined,
+): Plan | undefined {
+  const { health } = input;
+  const due = nextWithdrawal(facts, health);
+  if (due !== undefined) return beside(withdrawal(facts, input, due), next);
   // Nobody has declared an orphan's key lost, so it is reported only after a restore, or if it blocks a step.
   const isRestored = facts.network.status.restore?.state === "Restored";
-  const orphan =
-    isRestored || next?.refused?.reason === "QuorumReserve" ? orphanedVoter(facts) : undefined;
-  const name = keyless?.member.name ?? (orphan && `former member ${orphan.publicKey}`);
-  if (name === undefined) return next;
-  const wait = removalWait(facts, health, name);
+  const reportsOrphan = isRestored || next?.refused?.reason === "QuorumReserve";
+  const leaver = keylessLeavers(facts)[0] ?? (reportsOrphan ? orphanOf(facts) : undefined);
+  if (leaver === undefined) return next;
+  const wait = removalWait(facts, health, leaver);
   if (wait.reason === "RemovalNeedsVote")
     return { step: undefined, ...next, text: wait.message, refused: wait };
-  if (next !== undefined) return { ...next, text: `${next.text}; ${wait.message}` };
-  const stays =
-    keyless && removalAwaitsJoin(facts, health) ? whyItStays(facts, keyless, health) : undefined;
-  const { message, reason } = stays ?? wait;
-  return waits(message, reason);
+  const isAtMinimum = next === undefined && leaver.hasVote && removalAwaitsJoin(facts, health);
+  const { message, reason } =
+    (isAtMinimum ? whyItStays(facts, { member: leaver }, health) : undefined) ?? wait;
+  return beside(waits(message, reason), next);
+}
+
+function beside(first: Plan, next: Plan | undefined): Plan {
+  if (first.step !== undefined || next === undefined) return first;
+  const needsFreshResponses = [first, next].some((each) => each.needsFreshResponses);
+  return { ...next, text: `${next.text}; ${first.text}`, needsFreshResponses };
+}
+
+/**
+ * An exit that the treasury signs. The network counts on no vote of a lost key or of a silent validator, so their exits
+ * need no reserve, and only bring it back. Other parties count on every validator that signs, so its exit takes a turn.
+ */
+function withdrawal(facts: Facts, { health, quorate }: ScalingInput, leaver: Leaver): Plan {
+  const { name, nodeId, subject, isSigning } = leaver;
+  const holder = permitHolder(facts.network, "ChangeValidators");
+  if (holder !== undefined)
+    return waits(`${name} is to be withdrawn, and ${holder.message}`, holder.reason);
+  const step = { kind: "Withdraw", member: name, nodeId } as const;
+  const change = { step, text: `the treasury withdraws ${name}` };
+  if (!leaver.hasVote) return change;
+  if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
+  if (facts.chain?.members?.some(({ state }) => state === "Leaving") === true)
+    return waits(`${name} is withdrawn once another validator has left`);
+  const early = epochWait(facts);
+  if (early !== undefined) return early;
+  const total = health.total - 1;
+  const needed =
+    isSigning && !leaver.isKeyless ? othersNeeded(facts, health, total) : quorumOf(total);
+  const voter = subject ?? { member: leaver, response: undefined };
+  const fresh = freshSignersBeside(facts, voter) - Number(isSigning && subject === undefined);
+  const turn = isSigning ? turnWait(facts, voter, fresh - needed) : undefined;
+  const inTurn = turn === undefined ? change : waits(turn.message, turn.reason);
+  const unconfirmed = waits(unconfirmedText(total, needed, fresh), "ProbeUnanswered");
+  return { ...(fresh < needed ? unconfirmed : inTurn), needsFreshResponses: true };
 }
 
 /** The operator sees the chain through its validators, so the next one is added before the last one is removed. */
@@ -174,7 +219,8 @@ function unlessManual(facts: Facts, next: Plan): Plan {
 /** No step is taken for a member whose data would go with its pod, or that takes the old blocks with it. */
 function unlessAtRisk(facts: Facts, next: Plan): Plan {
   const { step } = next;
-  if (step === undefined || step.kind === "Add") return next;
+  // A withdrawal deletes nothing, and the removal of the member is checked afterwards.
+  if (step === undefined || step.kind === "Add" || step.kind === "Withdraw") return next;
   const subject = facts.members.find(({ member }) => member.name === step.member);
   const [risk] = subject === undefined ? [] : risksOf(facts, subject);
   if (risk !== undefined) return waits(`${step.member} is left alone: ${risk}`, "DataAtRisk");
@@ -198,11 +244,12 @@ function nextPlan(
       ? addition(facts, gap.short)
       : waits("too few members report the validator set", "ProbeUnanswered");
   const wanted = wantedValidators(facts).replicas;
+  const staying = [...keyed, ...keylessLeavers(facts).map(({ subject }) => subject)];
   // A replacement for one that is voted out could be voted out again, so the spec must ask for it.
   const mayGo = (each: MemberFacts) => each.isVotedOut !== true || gap.surplus.includes(each);
   const gone = validators.find(
     (each) =>
-      (each.chainState === "Left" && mayGo(each)) || !(isVoter(each) || keyed.includes(each)),
+      (each.chainState === "Left" && mayGo(each)) || !(isVoter(each) || staying.includes(each)),
   );
   if (gone !== undefined) {
     const task = permitHolder(network, "RemoveMember");
@@ -318,7 +365,6 @@ function changeOfSet(
   { health, quorate }: ScalingInput,
   { subject, total, change }: SetChange,
 ): Plan {
-  const { chain } = facts;
   const others = signersOf(health) - Number(health.signing.has(subject.member.name));
   if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
   const needed = othersNeeded(facts, health, total);
@@ -326,14 +372,11 @@ function changeOfSet(
     const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(others, "does", "do")}`;
     return waits(text, "QuorumReserve");
   }
-  if (chain !== undefined && chain.setChanges >= chain.maxSetChanges) {
-    return waits(
-      `the set has changed ${counted(chain.setChanges, "time")} in this epoch, and may again from height ${chain.nextEpoch} on`,
-    );
-  }
+  const early = epochWait(facts);
+  if (early !== undefined) return early;
   // A validator that has frozen just now still counts among `others` for a minute.
   const fresh = freshSignersBeside(facts, subject);
-  const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(fresh, "has", "have")} confirmed that just now`;
+  const text = unconfirmedText(total, needed, fresh);
   // A join takes no vote from the chain. Under Manual, the user chooses the moment of an exit.
   const isManual = facts.network.spec.validators.membership.mode === "Manual";
   const turn =
@@ -348,6 +391,16 @@ function changeOfSet(
     needsFreshResponses: true,
   };
 }
+
+function epochWait({ chain }: Facts): Plan | undefined {
+  if (chain === undefined || chain.setChanges < chain.maxSetChanges) return undefined;
+  return waits(
+    `the set has changed ${counted(chain.setChanges, "time")} in this epoch, and may again from height ${chain.nextEpoch} on`,
+  );
+}
+
+const unconfirmedText = (total: number, needed: number, fresh: number): string =>
+  `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(fresh, "has", "have")} confirmed that just now`;
 
 const COMMANDS = {
   Register: "register --key PAYER --validator-key FILE --node-key FILE",
@@ -367,7 +420,8 @@ const STATES = {
  */
 export function manualStep(facts: Facts, step: ScaleStep | undefined): ConditionState | undefined {
   if (facts.network.spec.validators.membership.mode !== "Manual") return undefined;
-  if (step === undefined || step.kind === "Add" || step.kind === "Remove") return undefined;
+  if (step?.kind !== "Register" && step?.kind !== "Begin" && step?.kind !== "Exit")
+    return undefined;
   const identity = facts.members.find(({ member }) => member.name === step.member)?.identity;
   const key = identity?.state === "Present" ? `key ${identity.identity.keyHash}` : "the key";
   return {

@@ -15,6 +15,7 @@ import {
   isVoter,
   type MemberFacts,
   runsRetiredKey,
+  type Voter,
 } from "../facts.ts";
 import { type Health, healthOf, signingMembers, validResponse } from "../health/health.ts";
 import { neededBeside, reserveOf } from "../health/quorum.ts";
@@ -102,7 +103,7 @@ function whoIsMissing(facts: Facts, subject: MemberFacts): string {
 }
 
 /** How many validators other than `subject` sign, by responses at most two seconds old. */
-export function freshSignersBeside(facts: Facts, subject: MemberFacts): number {
+export function freshSignersBeside(facts: Facts, subject: Voter): number {
   const signing = signingMembers(facts, FRESH_MS);
   const here = votersBeside(facts, subject).filter(({ member }) => signing.has(member.name));
   return here.length + (facts.chain?.othersSigningNow ?? 0);
@@ -111,7 +112,7 @@ export function freshSignersBeside(facts: Facts, subject: MemberFacts): number {
 /**
  * Excludes pods that are terminating, have crashed or are held down by a fault: their last response may still be fresh.
  */
-const votersBeside = ({ members, network }: Facts, { member }: MemberFacts) =>
+const votersBeside = ({ members, network }: Facts, { member }: Voter) =>
   members
     .filter((other) => isVoter(other) && other.member.name !== member.name && !isGoing(other))
     .filter((other) => !heldDown(network).includes(other.member.name));

@@ -6,11 +6,11 @@ import { namesText, partiesOf } from "../consortium/parties.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { tallyOf } from "./tally.ts";
 import { approversOf, quorumOn, votersOf } from "./voters.ts";
-import { admissionOf, isNewcomer } from "./wanted.ts";
+import { admissionOf, newcomersOf } from "./wanted.ts";
 
 /** The validator that joins next. Partners approve a limited number at a time, and may not begin with the first. */
 export function nextNewcomer(facts: Facts): MemberFacts | undefined {
-  const newcomers = facts.members.filter(isNewcomer);
+  const newcomers = newcomersOf(facts);
   return newcomers.find((each) => approvalWait(facts, each) === undefined) ?? newcomers[0];
 }
 

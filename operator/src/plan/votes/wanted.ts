@@ -7,14 +7,11 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { VoteStatus } from "../../api/votes-spec.ts";
 import type { ChainMember, Facts, MemberFacts } from "../facts.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
+import { ownRemovals } from "../membership/keyless-removal.ts";
 
 /** `nodeKey` is absent while it is not known. */
 export type Change = Pick<VoteStatus, "kind" | "name" | "nodeId" | "publicKey" | "nodeKey">;
-
-/** The node ids of the validators that the operator itself wants to remove by vote. */
-function ownRemovals(_facts: Facts): readonly string[] {
-  return [];
-}
 
 export const isSameChange = (a: Change, b: Change): boolean =>
   a.kind === b.kind && a.nodeId === b.nodeId && a.publicKey === b.publicKey;
@@ -22,8 +19,11 @@ export const isSameChange = (a: Change, b: Change): boolean =>
 export const chainMemberOf = ({ chain }: Facts, nodeId: string): ChainMember | undefined =>
   chain?.members?.find((each) => each.nodeId === nodeId);
 
-export const isNewcomer = ({ chainState }: MemberFacts): boolean =>
-  chainState === "New" || chainState === "Registered";
+/** The validators that are to join. One whose key is lost never will. */
+export const newcomersOf = (facts: Facts): readonly MemberFacts[] =>
+  facts.members.filter(
+    (each) => ["New", "Registered"].includes(each.chainState) && !isKeyLost(facts, each),
+  );
 
 /** It follows from the roster, so a Secret that cannot be read for a moment revokes nothing. */
 export function admissionOf({ genesis }: Facts, subject: MemberFacts): Change | undefined {
@@ -39,7 +39,7 @@ export function admissionOf({ genesis }: Facts, subject: MemberFacts): Change | 
 
 export function wantedChanges(facts: Facts): readonly Change[] {
   const { admit = [], remove = [] } = facts.network.spec.votes ?? {};
-  const newcomers = facts.chain?.rules?.active.admitsByVote ? facts.members.filter(isNewcomer) : [];
+  const newcomers = facts.chain?.rules?.active.admitsByVote ? newcomersOf(facts) : [];
   const all = [
     ...[...ownRemovals(facts).map((nodeId) => ({ nodeId })), ...remove].map((entry): Change => {
       const nodeKey = chainMemberOf(facts, entry.nodeId)?.nodeKey;

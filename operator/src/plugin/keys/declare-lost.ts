@@ -1,10 +1,19 @@
 /** `declare-lost`: sets `keyLost` for a validator, so that the operator removes and replaces it. */
+import { newerKeyText } from "../../plan/keys/lost-keys.ts";
 import { setMembers, storedMembers } from "../changes.ts";
 import type { Dialog } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
 import { networkPatch, type Output, printed } from "../output.ts";
-import { memberNamed, type View } from "../view.ts";
+import { conditionIn, memberNamed, type View } from "../view.ts";
 import { checkValidator, clusterItems, validatorsOf } from "./cluster-keys.ts";
+
+/** The operator reports that the chain no longer has the key in the validator's Secret. */
+function hasReplacedKey({ network, members }: View, name: string): boolean {
+  const subject = members.find((each) => each.name === name);
+  return [conditionIn(subject, "Signing"), conditionIn(network.status, "Stalled")].some((each) =>
+    each?.message.includes(newerKeyText(name)),
+  );
+}
 
 export async function declareLost(
   view: View,
@@ -19,10 +28,10 @@ export async function declareLost(
   if (validator === undefined && memberNamed(view, name).role !== "Validator")
     throw new PluginError("PLUGIN_USAGE", `${name} is a full node, which gets a new key by itself`);
   const key = validator && checkValidator(network, validator, items);
-  if (key?.state === "Saved")
+  if (key?.state === "Saved" && !hasReplacedKey(view, name))
     throw new PluginError(
       "PLUGIN_USAGE",
-      `the key of ${name} is not lost: Secret ${key.secret} has it. If the key may be stolen, use rotate-key`,
+      `the key of ${name} is not lost: Secret ${key.secret} has it. If the key may be stolen, use rotate-key (docs/incidents/stolen-key.md)`,
     );
   const listed = await storedMembers(view);
   const entry = { ...listed.find((each) => each.name === name), name, keyLost: true };

@@ -20,6 +20,7 @@ const PLAIN: Features = {
   others: "none",
   age: "young",
   keys: "saved",
+  rules: "admitByKey",
 };
 
 /** The steps with which the user reaches Ready. */

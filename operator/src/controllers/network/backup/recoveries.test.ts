@@ -5,7 +5,8 @@ import { runRecovery } from "../../../../test/model/recovery-histories.ts";
 
 it.each([
   ["a party restores behind its pruned partners, from a shared bucket", 44, "SetTrustedBlock"],
-  ["a key is lost, and so is a PVC during its move", 1354, "RecoverQuorum"],
+  ["a party's backup is older than one of its validators", 148, "RemoveValidator"],
+  ["a key is stolen, and a PVC is lost during its move", 1354, "RecoverQuorum"],
   ["the namespace is lost, and so is a key in Vault", 63, "DeclareKeyLost"],
   ["the only archive is damaged, and has no backup", 806, "PeerSnapshot"],
   ["a volume is lost while a restore fills the PVCs", 866, "DeleteClaim"],

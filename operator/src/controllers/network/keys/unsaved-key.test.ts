@@ -31,12 +31,9 @@ it("restores with three of four keys, takes backups, and replaces the fourth val
   await nextBackup();
 
   const validators = { replicas: 4, members: [{ name: "val-3", keyLost: true }] };
-  const rules = { version: 2, parameters: { maxSilentBlocks: 100 } };
-  bench.applyNetwork({ spec: { ...spec, validators, rules } });
-  await world.reach("AwaitingRemoval", "ScaleRefused");
+  bench.applyNetwork({ spec: { ...spec, validators } });
+  await world.reach("Scaling", "Progressing");
   await nextBackup();
-  await world.until(() => chainOf(bench).voters.length === 5);
-  for (let i = 0; i < 180; i++) bench.cluster.turn();
   await world.reach("Complete", "Progressing");
   expect([bench.condition("Ready").status, chainOf(bench).voters.length]).toEqual(["True", 4]);
 });

@@ -15,12 +15,16 @@ import {
   runFor,
   runUntil,
   signWith,
+  silenceKeyOf,
+  voteAs,
 } from "../../../../test/joint-chain.ts";
 import { entryOf, importAs, seedsOf } from "../../../../test/key-holder.ts";
 import { OperatorBench, OWNED } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import { parseNode } from "../../../api/node.ts";
+import { ROSTER_ANNOTATION } from "../../../desired/labels.ts";
 import { NODE_CONTAINER } from "../../../desired/member/pod-part-rules.ts";
+import { formatRoster, parseRoster, withoutMember } from "../../../desired/membership/roster.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { sha256Of } from "../../../observe/keys/genesis-reader.ts";
@@ -66,8 +70,8 @@ async function start(text: string, party: Party = {}, more: Spec = {}): Promise<
   await runUntil(bench, () => bench.names("ConfigMap").includes("demo-genesis"));
 }
 
-async function join(replicas: number): Promise<void> {
-  await start(jointGenesis(), {}, { validators: { replicas } });
+async function join(replicas: number, parameters: object = {}): Promise<void> {
+  await start(jointGenesis(parameters), {}, { validators: { replicas } });
   await runUntil(bench, () => refusal().reason === "TreasuryEmpty");
   await payTo(bench, addressIn(refusal().message), 3_000n);
   await runUntil(bench, () => status().doing === "Complete");
@@ -147,23 +151,85 @@ describe("the trusted block of a small party", () => {
   });
 });
 
-it("replaces its only validator after the loss of that key", async () => {
-  await join(1);
-  bench.remove("Secret", "demo-val-0-keys");
-  bench.remove("Pod", "demo-val-0-0");
-  bench.restart();
-  const validators = { replicas: 1, members: [{ name: "val-0", keyLost: true }] };
-  apply({}, { validators });
-  await runUntil(bench, () => refusal().reason === "RemovalNeedsVote");
-  const change = { version: 2, parameters: { maxSilentBlocks: 100n }, activationHeight: 0 };
-  for (const number of FOUNDERS) {
-    await approveAs(bench, number, change);
-    bench.cluster.turn();
+describe("a party without a quorum", () => {
+  const VERSION_3 = { rulesVersion: 3 };
+
+  function loseKey(): void {
+    silenceKeyOf(bench, "val-0");
+    bench.remove("Secret", "demo-val-0-keys");
+    bench.remove("Pod", "demo-val-0-0");
+    bench.restart();
+    apply({}, { validators: { replicas: 1, members: [{ name: "val-0", keyLost: true }] } });
   }
-  for (let i = 0; i < 180; i++) bench.cluster.turn();
-  await runUntil(bench, () => status().doing === "Complete" && chainOf(bench).voters.length === 5);
-  expect(bench.names("StatefulSet")).toEqual(["demo-val-1"]);
-  expect(bench.condition("Ready").status).toBe("True");
+
+  async function expectOnly(member: string, voters: number): Promise<void> {
+    const isDone = () => bench.names("StatefulSet").join() === `demo-${member}`;
+    await runUntil(bench, () => status().doing === "Complete" && isDone());
+    expect([bench.condition("Ready").status, chainOf(bench).voters.length]).toEqual([
+      "True",
+      voters,
+    ]);
+  }
+
+  it("withdraws its only validator after the loss of that key", async () => {
+    await join(1, VERSION_3);
+    loseKey();
+    await expectOnly("val-1", 5);
+  });
+
+  it("replaces its only validator under rules version 2, if the partners vote for a limit of silence", async () => {
+    await join(1);
+    loseKey();
+    await runUntil(bench, () => refusal().reason === "RemovalNeedsVote");
+    expect(
+      status()
+        .nextSteps?.map(({ value }) => value)
+        .join(),
+    ).toMatch(/"version":3.*100/);
+    const change = { version: 2, parameters: { maxSilentBlocks: 100n }, activationHeight: 0 };
+    for (const number of FOUNDERS) {
+      await approveAs(bench, number, change);
+      bench.cluster.turn();
+    }
+    for (let i = 0; i < 180; i++) bench.cluster.turn();
+    await expectOnly("val-1", 5);
+  });
+
+  it("asks its partners to vote out a validator that its treasury does not own", async () => {
+    await runFounder(VERSION_3);
+    loseKey();
+    await runUntil(bench, () => refusal().reason === "TreasuryEmpty");
+    await payTo(bench, addressIn(refusal().message), 3_000n);
+    await runUntil(bench, () => refusal().reason === "RemovalNeedsVote");
+    const nodeKey = fromHex(entryOf(3).nodeKey);
+    const step = { action: "AskForRemoval", value: nodeIdOf(nodeKey) };
+    expect(status().nextSteps).toMatchObject([step]);
+    for (const number of [0, 1, 2]) {
+      await voteAs(bench, number, { kind: "remove", nodeKey });
+      bench.cluster.turn();
+    }
+    await expectOnly("val-1", 4);
+  });
+
+  it("withdraws a validator that its restored roster lacks only if the spec names it", async () => {
+    await join(2, VERSION_3);
+    const nodeId = parseNode(bench.object("TimeCoinNode", "demo-val-1")).status.nodeID ?? "";
+    bench.change("ConfigMap", "demo-genesis", (map) => {
+      const annotations = { ...map.metadata.annotations };
+      const roster = parseRoster(annotations[ROSTER_ANNOTATION]);
+      if (roster) annotations[ROSTER_ANNOTATION] = formatRoster(withoutMember(roster, "val-1"));
+      return { ...map, metadata: { ...map.metadata, annotations } };
+    });
+    silenceKeyOf(bench, "val-1");
+    bench.remove("StatefulSet", "demo-val-1");
+    bench.remove("Pod", "demo-val-1-0");
+    apply();
+    await runFor(bench, 10);
+    expect(chainOf(bench).voters).toHaveLength(6);
+    apply({}, { votes: { remove: [{ nodeId }] } });
+    await runUntil(bench, () => chainOf(bench).voters.length === 5);
+    await expectOnly("val-0", 5);
+  });
 });
 
 it("waits for a trusted block, and does not sync without one", async () => {

@@ -11,12 +11,13 @@ import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { signingKeysOf } from "../../../observe/keys/signing-keys.ts";
 import { resultOrNothing } from "../../../observe/membership/validator-list.ts";
-import type { Decision, RequestKind } from "../../../plan/decision.ts";
+import type { Decision, RequestKind, ScaleStep } from "../../../plan/decision.ts";
 import { isKeyLost } from "../../../plan/keys/lost-keys.ts";
+import { chainMemberOf } from "../../../plan/votes/wanted.ts";
 import { sameJson } from "../../../status/worth-writing.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { refuseStaleDecision } from "../../shared/guards.ts";
-import { isWithoutVote, sendRequest } from "../../shared/member-requests.ts";
+import { isWithoutVote, sendRequest, sendWithdrawal } from "../../shared/member-requests.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { findTreasury, openFirstTreasury, openTreasury } from "../../shared/treasury.ts";
 import { addValidator, removeValidator } from "./roster-steps.ts";
@@ -44,6 +45,12 @@ export async function takeScaleStep(
         "ValidatorAdded",
         `${name} has its key: it starts, and joins once it has caught up. ${howToSaveKeys(view.facts.network)}`,
       );
+    return;
+  }
+  if (scale.kind === "Withdraw") {
+    const txid = await withdraw(options, view, scale);
+    const note = `the treasury withdraws ${scale.member}, and gets any bond back once evidence has expired`;
+    if (txid !== undefined) record("ValidatorWithdrawn", `${note}: transaction ${txid}`);
     return;
   }
   const { kind, member: name } = scale;
@@ -104,6 +111,35 @@ async function mayRemove(
   );
   const check = isWithoutVote(client, { publicKey, genesis, treasury, isKeyless }, members);
   return (await resultOrNothing(check)) ?? false;
+}
+
+async function withdraw(
+  options: ReconcileOptions,
+  view: NetworkView,
+  { member, nodeId }: Extract<ScaleStep, { kind: "Withdraw" }>,
+): Promise<string | undefined> {
+  const { facts } = view;
+  const client = options.collector.clientOf(view.key);
+  if (client === undefined) return undefined;
+  const context = contextOf(options, view);
+  const treasury = await openTreasury(options, context);
+  let firstTreasury: KeyPair | undefined;
+  try {
+    // The plan may have decided without a treasury, or with another one.
+    if (facts.bondOwners?.[0] !== treasury.address) return undefined;
+    const isOwner = chainMemberOf(facts, nodeId)?.owner === treasury.address;
+    if (!isOwner) firstTreasury = await openFirstTreasury(options, context);
+    const owner = isOwner ? treasury.key : firstTreasury;
+    if (owner === undefined) return undefined;
+    refuseStaleDecision(options, view, member);
+    const setChanges = facts.chain?.setChanges;
+    return await sendWithdrawal(client, { nodeId, owner, setChanges, treasury });
+  } catch (error) {
+    throw withTreasuryAdvice(facts, treasury, error);
+  } finally {
+    treasury.key.seed.fill(0);
+    firstTreasury?.seed.fill(0);
+  }
 }
 
 async function request(
