@@ -1,6 +1,7 @@
 // The console of a real devnet, in Chromium: each view, its states, and the server's guards. Also report.html, which
 // needs the same browser.
 
+import { readFile } from "node:fs/promises";
 import { request } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -10,6 +11,7 @@ import { ChaosTwin } from "@timecoin/chaos/test/chaos-twin";
 import { reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import { READ_METHODS } from "@timecoin/console/server/relay";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
+import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { connect, generateKey, type Receipt, satoshiOf } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
@@ -64,14 +66,14 @@ const signerNames = async (): Promise<readonly string[]> =>
   (await ui.panel("Signers").getByRole("link").allInnerTexts()).toSorted();
 
 /** Returns the txid. */
-async function vote(node: number, ...args: readonly string[]): Promise<string> {
+async function ask(node: number, ...args: readonly string[]): Promise<string> {
   const file = (name: string): string => join(devnet.directory, name);
   const cli = [programPath("time-cli"), "--json", "-r", `${devnet.nodes[node - 1]?.rpcUrl}`];
   const keys = [
     `--key=${file("accounts/account-2.json")}`,
     `--validator-key=${file(`node-${node}/validator-key.json`)}`,
   ];
-  const { stdout } = await execa(process.execPath, [...cli, "governance", ...args, ...keys]);
+  const { stdout } = await execa(process.execPath, [...cli, ...args, ...keys]);
   return JSON.parse(stdout).txid;
 }
 
@@ -218,7 +220,7 @@ it("does not call a block verified that a member has falsified", async () => {
 });
 
 it("shows validators, evidence and a pending rule change", async () => {
-  const txid = await vote(1, "propose", "--set", "minFee=0.00002");
+  const txid = await ask(1, "governance", "propose", "--set", "minFee=0.00002");
   await ui.search("node-3");
   await ui.shows("found", ui.row("Validators and bonds", "node-3"));
   await ui.shows("No validator is convicted.");
@@ -247,6 +249,36 @@ it("shows validators, evidence and a pending rule change", async () => {
   expect(await ui.barriers("all")).toEqual([]);
   await ui.search(`${devnet.accounts[1]?.address}`);
   await ui.shows("Vote by node-1", ui.panel("History"));
+});
+
+it("shows a vote on a member by owner, the new kinds of request, and admission by vote", async () => {
+  const { members } = await devnet.network.call("getvalidators");
+  const { publicKey } = JSON.parse(
+    await readFile(join(devnet.directory, "node-3/validator-key.json"), "utf8"),
+  );
+  const { nodeId, rewardsTo } =
+    members.find((one) => one.publicKey === publicKey) ?? expect.unreachable("no node-3");
+  const txid = await ask(2, "validator", "vote-out", nodeId);
+  await ui.search("node-3");
+  const votes = ui.panel("Votes on members");
+  for (const text of ["Remove node-3 of", "1 of 3 approvals", "33% (1 of 3)", "can halt the chain"])
+    await ui.shows(text, votes);
+  expect(await ui.copy("address", votes)).toBe(rewardsTo);
+  expect(await ui.offPhoneScreen(/\d/, votes)).toEqual([]);
+  expect(await ui.barriers("all")).toEqual([]);
+  await ui.search(txid);
+  for (const fact of ["node-2", "node-3", nodeId]) await ui.shows(fact, ui.panel("Vote to remove"));
+  // A real withdrawal would take a validator from the later tests.
+  const withdrawal = { kind: "withdraw", publicKey: "ab".repeat(32), nodeId };
+  await falsify("gettransaction", (found: object) => ({ ...found, request: withdrawal }));
+  await ui.page.reload();
+  for (const fact of ["node-3", "Owner's key"]) await ui.shows(fact, ui.panel("Withdrawal"));
+  await falsify("getrules", (rules: { active: object }) => ({
+    ...rules,
+    active: { ...rules.active, admissionKey: ADMISSION_BY_VOTE, admitsByVote: true },
+  }));
+  await ui.page.goto(`${url}networks/local/devnet/explorer/rules`);
+  await ui.shows("by vote", ui.panel("Active rules"));
 });
 
 it("marks its data as stale without the server, reconnects, and escapes text from a member", async () => {
@@ -279,17 +311,37 @@ it("distinguishes this party's validator from its partners', and shows their nam
       ],
       turn: "south has the turn for another 12 s; this party's turn begins in 42 s",
     };
-    await route.fulfill({ json: { ...json, members: [own], consortium } });
+    const admission = {
+      kind: "Admit",
+      name: MARKUP,
+      party: "south",
+      nodeId: "5f".repeat(20),
+      isWanted: true,
+      approvals: 1,
+      missing: 2,
+      missingFrom: ["south", "west"],
+      shares: ["north", "south", "east", "west"].map((party) => ({
+        party,
+        validators: party === "south" ? 2 : 1,
+        percent: party === "south" ? 40 : 20,
+      })),
+    };
+    await route.fulfill({ json: { ...json, members: [own], consortium, votes: [admission] } });
   });
   await ui.follow("Network");
   await ui.shows("Parties with silent validators: south.");
   await ui.shows("Silent", ui.row("Parties", "south"));
   for (const text of [MARKUP, "begins in 42 s"]) await ui.shows(text, ui.panel("Parties"));
   expect(await ui.offPhoneScreen(/\d/, ui.panel("Parties"))).toEqual([]);
+  const votes = ui.panel("Votes on members");
+  for (const text of [MARKUP, "Not approved by south, west", "south 40% (2 of 5) can halt"])
+    await ui.shows(text, votes);
+  expect(await ui.offPhoneScreen(/\d/, votes)).toEqual([]);
   await ui.search("north/node-1");
   await ui.shows("this party", ui.row("Validators and bonds", "north/node-1"));
   await ui.shows("partner", ui.row("Validators and bonds", "south"));
   await ui.shows("not listed", ui.panel("Validators and bonds"));
+  await ui.shows(/^Not approved by .*north/, votes);
   // The proposal of an earlier test has only node-1's approval.
   await ui.follow("Rules");
   await ui.shows(/^Not approved by (?!.*north).*south/, ui.panel("Pending changes"));
@@ -342,7 +394,7 @@ it("shows who is missing, a halt with its pending payments, and the recovery", a
   const from = devnet.accounts[2]?.key ?? expect.unreachable("no account");
   const { hex } = await alive.prepare({ from, to: paid.to, amount: "77" });
   await alive.call("sendrawtransaction", { hex });
-  await vote(4, "propose", "--set", "minFee=0.00003", "--no-wait");
+  await ask(4, "governance", "propose", "--set", "minFee=0.00003", "--no-wait");
   await ui.follow("Explorer");
   await ui.shows("Halted: height");
   for (const text of ["2 pending", "77 TIME", "Vote by node-4"])

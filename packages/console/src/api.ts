@@ -92,10 +92,39 @@ export interface Consortium {
   readonly turn: string;
 }
 
+export interface Share {
+  /** A party's name, or an owner's address. */
+  readonly party: string;
+  readonly validators: number;
+  readonly percent: number;
+}
+
+/** An open admission or removal. */
+export interface MemberVote {
+  readonly kind: "Admit" | "Remove";
+  readonly name?: string | undefined;
+  readonly party?: string | undefined;
+  readonly nodeId: string;
+  readonly publicKey?: string | undefined;
+  /** Whether this network approves it. Only the operator knows. */
+  readonly isWanted?: boolean | undefined;
+  readonly approvals: number;
+  /** How many more it needs. */
+  readonly missing: number;
+  /** The parties with a validator that does not approve it. Empty once a quorum does. */
+  readonly missingFrom: readonly string[];
+  /** Of all parties, after the change. The operator reports none without spec.consortium. */
+  readonly shares: readonly Share[];
+  /** Why it has not happened, if the approvals do not explain that. */
+  readonly waiting?: string | undefined;
+}
+
 export interface NetworkFacts extends NetworkSummary {
   readonly members: readonly MemberFacts[];
   /** Absent unless the network has spec.consortium. */
   readonly consortium?: Consortium | undefined;
+  /** As the operator reports them. */
+  readonly votes?: readonly MemberVote[] | undefined;
   /** Absent for a devnet. */
   readonly operator?: OperatorWork | undefined;
 }

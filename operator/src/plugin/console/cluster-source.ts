@@ -22,6 +22,7 @@ import {
   consortiumOf,
   hasWork,
   memberFactsOf,
+  memberVotesOf,
   operatorWorkOf,
   summaryIn,
   summaryOf,
@@ -108,6 +109,7 @@ export class KubernetesSource implements ConsoleSource, ClusterSource {
       ...summaryOf(network),
       members: memberFactsOf(network, members, pods),
       consortium: consortiumOf(network),
+      votes: memberVotesOf(network),
     };
     const workOf = (objects?: readonly KubeObject[]) =>
       operatorWorkOf(network, members, objects, this.#options.target);

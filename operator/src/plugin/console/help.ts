@@ -88,8 +88,8 @@ export function helpFor(
     };
   const conditions = Object.entries(NETWORK_CONDITIONS).flatMap(([type, { good }]) => {
     const condition = conditionIn(status, type);
-    // Its message has the command.
-    if (type === "KeysSaved") return [];
+    // Their messages have the next step.
+    if (type === "KeysSaved" || type === "MembershipAtRisk") return [];
     if (type === "BackedUp" && condition?.status === "Unknown") return [];
     return condition === undefined ? [] : [{ ...condition, isGood: condition.status === good }];
   });

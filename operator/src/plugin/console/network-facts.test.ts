@@ -18,6 +18,7 @@ import {
   consortiumOf,
   hasWork,
   memberFactsOf,
+  memberVotesOf,
   operatorWorkOf,
   summaryIn,
 } from "./network-facts.ts";
@@ -141,6 +142,26 @@ it("takes a wait for the turn for no failure, and counts no signers of a halted 
   });
   const halted = { type: "Quorate", status: "False", reason: "NoRecentCommit" };
   expect(consortiumOf(having(halted))?.parties).toMatchObject([{ signing: undefined }]);
+});
+
+it("passes on the open votes, warns of a key that admits, and takes a removal by vote for a failure", () => {
+  const { network } = shown();
+  const workWith = (reason: string) => {
+    const conditions = network.status.conditions?.map((each) =>
+      each.type === "MembershipAtRisk" ? { ...each, status: "True" as const, reason } : each,
+    );
+    const status = { ...network.status, conditions };
+    return operatorWorkOf({ ...network, status }, [], undefined);
+  };
+  expect(workWith("SingleKeyAdmits")).toMatchObject({
+    obstacles: [{ reason: "SingleKeyAdmits", tone: "open" }],
+    help: undefined,
+  });
+  expect(workWith("VotedOut").obstacles).toMatchObject([{ reason: "VotedOut", tone: "bad" }]);
+  const counts = { isWanted: true, approvals: 1, missing: 2, missingFrom: [] };
+  const votes = [{ kind: "Remove" as const, nodeId: "a".repeat(40), ...counts }];
+  expect(memberVotesOf(network)).toEqual([]);
+  expect(memberVotesOf({ ...network, status: { votes } })).toEqual([{ ...votes[0], shares: [] }]);
 });
 
 it("names the missing right of a port forward, and the namespace that lacks a network", async () => {

@@ -3,6 +3,7 @@ import type {
   Condition,
   Consortium,
   MemberFacts,
+  MemberVote,
   NetworkSummary,
   OperatorWork,
 } from "@timecoin/console/api";
@@ -27,10 +28,11 @@ const NOT_FAILURES: ReadonlySet<string> = new Set([
   "DisruptionBlocked",
   "FaultTolerant",
   "StorageAtRisk",
-  "MembershipAtRisk",
   "BackedUp",
   "KeysSaved",
 ]);
+/** A risk that the parties may have chosen. */
+const WARNINGS: ReadonlySet<string> = new Set(["SingleKeyAdmits", "AnyoneMayJoin"]);
 const WANTED: ReadonlySet<string> = new Set([
   "AwaitingGenesis",
   "Creating",
@@ -47,7 +49,8 @@ function conditionsOf({ status }: TimeCoinNetwork): readonly Condition[] {
     const found = conditionIn({ conditions }, type);
     if (found === undefined || found.reason === "NotApplicable") return [];
     const { status: value, reason, message } = found;
-    const isOpen = value === "Unknown" || NOT_FAILURES.has(type) || WANTED.has(reason);
+    const isOpen =
+      value === "Unknown" || NOT_FAILURES.has(type) || WANTED.has(reason) || WARNINGS.has(reason);
     const isBusy = (type === "Progressing" && value === "True") || reason === "AwaitingTurn";
     const otherwise = isBusy ? "busy" : isOpen ? "open" : "bad";
     return [{ type, status: value, reason, message, tone: value === good ? "good" : otherwise }];
@@ -97,6 +100,9 @@ export function consortiumOf({ spec, status }: TimeCoinNetwork): Consortium | un
     turn: turnText(status, Date.now()),
   };
 }
+
+export const memberVotesOf = ({ status }: TimeCoinNetwork): readonly MemberVote[] =>
+  (status.votes ?? []).map(({ shares = [], ...vote }) => ({ ...vote, shares }));
 
 export function memberFactsOf(
   network: TimeCoinNetwork,

@@ -20,6 +20,8 @@ export interface Operated {
 export class Parties {
   readonly #members: ReadonlyMap<string | undefined, string>;
   readonly #operated = new Map<string | undefined, Operated>();
+  readonly #byNodeId = new Map<string | undefined, Operated>();
+  readonly #nodes: ReadonlyMap<string | undefined, string>;
   readonly #voters: readonly string[];
 
   /** @param listed empty until it is loaded, and for a network that is in no consortium. */
@@ -28,12 +30,13 @@ export class Parties {
     listed: readonly Listed[],
   ) {
     this.#members = new Map(members.map(({ publicKey, name }) => [publicKey, name]));
+    this.#nodes = new Map(members.map(({ nodeId, name }) => [nodeId, name]));
     this.#voters = listed
       .filter(({ state }) => state === "active" || state === "leaving")
       .map(({ publicKey }) => publicKey);
     if (consortium === undefined) return;
     const own: Operated = { kind: "Own", party: consortium.party };
-    const byNodeId = new Map<string | undefined, Operated>();
+    const byNodeId = this.#byNodeId;
     // As for the operator, the last partner that lists a node has it, and none can claim a member.
     for (const { name, nodeIds } of consortium.partners)
       for (const nodeId of nodeIds) byNodeId.set(nodeId, { kind: "Partner", party: name });
@@ -52,6 +55,23 @@ export class Parties {
   nameOf(publicKey: string): string {
     const name = this.#members.get(publicKey) ?? shortened(publicKey);
     const party = this.of(publicKey)?.party;
+    return party === undefined ? name : `${party}/${name}`;
+  }
+
+  /** Undefined unless the node is a member of a consortium's network, or a partner lists it. */
+  ofNode(nodeId: string): Operated | undefined {
+    return this.#byNodeId.get(nodeId);
+  }
+
+  /** The name of this network's member with this node id. */
+  memberWithNode(nodeId: string): string | undefined {
+    return this.#nodes.get(nodeId);
+  }
+
+  /** As `nameOf`, for a node id. */
+  nameOfNode(nodeId: string): string {
+    const name = this.memberWithNode(nodeId) ?? shortened(nodeId);
+    const party = this.ofNode(nodeId)?.party;
     return party === undefined ? name : `${party}/${name}`;
   }
 

@@ -10,6 +10,7 @@ import { AddressLink, BlockLink, type InNetwork } from "./references.tsx";
 import { activationOf, NewRules } from "./rules.tsx";
 
 type Request = NonNullable<Methods["gettransaction"]["result"]["request"]>;
+type MemberChange = NonNullable<Request["memberChange"]>;
 type Props = InNetwork & { readonly request: Request };
 
 type Words = readonly [name: string, preposition: string, meaning: string];
@@ -21,16 +22,38 @@ const KINDS: Readonly<Record<string, Words>> = {
   exit: ["Exit request", "by", "The validator asks to leave."],
   rotate: ["Key rotation", "by", "The validator replaces its key."],
   report: ["Report", "against", "It shows that the validator signed a false header."],
-} satisfies Record<Request["kind"], Words>;
+  withdraw: ["Withdrawal", "of", "The owner of the bond takes the validator out of the set."],
+} satisfies Record<Exclude<Request["kind"], "memberVote">, Words>;
+
+function memberVoteWords({ kind }: MemberChange, approves = true): Words {
+  const change = kind === "admit" ? "an admission" : "a removal";
+  return approves
+    ? [`Vote to ${kind}`, "by", `The validator approves ${change}.`]
+    : [`Revoked vote to ${kind}`, "by", `The validator no longer approves ${change}.`];
+}
 
 /** A newer node may know further kinds. */
-const wordsOf = ({ kind }: Request): Words =>
-  KINDS[kind] ?? ["Validator request", "by", `Its kind is ${kind}.`];
+const wordsOf = ({ kind, memberChange, approves }: Request): Words =>
+  memberChange
+    ? memberVoteWords(memberChange, approves)
+    : (KINDS[kind] ?? ["Validator request", "by", `Its kind is ${kind}.`]);
 
-/** After a rotation, the member has the new key. */
-const validatorOf = ({ open, request: { publicKey, newKey } }: Props): string =>
-  open.view.members.find((member) => newKey !== undefined && member.publicKey === newKey)?.name ??
-  open.nameOf(publicKey);
+/** A withdrawal names its validator by the node. After a rotation, the member has the new key. */
+function validatorOf({ open, request: { kind, publicKey, nodeId = "", newKey } }: Props): string {
+  if (kind === "withdraw") return open.parties.nameOfNode(nodeId);
+  const rotated = newKey && open.view.members.find((member) => member.publicKey === newKey);
+  return rotated ? rotated.name : open.nameOf(publicKey);
+}
+
+function rowsOf(open: Props["open"], { kind, nodeId, nodeKey, publicKey }: MemberChange) {
+  const whose = kind === "admit" ? "Candidate's" : "Its";
+  return [
+    [kind === "admit" ? "Candidate" : "To be removed", open.parties.nameOfNode(nodeId)],
+    [`${whose} node id`, <Copyable name="node id" text={nodeId} isWhole />],
+    [`${whose} node key`, <Copyable name="node key" text={nodeKey} isWhole />],
+    [`${whose} key`, publicKey && <Copyable name="candidate's key" text={publicKey} isWhole />],
+  ] as const;
+}
 
 /** One line for a table. */
 export function RequestLabel(props: Props): JSX.Element {
@@ -45,17 +68,18 @@ export function RequestLabel(props: Props): JSX.Element {
 
 export function RequestPanel(props: Props): JSX.Element {
   const { open, request } = props;
-  const { publicKey, nodeId, tier, bond, owner, newKey, change, height } = request;
+  const { publicKey, nodeId, tier, bond, owner, newKey, change, height, memberChange } = request;
+  const isWithdrawal = request.kind === "withdraw";
+  const signer = isWithdrawal ? "Owner's key" : "Validator key";
+  const validators = open.to("explorer", "validators", ...(isWithdrawal ? [] : [publicKey]));
   const [name, , meaning] = wordsOf(request);
   return (
     <Panel title={name} aside={meaning}>
       <Facts
         rows={[
-          [
-            "Validator",
-            <Link to={open.to("explorer", "validators", publicKey)}>{validatorOf(props)}</Link>,
-          ],
-          ["Validator key", <Copyable name="validator key" text={publicKey} isWhole />],
+          ["Validator", <Link to={validators}>{validatorOf(props)}</Link>],
+          [signer, <Copyable name={signer.toLowerCase()} text={publicKey} isWhole />],
+          ...(memberChange ? rowsOf(open, memberChange) : []),
           ["New key", newKey && <Copyable name="new key" text={newKey} isWhole />],
           ["Node id", nodeId && <Copyable name="node id" text={nodeId} isWhole />],
           ["Tier", tier],

@@ -1,6 +1,7 @@
 // The chain's active rules, a scheduled change, and the proposals that validators vote on.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
+import { ADMISSION_BY_VOTE, isAdmissionByVote } from "@timecoin/protocol/types/member-votes";
 import type { Methods } from "@timecoin/sdk";
 import type { JSX } from "preact";
 import { coins, some, whole } from "../format.ts";
@@ -26,6 +27,25 @@ const valuesOf = (parameters: Change["parameters"]): readonly (readonly [string,
 export const activationOf = ({ activationHeight }: Change): string =>
   activationHeight === 0 ? "once approved" : `at height ${whole(activationHeight)}`;
 
+/** Words for the keys that nobody holds. A change removes the key with zeros. */
+function Admission({
+  rules: { version, admissionKey = "0" },
+  isWhole,
+}: {
+  readonly rules: Pick<Change, "version" | "admissionKey">;
+  readonly isWhole?: boolean;
+}): JSX.Element {
+  if (isAdmissionByVote(version, admissionKey)) return <>by vote</>;
+  if (/^0+$/.test(admissionKey)) return <>open: anyone who locks the bond may join</>;
+  if (/^f+$/.test(admissionKey) || admissionKey === ADMISSION_BY_VOTE)
+    return <>closed: nobody may join</>;
+  return (
+    <>
+      by the key <Copyable name="admission key" text={admissionKey} isWhole={isWhole} />
+    </>
+  );
+}
+
 export function NewRules({ change }: { readonly change: Change }): JSX.Element {
   const { version, parameters, admissionKey } = change;
   const values = valuesOf(parameters).map((pair) => pair.join(" = "));
@@ -34,7 +54,7 @@ export function NewRules({ change }: { readonly change: Change }): JSX.Element {
       {[`version ${version}`, ...values].join(", ")}
       {admissionKey && (
         <>
-          , admission key <Copyable name="admission key" text={admissionKey} />
+          , admission <Admission rules={change} />
         </>
       )}
     </>
@@ -111,7 +131,7 @@ export function Rules({ open }: InNetwork): JSX.Element {
       <ExplorerHeading open={open} page="rules" />
       <Loaded load={load}>
         {(rules) => {
-          const { version, since, parameters, admissionKey } = rules.active;
+          const { version, since, parameters } = rules.active;
           return (
             <>
               <Panel title="Pending changes">
@@ -124,14 +144,7 @@ export function Rules({ open }: InNetwork): JSX.Element {
                 <Facts
                   rows={[
                     ...valuesOf(parameters),
-                    [
-                      "admissionKey",
-                      admissionKey ? (
-                        <Copyable name="admission key" text={admissionKey} isWhole />
-                      ) : (
-                        "none: anyone who locks the bond may join"
-                      ),
-                    ],
+                    ["admission", <Admission rules={rules.active} isWhole />],
                   ]}
                 />
               </Panel>

@@ -1,16 +1,18 @@
-// The chain's validators with their bonds, and the evidence against those that were convicted.
+// The chain's validators with their bonds, the votes on members, and the evidence against those that were convicted.
 
 import type { Methods } from "@timecoin/sdk";
 import type { JSX } from "preact";
 import type { NetworkView, Tone } from "../../api.ts";
 import { coins, dateTime, plural, spaced, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
+import { memberVotesOf } from "../member-votes.ts";
 import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Panel, Table } from "../parts/panel.tsx";
 import { PartyTag } from "../parts/party-tag.tsx";
 import { State } from "../parts/state.tsx";
 import { isInTrouble } from "../views/chain-banner.tsx";
+import { MemberVotesPanel } from "../views/member-votes-panel.tsx";
 import {
   AddressLink,
   BlockLink,
@@ -87,6 +89,27 @@ function Row({
   );
 }
 
+/** A chain before rules version 3 has no such votes. */
+function Votes({
+  open,
+  members,
+}: InNetwork & { readonly members: readonly Member[] }): JSX.Element {
+  const load = useLoad("member votes", () => open.chain.call("getrules", {}), POLL_MS);
+  return (
+    <Loaded load={load}>
+      {(rules) =>
+        rules.memberProposals && (
+          <MemberVotesPanel
+            open={open}
+            votes={memberVotesOf(rules, members, open.parties)}
+            aside="One party can use several owner addresses"
+          />
+        )
+      }
+    </Loaded>
+  );
+}
+
 function Evidence({ open }: InNetwork): JSX.Element {
   const load = useLoad("evidence", () => open.chain.call("getevidence", {}), POLL_MS);
   return (
@@ -148,7 +171,7 @@ export function Validators({
     open.nameOf(a.publicKey).localeCompare(open.nameOf(b.publicKey), "en", { numeric: true });
   const summary =
     load.data &&
-    `${plural(load.data.members.length, "validator")} · a new one locks ${coins(load.data.validatorBond.amount)}`;
+    `${plural(load.data.members.length, "validator")} · a new one locks ${coins(load.data.validatorBond.amount)}${load.data.admitsByVote ? " and is admitted by vote" : ""}`;
   return (
     <>
       <ExplorerHeading open={open} page="validators" />
@@ -181,6 +204,7 @@ export function Validators({
           )}
         </Loaded>
       </Panel>
+      {load.data && <Votes open={open} members={load.data.members} />}
       <Evidence open={open} />
     </>
   );

@@ -9,6 +9,7 @@ import { Empty, Heading, Panel, Table } from "../parts/panel.tsx";
 import { marginOf, QuorumMeter, shortfallOf } from "../parts/quorum-meter.tsx";
 import { State } from "../parts/state.tsx";
 import { ChainBanner } from "./chain-banner.tsx";
+import { MemberVotesPanel } from "./member-votes-panel.tsx";
 import { versionText } from "./networks.tsx";
 import { OperatorPanel } from "./operator-panel.tsx";
 import { Pace } from "./pace.tsx";
@@ -116,7 +117,7 @@ function Members({ members }: { readonly members: readonly MemberView[] }): JSX.
 
 export function NetworkPage({ open }: { readonly open: OpenNetwork }): JSX.Element {
   const { view, to } = open;
-  const { name, chainId, profile, chain, members, operator, consortium } = view;
+  const { name, chainId, profile, chain, members, operator, consortium, votes = [] } = view;
   const counts = [...Map.groupBy(members, ({ state }) => state)].map(
     ([state, same]) => `${same.length} ${state.toLowerCase()}`,
   );
@@ -144,6 +145,7 @@ export function NetworkPage({ open }: { readonly open: OpenNetwork }): JSX.Eleme
       </div>
       {operator !== undefined && <OperatorPanel work={operator} warning={view.warning} />}
       {consortium !== undefined && <PartiesPanel consortium={consortium} />}
+      {votes.length > 0 && <MemberVotesPanel open={open} votes={votes} />}
       <Panel
         title={consortium ? `Members of ${consortium.party}` : "Members"}
         aside={counts.join(" · ")}
