@@ -187,6 +187,15 @@ const AWAITING_TURN = merged(
   }),
 );
 
+const NO_VOTE: State = {
+  gauges: {
+    [memberCondition("Signing", "NotVoting")]: 1,
+    [own("validator_last_signed_height")]: frozen,
+  },
+  rates: { [own("validator_missed_blocks_total")]: 0 },
+};
+const atRisk = (reason: string) => gauges({ [condition("MembershipAtRisk", "True", reason)]: 1 });
+
 const CONSORTIUM_CASES: readonly AlertCase[] = [
   fires("a silent partner", 12, SOUTH_SILENT, { 9: [], 11: ["PartnerSilent"], 13: [] }),
   fires("a halt beside a silent partner", 12, merged(SOUTH_SILENT, HALT, NORTH), {
@@ -216,6 +225,12 @@ const CONSORTIUM_CASES: readonly AlertCase[] = [
       43: [],
     },
   ),
+  fires("this party's validator is voted out", 10, merged(NORTH, NO_VOTE, atRisk("VotedOut")), {
+    4: [],
+    8: ["ValidatorNotSigning"],
+    11: [],
+  }),
+  silent("a candidate where one key admits", 10, merged(NORTH, NO_VOTE, atRisk("SingleKeyAdmits"))),
   fires("a turn that never comes", 34, AWAITING_TURN, { 31: [], 33: ["ChangeBlocked"], 35: [] }),
   fires(
     "a long wait for a turn among many validators",

@@ -47,6 +47,8 @@ groups:
             (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[2m])) > 0
               or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
                 and on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"CommitsFresh"} or timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
+              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Signing", reason="NotVoting"})
+                and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="MembershipAtRisk", reason="VotedOut"}
               or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[2m]) > 0
                 unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"})
             unless on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[2m]) > 0
@@ -60,7 +62,7 @@ groups:
           area: liveness
         annotations:
           summary: A validator signs no blocks.
-          description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing, and the chain is not known to be halted."
+          description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing or was voted out, and the chain is not known to be halted."
           runbook: docs/runbooks/validator-not-signing.md
       - alert: TimeCoinMemberHalted
         expr: max by (namespace, timecoin_dev_network, timecoin_dev_member) (max_over_time(timecoin_operator_member_condition{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", type="Ready", reason="Halted"}[2m]))

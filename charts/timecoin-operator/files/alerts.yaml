@@ -50,6 +50,8 @@ alerts:
           (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{$(scope)}[$(window)])) > 0
             or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{$(scope), type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
               and on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh"} or timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{$(scope)})
+            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{$(scope), type="Signing", reason="NotVoting"})
+              and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{$(scope), type="MembershipAtRisk", reason="VotedOut"}
             or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{$(scope), timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{$(scope)}[$(window)]) > 0
               unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{$(scope)})
           unless on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{$(scope)}[$(window)]) > 0
@@ -63,7 +65,7 @@ alerts:
         area: liveness
       annotations:
         summary: A validator signs no blocks.
-        description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing, and the chain is not known to be halted."
+        description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing or was voted out, and the chain is not known to be halted."
         runbook: docs/runbooks/validator-not-signing.md
     window: 2m
   - rule:

@@ -120,13 +120,16 @@ export const ALERTS = {
     severity: "critical",
     area: "liveness",
     summary: "A validator signs no blocks.",
-    description: `${OF_MEMBER} signs nothing, and the chain is not known to be halted.`,
+    description: `${OF_MEMBER} signs nothing or was voted out, and the chain is not known to be halted.`,
     for: "5m",
     window: "2m",
     expr: [
       `(${perMember(over("increase", MISSED))} > 0`,
       `  or ${perMember(MEMBER_SILENT)}`,
       `    and on (${NETWORK}) (${quorate("CommitsFresh")} or ${CHAIN_UNKNOWN})`,
+      // A validator that was voted out misses no block, because no block expects its signature.
+      `  or ${perMember(condition("member", "Signing", 'reason="NotVoting"'))}`,
+      `    and on (${NETWORK}) ${condition("network", "MembershipAtRisk", 'reason="VotedOut"')}`,
       // Without an operator, only the failed scrape shows a dead validator.
       `  or ${perMember(select("up", 'timecoin_dev_role="Validator"'))} == 0 and on (${NETWORK}) ${over("changes", BLOCK_TIME)} > 0`,
       `    unless on (${MEMBER}) ${operator("member_condition")})`,
