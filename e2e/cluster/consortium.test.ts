@@ -1,16 +1,20 @@
 // docs/guides/consortium/consortium-tutorial.md: four parties, each with its own namespace and operator, share one chain.
-// The tests continue each other, as the page's sections do.
+// The tests continue each other, as the page's sections do. The guides then admit a fifth party and vote a founder out.
+// The fifth party starts and syncs during the other tests, which saves their time.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import type { Methods } from "@timecoin/sdk";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import {
   ConsortiumTutorial,
   FOUNDERS,
   NETWORK,
   POD,
 } from "../tools/network/consortium-tutorial.ts";
+import { blocksOf } from "../tools/network/guides.ts";
+import { KubeGateway } from "../tools/network/kube-gateway.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { killAllProcesses } from "../tools/network/pod-processes.ts";
 import { dialedBy } from "../tools/network/pod-sockets.ts";
@@ -24,28 +28,56 @@ interface Block {
   readonly signed: string;
 }
 
+const FIFTH = "fifth";
+const [ENTRY = "", PREVIEW = "", ADMIT = "", JOIN = ""] = blocksOf(
+  "consortium-membership",
+  "Join",
+  4,
+);
+const [, VOTE_OUT = ""] = blocksOf("consortium-vote-out", "Vote", 3);
+/** A removal can wait for the next epoch, and a newcomer for its pod. */
+const PATIENT = { timeout: WAIT_MS };
+
 const fixture = useCluster("consortium");
 const folder = mkdtempSync(join(tmpdir(), "timecoin-consortium-"));
 let tutorial: ConsortiumTutorial;
+let newcomer: ConsortiumTutorial;
 
 const networkOf = (party: string) =>
   new NetworkHandle(new DirectAccess(tutorial.cluster, party), NETWORK);
 
+/** Runs commands of a guide, which name no namespace, in that of a party. */
+async function runAs(party: string, commands: string): Promise<string> {
+  const inNamespace = 'kubectl() { command kubectl "$@" -n "$SELF"; }';
+  const files = { PARTY: FIFTH, INVITATION: "invitation-north.json", TARGET: "west" };
+  return (await tutorial.shell(`${inNamespace}\n${commands}`, { SELF: party, ...files })).stdout;
+}
+
+const statusOf = async (party: string) => (await networkOf(party).object())?.status;
+
+async function memberOf(party: string) {
+  const list = await networkOf("north").rpc<Methods["getvalidators"]["result"]>("getvalidators");
+  return list.members.find(({ publicKey }) => publicKey === tutorial.validatorIn(party).publicKey);
+}
+
+const cleanUp = () => Promise.all([tutorial.cleanUp(), newcomer.cleanUp()]);
+
 beforeAll(async () => {
   const { kube } = fixture();
   tutorial = new ConsortiumTutorial(kube.cluster, folder);
-  const left = await kube.run(["get", "namespaces", ...FOUNDERS, "--ignore-not-found"]);
-  if (left.stdout !== "") await tutorial.cleanUp();
+  newcomer = new ConsortiumTutorial(kube.cluster, folder, [FIFTH]);
+  const left = await kube.run(["get", "namespaces", ...FOUNDERS, FIFTH, "--ignore-not-found"]);
+  if (left.stdout !== "") await cleanUp();
 });
 
 afterAll(async () => {
-  await tutorial.cleanUp();
+  await cleanUp();
   rmSync(folder, { recursive: true });
 });
 
 it("gives each party an operator that sees only its own namespace", async () => {
-  await tutorial.installOperators();
-  await tutorial.applyNetworks();
+  await Promise.all([tutorial.installOperators(), newcomer.installOperators()]);
+  await Promise.all([tutorial.applyNetworks(), newcomer.applyNetworks({ PORT: "30060" })]);
   for (const [index, party] of FOUNDERS.entries()) {
     const account = `--as=system:serviceaccount:${party}:timecoin-operator`;
     const rightsIn = async (namespace = "") =>
@@ -74,7 +106,7 @@ it("refuses a genesis with a changed owner, in the plugin and in the operator", 
 
   // With the forged entry as its reference, the plugin finds no difference.
   await tutorial.shell(
-    'kubectl timecoin consortium accept "$NETWORK" forged.json -n east --admitted-by north --entry east-forged.json',
+    'kubectl timecoin consortium accept "$NETWORK" forged.json -n east --admitted-by vote --entry east-forged.json',
   );
   await expect.poll(() => east.refusal()).toMatch(new RegExp(`${thief}.*${owner}`));
   expect(await east.kube.find("configmap", `${NETWORK}-genesis`)).toBeUndefined();
@@ -90,6 +122,7 @@ it("founds one chain, on which a payment becomes final", async () => {
     expect(validators.count).toBe(4);
     expect(status).toContain(party);
   }
+  expect(status).toMatch(/admission +by vote/);
   expect(await tutorial.pay()).toContain("10025");
 });
 
@@ -117,6 +150,20 @@ it("links every two validators through a node port, and in no other way", async 
   await expect.poll(links).toEqual(["0-1", "0-2", "0-3", "1-2", "1-3", "2-3"]);
 });
 
+it("lets one party approve and invite a fifth party", async () => {
+  await runAs(FIFTH, ENTRY);
+  // An invitation names a block that the operator has proven.
+  await expect.poll(() => statusOf("north"), PATIENT).toHaveProperty("chain.trustedBlock");
+  expect(await runAs("north", PREVIEW + ADMIT)).toContain("fifth 1 (20%)");
+  await runAs(FIFTH, JOIN);
+  const gateway = await KubeGateway.open(networkOf("east"));
+  onTestFinished(() => gateway.close());
+  await tutorial.shell('time-cli send "$TREASURY" 1100 --key east-wallet.json -r "$URL"', {
+    TREASURY: tutorial.validatorIn(FIFTH).owner,
+    URL: gateway.rpcUrl,
+  });
+});
+
 // The next test needs this operator, so it shows that the operator works again.
 it("continues while a party's operator is killed", async () => {
   const north = networkOf("north");
@@ -128,8 +175,10 @@ it("continues while a party's operator is killed", async () => {
 it("restarts all four on one request each, and never has two down together", async () => {
   const north = networkOf("north");
   const first = await north.height();
-  const outages = await outagesDuring(tutorial.cluster, { network: NETWORK, count: 4 }, () =>
-    tutorial.restartAll(),
+  const outages = await outagesDuring(
+    tutorial.cluster,
+    { network: NETWORK, namespaces: FOUNDERS },
+    () => tutorial.restartAll(),
   );
   expect(outages.map(({ namespace }) => namespace).toSorted()).toEqual(FOUNDERS.toSorted());
   expect(outages.filter(({ alsoDown }) => alsoDown.length > 0)).toEqual([]);
@@ -148,6 +197,33 @@ it("restarts all four on one request each, and never has two down together", asy
     const next = outages[index + 1];
     if (next) expect(signedBetween(untilMs, next.fromMs), namespace).toContain("1111");
   }
+});
+
+it("keeps the fifth party out with one approval, and admits it with three", async () => {
+  const refusal = async () => (await networkOf(FIFTH).condition("ScaleRefused"))?.reason;
+  await expect.poll(refusal, PATIENT).toBe("AwaitingAdmission");
+  await expect
+    .poll(() => statusOf("east"))
+    .toMatchObject({ votes: [{ kind: "Admit", isWanted: false, approvals: 1, missing: 2 }] });
+  expect(await memberOf(FIFTH)).toBeUndefined();
+  await Promise.all(["east", "south", "west"].map((party) => runAs(party, ADMIT)));
+  await expect.poll(() => memberOf(FIFTH), PATIENT).toMatchObject({ state: "active" });
+});
+
+it("votes a running validator out against its party's will", async () => {
+  const west = networkOf("west");
+  const lives = await west.lives();
+  // The quorum of five is four, so the newcomer's approval counts too.
+  await Promise.all(
+    ["north", "east", "south", FIFTH].map(async (party) => {
+      await expect.poll(() => statusOf(party)).toMatchObject({ quorum: { total: 5 } });
+      // The command asks first if the last status shows silent validators.
+      expect(await runAs(party, `${VOTE_OUT.trimEnd()} --yes`)).toContain("fifth 1 (25%)");
+    }),
+  );
+  await expect.poll(() => memberOf("west"), PATIENT).toMatchObject({ state: "left" });
+  await expect.poll(() => west.condition("MembershipAtRisk")).toMatchObject({ reason: "VotedOut" });
+  expect(await west.lives()).toEqual(lives);
 });
 
 /** The field `signed` of a block that all but this party have signed. */

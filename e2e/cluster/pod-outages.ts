@@ -1,4 +1,4 @@
-// When the members of a network were down, in all namespaces of a cluster. One watch reports the changes of their pods
+// When the members of a network were down, in several namespaces of a cluster. One watch reports the changes of their pods
 // in the order in which the API server stored them, so no outage is missed and none seems to overlap another.
 
 import { spawn } from "node:child_process";
@@ -25,10 +25,10 @@ export interface Outage {
   untilMs: number;
 }
 
-/** Runs `change` on a network with one ready member in each of `count` namespaces, and waits until all are ready again. */
+/** Runs `change` on a network with one ready member in each of these namespaces, and waits until all are ready again. */
 export async function outagesDuring(
   { kubectlPath, kubeconfigPath, context }: KubectlTarget,
-  { network, count }: { readonly network: string; readonly count: number },
+  { network, namespaces }: { readonly network: string; readonly namespaces: readonly string[] },
   change: () => Promise<void>,
 ): Promise<readonly Outage[]> {
   const target = ["--kubeconfig", kubeconfigPath, "--context", context];
@@ -42,6 +42,7 @@ export async function outagesDuring(
   const outages: Outage[] = [];
   createInterface({ input: child.stdout }).on("line", (line) => {
     const [type, namespace = "", deletedAt, ready] = line.split(",");
+    if (!namespaces.includes(namespace)) return;
     const open = outages.filter(({ untilMs }) => untilMs === Infinity);
     if (type !== "DELETED" && deletedAt === "" && ready === "True") {
       up.add(namespace);
@@ -53,7 +54,9 @@ export async function outagesDuring(
   });
   const untilAllUp = () =>
     waitFor("the watch reports all members as ready", WAIT_MS, () =>
-      Promise.resolve(up.size === count ? { done: true } : { waiting: `only ${[...up].join()}` }),
+      Promise.resolve(
+        up.size === namespaces.length ? { done: true } : { waiting: `only ${[...up].join()}` },
+      ),
     );
   try {
     await untilAllUp();
