@@ -5,6 +5,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import type { Methods } from "@timecoin/sdk";
 import { deleteCluster } from "../../tools/cluster/cluster.ts";
 import { POD } from "../../tools/network/consortium-tutorial.ts";
 import { blocksOf } from "../../tools/network/guides.ts";
@@ -24,16 +25,21 @@ const NEWCOMER_PORT = "30060";
 const NEWCOMER_FUNDS = "1100";
 const FROZEN_GAP = "gap while frozen";
 
-const [ENTRY = "", ADMIT = "", ADD_PARTNER = "", JOIN = ""] = blocksOf(MEMBERSHIP, "Join", 4);
+/** A request that the chain allows is in a block long before this many have passed. */
+const TRIAL_BLOCKS = 20;
+
+const [ENTRY = "", PREVIEW = "", ADMIT = "", JOIN = ""] = blocksOf(MEMBERSHIP, "Join", 4);
+const VOTE_OUT = blocksOf("consortium-vote-out", "Vote", 3);
 const [MOVE = "", FOLLOW_MOVE = ""] = blocksOf("consortium-peers", "Move an address", 2);
 
 export interface Parties {
-  /** Admits validators. */
+  /** Pays, and is the first to approve. */
   readonly north: Party;
   readonly east: Party;
   readonly south: Party;
   /** Moves, is frozen, and is lost. */
   readonly west: Party;
+  /** Joins, and is voted out. */
   readonly fifth: Party;
 }
 
@@ -133,50 +139,98 @@ export class ConsortiumEvents {
     return { fault: "two frozen clusters", figure: gapFigure(FROZEN_GAP, gap) };
   }
 
+  /** The fifth party tries with north's approval alone, and joins once the others have approved too. */
   async join(): Promise<readonly Figure[]> {
     const { north, east, south, west, fifth } = this.#parties;
-    const newcomer = { PARTY: fifth.name };
+    const admit = (party: Party) => party.run(PREVIEW + ADMIT, { PARTY: fifth.name });
     await fifth.tutorial.installOperators();
     await fifth.tutorial.applyNetworks({ PORT: NEWCOMER_PORT });
     await fifth.run(ENTRY);
-    await north.run(ADMIT, newcomer);
-    await Promise.all([east, south, west].map((party) => party.run(ADD_PARTNER, newcomer)));
+    await admit(north);
     await east.run('time-cli send "$TREASURY" "$AMOUNT" --key east-wallet.json -r "$URL"', {
       TREASURY: fifth.validator().owner,
       AMOUNT: NEWCOMER_FUNDS,
       URL: this.#gateway.rpcUrl,
     });
-    await fifth.run(JOIN);
+    await fifth.run(JOIN, { INVITATION: `invitation-${north.name}.json` });
+    await this.#untilApproved("admit", [north]);
+    const refusal = async () => (await fifth.network.condition("ScaleRefused"))?.reason;
+    await untilEqual("fifth lacks nothing but approvals", refusal, "AwaitingAdmission");
+    await this.#letBlocksPass();
+    const isKeptOut = (await this.#memberOf(fifth)) === undefined;
+    await Promise.all([east, south, west].map(admit));
     await this.#untilSigns(fifth, await this.#height());
     await fifth.network.waitForCondition("Ready", "True", WAIT_MS);
-    return [figure("validators after the join", (await this.#voters()).length, exactly(5))];
+    await untilAllCount([...this.#founders, fifth]);
+    return [
+      check("kept out with one approval", isKeptOut),
+      figure("validators after the join", (await this.#voters()).length, exactly(5)),
+    ];
   }
 
-  /** West's cluster is deleted, and the others vote for a short silence. */
+  /** West's cluster is deleted. The quorum of five is four, so all the others must vote west out. */
   async loseCluster(): Promise<readonly Figure[]> {
     const { west, fifth } = this.#parties;
     const remaining = [...this.#partners, fifth];
-    const vote = blocksOf("consortium-lost-party", "Remove a lost party").join("");
-    const keys = remaining.map((party) => party.validator().publicKey).toSorted();
     let removed = Number.NaN;
     const gap = await gapDuring(this.#gateway, async () => {
       await deleteCluster(west.tutorial.cluster.name);
       removed = await secondsOf(async () => {
-        await Promise.all(remaining.map((party) => party.run(vote)));
-        await untilEqual("all but west vote", () => this.#voters(), keys);
+        await Promise.all(remaining.map((party) => voteOut(party, west)));
+        await untilEqual("all but west vote", () => this.#voters(), keysOf(remaining));
       });
     });
-    for (const { name, network } of remaining) {
-      const total = async () => {
-        const quorum = (await network.object())?.status?.["quorum"];
-        return (quorum as { readonly total?: number } | undefined)?.total;
-      };
-      await untilEqual(`${name} counts four validators`, total, 4);
-    }
+    await untilAllCount(remaining);
     return [
       gapFigure("gap after the deletion", gap),
       timed("deleted, until it is removed", removed, undefined, "s"),
     ];
+  }
+
+  /**
+   * The founders vote the fifth party out, whose operator and validator keep running. That leaves the three validators
+   * of minValidators. The removal may have to wait for the next epoch, because west has just left.
+   */
+  async evict(): Promise<readonly Figure[]> {
+    const { north, east, south, fifth } = this.#parties;
+    const lives = await fifth.network.lives();
+    const vote = (party: Party) => voteOut(party, fifth);
+    await Promise.all([north, east].map(vote));
+    await this.#untilApproved("remove", [north, east]);
+    await this.#letBlocksPass();
+    // Two approvals of four have not removed it, and its own operator has added none.
+    await this.#untilApproved("remove", [north, east]);
+    await this.#untilSigns(fifth, await this.#height());
+    const gap = await gapDuring(this.#gateway, async () => {
+      await vote(south);
+      await untilEqual("three founders vote", () => this.#voters(), keysOf(this.#partners));
+    });
+    const risk = async () => (await fifth.network.condition("MembershipAtRisk"))?.reason;
+    await untilEqual("fifth's operator reports the removal", risk, "VotedOut");
+    await untilAllCount(this.#partners);
+    return [
+      check("voted out while it runs", isDeepStrictEqual(await fifth.network.lives(), lives)),
+      figure("validators after the vote", (await this.#voters()).length, exactly(3)),
+      gapFigure("gap while it is voted out", gap),
+    ];
+  }
+
+  /** Waits until exactly these parties approve the only open change of the members. */
+  async #untilApproved(kind: "admit" | "remove", parties: readonly Party[]): Promise<void> {
+    const open = async () => {
+      const rules = await this.#gateway.rpc<Methods["getrules"]["result"]>("getrules");
+      return rules.memberProposals?.map((proposal) => ({
+        kind: proposal.kind,
+        by: proposal.approvals.map(({ publicKey }) => publicKey).toSorted(),
+      }));
+    };
+    const names = parties.map(({ name }) => name).join(" and ");
+    await untilEqual(`only ${names} vote to ${kind}`, open, [{ kind, by: keysOf(parties) }]);
+  }
+
+  async #letBlocksPass(): Promise<void> {
+    const last = (await this.#height()) + TRIAL_BLOCKS;
+    await untilEqual(`block ${last} is final`, async () => (await this.#height()) >= last, true);
   }
 
   async #height(): Promise<number> {
@@ -207,6 +261,26 @@ export class ConsortiumEvents {
       return isSigning ? { done: undefined } : { waiting: JSON.stringify(own ?? "no validator") };
     };
     await waitFor(`${party.name} signs above ${height}`, WAIT_MS, probe, 500);
+  }
+}
+
+const keysOf = (parties: readonly Party[]): readonly string[] =>
+  parties.map((party) => party.validator().publicKey).toSorted();
+
+/** The command asks first if a party would have a third, or if validators seem silent. `--yes` is the answer. */
+function voteOut(party: Party, target: Party): Promise<string> {
+  const [preview, vote = "", status] = VOTE_OUT;
+  return party.run(`${preview}${vote.trimEnd()} --yes\n${status}`, { TARGET: target.name });
+}
+
+/** Waits until each operator counts one validator for each party. The plugin computes the shares from that status. */
+async function untilAllCount(parties: readonly Party[]): Promise<void> {
+  for (const { name, network } of parties) {
+    const total = async () => {
+      const quorum = (await network.object())?.status?.["quorum"];
+      return (quorum as { readonly total?: number } | undefined)?.total;
+    };
+    await untilEqual(`${name} counts ${parties.length} validators`, total, parties.length);
   }
 }
 

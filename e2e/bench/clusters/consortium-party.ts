@@ -14,6 +14,7 @@ import { KubeAccess } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
 
 const DOCKER = { timeoutMs: 60_000 };
+const REPORT_MS = 30_000;
 
 export class Party {
   readonly name: string;
@@ -39,8 +40,21 @@ export class Party {
 
   /** Runs commands of a guide, and returns their output. */
   async run(commands: string, variables: Variables = {}): Promise<string> {
-    const all = { KUBECONFIG: this.#kubeconfig, PARTY: this.name, ...variables };
+    const all = { KUBECONFIG: this.#kubeconfig, PARTY: this.name, SELF: this.name, ...variables };
     return (await this.tutorial.shell(commands, all)).stdout;
+  }
+
+  /** Its status and the end of its operator's log. A part that cannot be read is replaced by the error. */
+  async report(): Promise<string> {
+    const read = async (...args: readonly string[]) =>
+      (await this.network.kube.run(args, { timeoutMs: REPORT_MS })).stdout;
+    const parts = await Promise.allSettled([
+      this.run('kubectl timecoin status "$NETWORK"'),
+      read("get", "tcn", NETWORK, "-o", "jsonpath={.spec.votes}{'\\n'}{.status}"),
+      read("logs", "-l", "app.kubernetes.io/name=timecoin-operator", "--tail=20"),
+    ]);
+    const texts = parts.map((part) => ("value" in part ? part.value : String(part.reason)));
+    return [`--- ${this.name}`, ...texts].join("\n");
   }
 
   /** Removes what a run that was killed, or that kept its clusters, has left. */

@@ -21,8 +21,34 @@ const FROZEN_MS = 120_000;
 
 const clusterOf = (party: string): string => `timecoin-${party}`;
 
+/** Prints the status of every party. */
+class Reports {
+  /** Those that exist so far. */
+  readonly parties: Party[] = [];
+  readonly #say: Say;
+
+  constructor(say: Say) {
+    this.#say = say;
+  }
+
+  async print(): Promise<void> {
+    for (const text of await Promise.all(this.parties.map((party) => party.report())))
+      this.#say(text);
+  }
+
+  /** Prints if `work` fails, while the clusters still exist. */
+  async onFailure<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (error) {
+      await this.print();
+      throw error;
+    }
+  }
+}
+
 /** Creates the clusters one after another, and founds the chain. Returns the tag of the next image too. */
-async function found(folder: string, progress: Progress) {
+async function found(folder: string, progress: Progress, reports: Reports) {
   const next = variantSpec("next");
   const images = [nodeImage().spec, operatorImage().spec, next];
   const create = async (name: string): Promise<Party> => {
@@ -30,6 +56,7 @@ async function found(folder: string, progress: Progress) {
     await installWithoutOperator(cluster, progress);
     await cluster.loadImage(next.image);
     const party = new Party(name, cluster, folder);
+    reports.parties.push(party);
     await party.removeLeftovers();
     await party.tutorial.installOperators();
     await party.tutorial.applyNetworks();
@@ -42,6 +69,7 @@ async function found(folder: string, progress: Progress) {
     await create("west"),
   ];
   const fifth = new Party("fifth", east.tutorial.cluster, folder);
+  reports.parties.push(fifth);
   await fifth.removeLeftovers();
   const tutorials = [north, east, south, west].map(({ tutorial }) => tutorial);
   await progress.step("consortium", "founding the chain", async () => {
@@ -66,36 +94,42 @@ async function measure<T>(
   await using cleanup = new AsyncDisposableStack();
   for (const name of process.env["KEEP_CLUSTERS"] ? [] : FOUNDERS)
     cleanup.defer(async () => void (await deleteCluster(clusterOf(name), progress)));
-  const { parties, tag } = await found(folder.path, progress);
+  const reports = new Reports(say);
+  const { parties, tag } = await reports.onFailure(() => found(folder.path, progress, reports));
   const open = async ({ network }: Party) =>
     cleanup.adopt(await KubeGateway.open(network), (gateway) => gateway.close());
-  const { north, east, south } = parties;
-  const entries = [await open(north), await open(east), await open(south)] as const;
-  const events = new ConsortiumEvents(parties, entries[0]);
-  const control = await first(events);
-  const steps = {
-    "all four upgrade": () => events.upgrade(tag),
-    "west moves its address": () => events.move(),
-    "west is frozen": () => events.freeze(frozenMs),
-    "a fifth party joins": () => events.join(),
-    "west is deleted, and the others remove it": () => events.loseCluster(),
-  };
-  const figures = await underLoad(north, entries, async () => {
-    const all: Figure[] = [];
-    for (const [what, step] of Object.entries(steps)) {
-      const taken = await progress.step("consortium", what, step);
-      say(taken.map(describeFigure).join("; "));
-      all.push(...taken);
-    }
-    return all;
+  return await reports.onFailure(async () => {
+    const { north, east, south } = parties;
+    const entries = [await open(north), await open(east), await open(south)] as const;
+    const events = new ConsortiumEvents(parties, entries[0]);
+    const control = await first(events);
+    const steps = {
+      "all four upgrade": () => events.upgrade(tag),
+      "west moves its address": () => events.move(),
+      "west is frozen": () => events.freeze(frozenMs),
+      "a fifth party joins by vote": () => events.join(),
+      "west is deleted, and the others vote it out": () => events.loseCluster(),
+      "the fifth party is voted out against its will": () => events.evict(),
+    };
+    const figures = await underLoad(north, entries, async () => {
+      const all: Figure[] = [];
+      for (const [what, step] of Object.entries(steps)) {
+        const taken = await progress.step("consortium", what, step);
+        say(taken.map(describeFigure).join("; "));
+        if (taken.some(({ isMet }) => !isMet)) await reports.print();
+        all.push(...taken);
+      }
+      return all;
+    });
+    return { figures, control };
   });
-  return { figures, control };
 }
 
 export const CLUSTER_CONSORTIUM: Benchmark = {
   name: "cluster.consortium",
-  target: "no gap over 5 s, no payment lost, and no restart for a new address",
-  what: `four parties on four kind clusters, at ${TX_PER_SEC} payments a second: all upgrade at once, an address moves, a cluster is frozen for 2 minutes, a fifth party joins, and a cluster is deleted and its validator removed`,
+  target:
+    "no gap over 5 s, no payment lost, no restart for a new address, and only a quorum admits or removes a validator",
+  what: `four parties on four kind clusters, at ${TX_PER_SEC} payments a second: all upgrade at once, an address moves, a cluster is frozen for 2 minutes, a fifth party joins by vote, a cluster is deleted and its validator voted out, and a running validator is voted out against its will`,
   measure: (say) => measure(say, FROZEN_MS, () => Promise.resolve()),
   small: (say) => measure(say, 10_000, (events) => events.freezeTwo()),
 };
