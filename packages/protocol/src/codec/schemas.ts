@@ -284,23 +284,25 @@ const MemberApprovalsSchema = new ListCompositeType(
   MAX_VALIDATORS * MAX_MEMBER_APPROVALS,
 );
 
-export const RuleStateSchema = new ExtendedContainerType(
-  {
-    active: RuleSettingsSchema,
-    scheduled: new OptionalType(RuleSettingsSchema),
-    approvals: new ListCompositeType(
-      new ContainerType({ publicKey: bytes32, expiresAtMs: uint64, change: RuleSettingsSchema }),
-      MAX_VALIDATORS,
-    ),
-    evidenceHorizon: HorizonSchema,
-    silenceHorizon: HorizonSchema,
-    readyHorizon: HorizonSchema,
-    uncounted: new ListCompositeType(
-      new ContainerType({ height: uint64, missing: new BitListType(MAX_VALIDATORS) }),
-      RECENT_BLOCKS,
-    ),
-    rewardOutputs: new ListCompositeType(OutPointSchema, MAX_MEMBERS),
-  },
+const RULE_STATE_FIELDS = {
+  active: RuleSettingsSchema,
+  scheduled: new OptionalType(RuleSettingsSchema),
+  approvals: new ListCompositeType(
+    new ContainerType({ publicKey: bytes32, expiresAtMs: uint64, change: RuleSettingsSchema }),
+    MAX_VALIDATORS,
+  ),
+  evidenceHorizon: HorizonSchema,
+  silenceHorizon: HorizonSchema,
+  readyHorizon: HorizonSchema,
+  uncounted: new ListCompositeType(
+    new ContainerType({ height: uint64, missing: new BitListType(MAX_VALIDATORS) }),
+    RECENT_BLOCKS,
+  ),
+  rewardOutputs: new ListCompositeType(OutPointSchema, MAX_MEMBERS),
+};
+
+export const RuleStateSchema: ContainerType<typeof RULE_STATE_FIELDS> = new ExtendedContainerType(
+  RULE_STATE_FIELDS,
   "memberApprovals",
   MemberApprovalsSchema,
 );
