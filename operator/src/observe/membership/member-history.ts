@@ -5,9 +5,9 @@
  */
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { markOf } from "@timecoin/protocol/ledger/block-members";
+import { decodeMemberRequest } from "@timecoin/protocol/codec/member-request";
+import { usedKeyMarkOf } from "@timecoin/protocol/crypto/ids";
 import { beginsEpoch } from "@timecoin/protocol/ledger/epochs";
-import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
@@ -92,21 +92,21 @@ async function wasVotedOut(
   } catch (error) {
     // The list must not wait forever for a block that is pruned, or that has a newer format.
     if (error instanceof RemoteError && error.code === "RPC_NOT_FOUND") return false;
-    if (error instanceof CodedError && error.code === "RPC_BAD_ANSWER") return false;
+    if (error instanceof CodedError && ["RPC_BAD_ANSWER", "CODEC_MALFORMED"].includes(error.code))
+      return false;
     throw error;
   }
 }
 
 function isExitOf({ publicKey, nodeKey }: ListEntry, { body: { payload } }: Transaction): boolean {
-  const request = payload.length === 0 ? undefined : requestIn(payload);
-  if (request?.ok !== true) return false;
-  const { value } = request;
-  if (value.kind === "withdraw") return toHex(value.nodeKey) === nodeKey;
-  return value.kind === "exit" && toHex(value.publicKey) === publicKey;
+  if (payload.length === 0) return false;
+  const request = decodeMemberRequest(payload);
+  if (request.kind === "withdraw") return toHex(request.nodeKey) === nodeKey;
+  return request.kind === "exit" && toHex(request.publicKey) === publicKey;
 }
 
 async function isRetired(client: RpcClient, key: string): Promise<boolean> {
-  const { txid, index } = markOf(fromHex(key));
+  const { txid, index } = usedKeyMarkOf(fromHex(key));
   const params = { txid: toHex(txid), n: index };
   return (await ask(client, "gettxout", params, z.object({}).nullable())) !== null;
 }

@@ -20,6 +20,7 @@ import type {
   Certificate,
   CertifiedBlock,
   LatePrecommit,
+  OutPoint,
   Transaction,
   TransactionBody,
   TransactionIds,
@@ -103,3 +104,9 @@ export const validatorsHashOf = oncePer(
 /** The validator state's part of the state root. 32 bytes. */
 export const validatorStateHashOf = (state: ValidatorState): Uint8Array =>
   sha256(DOMAINS.validatorState, encodeValidatorState(state));
+
+/** The outpoint of a used key's marker. No transaction has such an id. */
+export const usedKeyMarkOf = (key: Uint8Array): OutPoint => ({
+  txid: sha256(DOMAINS.usedKey, key),
+  index: 0,
+});

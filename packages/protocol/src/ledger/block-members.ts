@@ -5,11 +5,10 @@
 // evidence can no longer convict leave the registry. applyBlock and buildBlock share this class, so they cannot disagree.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
-import { DOMAINS } from "../codec/domains.ts";
 import { toHex } from "../codec/hex.ts";
-import { sha256 } from "../crypto/hash.ts";
+import { usedKeyMarkOf } from "../crypto/ids.ts";
 import { keyHashOf } from "../crypto/pure-keys.ts";
-import type { HashHex, Height, OutPoint, Satoshi, TxOutput, Validator } from "../types/chain.ts";
+import type { HashHex, Height, Satoshi, TxOutput, Validator } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { MAX_MEMBERS, MAX_VALIDATORS } from "../types/limits.ts";
@@ -148,7 +147,7 @@ export class BlockMembers {
               .map((member) => (isChanged(member) ? withoutFormer(member) : member)),
       setChanges: this.#setChanges,
       marks: past.map((key) => ({
-        outPoint: markOf(key),
+        outPoint: usedKeyMarkOf(key),
         value: 0n,
         address: NOBODY,
         height: this.#height,
@@ -413,7 +412,7 @@ export class BlockMembers {
   #isUsed(key: Uint8Array): boolean {
     const isOf = (member: Member): boolean =>
       [...keysOf(member), member.validator.nodeKey].some((one) => equalBytes(one, key));
-    return this.#members.some(isOf) || this.#options.view.utxo(markOf(key)) !== undefined;
+    return this.#members.some(isOf) || this.#options.view.utxo(usedKeyMarkOf(key)) !== undefined;
   }
 }
 
@@ -425,12 +424,6 @@ export function refuseRequest(
   const taken = new BlockMembers({ ...options, culprits: [] }).take(request);
   return taken.ok ? undefined : taken.reason;
 }
-
-/** The outpoint of a used key's marker. No transaction has such an id. */
-export const markOf = (key: Uint8Array): OutPoint => ({
-  txid: sha256(DOMAINS.usedKey, key),
-  index: 0,
-});
 
 /** An address whose key nobody has. */
 const NOBODY = new Uint8Array(20);
