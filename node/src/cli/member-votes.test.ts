@@ -119,6 +119,11 @@ async function joinFor(owner: { publicKey: Uint8Array }): Promise<void> {
 }
 
 describe("admission by vote", () => {
+  it("warns if another vote has the two keys in the other order", async () => {
+    expect(await done(`validator approve @node @validator ${as(0)}`)).not.toContain("other order");
+    expect(await done(`validator approve @validator @node ${as(1)}`)).toContain("other order");
+  });
+
   it("names the missing approvals and their command, until a quorum approves", async () => {
     const command = `must run: time-cli validator approve ${CANDIDATE} --key`;
     expect(await failure(REGISTER)).toMatch(/^5 error VALIDATOR_UNAPPROVED.* 0 of the 3 .*3 more/);
@@ -306,6 +311,19 @@ describe("vote-out", () => {
   it("warns that minValidators delays the removal", async () => {
     start({ minValidators: 4 });
     expect(await done(`validator vote-out ${idOf(3)} ${as(0)}`)).toContain("keeps at least 4");
+    expect(await failure(`validator withdraw ${idOf(3)} --key @founder-3`)).toMatch(
+      /^5 .*--set minValidators=3/s,
+    );
+  });
+
+  it("lets no waiting removal halt the chain through a lower minValidators, unless forced", async () => {
+    start({ minValidators: 4 }, 2);
+    expect(await failure(`validator vote-out ${idOf(3)} ${as(0)}`)).toContain("VALIDATOR_NEEDED");
+    for (const i of [0, 1, 2]) await done(`validator vote-out ${idOf(3)} --force ${as(i)}`);
+    const lower = `governance propose --set minValidators=3 ${as(0)}`;
+    expect(await failure(lower)).toMatch(/approves the removal of node.*VALIDATOR_NEEDED/s);
+    await done(`governance propose --set dust=0.00001 ${as(0)}`);
+    await done(`${lower} --force`);
   });
 });
 

@@ -67,19 +67,30 @@ const SIGNING_BLOCKS = 10;
 
 /** @throws CodedError VALIDATOR_NEEDED if the validators that stay and sign are no quorum of those that stay. */
 export async function requireQuorumWithout(client: RpcClient, publicKey: string): Promise<void> {
-  await requireQuorumWithoutAll(client, [publicKey]);
+  const chain = await ask(client, "getvalidators", {}, Members);
+  // Otherwise the ledger rejects the exit with its own error.
+  if (chain.members.filter(isVoting).length > chain.minValidators)
+    requireSigners(chain, [publicKey]);
 }
 
-/** The same, for several validators that leave together. */
+/** The same for removals by vote. `minValidators` only delays those, so it is no reason to skip the check. */
 export async function requireQuorumWithoutAll(
   client: RpcClient,
   publicKeys: readonly string[],
 ): Promise<void> {
-  const { height, members, minValidators } = await ask(client, "getvalidators", {}, Members);
-  const voting = members.filter(({ state }) => state === "active" || state === "joining");
+  requireSigners(await ask(client, "getvalidators", {}, Members), publicKeys);
+}
+
+const isVoting = ({ state }: { readonly state: string }): boolean =>
+  state === "active" || state === "joining";
+
+function requireSigners(
+  { height, members }: z.output<typeof Members>,
+  publicKeys: readonly string[],
+): void {
+  const voting = members.filter(isVoting);
   const staying = voting.filter(({ publicKey }) => !publicKeys.includes(publicKey));
-  // The set does not change, or the ledger rejects the exit with its own error.
-  if (staying.length === voting.length || staying.length < minValidators) return;
+  if (staying.length === voting.length) return;
   const silent = staying.filter(
     ({ lastSigned = -Infinity }) => lastSigned < height - SIGNING_BLOCKS,
   );

@@ -37,6 +37,7 @@ import type { CliIo } from "../cli-io.ts";
 import { admissionKeyIn } from "../genesis-source.ts";
 import { readStoredKey } from "../stored-key.ts";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
+import { checkWaitingRemovals } from "./member-commands.ts";
 import {
   hexOption,
   isMadeFinal,
@@ -175,6 +176,8 @@ async function vote(
     );
   if ((change.parameters.minFee ?? 0n) > usualFeeLimit({ amount: 0n, leastFee: 0n }))
     warn(io, command, "with this minFee, small payments and further votes need --max-fee");
+  if (rules.memberProposals !== undefined && relaxesLimits(change, rules))
+    await checkWaitingRemovals(io, command, options.force === true);
   const validator = readStoredKey(options.validatorKey).open(options);
   const request = signedRequest((use) => askToApprove(use(validator), change));
   await sendValidatorRequest(io, request, options, command).catch((error: unknown) => {
@@ -189,6 +192,14 @@ async function vote(
   const state = after === undefined ? "" : `${stateOf(proposal, rules, after)}\n`;
   const text = `proposal ${proposal.id}: ${describe(proposal)}\n${state}`;
   io.err(isJson(command) ? `${JSON.stringify({ proposal })}\n` : text);
+}
+
+function relaxesLimits({ parameters }: RuleChange, { active }: Rules): boolean {
+  const { minValidators = Infinity, setChangesPerEpoch = 0 } = parameters;
+  return (
+    minValidators < BigInt(active.parameters.minValidators) ||
+    setChangesPerEpoch > BigInt(active.parameters.setChangesPerEpoch)
+  );
 }
 
 function stateOf(
@@ -264,7 +275,10 @@ function statusText(rules: Rules): string {
   return `${lines.join("\n")}\n`;
 }
 
-const FORCE = ["--force", "vote even for a version that the node lacks"] as const;
+const FORCE = [
+  "--force",
+  "vote even for a version that the node lacks, or if a waiting removal would then halt the chain",
+] as const;
 
 export function addGovernanceCommands(program: Command, io: CliIo): void {
   const governance = program

@@ -14,7 +14,7 @@ import { getRules } from "@timecoin/sdk/get-rules";
 import { signedRequest, type ValidatorKey } from "@timecoin/sdk/node/validator-key";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type MemberChangeView, memberChangeView, type Rules } from "@timecoin/sdk/rules";
-import { requireQuorumWithout, requireQuorumWithoutAll } from "@timecoin/sdk/validator-checks";
+import { requireQuorumWithoutAll } from "@timecoin/sdk/validator-checks";
 import { askToVoteOnMember, askToWithdraw, signerOf } from "@timecoin/sdk/validator-requests";
 import { looksLikeWallet } from "@timecoin/sdk/wallet-file";
 import type { Command } from "commander";
@@ -104,15 +104,42 @@ function memberNamed(context: Context, name: string, hint = ""): Member {
   return byKey;
 }
 
-/** Also if the removals that a quorum has approved come first. */
-async function requireQuorumAfter({ client, rules, members }: Context, member: Member) {
-  const decided = (rules.memberProposals ?? [])
+/** The validators whose removal has a quorum, and waits for a limit of the chain. */
+const votedOutIn = ({ rules, members }: Context): readonly Member[] =>
+  (rules.memberProposals ?? [])
     .filter(({ kind, power }) => kind === "remove" && power >= rules.quorum)
-    .flatMap(({ nodeKey }) => members.find((one) => one.nodeKey === nodeKey)?.publicKey ?? []);
-  await requireQuorumWithout(client, member.publicKey);
+    .flatMap(({ nodeKey }) => members.find((one) => one.nodeKey === nodeKey) ?? []);
+
+const keysOf = (members: readonly Member[]): string[] => members.map(({ publicKey }) => publicKey);
+
+/** Also if the removals that a quorum has approved come first. */
+async function requireQuorumAfter(context: Context, member: Member) {
+  const decided = votedOutIn(context);
+  await requireQuorumWithoutAll(context.client, keysOf([member]));
   if (decided.length > 0 && isVoter(member))
-    await requireQuorumWithoutAll(client, [member.publicKey, ...decided]);
+    await requireQuorumWithoutAll(context.client, keysOf([member, ...decided]));
 }
+
+/** Checks a vote that relaxes the limits on the set, because the removals that wait for them then happen at once. */
+export async function checkWaitingRemovals(
+  io: CliIo,
+  command: Command,
+  isForced: boolean,
+): Promise<void> {
+  const context = await contextOf(io, command);
+  const decided = votedOutIn(context);
+  for (const member of decided)
+    warn(
+      io,
+      command,
+      `a quorum approves the removal of ${memberText(member)}, which can happen as soon as this change is active`,
+    );
+  if (decided.length > 0 && !isForced)
+    await requireQuorumWithoutAll(context.client, keysOf(decided));
+}
+
+const isAtMinimum = ({ members, minValidators }: Context, member: Member): boolean =>
+  isVoter(member) && members.filter(isVoter).length <= minValidators;
 
 const ACTS = {
   approve: "this approves the",
@@ -183,6 +210,14 @@ async function approve(
       action:
         "`time-cli validator status` shows how it admits. The validators can adopt admission by vote (docs/guides/standalone/adopt-admission-by-vote.md).",
     });
+  const isSwapped = ({ publicKey, nodeKey }: MemberChangeView): boolean =>
+    publicKey === toHex(keys.nodeKey) && nodeKey === toHex(keys.publicKey);
+  if (options.revoke !== true && context.rules.memberProposals?.some(isSwapped) === true)
+    warn(
+      io,
+      command,
+      "another open vote has these two keys in the other order. The validator key comes first, and an approval in the wrong order does not count for the candidate",
+    );
   await vote(context, { kind: "admit", ...keys }, options);
 }
 
@@ -190,13 +225,12 @@ async function voteOut(io: CliIo, typed: string, options: VoteOptions, command: 
   const name = nameIn(typed);
   const context = await contextOf(io, command);
   const member = memberNamed(context, name);
-  const { members, minValidators } = context;
   if (options.revoke !== true && options.force !== true) await requireQuorumAfter(context, member);
-  if (options.revoke !== true && isVoter(member) && members.filter(isVoter).length <= minValidators)
+  if (options.revoke !== true && isAtMinimum(context, member))
     warn(
       io,
       command,
-      `the chain keeps at least ${minValidators} validators, so this removal waits until another validator joins, or a vote lowers minValidators`,
+      `the chain keeps at least ${context.minValidators} validators, so this removal waits until a vote lowers minValidators, or another validator joins. The larger set may need more approvals`,
     );
   await vote(context, { kind: "remove", nodeKey: fromHex(member.nodeKey, 32) }, options);
 }
@@ -244,6 +278,14 @@ async function withdraw(io: CliIo, typed: string, options: WithdrawOptions, comm
       action:
         "Name the key of that address with --owner-key. If that key is lost, or a thief has it, the other validators can remove the validator with `time-cli validator vote-out`.",
     });
+  if (isAtMinimum(context, member))
+    throw new CodedError(
+      "TX_MEMBERSHIP",
+      `the chain keeps at least ${context.minValidators} validators, so none can be withdrawn now`,
+      {
+        action: `First let another validator join, or have the validators vote with \`time-cli governance propose --set minValidators=${context.minValidators - 1}\`.`,
+      },
+    );
   if (options.force !== true) await requireQuorumAfter(context, member);
   const view = memberChangeView({ kind: "remove", nodeKey: fromHex(member.nodeKey, 32) });
   announce(context, "withdraw", view);

@@ -23,6 +23,7 @@ import { imageOf } from "../../desired/upgrade/member-image.ts";
 import { missingApprovalsText, rivalsText } from "../consortium/parties.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
+import { quorumOf } from "../health/quorum.ts";
 import { lacksKey } from "../keys/lost-keys.ts";
 import { newestOf, supportText } from "./chain-rules.ts";
 
@@ -115,9 +116,25 @@ export function planVote(facts: Facts, spec: RulesSpec, obstacle: string | undef
   }
   const wait =
     obstacle === undefined
-      ? supportWait(facts, wish, rules.missingSupport)
+      ? (removalWait(facts, rules, wish) ?? supportWait(facts, wish, rules.missingSupport))
       : busy("Voting", `the vote on spec.rules waits: ${obstacle}`);
   return { proposal, ...(wait ?? approving(facts, rules, wish)) };
+}
+
+/** A lower minValidators lets the removals happen that wait for it, however many validators have failed since. */
+function removalWait({ chain }: Facts, rules: Rules, wish: ChangeView): Vote | undefined {
+  const { active, memberProposals = [], quorum } = rules;
+  const isLower = Number(wish.parameters.minValidators) < Number(active.parameters.minValidators);
+  const decided = memberProposals.filter(({ kind, power }) => kind === "remove" && power >= quorum);
+  if (!isLower || decided.length === 0) return undefined;
+  const staying = (chain?.validators ?? []).filter(
+    ({ nodeId }) => !decided.some((each) => each.nodeId === nodeId),
+  );
+  const signing = staying.filter(({ isSigning }) => isSigning).length;
+  const needed = quorumOf(staying.length);
+  if (signing >= needed) return undefined;
+  const message = `the vote on spec.rules waits: a lower minValidators would let an approved removal happen. Then ${signing} of ${counted(staying.length, "validator")} would sign, and a block needs ${needed}. First bring back the validators that do not sign`;
+  return busy("Voting", message);
 }
 
 type ProposalStatus = NonNullable<RulesStatus["proposal"]>;

@@ -11,6 +11,7 @@ import type { VoteStep } from "../decision.ts";
 import type { Facts } from "../facts.ts";
 import { quorumOf } from "../health/quorum.ts";
 import { plan } from "../plan.ts";
+import { planVote } from "../rules/vote.ts";
 import { nextNewcomer } from "./newcomers.ts";
 import { sharesAfter } from "./tally.ts";
 
@@ -40,7 +41,7 @@ class Chain {
       member: i === party ? "val-0" : undefined,
       isSigning: !this.down.includes(i),
     }));
-    const active = { version: 3, since: 0, parameters: {}, admitsByVote: true };
+    const active = { version: 3, since: 0, parameters: { minValidators: "4" }, admitsByVote: true };
     const rules = { active, proposals: [], memberProposals: this.proposals, quorum: this.quorum };
     const othersSigning = this.size - 1 - this.down.length;
     const chain = { ...CHAIN, others: this.size - 1, othersSigning, minValidators: 1, members };
@@ -148,6 +149,28 @@ describe("a removal", () => {
     expect(held).toHaveLength(targets.length - count);
     expect(findings.change.message.includes("would sign")).toBe(targets.length > count);
   });
+
+  it.each([
+    [[], false],
+    [[2], true],
+  ])(
+    "that waits for minValidators holds back a vote to lower it if %j are down: %s",
+    (down, isHeld) => {
+      const chain = new Chain(4, down);
+      for (const party of [0, 1, 2])
+        chain.take(party, {
+          voter: "val-0",
+          approves: true,
+          kind: "Remove",
+          nodeId: idOf(3),
+          nodeKey: nodeKeyOf(3),
+        });
+      const spec = { version: 3, parameters: { minValidators: 3 } };
+      const { approver, progress } = planVote(chain.factsOf(0, removing(3)), spec, undefined);
+      expect(progress?.message.includes("2 of 3 validators would sign")).toBe(isHeld);
+      if (isHeld) expect(approver).toBeUndefined();
+    },
+  );
 
   it("of an unknown node costs nothing, and is reported", () => {
     const { votes, findings } = plan(new Chain(4).factsOf(0, removing(9)));
