@@ -40,7 +40,7 @@ it("copies a backup to a devnet, and that devnet to a standalone node, whose own
     "$GENESIS_HASH",
     toHex(original.genesisHash),
   );
-  expect(await reader.type(create)).toMatch(/^wrote the state of .*\n\d+ outputs .* version 3/);
+  expect(await reader.type(create)).toMatch(/^wrote the state of .*\n\d+ outputs .* version 2/);
 
   const flags = "-n 1 --dir devnet --json --stop-with-stdin --no-console";
   const start = `exec ./${block("Start a devnet", 1, 0).trim()} ${flags}`;

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { connect } from "@timecoin/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { DevnetSigner, SIGNER_FILES } from "../compatibility/devnet-signer.ts";
@@ -106,8 +107,12 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
     await waitFor("the RPC listens", WAIT_MS, async () => ({ done: await first.rpc("uptime") }));
     const { genesisHash, height, blockHash } = facts;
     expect(await first.answer()).toMatchObject({ genesisHash, height, blockHash });
-    for (const { method, params, result } of facts.answers)
+    for (const { method, params, result: stored } of facts.answers) {
+      // This field describes the release, and not the chain.
+      const result =
+        method === "getrules" ? { ...(stored as object), newestVersion: NEWEST_RULES } : stored;
       expect({ method, result: await first.rpc(method, params) }).toMatchObject({ method, result });
+    }
     expect(await first.rpc("getrawmempool")).toEqual([facts.waitingTxid]);
   });
 
