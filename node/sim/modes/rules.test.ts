@@ -36,6 +36,10 @@ describe("runs across activations", () => {
     expect(simulateRules({ seed: 1 })).toEqual(reports[0]);
   });
 
+  it("finish the first vote although the links are too slow for round 0", () => {
+    expect(simulateRules({ seed: 1419 })).toMatchObject({ outcome: "ok" });
+  });
+
   it("finish the first vote although a partition has lost the reports of support", () => {
     expect(simulateRules({ seed: 551 })).toMatchObject({ outcome: "ok" });
   });

@@ -9,7 +9,7 @@ export const FAIRNESS_BUGS: readonly PlantedBug[] = [
   bug(
     "a first approval is proposed and prevoted by the node's own links",
     edit(SUPPORT, " || this.#reports.isConfirmedByHonest;", ";"),
-    edit(SUPPORT, "round === 0 && this.missingValidators", "this.missingValidators"),
+    edit(SUPPORT, "isDue && this.missingValidators", "this.missingValidators"),
     edit(SUPPORT, " && this.#reports.isConfirmedByQuorum;", ";"),
   ),
   bug(

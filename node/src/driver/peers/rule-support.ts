@@ -28,7 +28,10 @@ const VOTING_PROTOCOL = 5;
 const SETTLING_BLOCKS = 200;
 
 export interface RuleSupportOptions extends SupportReportsOptions {
-  readonly chain: Pick<ChainState, "head" | "validators" | "validatorsAt" | "selfIndex">;
+  readonly chain: Pick<
+    ChainState,
+    "head" | "lastCommit" | "validators" | "validatorsAt" | "selfIndex"
+  >;
   readonly peers: Pick<PeerBook, "all" | "get" | "validators">;
   readonly identity: Pick<NodeSigner, "nodeKey">;
   readonly log: Log;
@@ -95,14 +98,17 @@ export class RuleSupport implements Feature<"ruleSupport"> {
   }
 
   /**
-   * Whether this node's block of this round may have the transaction. Only round 0 has a first approval: validators of
-   * peer protocol 5 judge it by their own links, and must be able to vote in a later round.
+   * Whether this node's block of this round may have the transaction. Most rounds have no first approval, so that
+   * validators which refuse it can still decide the height. Round 0 may have one. So may the round that decided the
+   * last block, because slow links can make every round 0 fail.
    */
   mayPropose(tx: Transaction, round: Round): boolean {
     if (!this.#needsSupport(tx)) return true;
     // Every validator leads in turn, so all repeat their reports, and only while an approval waits.
     this.#reports.repeat();
-    return round === 0 && this.missingValidators.length === 0 && this.#reports.isConfirmedByQuorum;
+    const isDue =
+      round === 0 || (round === this.#options.chain.lastCommit?.round && this.#reports.doAllReport);
+    return isDue && this.missingValidators.length === 0 && this.#reports.isConfirmedByQuorum;
   }
 
   /** Whether this node may prevote a new block with this transaction. */

@@ -90,6 +90,11 @@ export class SupportReports {
     return power >= quorumPower(totalPowerOf(validators));
   }
 
+  /** False if a connected validator has protocol 5, and so judges a first approval by its own links. */
+  get doAllReport(): boolean {
+    return this.#options.peers.validators().every(({ peer }) => peer.version >= REPORTING_PROTOCOL);
+  }
+
   /** Whether an honest validator has lately seen complete support: this node, or one of more than f power. */
   get isConfirmedByHonest(): boolean {
     const { chain, clock } = this.#options;
