@@ -24,6 +24,7 @@ import {
 const statusIntervalMs = (validators: number): number => (validators > 31 ? 15_000 : 5_000);
 /** Ends the search for a round that must succeed, if a plan allows none. */
 const MAX_FAULTY_LEADERS = 100;
+const GET_BLOCK_TXS_BYTE = 0x15;
 
 /** What a run knows about its own network. */
 export interface NetworkFacts {
@@ -62,6 +63,10 @@ interface OpenHeight {
   pendingBytes: number;
   /** By index: correct validators that may not sign this height, for example after the loss of a disk. */
   readonly held: Set<number>;
+  /** The round that each correct validator is in. */
+  readonly rounds: Map<Machine, Round>;
+  /** The rounds in which a correct validator had to request transactions of a compact proposal. */
+  readonly fetching: Set<Round>;
 }
 
 export class HeightTimes {
@@ -113,11 +118,17 @@ export class HeightTimes {
     if (node === undefined || height !== open.parent.height + 1) return;
     open.pendingBytes = Math.max(open.pendingBytes, node.mempool.sizeBytes);
     if (!this.#isCorrect(machine)) return;
+    open.rounds.set(machine, round);
     if (this.#options.nowMs() < this.#recoveredAtMs) this.spoils(round);
     if (node.driver.signing.fromHeight > height) open.held.add(options.index);
     const { timeouts } = node.driver.core.context;
     if (timeouts !== undefined && this.#options.isSteady !== true)
       open.measured = longer(open.measured, timeouts);
+  }
+
+  sends(machine: Machine, frame: Uint8Array): void {
+    const round = frame[0] === GET_BLOCK_TXS_BYTE ? this.#open.rounds.get(machine) : undefined;
+    if (round !== undefined) this.#open.fetching.add(round);
   }
 
   commits(machine: Machine, head: ChainHead): void {
@@ -149,7 +160,16 @@ export class HeightTimes {
   #begin(parent: ChainHead): OpenHeight {
     const beganAtMs = this.#options.nowMs();
     const measured = { proposeMs: 0, voteMs: 0 };
-    return { parent, beganAtMs, spoiledRound: -1, measured, pendingBytes: 0, held: new Set() };
+    return {
+      parent,
+      beganAtMs,
+      spoiledRound: -1,
+      measured,
+      pendingBytes: 0,
+      held: new Set(),
+      rounds: new Map(),
+      fetching: new Set(),
+    };
   }
 
   #review(): void {
@@ -224,7 +244,7 @@ export class HeightTimes {
   /** The first round that must decide the open height. */
   #decidingRound(delayMs: number): Round {
     const { chain, config, culprits, decisions } = this.#options;
-    const { parent, spoiledRound, held } = this.#open;
+    const { parent, spoiledRound, held, fetching } = this.#open;
     const height = parent.height + 1;
     const voters = decisions.votersAt(height);
     const order = leadersOf(parent.validatorState, height);
@@ -237,7 +257,8 @@ export class HeightTimes {
       held.has(leaderIn(round)) ||
       // A Byzantine leader can leave some validators locked on a block that the next leader does not know.
       (round > 0 && culprits.has(leaderIn(round - 1))) ||
-      inRoundMs(config.consensus, config.consensus.timeoutProposeMs, round) < 2 * delayMs ||
+      inRoundMs(config.consensus, config.consensus.timeoutProposeMs, round) <
+        (fetching.has(round) ? 4 : 2) * delayMs ||
       inRoundMs(config.consensus, messageDelayMs, round) < delayMs;
     let round = spoiledRound + 1;
     while (round <= spoiledRound + MAX_FAULTY_LEADERS && mayFail(round)) round++;

@@ -191,6 +191,7 @@ export abstract class CheckedRun implements MachineEvents {
 
   sent(machine: Machine, peerId: string, frame: Uint8Array): void {
     this.#all?.sends(machine, peerId, frame);
+    this.heightTimes?.sends(machine, frame);
   }
 
   unlinked(machine: Machine): void {
