@@ -6,6 +6,7 @@ import type { NetworkStatus } from "../api/network-status.ts";
 import type { VoteStatus, VotesSpec } from "../api/votes-spec.ts";
 import { counted } from "../api/wording.ts";
 import { largeShares, nodeIdOfKey, sharesLine, sharesOf, votersIn } from "./shares.ts";
+import type { MemberView } from "./view.ts";
 
 export type Candidate = NonNullable<VotesSpec["admit"]>[number];
 
@@ -73,6 +74,7 @@ function surplusOf(some: VotesSpec | undefined, others: VotesSpec | undefined) {
 export function votesPreview(
   { spec, status }: TimeCoinNetwork,
   { spec: next }: TimeCoinNetwork,
+  members: readonly MemberView[] = [],
 ): readonly string[] {
   const voters = votersIn(status);
   const textsOf = ({ admit, remove }: ReturnType<typeof surplusOf>) => [
@@ -81,8 +83,13 @@ export function votesPreview(
   ];
   const added = surplusOf(next.votes, spec.votes);
   const given = textsOf(added);
+  const own = members.filter((each) => added.remove.some(({ nodeId }) => nodeId === each.nodeID));
   const notes = [
-    ...given.map((text) => `approves ${text}`),
+    ...new Set(given.map((text) => `approves ${text}`)),
+    ...own.map(
+      ({ name, nodeID }) =>
+        `warning: node ${nodeID} is this network's ${name}. A quorum removes it permanently, within seconds. To remove a validator of your own, scale down instead`,
+    ),
     ...textsOf(surplusOf(spec.votes, next.votes)).map((text) => `no longer approves ${text}`),
   ];
   if (given.length === 0 || voters.size === 0) return notes;

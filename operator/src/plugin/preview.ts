@@ -96,7 +96,7 @@ export async function showPlan(view: View, proposal: Proposal): Promise<Output> 
   const network = await proposed(view, proposal);
   const { steps, obstacles } = planOf(network, view.members, await childrenBy(view, FACT_KINDS));
   const { changes: ruleChanges, notes: ofRules } = rulesPreview(view.network, network);
-  const ofVotes = votesPreview(view.network, network);
+  const ofVotes = votesPreview(view.network, network, view.members);
   const notes = [...warningsOf(view.network), ...ofRules, ...ofVotes, ...obstacles];
   const rows = steps.map((step, i) => [`${i + 1}.`, verbOf(step), step.subject, step.why]);
   const lines = steps.length === 0 ? ["no member is started or stopped"] : columns(rows);
@@ -254,7 +254,13 @@ function heightSteps(now: Facts, checks: readonly Step[], height: number): reado
 }
 
 function scaleSteps({ network: { spec, status }, members }: Facts): readonly Step[] {
-  const voters = members.filter(isVoter).map(({ member }) => member);
+  // A validator that was voted out keeps its position until it is set to leave.
+  const isKept = ({ member }: MemberFacts): boolean =>
+    status.votedOut?.some(({ name }) => name === member.name) === true &&
+    !isToLeave(spec.validators, member);
+  const voters = members
+    .filter((each) => isVoter(each) || isKept(each))
+    .map(({ member }) => member);
   const ofValidators = Array.from(sharesOf(spec.validators, voters), ([subject, to]) => ({
     subject,
     from: voters.filter(({ group }) => group === subject).length,

@@ -25,6 +25,8 @@ import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { quorumOf } from "../health/quorum.ts";
 import { lacksKey } from "../keys/lost-keys.ts";
+import { proposalsOn, votersOf } from "../votes/voters.ts";
+import { isSameChange, wantedChanges } from "../votes/wanted.ts";
 import { newestOf, supportText } from "./chain-rules.ts";
 
 export interface Vote extends Pick<RulesStatus, "proposal" | "reached"> {
@@ -116,19 +118,43 @@ export function planVote(facts: Facts, spec: RulesSpec, obstacle: string | undef
   }
   const wait =
     obstacle === undefined
-      ? (removalWait(facts, rules, wish) ?? supportWait(facts, wish, rules.missingSupport))
+      ? (revocationWait(facts) ??
+        removalWait(facts, rules, wish) ??
+        supportWait(facts, wish, rules.missingSupport))
       : busy("Voting", `the vote on spec.rules waits: ${obstacle}`);
   return { proposal, ...(wait ?? approving(facts, rules, wish)) };
+}
+
+/** New rules can let a removal happen that waits for a limit. So revocations come first. */
+function revocationWait(facts: Facts): Vote | undefined {
+  const own = votersOf(facts).map(({ publicKey }) => publicKey);
+  const wanted = wantedChanges(facts);
+  const isDue = proposalsOn(facts).some(
+    (each) =>
+      each.approvers.some((key) => own.includes(key)) &&
+      !wanted.some((one) => isSameChange(one, each)),
+  );
+  return isDue
+    ? busy(
+        "Voting",
+        "the vote on spec.rules waits until the approvals that spec.votes no longer lists are revoked",
+      )
+    : undefined;
 }
 
 /** A lower minValidators lets the removals happen that wait for it, however many validators have failed since. */
 function removalWait({ chain }: Facts, rules: Rules, wish: ChangeView): Vote | undefined {
   const { active, memberProposals = [], quorum } = rules;
-  const isLower = Number(wish.parameters.minValidators) < Number(active.parameters.minValidators);
-  const decided = memberProposals.filter(({ kind, power }) => kind === "remove" && power >= quorum);
-  if (!isLower || decided.length === 0) return undefined;
-  const staying = (chain?.validators ?? []).filter(
-    ({ nodeId }) => !decided.some((each) => each.nodeId === nodeId),
+  const { validators = [] } = chain ?? {};
+  const lowest = Number(wish.parameters.minValidators ?? Infinity);
+  if (lowest >= Number(active.parameters.minValidators)) return undefined;
+  // The chain removes them in this order.
+  const released = memberProposals
+    .filter(({ kind, power }) => kind === "remove" && power >= quorum)
+    .slice(0, Math.max(0, validators.length - lowest));
+  if (released.length === 0) return undefined;
+  const staying = validators.filter(
+    ({ nodeId }) => !released.some((each) => each.nodeId === nodeId),
   );
   const signing = staying.filter(({ isSigning }) => isSigning).length;
   const needed = quorumOf(staying.length);

@@ -7,6 +7,7 @@ import type { RulesStatus } from "../../api/rules-spec.ts";
 import { named } from "../../api/wording.ts";
 import { isLeaving } from "../consortium/membership.ts";
 import type { Facts } from "../facts.ts";
+import { isShared } from "../keys/external-validators.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
 import { rulesToSet } from "../rules/parameters.ts";
 
@@ -23,10 +24,14 @@ function votedOutState(facts: Facts): ConditionState | undefined {
     .filter((each) => each.isVotedOut === true && !isKeyLost(facts, each))
     .map(({ member }) => member.name);
   if (names.length === 0 || isLeaving(spec)) return undefined;
+  const isTooFew =
+    !isShared(facts.network) &&
+    !spec.validators.allowNoFaultTolerance &&
+    spec.validators.replicas - names.length < 4;
   const without =
     spec.consortium !== undefined && names.length >= spec.validators.replicas
       ? "set consortium.leaving"
-      : "lower validators.replicas";
+      : `lower validators.replicas${isTooFew ? ", and set validators.allowNoFaultTolerance" : ""}`;
   const message = `${named(names, "was", "were")} voted out by a quorum of the validators. Key and data stay, the bond returns after the usual wait, and the operator adds no replacement. Next step: ${without}. To ask for a replacement instead, set state Leave for ${names.join(", ")} in validators.members`;
   return { status: "True", reason: "VotedOut", message };
 }

@@ -3,6 +3,8 @@
  * cannot or will not approve some of them now.
  */
 
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
 import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import { counted } from "../../api/wording.ts";
 import type { Decision } from "../decision.ts";
@@ -10,7 +12,7 @@ import type { Facts } from "../facts.ts";
 import { quorumOf } from "../health/quorum.ts";
 import { rulesToSet } from "../rules/parameters.ts";
 import { type Proposal, proposalsOn, quorumOn } from "./voters.ts";
-import { chainMemberOf, isSameChange, wantedChanges } from "./wanted.ts";
+import { chainMemberOf, isSameChange, labelConflict, wantedChanges } from "./wanted.ts";
 
 export interface OpenVote extends Proposal {
   readonly isWanted: boolean;
@@ -59,24 +61,30 @@ function ranked(facts: Facts, wanted: readonly OpenVote[]): readonly OpenVote[] 
     .map(({ vote }) => vote);
 }
 
-/** Why the chain would refuse an approval. */
+/** Why the chain would refuse an approval, or the entry is a mistake. */
 function whyImpossible(facts: Facts, vote: OpenVote): string | undefined {
   const { kind, nodeId, nodeKey, publicKey = "" } = vote;
   const { rules, members = [], retiredKeys = [] } = facts.chain ?? {};
   const version = MEMBER_VOTES_RULES;
   if (kind === "Remove")
     return (rules?.active.version ?? 0) >= version
-      ? undefined
+      ? labelConflict(facts, nodeId)
       : `a removal needs rules version ${version}. Next step: ${rulesToSet(facts, { version })}`;
   if (rules?.active.admitsByVote !== true)
     return `the chain does not admit by vote. To change that, ${rulesToSet(facts, { version, admitByVote: true })}`;
   const registered = chainMemberOf(facts, nodeId);
   if (registered?.publicKey === publicKey) return undefined;
+  // The check is slow, so it ends with the first approval.
+  if (vote.approvers.length === 0 && nodeKey !== undefined && !canRegister(publicKey, nodeKey))
+    return "a candidate needs two different, valid public keys. Correct spec.votes.admit";
   const used = members.flatMap((each) => [each.publicKey, each.formerKey, each.nodeKey]);
   return [...used, ...retiredKeys].some((key) => key === publicKey || key === nodeKey)
     ? "the chain has seen one of these keys before, and takes each key only once. Correct spec.votes.admit"
     : undefined;
 }
+
+const canRegister = (publicKey: string, nodeKey: string): boolean =>
+  publicKey !== nodeKey && [publicKey, nodeKey].every((key) => isTorsionFree(fromHex(key)));
 
 /**
  * The removals that would leave too few signing validators, after those before them. Removing a validator that does not

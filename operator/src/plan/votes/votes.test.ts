@@ -1,11 +1,11 @@
 // Parties with one validator each, whose plans meet on a shared list of approvals.
 
-import { fromHex } from "@timecoin/protocol/codec/hex";
-import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { publicKeyOf as keyOfSeed, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { MAX_MEMBER_APPROVALS } from "@timecoin/protocol/types/limits";
 import type { MemberProposalView, Rules } from "@timecoin/sdk/rules";
 import { describe, expect, it } from "vitest";
-import { CHAIN, healthyFacts, publicKeyOf, withMembers } from "../../../test/facts-fixture.ts";
+import { CHAIN, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
 import type { VotesSpec } from "../../api/votes-spec.ts";
 import type { VoteStep } from "../decision.ts";
 import type { Facts } from "../facts.ts";
@@ -15,6 +15,9 @@ import { planVote } from "../rules/vote.ts";
 import { nextNewcomer } from "./newcomers.ts";
 import { sharesAfter } from "./tally.ts";
 
+const keys: string[] = [];
+const publicKeyOf = (index: number) =>
+  (keys[index] ??= toHex(keyOfSeed(new Uint8Array(32).fill(index))));
 const nodeKeyOf = (index: number) => publicKeyOf(100 + index);
 const idOf = (index: number) => nodeIdOf(fromHex(nodeKeyOf(index)));
 const candidate = (index: number) => ({ publicKey: publicKeyOf(index), nodeKey: nodeKeyOf(index) });
@@ -123,7 +126,7 @@ describe("more changes than a validator has slots", () => {
   it("let the party begin with the newcomer that its partners have chosen", () => {
     const chain = new Chain(4);
     const approvals = [0, 1, 2].map((i) => ({ publicKey: publicKeyOf(i), expiresAtMs: 0 }));
-    const keys = { nodeId: "67".repeat(20), nodeKey: "", publicKey: publicKeyOf(2) };
+    const keys = { nodeId: "67".repeat(20), nodeKey: "", publicKey: "03".repeat(32) };
     chain.proposals = [{ kind: "admit", ...keys, approvals, power: 3 }];
     const facts = withMembers(chain.factsOf(0, {}, 3), (each, i) =>
       i === 0 ? each : { ...each, chainState: "New" },
@@ -172,12 +175,39 @@ describe("a removal", () => {
     },
   );
 
+  it("that the spec no longer lists is revoked before a vote on the rules can let it happen", () => {
+    const chain = new Chain(4);
+    chain.settle([removing(3), removing(3), removing(3)]);
+    const spec = { version: 3, parameters: { minValidators: 3 } };
+    const message = () => planVote(chain.factsOf(0, {}), spec, undefined).progress?.message;
+    expect(message()).toContain("are revoked");
+    chain.settle([{}]);
+    expect(message()).not.toContain("are revoked");
+  });
+
+  it("is not approved if its label names another member, and carries a member's real name", () => {
+    const voteFor = (name: string, index: number) =>
+      plan(new Chain(4).factsOf(0, { remove: [{ name, nodeId: idOf(index) }] })).votes;
+    expect(voteFor("val-0", 3)?.step).toBeUndefined();
+    expect(voteFor("val-0", 3)?.status[0]?.waiting).toContain(`val-0 has the node id ${idOf(0)}`);
+    expect(voteFor("west", 0)?.step?.name).toBe("val-0");
+  });
+
   it("of an unknown node costs nothing, and is reported", () => {
     const { votes, findings } = plan(new Chain(4).factsOf(0, removing(9)));
     expect([votes?.step, votes?.status]).toEqual([undefined, []]);
     expect(findings.change.message).toContain(`${idOf(9)} in spec.votes.remove is no validator`);
   });
 });
+
+it.each(["0".repeat(64), nodeKeyOf(7)])(
+  "pays for no candidate with the vote key %s",
+  (publicKey) => {
+    const { votes } = plan(new Chain(4).factsOf(0, { admit: [{ ...candidate(7), publicKey }] }));
+    expect(votes?.step).toBeUndefined();
+    expect(votes?.status[0]?.waiting).toContain("two different, valid public keys");
+  },
+);
 
 it("shows the shares after several changes", () => {
   const parties = ["north", "south"].map((name) => ({ name, validators: 2 }));

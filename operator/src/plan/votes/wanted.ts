@@ -19,6 +19,21 @@ export const isSameChange = (a: Change, b: Change): boolean =>
 export const chainMemberOf = ({ chain }: Facts, nodeId: string): ChainMember | undefined =>
   chain?.members?.find((each) => each.nodeId === nodeId);
 
+const rosterOf = ({ genesis }: Facts) =>
+  genesis.state === "Present" ? genesis.genesis.roster.validators : [];
+
+/** Why spec.votes.remove may name this node by mistake: its label is the name of another member. */
+export function labelConflict(facts: Facts, nodeId: string): string | undefined {
+  const labels = (facts.network.spec.votes?.remove ?? []).filter((each) => each.nodeId === nodeId);
+  const other = rosterOf(facts).find(
+    ({ name, nodeID }) => nodeID !== nodeId && labels.some((each) => each.name === name),
+  );
+  return (
+    other &&
+    `spec.votes.remove calls node ${nodeId} ${other.name}, but ${other.name} has the node id ${other.nodeID}. Correct the entry`
+  );
+}
+
 /** The validators that are to join. One whose key is lost never will. */
 export const newcomersOf = (facts: Facts): readonly MemberFacts[] =>
   facts.members.filter(
@@ -26,10 +41,9 @@ export const newcomersOf = (facts: Facts): readonly MemberFacts[] =>
   );
 
 /** It follows from the roster, so a Secret that cannot be read for a moment revokes nothing. */
-export function admissionOf({ genesis }: Facts, subject: MemberFacts): Change | undefined {
+export function admissionOf(facts: Facts, subject: MemberFacts): Change | undefined {
   const { member, identity } = subject;
-  const roster = genesis.state === "Present" ? genesis.genesis.roster.validators : [];
-  const entry = roster.find(({ name }) => name === member.name);
+  const entry = rosterOf(facts).find(({ name }) => name === member.name);
   if (entry === undefined) return undefined;
   const known = identity.state === "Present" ? identity.identity : undefined;
   const nodeKey = known?.nodeID === entry.nodeID ? known.nodeKey : undefined;
@@ -43,7 +57,8 @@ export function wantedChanges(facts: Facts): readonly Change[] {
   const all = [
     ...[...ownRemovals(facts).map((nodeId) => ({ nodeId })), ...remove].map((entry): Change => {
       const nodeKey = chainMemberOf(facts, entry.nodeId)?.nodeKey;
-      return { kind: "Remove", ...entry, ...(nodeKey && { nodeKey }) };
+      const name = rosterOf(facts).find(({ nodeID }) => nodeID === entry.nodeId)?.name;
+      return { kind: "Remove", ...entry, ...(name && { name }), ...(nodeKey && { nodeKey }) };
     }),
     ...newcomers.flatMap((each) => admissionOf(facts, each) ?? []),
     ...admit.map(

@@ -25,6 +25,7 @@ import {
 } from "../../../test/joint-chain.ts";
 import type { JsonObject } from "../../kube/types.ts";
 import { votesPreview } from "../member-votes.ts";
+import type { MemberView } from "../view.ts";
 import { readInvitation } from "./invitation.ts";
 
 const OTHERS = ["east", "south", "west"];
@@ -234,6 +235,13 @@ describe("a chain that admits by vote", () => {
       /^no longer .*val-1.east.*no longer .*west$/,
     );
     expect(votesPreview(next, next)).toEqual([]);
+    const own = {
+      name: "val-0",
+      role: "Validator",
+      group: "val",
+      nodeID: idOf(WEST),
+    } as MemberView;
+    expect(votesPreview(network, next, [own]).join()).toContain("this network's val-0. A quorum");
   });
 
   it("joins a partner's vote against a validator that signs, which is then removed", async () => {
