@@ -41,7 +41,7 @@ export const COUNTERS = [
   "skippedLeaders",
   /** A vote of a round above 0 went to one peer only. */
   "relayedLaterVotes",
-  /** Runs in which an honest leader announced a large block. */
+  /** Runs in which an honest node announced a large block, or sent one in parts. */
   "largeBlocks",
   /** A validator sent no status between two blocks. */
   "sparedStatuses",
