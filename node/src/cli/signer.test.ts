@@ -227,8 +227,8 @@ describe("a key reference", () => {
   it.each([
     `validator approve ./next ./admin ${REQUEST}`,
     `validator vote-out ./node --revoke ${REQUEST}`,
-    `validator withdraw ./node --owner-key ./validator.ref ${PAID}`,
-    "validator withdraw ./node --key ./validator.ref --max-fee 5 --dry-run",
+    `validator withdraw ./node --force --owner-key ./validator.ref ${PAID}`,
+    "validator withdraw ./node --force --key ./validator.ref --max-fee 5 --dry-run",
   ])("does so under rules version 3: %s", async (line) => {
     const { genesis } = node;
     const head = node.api.head();

@@ -278,7 +278,7 @@ async function withdraw(io: CliIo, typed: string, options: WithdrawOptions, comm
       action:
         "Name the key of that address with --owner-key. If that key is lost, or a thief has it, the other validators can remove the validator with `time-cli validator vote-out`.",
     });
-  if (isAtMinimum(context, member))
+  if (options.force !== true && isAtMinimum(context, member))
     throw new CodedError(
       "TX_MEMBERSHIP",
       `the chain keeps at least ${context.minValidators} validators, so none can be withdrawn now`,
