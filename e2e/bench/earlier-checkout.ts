@@ -17,6 +17,10 @@ export const PREVIOUS_RELEASE = "550f5675";
 const git = async (...args: readonly string[]): Promise<string> =>
   (await run("git", ["-C", fromRoot(), ...args], TIMEOUT)).stdout.trim();
 
+/** The id of the commit that git knows by this name, if there is one. */
+export const commitOf = (name: string): Promise<string | undefined> =>
+  git("rev-parse", "--verify", "--end-of-options", `${name}^{commit}`).catch(() => undefined);
+
 /** Extracts the files of a commit into `folder`. */
 export async function checkOut(folder: string, commit: string): Promise<void> {
   const archive = join(folder, "checkout.tar");

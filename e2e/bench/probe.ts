@@ -1,12 +1,14 @@
-// `node e2e/bench/probe.ts`: one load on one network, with everything that helps to explain its rate. It records
-// nothing and has no target. It exits with 2 for a wrong command line.
+// `node e2e/bench/probe.ts`: one load on one network, with everything that helps to explain its rate. With
+// --beside, it compares the CPU time of two builds. It records nothing and has no target. It exits with 2 for a wrong command line.
 
 import { resolve } from "node:path";
 import { metricSumsBy } from "@timecoin/runtime/pure/prometheus-text";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { parseOptions, reportFailure, usageFailure, wholeNumber } from "../tools/command-line.ts";
-import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
 import { Progress } from "../tools/progress.ts";
+import { builtDaemon, WORKING_TREE } from "./builds/built-daemon.ts";
+import { probeBuilds } from "./builds/probe-builds.ts";
+import { workFor } from "./builds/side-by-side.ts";
 import { BLOCK_MS } from "./comparison/capacities.ts";
 import { blocksOf, type Chain, type Contender, chainsFor } from "./comparison/chain.ts";
 import { cometbft } from "./comparison/cometbft.ts";
@@ -18,8 +20,29 @@ import { total } from "./comparison/total.ts";
 import { withChain } from "./comparison/with-chain.ts";
 import { signatureCheckUs } from "./signature-check.ts";
 
-const OPTIONS = {
+const SHARED_OPTIONS = {
   validators: { type: "string", default: "4" },
+  daemon: { type: "string", default: WORKING_TREE },
+  "node-flag": { type: "string", multiple: true },
+  "cpu-prof": { type: "string" },
+} as const;
+
+const BESIDE_OPTIONS = {
+  ...SHARED_OPTIONS,
+  beside: { type: "string", default: WORKING_TREE },
+  quick: { type: "boolean", default: false },
+  workers: { type: "string" },
+  "beside-workers": { type: "string" },
+  flag: { type: "string", multiple: true },
+  "beside-flag": { type: "string", multiple: true },
+  "heap-prof": { type: "string" },
+} as const;
+
+/** The share of the payments that --quick measures. */
+const QUICK = 0.3;
+
+const OPTIONS = {
+  ...SHARED_OPTIONS,
   mode: { type: "string", default: "window" },
   rate: { type: "string", default: "2000" },
   seconds: { type: "string", default: "15" },
@@ -28,18 +51,16 @@ const OPTIONS = {
   batch: { type: "string" },
   connections: { type: "string" },
   reconnect: { type: "boolean", default: false },
-  "node-flag": { type: "string", multiple: true },
   "one-entry": { type: "boolean", default: false },
-  "cpu-prof": { type: "string" },
-  daemon: { type: "string" },
   cometbft: { type: "string" },
   pause: { type: "string", default: `${BLOCK_MS}` },
   metrics: { type: "string" },
-  help: { type: "boolean", short: "h", default: false },
 } as const;
 
 const USAGE =
   "node e2e/bench/probe.ts [--validators 4] [--mode window|even|flood] [--rate 2000] [--seconds 15]";
+const BESIDE_USAGE =
+  "node e2e/bench/probe.ts --beside BUILD [--daemon BUILD] [--validators 4] [--quick] [--workers N]";
 const HELP = `${USAGE}
 
   --mode M         window: keep --rate payments sent and not yet final
@@ -53,10 +74,22 @@ const HELP = `${USAGE}
   --node-flag=F    a flag for Node.js in our nodes; may be repeated
   --one-entry      send to the second node only, instead of all in turn
   --cpu-prof DIR   write a CPU profile of the second node there
-  --daemon FILE    a compiled daemon, instead of compiling this checkout's
+  --daemon BUILD   a commit, a copy of node/dist or its timed.js, instead of the working tree (.)
   --cometbft APP   CometBFT instead of our network, with the application ledger or kvstore
   --pause MS       its pause after each block (${BLOCK_MS})
-  --metrics REGEX  also print the second node's metrics that match`;
+  --metrics REGEX  also print the second node's metrics that match
+
+${BESIDE_USAGE}
+
+  Runs --daemon on half of the validators and --beside on the others, and compares their CPU time for a payment.
+
+  --quick          a shorter load, for a first look
+  --workers N      the verifyThreads of both builds; --beside-workers N gives --beside another number
+  --flag=F         an option of timed run for --daemon; may be repeated
+  --beside-flag=F  the same for --beside
+  --node-flag=F    a flag for Node.js in the nodes of --daemon
+  --cpu-prof DIR   write a CPU profile of one node of --daemon under the load, and print its top functions
+  --heap-prof DIR  the same for the allocations of another node, with the objects that were collected`;
 
 type Choice = ReturnType<typeof readOptions>;
 
@@ -76,6 +109,12 @@ const clientOf = ({ batch, connections, reconnect }: Choice) => ({
   reconnects: reconnect,
 });
 
+async function entryOf(build: string, usage: string): Promise<string> {
+  const entry = await builtDaemon(build);
+  if (entry !== undefined) return entry;
+  throw usageFailure(`"${build}" is neither a commit nor a compiled daemon`, usage);
+}
+
 async function contenderOf(choice: Choice): Promise<Contender> {
   const application = choice.cometbft;
   if (application === "ledger" || application === "kvstore") {
@@ -85,7 +124,7 @@ async function contenderOf(choice: Choice): Promise<Contender> {
     throw usageFailure(`there is no application "${application}"`, USAGE);
   }
   const profileTo = choice["cpu-prof"] === undefined ? undefined : resolve(choice["cpu-prof"]);
-  return timecoin(resolve(choice.daemon ?? compiledDaemon()), profileTo);
+  return timecoin(await entryOf(choice.daemon, USAGE), profileTo);
 }
 
 /** Frames that all nodes have sent so far, and their bytes, by type. */
@@ -175,10 +214,41 @@ async function probe(choice: Choice): Promise<void> {
   });
 }
 
+function workersOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (/^\d+$/.test(text)) return Number(text);
+  throw usageFailure(`workers are counted in whole numbers, not "${text}"`, BESIDE_USAGE);
+}
+
+async function probeBeside(): Promise<void> {
+  const choice = parseOptions({ options: BESIDE_OPTIONS }, BESIDE_USAGE).values;
+  const validators = wholeNumber("--validators", choice.validators, BESIDE_USAGE);
+  if (validators < 4 || validators % 2 === 1)
+    throw usageFailure("two builds need an even number of validators, at least 4", BESIDE_USAGE);
+  const workers = workersOf(choice.workers);
+  await probeBuilds({
+    ...workFor(validators, choice.quick ? QUICK : 1),
+    baseline: {
+      workers: workersOf(choice["beside-workers"]) ?? workers,
+      entry: await entryOf(choice.beside, BESIDE_USAGE),
+      flags: choice["beside-flag"] ?? [],
+    },
+    candidate: {
+      workers,
+      entry: await entryOf(choice.daemon, BESIDE_USAGE),
+      flags: choice.flag ?? [],
+      nodeFlags: choice["node-flag"] ?? [],
+    },
+    cpuProfileTo: choice["cpu-prof"],
+    heapProfileTo: choice["heap-prof"],
+  });
+}
+
 try {
-  const choice = readOptions();
-  if (choice.help) console.log(HELP);
-  else await probe(choice);
+  const isGiven = (pattern: RegExp): boolean => process.argv.some((word) => pattern.test(word));
+  if (isGiven(/^(--help|-h)$/)) console.log(HELP);
+  else if (isGiven(/^--beside(=|$)/)) await probeBeside();
+  else await probe(readOptions());
 } catch (error) {
   process.exitCode = reportFailure(error);
 }
