@@ -40,14 +40,21 @@ export function fromHex(text: string, sizeBytes?: number): Uint8Array {
       `expected ${sizeBytes} bytes of hex, got ${text.length / 2}`,
     );
   }
-  const bytes = new Uint8Array(text.length / 2);
+  return writeHex(new Uint8Array(text.length / 2), text);
+}
+
+/** Fills `bytes` from a text that is known to be hex of their length. */
+export function writeHex(bytes: Uint8Array, text: string): Uint8Array {
   for (let i = 0; i < bytes.length; i++)
     bytes[i] = 16 * digitAt(text, 2 * i) + digitAt(text, 2 * i + 1);
   return bytes;
 }
 
-/** The value of a digit. 0 to 9 are 48 to 57; A to F are 65 to 70 and a to f 97 to 102, low bits 1 to 6. */
+/**
+ * The value of a digit. 0 to 9 are 48 to 57; A to F are 65 to 70 and a to f 97 to 102, low bits 1 to 6. It has no
+ * branch, because the processor cannot predict the digits of a hash.
+ */
 function digitAt(text: string, at: number): number {
   const code = text.charCodeAt(at);
-  return code <= 57 ? code - 48 : (code & 7) + 9;
+  return (code & 15) + 9 * (code >> 6);
 }

@@ -32,7 +32,7 @@ import {
   RECENT_BLOCKS,
 } from "../types/limits.ts";
 import { ExtendedContainerType } from "./extended-container.ts";
-import { ParsedTransaction } from "./transaction.ts";
+import { detached, ParsedTransaction } from "./transaction.ts";
 
 export const uint8 = new UintNumberType(1);
 export const uint16 = new UintNumberType(2);
@@ -67,16 +67,16 @@ type TransactionWire = ValueOf<typeof TransactionSchema>;
 /** TransactionSchema with the parser of transaction.ts. A parsed transaction is written by copying its bytes. */
 class ParsedTransactionType extends ContainerType<typeof TransactionSchema.fields> {
   override value_serializedSize(tx: TransactionWire): number {
-    return tx instanceof ParsedTransaction ? tx.bytes.length : super.value_serializedSize(tx);
+    return tx instanceof ParsedTransaction ? tx.sizeBytes : super.value_serializedSize(tx);
   }
 
   override value_serializeToBytes(output: ByteViews, offset: number, tx: TransactionWire): number {
     if (!(tx instanceof ParsedTransaction)) return super.value_serializeToBytes(output, offset, tx);
     output.uint8Array.set(tx.bytes, offset);
-    return offset + tx.bytes.length;
+    return offset + tx.sizeBytes;
   }
 
-  /** With `reuseBytes` the transaction is a view of `data`; otherwise it gets a copy. */
+  /** With `reuseBytes` the transaction is a packed view of `data`; otherwise it gets a copy. */
   override value_deserializeFromBytes(
     data: ByteViews,
     start: number,
@@ -84,7 +84,7 @@ class ParsedTransactionType extends ContainerType<typeof TransactionSchema.field
     reuseBytes?: boolean,
   ): TransactionWire {
     const tx: Transaction = reuseBytes
-      ? new ParsedTransaction(data.dataView, start, end)
+      ? new ParsedTransaction(data.dataView, start, end, "packed")
       : new ParsedTransaction(copyOf(data, start, end).dataView);
     return tx as TransactionWire;
   }
@@ -111,7 +111,9 @@ export class TransactionListType extends ListCompositeType<ParsedTransactionType
   ): TransactionWire[] {
     return this.#memory === "shared" && end > start
       ? super.value_deserializeFromBytes(copyOf(data, start, end), 0, end - start, true)
-      : super.value_deserializeFromBytes(data, start, end, false);
+      : (super
+          .value_deserializeFromBytes(data, start, end, true)
+          .map(detached) as TransactionWire[]);
   }
 }
 

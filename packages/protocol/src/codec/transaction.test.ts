@@ -173,6 +173,21 @@ describe("a decoded transaction", () => {
     }
   });
 
+  it("is read and copied like a plain one when it is packed", () => {
+    const large = sample({ inputs: 9, outputs: 2, payload: 5, witnesses: 9 });
+    const plains = [plain, large, sample({ inputs: 2, outputs: 1, payload: 3, witnesses: 2 })];
+    const all = SharedList.deserialize(LibraryList.serialize(plains));
+    for (const copy of [
+      (tx: Wire) => tx,
+      (tx: Wire) => ({ ...tx }),
+      (tx: Wire) => structuredClone(tx),
+    ])
+      expect(all.map(copy)).toEqual(plains);
+    // Only a large one keeps its parts while others are read.
+    const bodies = all.map(({ body }) => body);
+    expect(all.map(({ body }, i) => body === bodies[i])).toEqual([false, true, false]);
+  });
+
   it("is encoded from its fields by encodeTransaction", () => {
     const tx = decoded();
     tx.body.outputs[0]?.address.fill(0xab);
@@ -194,7 +209,6 @@ describe("a decoded transaction", () => {
     const list = LibraryList.serialize([plain, plain]);
     for (const tx of SharedList.deserialize(list)) {
       expect(heldBytes(tx)).toBe(list.length);
-      expect(tx.body.outputs[0]?.address.buffer.byteLength).toBe(20);
       const ids = idsOf(tx);
       expect(heldBytes(detached(tx))).toBe(ids.sizeBytes);
       expect(idsOf(detached(tx))).toBe(ids);

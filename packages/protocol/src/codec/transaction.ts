@@ -21,71 +21,148 @@ import { MAX_TX_INPUTS, MAX_TX_OUTPUTS, MAX_TX_PAYLOAD_BYTES } from "../types/li
 const BODY_BEGIN = 8;
 /** The version and the body's three offsets. */
 const BODY_FIXED_BYTES = 14;
+const INPUTS_BEGIN = BODY_BEGIN + BODY_FIXED_BYTES;
 const INPUT_BYTES = 36;
 const OUTPUT_BYTES = 28;
 const WITNESS_BYTES = 96;
 const NO_PAYLOAD = new Uint8Array(0);
 
+/** A larger transaction always keeps its parts, so that no loop builds them again and again. */
+const MAX_PACKED_BYTES = 1024;
+
+/**
+ * "kept": `body` and `witnesses` are ordinary fields. "packed": they are built at each read, so a waiting payment is one
+ * object instead of 24. Collecting those objects was a tenth of a validator's CPU time.
+ */
+export type Parts = "kept" | "packed";
+
+/** Returns `build` with a memory of its last call, because rules read one transaction several times in a row. */
+function rememberingLast<T>(build: (tx: ParsedTransaction) => T): (this: ParsedTransaction) => T {
+  let lastTx: ParsedTransaction | undefined;
+  let last: T | undefined;
+  return function (): T {
+    if (lastTx !== this || last === undefined) last = build(this);
+    // oxlint-disable-next-line no-this-alias -- The getter's receiver is the key of the memory.
+    lastTx = this;
+    return last;
+  };
+}
+
 /**
  * A transaction with the bytes that it was parsed from. The bytes and the ids are private, so a copy made by spreading
- * or cloning is a plain Transaction without them. Hashes, keys and signatures are views of the bytes.
+ * or cloning is a plain Transaction without them. Hashes, addresses, keys and signatures are views of the bytes.
  * It must not be changed in place: the bytes and the ids would not follow.
  */
 export class ParsedTransaction implements Transaction {
-  readonly body: TransactionBody;
-  readonly witnesses: readonly Witness[];
-  readonly #bytes: Uint8Array;
+  // These are the object's own enumerable properties, not the prototype's, so that a copy gets them.
+  static readonly #BODY = { enumerable: true, get: rememberingLast((tx) => tx.#body()) };
+  static readonly #WITNESSES = { enumerable: true, get: rememberingLast((tx) => tx.#witnesses()) };
+
+  declare readonly body: TransactionBody;
+  declare readonly witnesses: readonly Witness[];
+  readonly #source: DataView;
+  readonly #start: number;
+  readonly #end: number;
+  readonly #parts: Parts;
   #ids: TransactionIds | undefined;
 
   /**
    * Parses `source` from `start` to `end`. Nothing may write to `source` afterwards.
    * @throws RangeError if that is not the encoding of a transaction.
    */
-  constructor(source: DataView, start = 0, end: number = source.byteLength) {
-    const bodyAt = start + BODY_BEGIN;
-    const inputsAt = bodyAt + BODY_FIXED_BYTES;
-    if (end < inputsAt) throw new RangeError(`${end - start} bytes are too few for a transaction`);
-    const isFixedPartExact =
-      source.getUint32(start, true) === BODY_BEGIN &&
-      source.getUint32(bodyAt + 2, true) === BODY_FIXED_BYTES;
-    if (!isFixedPartExact) throw new RangeError("a first offset is not the end of the fixed part");
-    const outputsAt = bodyAt + source.getUint32(bodyAt + 6, true);
-    const payloadAt = bodyAt + source.getUint32(bodyAt + 10, true);
-    const witnessesAt = start + source.getUint32(start + 4, true);
-    const isAscending =
-      inputsAt <= outputsAt &&
-      outputsAt <= payloadAt &&
-      payloadAt <= witnessesAt &&
-      witnessesAt <= end;
-    if (!isAscending) throw new RangeError("an offset is out of order or out of bounds");
-    this.body = {
-      version: source.getUint16(bodyAt, true),
-      inputs: readList(INPUTS, source, inputsAt, outputsAt),
-      outputs: readList(OUTPUTS, source, outputsAt, payloadAt),
-      payload: readPayload(source, payloadAt, witnessesAt),
-    };
-    this.witnesses = readList(WITNESSES, source, witnessesAt, end);
-    this.#bytes = viewOf(source, start, end - start);
+  constructor(source: DataView, start = 0, end: number = source.byteLength, parts: Parts = "kept") {
+    checkLayout(source, start, end);
+    this.#source = source;
+    this.#start = start;
+    this.#end = end;
+    this.#parts = parts;
+    if (parts === "packed" && end - start <= MAX_PACKED_BYTES) {
+      Object.defineProperty(this, "body", ParsedTransaction.#BODY);
+      Object.defineProperty(this, "witnesses", ParsedTransaction.#WITNESSES);
+    } else {
+      this.body = this.#body();
+      this.witnesses = this.#witnesses();
+    }
   }
 
   /** The encoding, not a copy of it. */
   get bytes(): Uint8Array {
-    return this.#bytes;
+    return viewOf(this.#source, this.#start, this.sizeBytes);
+  }
+
+  get sizeBytes(): number {
+    return this.#end - this.#start;
   }
 
   /** The ids, computed at the first call. The caller supplies the hashing, which the codec may not import. */
   ids(compute: (tx: Transaction, bytes: Uint8Array) => TransactionIds): TransactionIds {
-    this.#ids ??= compute(this, this.#bytes);
+    this.#ids ??= compute(this, this.bytes);
     return this.#ids;
   }
 
-  /** The same transaction in memory of its own. */
+  /** The same transaction, packed in memory of its own. */
   detached(): ParsedTransaction {
-    if (this.#bytes.length === this.#bytes.buffer.byteLength) return this;
-    const copy = new ParsedTransaction(new DataView(this.#bytes.slice().buffer));
+    const isAlone = this.sizeBytes === this.#source.buffer.byteLength;
+    if (isAlone && this.#parts === "packed") return this;
+    const source = isAlone ? this.#source : new DataView(this.bytes.slice().buffer);
+    const copy = new ParsedTransaction(source, 0, this.sizeBytes, "packed");
     copy.#ids = this.#ids;
     return copy;
   }
+
+  #body(): TransactionBody {
+    const source = this.#source;
+    const start = this.#start;
+    const outputsAt = outputsAtIn(source, start);
+    const payloadAt = payloadAtIn(source, start);
+    const payloadBytes = witnessesAtIn(source, start) - payloadAt;
+    return {
+      version: source.getUint16(start + BODY_BEGIN, true),
+      inputs: readList(INPUTS, source, start + INPUTS_BEGIN, outputsAt),
+      outputs: readList(OUTPUTS, source, outputsAt, payloadAt),
+      // The payload is a copy, because the keys of a validator's request outlive their block.
+      payload: payloadBytes === 0 ? NO_PAYLOAD : viewOf(source, payloadAt, payloadBytes).slice(),
+    };
+  }
+
+  #witnesses(): readonly Witness[] {
+    return readList(WITNESSES, this.#source, witnessesAtIn(this.#source, this.#start), this.#end);
+  }
+}
+
+const outputsAtIn = (source: DataView, start: number): number =>
+  start + BODY_BEGIN + source.getUint32(start + BODY_BEGIN + 6, true);
+const payloadAtIn = (source: DataView, start: number): number =>
+  start + BODY_BEGIN + source.getUint32(start + BODY_BEGIN + 10, true);
+const witnessesAtIn = (source: DataView, start: number): number =>
+  start + source.getUint32(start + 4, true);
+
+/** @throws RangeError if these bytes are not the encoding of a transaction. Afterwards no read of them can fail. */
+function checkLayout(source: DataView, start: number, end: number): void {
+  const inputsAt = start + INPUTS_BEGIN;
+  if (end < inputsAt) throw new RangeError(`${end - start} bytes are too few for a transaction`);
+  if (end > source.byteLength) throw new RangeError("the transaction ends after its bytes");
+  const isFixedPartExact =
+    source.getUint32(start, true) === BODY_BEGIN &&
+    source.getUint32(start + BODY_BEGIN + 2, true) === BODY_FIXED_BYTES;
+  if (!isFixedPartExact) throw new RangeError("a first offset is not the end of the fixed part");
+  const outputsAt = outputsAtIn(source, start);
+  const payloadAt = payloadAtIn(source, start);
+  const witnessesAt = witnessesAtIn(source, start);
+  const isAscending =
+    inputsAt <= outputsAt &&
+    outputsAt <= payloadAt &&
+    payloadAt <= witnessesAt &&
+    witnessesAt <= end;
+  if (!isAscending) throw new RangeError("an offset is out of order or out of bounds");
+  checkList(INPUTS, outputsAt - inputsAt);
+  checkList(OUTPUTS, payloadAt - outputsAt);
+  const payloadBytes = witnessesAt - payloadAt;
+  if (payloadBytes > MAX_TX_PAYLOAD_BYTES)
+    throw new RangeError(
+      `${payloadBytes} bytes of payload, at most ${MAX_TX_PAYLOAD_BYTES} allowed`,
+    );
+  checkList(WITNESSES, end - witnessesAt);
 }
 
 /** For keeping a transaction: one from a block would otherwise keep all of that block's transactions in memory. */
@@ -119,10 +196,9 @@ const OUTPUTS: ListLayout<TxOutput> = {
   name: "outputs",
   itemBytes: OUTPUT_BYTES,
   maxItems: MAX_TX_OUTPUTS,
-  // The address is a copy, because an unspent output outlives its block.
   read: (source, at) => ({
     value: source.getBigUint64(at, true),
-    address: copyOf(source, at + 8, 20),
+    address: viewOf(source, at + 8, 20),
   }),
 };
 
@@ -136,28 +212,18 @@ const WITNESSES: ListLayout<Witness> = {
   }),
 };
 
-function readList<T>(layout: ListLayout<T>, source: DataView, start: number, end: number): T[] {
-  const { name, itemBytes, maxItems, read } = layout;
-  const count = (end - start) / itemBytes;
-  if (!Number.isInteger(count)) throw new RangeError(`${end - start} bytes are no whole ${name}`);
+function checkList({ name, itemBytes, maxItems }: ListLayout<unknown>, sizeBytes: number): void {
+  const count = sizeBytes / itemBytes;
+  if (!Number.isInteger(count)) throw new RangeError(`${sizeBytes} bytes are no whole ${name}`);
   if (count > maxItems) throw new RangeError(`${count} ${name}, at most ${maxItems} allowed`);
-  const items: T[] = Array(count);
-  for (let i = 0; i < count; i++) items[i] = read(source, start + i * itemBytes);
-  return items;
 }
 
-function readPayload(source: DataView, start: number, end: number): Uint8Array {
-  const sizeBytes = end - start;
-  if (sizeBytes > MAX_TX_PAYLOAD_BYTES)
-    throw new RangeError(`${sizeBytes} bytes of payload, at most ${MAX_TX_PAYLOAD_BYTES} allowed`);
-  return sizeBytes === 0 ? NO_PAYLOAD : copyOf(source, start, sizeBytes);
+function readList<T>(layout: ListLayout<T>, source: DataView, start: number, end: number): T[] {
+  const { itemBytes, read } = layout;
+  const items: T[] = Array((end - start) / itemBytes);
+  for (let i = 0; i < items.length; i++) items[i] = read(source, start + i * itemBytes);
+  return items;
 }
 
 const viewOf = (source: DataView, at: number, sizeBytes: number): Uint8Array =>
   new Uint8Array(source.buffer, source.byteOffset + at, sizeBytes);
-
-function copyOf(source: DataView, at: number, sizeBytes: number): Uint8Array {
-  const copy = new Uint8Array(sizeBytes);
-  for (let i = 0; i < sizeBytes; i++) copy[i] = source.getUint8(at + i);
-  return copy;
-}

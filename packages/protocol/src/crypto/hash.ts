@@ -3,6 +3,7 @@
 // A browser has no synchronous SHA-256, so it takes the one of @noble/hashes.
 
 import { sha256 as sha256Pure } from "@noble/hashes/sha2.js";
+import { toHex, writeHex } from "../codec/hex.ts";
 import { invariant } from "../types/errors.ts";
 import { pooledConcat } from "./pooled-bytes.ts";
 
@@ -29,6 +30,23 @@ export function digestOf(text: string): Uint8Array {
   const digest = new Uint8Array(SHA256_BYTES);
   for (let i = 0; i < SHA256_BYTES; i++) digest[i] = text.charCodeAt(i);
   return digest;
+}
+
+/** SHA-256 in lowercase hex. */
+export const sha256Hex = (input: Uint8Array): string =>
+  nativeHash === undefined ? toHex(sha256Pure(input)) : nativeHash("sha256", input, "hex");
+
+/** The digests that share a buffer. A digest that is kept keeps the others in memory too. */
+const SHARED_BYTES = 32 * SHA256_BYTES;
+let shared = new ArrayBuffer(0);
+let sharedAt = SHARED_BYTES;
+
+/** The bytes of what sha256Hex returned, as a view: one object for the collector, where an array of its own is three. */
+export function sharedDigestOf(hex: string): Uint8Array {
+  if (sharedAt === SHARED_BYTES) [shared, sharedAt] = [new ArrayBuffer(SHARED_BYTES), 0];
+  const digest = new Uint8Array(shared, sharedAt, SHA256_BYTES);
+  sharedAt += SHA256_BYTES;
+  return writeHex(digest, hex);
 }
 
 /** Fills `output` with SHAKE128 (FIPS 202) of `input`. */

@@ -9,7 +9,6 @@ import {
 } from "../codec/chain.ts";
 import { DOMAINS } from "../codec/domains.ts";
 import { encodeEvidence } from "../codec/evidence.ts";
-import { toHex } from "../codec/hex.ts";
 import { outPointKey } from "../codec/out-point.ts";
 import { encodeRuleChange } from "../codec/rules.ts";
 import { LatePrecommitSchema, PayoutSchema, TransactionSchema } from "../codec/schemas.ts";
@@ -31,8 +30,8 @@ import type { StoredBlock, Utxo } from "../types/ledger.ts";
 import { oncePer } from "../types/once-per.ts";
 import type { RuleChange } from "../types/rules.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
-import { sha256 } from "./hash.ts";
-import { pooledEncoding } from "./pooled-bytes.ts";
+import { sha256, sha256Hex, sharedDigestOf } from "./hash.ts";
+import { pooledConcat, pooledEncoding } from "./pooled-bytes.ts";
 
 const bytesOf = (tx: Transaction): Uint8Array =>
   pooledEncoding(TransactionSchema, tx as ValueOf<typeof TransactionSchema>);
@@ -56,13 +55,13 @@ export const idsOf = (tx: Transaction): TransactionIds =>
   tx instanceof ParsedTransaction ? tx.ids(computeIds) : computeIds(tx, bytesOf(tx));
 
 function computeIds(tx: Transaction, bytes: Uint8Array): TransactionIds {
-  const txid = sha256(DOMAINS.transaction, bodyWithin(bytes));
-  const witnessId = sha256(DOMAINS.witness, bytes);
+  const txidHex = sha256Hex(pooledConcat(DOMAINS.transaction, bodyWithin(bytes)));
+  const id = sha256Hex(pooledConcat(DOMAINS.witness, bytes));
   return {
-    txid,
-    witnessId,
-    id: toHex(witnessId),
-    txidHex: toHex(txid),
+    txid: sharedDigestOf(txidHex),
+    witnessId: sharedDigestOf(id),
+    id,
+    txidHex,
     inputKeys: tx.body.inputs.map(outPointKey),
     sizeBytes: bytes.length,
   };
