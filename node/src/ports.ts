@@ -4,6 +4,7 @@
 // Reads are synchronous, and writes report back through `done`. So the driver has no await: it drains one input
 // queue, and a run is a pure function of its inputs (docs/design/consensus.md#pure-core).
 
+import type { accumulate } from "@timecoin/protocol/ledger/state-root";
 import type {
   BlockHeader,
   Certificate,
@@ -47,7 +48,7 @@ export interface Random {
   bytes(sizeBytes: number): Uint8Array;
 }
 
-/** Verifies the signatures of transactions, on other cores if it can (docs/design/performance.md#threads). */
+/** Verifies signatures and hashes outputs, on other cores if it can (docs/design/performance.md#threads). */
 export interface Verifier {
   /** A hint that these signatures will be verified soon. It returns at once and changes no result. */
   readonly verifyAhead: (
@@ -55,6 +56,8 @@ export interface Verifier {
   ) => void;
   /** The same result as the node's verify rule, with or without a hint. It never waits for another thread. */
   readonly verify: (signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array) => boolean;
+  /** The same result as the ledger's own function. It never waits for another thread. */
+  readonly accumulate?: typeof accumulate;
 }
 
 /** Receives every unspent output of a state in order, and builds the snapshot's manifest from them. */

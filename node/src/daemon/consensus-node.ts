@@ -74,10 +74,10 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
   const { genesis, config } = options;
   const genesisHash = genesisHashOf(genesis);
   const plain = ports.verify ?? verifySignature;
-  const { verify = plain, verifyAhead } = ports.verifier ?? {};
+  const { verify = plain, verifyAhead, accumulate } = ports.verifier ?? {};
   const params = ledgerParamsOf(genesis, genesisHash);
   const isVerified = (id: string): boolean => mempool.has(id) || chain.hasVerified(id);
-  const rules = { params, verify, verifyAhead, isVerified };
+  const rules = { params, verify, verifyAhead, isVerified, accumulate };
   const mempool = new Mempool(rules, { ...DEFAULT_MEMPOOL_LIMITS, ...config.mempool });
   const { store, signer: first, nextSigner: next, log } = ports;
   const chain = new ChainState(store, {

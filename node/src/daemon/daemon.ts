@@ -292,7 +292,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const peersFile = followPeersFile(config.p2p.peersFile, { log, transport, clock: systemClock });
   steps.add("peers file", () => peersFile?.stop());
   const spareCores = new SpareCores();
-  const threads = (): number => config.verifyThreads ?? spareCores.count();
+  const threads = config.verifyThreads ?? ((): number => spareCores.count());
   const verifier = new VerifyThreads({ ...chain, ...tools, threads, clock: systemClock });
   steps.add("verify threads", () => verifier.stop());
   const disk = new DiskWatch({ ...chain, ...tools, held, clock: systemClock });

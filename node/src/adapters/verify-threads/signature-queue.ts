@@ -5,7 +5,6 @@
 //   meanwhile.
 // - The main thread never waits. A hung thread blocks one slot and nothing else.
 
-import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import {
   PUBLIC_KEY_BYTES,
   SIGNATURE_BYTES,
@@ -40,19 +39,17 @@ export interface Signed {
 }
 
 /** 30 bits of a signature. A collision costs time, but never changes a result. */
-const tagOf = (bytes: Uint8Array): number =>
-  ((bytes[0] ?? 0) << 22) ^ ((bytes[1] ?? 0) << 16) ^ ((bytes[2] ?? 0) << 8) ^ (bytes[3] ?? 0);
-
-const partsOf = (bytes: Uint8Array): Signed => ({
-  signature: bytes.subarray(0, KEY_AT),
-  publicKey: bytes.subarray(KEY_AT, LENGTH_AT),
-  message: bytes.subarray(MESSAGE_AT, MESSAGE_AT + (bytes[LENGTH_AT] ?? 0)),
-});
+const tagOf = (bytes: Uint8Array, at = 0): number =>
+  ((bytes[at] ?? 0) << 22) ^
+  ((bytes[at + 1] ?? 0) << 16) ^
+  ((bytes[at + 2] ?? 0) << 8) ^
+  (bytes[at + 3] ?? 0);
 
 export class SignatureQueue {
   /** What another thread needs to open the same queue. */
   readonly memory: SharedArrayBuffer;
   readonly #states: Int32Array;
+  readonly #slots: Uint8Array;
   readonly #verify: VerifyFunction;
   /** Only the main thread uses it. At most one entry for each slot. */
   readonly #slotOfTag = new Map<number, number>();
@@ -64,14 +61,14 @@ export class SignatureQueue {
   ) {
     this.memory = memory;
     this.#states = new Int32Array(memory, 0, SLOTS + 1);
+    this.#slots = new Uint8Array(memory, STATES_BYTES);
     this.#verify = verify;
   }
 
-  /** Main thread: adds signatures, and wakes the other threads. What does not fit into a slot is left out. */
+  /** Main thread: adds signatures. What does not fit into a slot is left out. */
   add(all: readonly Signed[]): void {
     for (const signed of all) this.#add(signed);
     Atomics.store(this.#states, END, this.#end);
-    Atomics.notify(this.#states, END);
   }
 
   /** Main thread: whether this signature seems to be queued or verified. Only for leaving out a repeat. */
@@ -87,10 +84,12 @@ export class SignatureQueue {
   isProved({ signature, message, publicKey }: Signed): boolean {
     const slot = this.#slotOfTag.get(tagOf(signature));
     if (slot === undefined) return false;
-    const held = partsOf(this.#bytesOf(slot));
-    if (!equalBytes(held.signature, signature) || !equalBytes(held.publicKey, publicKey))
-      return false;
-    if (!equalBytes(held.message, message)) return false;
+    const at = slot * SLOT_BYTES;
+    const isSame =
+      this.#has(signature, at, SIGNATURE_BYTES) &&
+      this.#has(publicKey, at + KEY_AT, PUBLIC_KEY_BYTES) &&
+      this.#has(message, at + MESSAGE_AT, this.#slots[at + LENGTH_AT] ?? 0);
+    if (!isSame) return false;
     // Waiting would make the node depend on that worker. Verifying another signature takes as long,
     // and is useful.
     if (Atomics.compareExchange(this.#states, slot, WAITING, UNKNOWN) === TAKEN) {
@@ -108,9 +107,12 @@ export class SignatureQueue {
     return at;
   }
 
-  /** Workers: sleeps until `slot` is filled. */
-  waitFor(slot: number): void {
-    Atomics.wait(this.#states, END, slot);
+  /** Whether the `length` bytes from `at` are exactly `bytes`. */
+  #has(bytes: Uint8Array, at: number, length: number): boolean {
+    const slots = this.#slots;
+    if (bytes.length !== length) return false;
+    for (let i = 0; i < length; i++) if (bytes[i] !== slots[at + i]) return false;
+    return true;
   }
 
   #add({ signature, message, publicKey }: Signed): void {
@@ -119,13 +121,14 @@ export class SignatureQueue {
     const slot = this.#end;
     this.#end = (slot + 1) % SLOTS;
     if (Atomics.compareExchange(this.#states, slot, WAITING, UNKNOWN) === TAKEN) return;
-    const bytes = this.#bytesOf(slot);
-    const oldTag = tagOf(bytes);
+    const slots = this.#slots;
+    const at = slot * SLOT_BYTES;
+    const oldTag = tagOf(slots, at);
     if (this.#slotOfTag.get(oldTag) === slot) this.#slotOfTag.delete(oldTag);
-    bytes.set(signature);
-    bytes.set(publicKey, KEY_AT);
-    bytes[LENGTH_AT] = message.length;
-    bytes.set(message, MESSAGE_AT);
+    slots.set(signature, at);
+    slots.set(publicKey, at + KEY_AT);
+    slots[at + LENGTH_AT] = message.length;
+    slots.set(message, at + MESSAGE_AT);
     Atomics.store(this.#states, slot, WAITING);
     this.#slotOfTag.set(tagOf(signature), slot);
   }
@@ -134,13 +137,14 @@ export class SignatureQueue {
   #work(slot: number): boolean {
     if (Atomics.compareExchange(this.#states, slot, WAITING, TAKEN) !== WAITING) return false;
     // A copy: libsodium does not read shared memory.
-    const { signature, message, publicKey } = partsOf(Buffer.from(this.#bytesOf(slot)));
-    const isValid = this.#verify(signature, message, publicKey);
+    const bytes = Buffer.from(this.#slots.subarray(slot * SLOT_BYTES, (slot + 1) * SLOT_BYTES));
+    const message = bytes.subarray(MESSAGE_AT, MESSAGE_AT + (bytes[LENGTH_AT] ?? 0));
+    const isValid = this.#verify(
+      bytes.subarray(0, KEY_AT),
+      message,
+      bytes.subarray(KEY_AT, LENGTH_AT),
+    );
     Atomics.store(this.#states, slot, isValid ? VALID : UNKNOWN);
     return true;
-  }
-
-  #bytesOf(slot: number): Uint8Array {
-    return new Uint8Array(this.memory, STATES_BYTES + slot * SLOT_BYTES, SLOT_BYTES);
   }
 }

@@ -28,7 +28,7 @@ it.each([
   ["fifty daemons on two cores", 2, 0.04, 0],
   ["a pod with a limit of one core", 1, 61, 0],
   ["a pod with a limit of two cores", 2, 34, 1],
-  ["a large machine", 64, 61, 2],
+  ["a large machine", 64, 61, 4],
   ["a large machine that is full", 64, 0.9, 0],
 ])("gives threads to %s by what it can spare", (_, allowed, available, threads) => {
   expect(machine(allowed)(1_000, available)).toBe(threads);

@@ -4,11 +4,8 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 
-/**
- * The main thread spends longer on the rest of a transaction than a worker on its signatures, so
- * more would idle.
- */
-const MOST_THREADS = 2;
+/** With this many, a block's signatures take about as long as the main thread needs for the rest of the block. */
+const MOST_THREADS = 4;
 
 /** A core counts as spare if this much of it is free. */
 const MIN_SHARE = 0.25;

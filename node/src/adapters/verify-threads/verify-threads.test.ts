@@ -3,8 +3,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { LtHash } from "@timecoin/protocol/crypto/lthash";
 import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { accumulate } from "@timecoin/protocol/ledger/state-root";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import { identify } from "@timecoin/protocol/ledger/validate-transaction";
 import {
@@ -16,6 +18,7 @@ import {
   VALIDATORS,
 } from "@timecoin/protocol/test/ledger-fixtures";
 import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
@@ -23,6 +26,7 @@ import {
   IDLE_MS,
   MANY_SIGNATURES,
   REVIEW_MS,
+  SOME_SIGNATURES,
   START_MS,
   VerifyThreads,
   type VerifyThreadsOptions,
@@ -74,6 +78,8 @@ function setUp(options: Partial<VerifyThreadsOptions> = {}) {
   const { verify, verifyAhead } = threads;
   const one = identify(payments[0] as Transaction);
   return {
+    threads,
+    hashed: () => metrics.value("outputs_hashed_by_threads_total"),
     clock,
     warnings,
     running: () => metrics.value("verify_threads"),
@@ -91,9 +97,8 @@ function programWith(code: string): string {
   const path = join(directory, "thread.mjs");
   const text = `
     import { workerData } from "node:worker_threads";
-    import { SignatureQueue } from "${new URL("signature-queue.ts", import.meta.url).href}";
-    const queue = new SignatureQueue(workerData, () => { ${code} });
-    for (let slot = 0; ; queue.waitFor(slot)) slot = queue.workFrom(slot);`;
+    import { SharedWork } from "${new URL("shared-work.ts", import.meta.url).href}";
+    new SharedWork(workerData, () => { ${code} }).run();`;
   writeFileSync(path, text);
   return path;
 }
@@ -105,6 +110,26 @@ describe("VerifyThreads", () => {
     announce(MANY_SIGNATURES);
     while (ahead() < 1_000 && warnings.length === 0) {
       expect(judgeAll()).toEqual(verdicts);
+      await new Promise(setImmediate);
+    }
+    expect(warnings).toEqual([]);
+  });
+
+  it("hashes outputs as one thread does", async () => {
+    const { announce, threads, hashed, warnings } = setUp();
+    const utxos = Array.from({ length: 900 }, (_, i) => ({
+      ...(world.utxos[0] as Utxo),
+      height: i,
+    }));
+    const sumBy = (hash: typeof accumulate): Uint8Array => {
+      const sum = LtHash.empty();
+      hash(sum, { created: utxos.slice(300), spent: utxos.slice(0, 300) });
+      return sum.toBytes();
+    };
+    const expected = sumBy(accumulate);
+    announce(MANY_SIGNATURES);
+    while (hashed() < 2_000 && warnings.length === 0) {
+      expect(sumBy(threads.accumulate)).toEqual(expected);
       await new Promise(setImmediate);
     }
     expect(warnings).toEqual([]);
@@ -162,6 +187,14 @@ describe("VerifyThreads", () => {
     announce(MANY_SIGNATURES - 2);
     clock.advance(IDLE_MS);
     expect(running()).toBe(0);
+  });
+
+  it("starts a fixed number of threads at a light load", () => {
+    const { announce, running } = setUp({ threads: 3 });
+    announce(SOME_SIGNATURES - 2);
+    expect(running()).toBe(0);
+    announce(2);
+    expect(running()).toBe(3);
   });
 
   it("ends them once other processes need the cores", () => {

@@ -62,7 +62,7 @@ export function applyBlock(
   }
   const culprits = checkEvidence(block, head, rules);
   if (!culprits.ok) return culprits;
-  const state = new BlockState(view, header.height);
+  const state = new BlockState(view, header.height, rules.accumulate);
   const { params } = rules;
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
   const applied =

@@ -28,11 +28,13 @@ export type PaidOut = Pick<MembersAfter, "marks" | "released" | "burned"> &
 export class BlockState implements UtxoView {
   readonly #view: UtxoView;
   readonly #height: Height;
+  readonly #accumulate: typeof accumulate;
   readonly #created = new Map<string, Utxo>();
   readonly #spent = new Map<string, Utxo>();
   #fees: Satoshi = 0n;
 
-  constructor(view: UtxoView, height: Height) {
+  constructor(view: UtxoView, height: Height, hash: typeof accumulate = accumulate) {
+    this.#accumulate = hash;
     this.#view = view;
     this.#height = height;
   }
@@ -73,7 +75,7 @@ export class BlockState implements UtxoView {
     const created = [...this.#created.values()];
     const spent = [...this.#spent.values(), ...paid.merged];
     const accumulator = LtHash.fromBytes(parent.utxoAccumulator);
-    accumulate(accumulator, { created, spent });
+    this.#accumulate(accumulator, { created, spent });
     const feePot = parent.feePot - fromPot + this.#fees;
     const supply = parent.supply + sumOf(created) - sumOf(spent);
     const bonds = bondsOf(validatorState.members);

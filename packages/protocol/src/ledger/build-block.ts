@@ -78,7 +78,7 @@ export function buildBlock(draft: BlockDraft, genesisRules: TxRules): BuiltBlock
   const evidence = selectEvidence(draft.evidence, context);
   const culprits = convict(evidence, context);
   invariant(culprits.ok, "the selected evidence may stand in the block");
-  const state = new BlockState(view, height);
+  const state = new BlockState(view, height, rules.accumulate);
   const { params } = rules;
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
   const { included, refused } =

@@ -12,7 +12,7 @@ import type { BlockCommit, ChainHead, Utxo } from "../types/ledger.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { hashUnderRules0 } from "./rules-0.ts";
 
-const ELEMENT_BYTES = 88;
+export const ELEMENT_BYTES = 88;
 
 const StateSchema = new ContainerType({
   utxoDigest: bytes32,
@@ -24,11 +24,10 @@ const StateSchema = new ContainerType({
 /** The bytes of an unspent output in the accumulator: domain ‖ SSZ{txid, index, value, address, height}, 88 bytes. */
 export const utxoElement = (utxo: Utxo): Uint8Array => elementWriter()(utxo);
 
+export type OutputChange = Pick<BlockCommit, "created" | "spent">;
+
 /** Removes the spent outputs from the accumulator, and adds the created ones. */
-export function accumulate(
-  accumulator: LtHash,
-  { created, spent }: Pick<BlockCommit, "created" | "spent">,
-): void {
+export function accumulate(accumulator: LtHash, { created, spent }: OutputChange): void {
   const elementOf = elementWriter();
   for (const utxo of spent) accumulator.remove(elementOf(utxo));
   for (const utxo of created) accumulator.add(elementOf(utxo));
@@ -38,7 +37,7 @@ export function accumulate(
  * Returns a function that writes each element over the one before. With the SSZ library and new bytes for each, the
  * elements took half of a block's execution, not counting signatures and LtHash.
  */
-function elementWriter(): (utxo: Utxo) => Uint8Array {
+export function elementWriter(): (utxo: Utxo) => Uint8Array {
   const element = pooledBytes(ELEMENT_BYTES);
   const numbers = new DataView(element.buffer, element.byteOffset, ELEMENT_BYTES);
   element.set(DOMAINS.utxo);
@@ -47,7 +46,8 @@ function elementWriter(): (utxo: Utxo) => Uint8Array {
     numbers.setUint32(48, outPoint.index, true);
     numbers.setBigUint64(52, value, true);
     element.set(address, 60);
-    numbers.setBigUint64(80, BigInt(height), true);
+    numbers.setUint32(80, height >>> 0, true);
+    numbers.setUint32(84, Math.floor(height / 2 ** 32), true);
     return element;
   };
 }

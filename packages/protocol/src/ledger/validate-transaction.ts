@@ -19,6 +19,7 @@ import type { MemberRequest } from "../types/member-request.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import { isProved, requestIn } from "./member-proofs.ts";
 import { type LedgerParams, paramsAfter, requiredFee, TX_VERSION } from "./params.ts";
+import type { accumulate } from "./state-root.ts";
 import { outPointText, type UtxoView } from "./utxo-view.ts";
 
 export type TxErrorCode =
@@ -77,6 +78,8 @@ export interface TxRules {
   readonly isVerified?: ((witnessId: HashHex) => boolean) | undefined;
   /** Stands in for merkleRoot over a block's witness ids, with the same results. */
   readonly txRoot?: ((witnessIds: readonly Uint8Array[]) => Uint8Array) | undefined;
+  /** Stands in for `accumulate` of the state root, with the same results. */
+  readonly accumulate?: typeof accumulate | undefined;
 }
 
 /** The same rules with the parameters of the block after `head`. */
@@ -143,14 +146,16 @@ export function findSpent(
   { body: { inputs } }: Transaction,
   view: UtxoView,
 ): Result<readonly Utxo[], "TX_INPUT_MISSING"> {
-  const spent: Utxo[] = [];
-  for (const [i, outPoint] of inputs.entries()) {
+  // An array that grows by push() has room for 17 elements.
+  const spent: Utxo[] = Array(inputs.length);
+  let i = 0;
+  for (const outPoint of inputs) {
     const utxo = view.utxo(outPoint);
     if (utxo === undefined) {
       const reason = `input ${i} spends ${outPointText(outPoint)}, which is not unspent`;
       return fail("TX_INPUT_MISSING", reason);
     }
-    spent.push(utxo);
+    spent[i++] = utxo;
   }
   return ok(spent);
 }

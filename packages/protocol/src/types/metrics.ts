@@ -138,8 +138,11 @@ export const METRICS = {
     "Bytes of transactions that a height is measured to finalize within its time budget.",
   ),
   block_apply_seconds: histogram("Time to check and apply a block.", WORK),
-  verify_threads: gauge("Worker threads that verify signatures."),
+  verify_threads: gauge("Worker threads that verify signatures and hash outputs."),
   verified_ahead_total: counter("Signatures that were already verified when they were needed."),
+  outputs_hashed_by_threads_total: counter(
+    "Outputs that worker threads hashed for the state root.",
+  ),
   txs_total: counter("Transactions committed."),
   finality_seconds: histogram(
     "Time from a transaction's arrival at this node to its commit.",

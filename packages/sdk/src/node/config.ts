@@ -478,7 +478,7 @@ const RawNodeConfigSchema = z.strictObject({
     .max(8)
     .optional()
     .describe(
-      "Threads that verify transaction signatures under load; 0 disables them. Default: up to 2, if the CPU limit and the machine's load leave cores free",
+      "Threads that verify signatures and hash outputs under load; 0 disables them. Default: up to 4, if the CPU limit and the machine's load leave cores free",
     ),
   shutdownTimeoutMs: z
     .int()
