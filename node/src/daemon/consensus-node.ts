@@ -12,6 +12,7 @@ import { Driver } from "../driver/driver.ts";
 import type { DriverOptions } from "../driver/driver-options.ts";
 import { coreSharingOf } from "../driver/peers/all-to-all.ts";
 import { SignHold } from "../driver/safety/sign-hold.ts";
+import { type BlockBudget, blockBudgetOf } from "../driver/transactions/block-target.ts";
 import { waitingTransactions } from "../driver/transactions/waiting-transactions.ts";
 import { EvidencePool } from "../mempool/evidence-pool.ts";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
@@ -110,6 +111,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     ...coreSharingOf(genesis.profile, config.consensus),
     assumeRuleSupport: config.consensus.assumeRuleSupport,
     pacing: { minBlockMs, emptyBlockIntervalMs },
+    budget: budgetOf(options, log),
     sync: { ...config.sync, graceMs: SYNC_GRACE_MS },
     onFatal: options.onFatal,
     beforeCommit: guardTrust({ ...options, chain, signer, log, nowMs: ports.clock.nowMs() }),
@@ -119,6 +121,18 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     onDivergence: options.onDivergence ?? (() => undefined),
   });
   return { chain, driver, mempool, signer, nextKey: next?.publicKey };
+}
+
+/** A value above the chain's limit is no error: one template may serve several chains. */
+function budgetOf({ genesis, config }: NodeOptions, log: NodePorts["log"]): BlockBudget {
+  const { blockBudgetMs } = config.consensus;
+  const budget = blockBudgetOf(genesis.parameters, blockBudgetMs);
+  if (blockBudgetMs !== undefined && blockBudgetMs > budget.longestMs)
+    log.warn(
+      { blockBudgetMs, limitMs: budget.longestMs },
+      "consensus.blockBudgetMs counts only up to the limit of this genesis: emptyBlockIntervalMs plus 2 s, and messageDelayMs",
+    );
+  return budget;
 }
 
 function signHoldOf(

@@ -30,6 +30,7 @@ import type { CoreSharing } from "./peers/all-to-all.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import type { SyncOptions } from "./sync/plan/planner.ts";
 import type { PacingParams } from "./timing/pacing.ts";
+import type { BlockBudget } from "./transactions/block-target.ts";
 import type { DriverPool } from "./transactions/waiting-transactions.ts";
 
 export interface DriverOptions extends CoreSharing {
@@ -66,6 +67,7 @@ export interface DriverOptions extends CoreSharing {
   /** Whether the first vote on the rules may go ahead without every validator's announcement. */
   readonly assumeRuleSupport?: boolean | undefined;
   readonly pacing: PacingParams;
+  readonly budget: BlockBudget;
   readonly sync: SyncOptions;
   /** The process cannot go on; called once. */
   readonly onFatal: (error: unknown) => void;

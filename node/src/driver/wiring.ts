@@ -55,7 +55,7 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
   const leaders = new LiveLeaders({ ...shared, roundTrips });
   const slowLeaders = new SlowLeaders(shared);
   const gossip = new Gossip({ ...shared, forks, timing, pace, leaders, slowLeaders });
-  const flow = new TxFlow({ ...shared, leaders, onAdmitted: () => pace.hurry() });
+  const flow = new TxFlow({ ...shared, leaders, slowLeaders, onAdmitted: () => pace.hurry() });
   const waits = new RoundWaits({ ...shared, pace, leaders, slowLeaders, gossip, flow });
   const sync = new Sync({
     ...shared,

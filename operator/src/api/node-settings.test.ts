@@ -37,6 +37,11 @@ describe("settings", () => {
     expect(values).toEqual({ mempool: { maxTxs: 7, ttlBlocks: 6 } });
   });
 
+  it("take a block budget", () => {
+    const { values } = read({ "consensus.blockBudgetMs": "3s" });
+    expect(values).toEqual({ consensus: { blockBudgetMs: 3_000 } });
+  });
+
   it("are unset if null or empty", () => {
     expect(read({ mempool: {}, rpc: { maxBatch: null }, p2p: null })).toEqual({ values: {} });
   });
@@ -53,6 +58,8 @@ describe("settings", () => {
     [JSON.parse('{"__proto__": {"dataDir": "/"}}') as Values, "unknown key"],
     [{ "consensus.timeoutVoteMs": 20_000 }, `${BASE}: consensus.maxTimeoutMs: is less than`],
     [{ consensus: { timeoutProposeMs: 1, timeoutVoteMs: 1, maxTimeoutMs: 1 } }, "a chain halts"],
+    [{ "consensus.blockBudgetMs": "1m" }, "expected number to be <=5000, got 60000"],
+    [{ "consensus.blockBudgetMs": 3 }, "expected number to be >=1000, got 3"],
     [{ shutdownTimeoutMs: "1m" }, "must be 1 to 25000"],
     [{ "store.snapshotEveryBlocks": 0 }, "must be 1 to 1000"],
     [{ keys: { signAboveHeight: 5 } }, "could make a validator sign twice"],

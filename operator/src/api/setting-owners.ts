@@ -74,6 +74,7 @@ export const SETTING_OWNERS: Readonly<Record<string, Refusal>> = {
   "consensus.maxTimeoutMs": FREE,
   "consensus.voteRelay": FREE,
   "consensus.validatorsPerCore": FREE,
+  "consensus.blockBudgetMs": FREE,
   "consensus.compactFromBytes": FREE,
   "consensus.doubleSignCheckHeight": LOST_STATE,
   "consensus.assumeRuleSupport": FREE,

@@ -3,7 +3,7 @@
 
 /** The minimum rate, 128 KiB/s: a part of 16 KiB earns 125 ms. */
 export const MIN_BYTES_PER_MS = (128 * 1024) / 1_000;
-/** Leaders size their blocks for heights of 1 to 2 s (transactions/block-target.ts). */
+/** Leaders size their blocks for heights of 1 to 2 s, or for little more than T_propose has followed (block-target.ts). */
 export const MAX_EARNED_MS = 3_000;
 
 /** How much of an incomplete block has arrived. */

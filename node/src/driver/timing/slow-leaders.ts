@@ -66,15 +66,21 @@ export class SlowLeaders {
     this.#options = options;
   }
 
+  /** R: the time within which leaders with a quorum of the power have recently ended their rounds. */
+  get quorumRoundMs(): number {
+    const { height, validators, self } = this.#options.core.context;
+    if (this.#quorum.height !== height)
+      this.#quorum = { height, ms: this.#rounds.quorumMs(validators, self) };
+    return this.#quorum.ms;
+  }
+
   /** How long a round may take without a debt. */
   get usualMs(): number {
     const { core, chain } = this.#options;
-    const { height, validators, self } = core.context;
-    if (this.#quorum.height !== height)
-      this.#quorum = { height, ms: this.#rounds.quorumMs(validators, self) };
-    // It is 0 until f + 1 validators have led, which takes minutes in a large set.
+    const { validators } = core.context;
+    // R is 0 until f + 1 validators have led, which takes minutes in a large set.
     const assumedMs = isLargeSet(validators) ? allToAllMs(validators, this.#options) / 4 : 0;
-    return USUAL_FACTOR * ((this.#quorum.ms || assumedMs) + chain.blockWorkMs);
+    return USUAL_FACTOR * ((this.quorumRoundMs || assumedMs) + chain.blockWorkMs);
   }
 
   /** Whether this leader has been so slow that votes should not go through it. */

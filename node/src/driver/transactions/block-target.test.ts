@@ -1,14 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
-import { BlockTarget } from "./block-target.ts";
+import { BlockTarget, blockBudgetOf } from "./block-target.ts";
 
 const MIB = 1024 * 1024;
+const GENESIS = { emptyBlockIntervalMs: 1_000, messageDelayMs: 5_000 };
 
 /** A chain whose heights take `fixedMs`, and `msPerKib` for each KiB of transactions. */
-function chain(fixedMs: number, msPerKib: number, { maxBlockTxs = 5_000, minBlockMs = 50 } = {}) {
+function chain(fixedMs: number, msPerKib: number, { maxBlockTxs = 5_000, loadMs = 1_000 } = {}) {
   const clock = new VirtualClock();
   const params = { maxBlockBytes: MIB, maxBlockTxs };
-  const target = new BlockTarget({ clock, params, pacing: { minBlockMs } }, 16);
+  const slowLeaders = { quorumRoundMs: 0 };
+  const budget = blockBudgetOf(GENESIS, loadMs);
+  const pacing = { minBlockMs: 50 };
+  const target = new BlockTarget({ clock, params, pacing, budget, slowLeaders }, 16);
   const costs = { fixedMs, msPerKib };
   let height = 0;
   /** Runs heights with blocks of this size, by default full ones. Returns how long the last one took. */
@@ -23,7 +27,7 @@ function chain(fixedMs: number, msPerKib: number, { maxBlockTxs = 5_000, minBloc
     }
     return tookMs;
   };
-  return { clock, target, costs, run };
+  return { clock, target, costs, run, slowLeaders };
 }
 
 describe("the block target", () => {
@@ -91,6 +95,52 @@ describe("the block target", () => {
   });
 });
 
+describe("a longer budget", () => {
+  it.each([
+    { fixedMs: 20, loadMs: 2_000, heightMs: 2_020 },
+    { fixedMs: 400, loadMs: 2_000, heightMs: 2_400 },
+    { fixedMs: 20, loadMs: 5_000, heightMs: 3_000 },
+    { fixedMs: 3_000, loadMs: 5_000, heightMs: 4_000 },
+  ])("of $loadMs ms gives $heightMs ms if an empty height takes $fixedMs ms", (given) => {
+    const { run } = chain(given.fixedMs, 20, given);
+    run(3, 0);
+    expect(run(20) / given.heightMs).toBeCloseTo(1, 1);
+  });
+
+  it.each([
+    { loadMs: 3_000, quorumRoundMs: 0, seconds: 1.75 },
+    { loadMs: 3_000, quorumRoundMs: 1_600, seconds: 2.4 },
+    { loadMs: 3_000, quorumRoundMs: 60_000, seconds: 3 },
+    { loadMs: 1_200, quorumRoundMs: 60_000, seconds: 2.1 },
+    { loadMs: 1_000, quorumRoundMs: 60_000, seconds: 1.75 },
+  ])("of $loadMs ms builds $seconds s after rounds of $quorumRoundMs ms", (given) => {
+    const { run, target, slowLeaders } = chain(0, 10, given);
+    run(20);
+    slowLeaders.quorumRoundMs = given.quorumRoundMs;
+    const seconds = [0, 1, 2].map((round) => target.bytesIn(round) / (100 * 1024));
+    expect(seconds).toEqual([given.seconds, 1.75, 0.875].map((one) => expect.closeTo(one, 2)));
+  });
+
+  it("stays within the ledger's limits", () => {
+    const fast = chain(1, 0, { loadMs: 3_000, maxBlockTxs: 50_000 });
+    const few = chain(1, 0, { loadMs: 3_000, maxBlockTxs: 10 });
+    for (const { run } of [fast, few]) run(20);
+    expect([fast.target.bytes, few.target.bytes]).toEqual([MIB, 2_100]);
+  });
+
+  it.each([
+    [1_000, 5_000, 3_000],
+    [1_000, 2_000, 2_000],
+    [60_000, 10_000, 5_000],
+  ])(
+    "with an interval of %i ms and a message delay of %i ms ends at %i ms",
+    (emptyBlockIntervalMs, messageDelayMs, expected) => {
+      const { longestMs } = blockBudgetOf({ emptyBlockIntervalMs, messageDelayMs }, 5_000);
+      expect(longestMs).toBe(expected);
+    },
+  );
+});
+
 it.each([
   [16, 6_000, 32],
   [32, 50, 16],
@@ -99,5 +149,6 @@ it.each([
 ])("starts %i validators with blocks every %i ms at %i KiB", (validators, minBlockMs, sizeKiB) => {
   const params = { maxBlockBytes: 2 ** 20, maxBlockTxs: 5_000 };
   const options = { clock: { monotonicMs: () => 0 }, params, pacing: { minBlockMs } };
-  expect(new BlockTarget(options, validators).bytes).toBe(1_024 * sizeKiB);
+  const usual = { budget: blockBudgetOf(GENESIS), slowLeaders: { quorumRoundMs: 0 } };
+  expect(new BlockTarget({ ...options, ...usual }, validators).bytes).toBe(1_024 * sizeKiB);
 });

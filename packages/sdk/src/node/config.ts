@@ -309,6 +309,14 @@ const Consensus = z.strictObject({
     .describe(
       "How many validators share one CPU core. A higher number lengthens the waits of a large set. Defaults to 1 on Mainnet, and to half of the validators on Testnet and Devnet",
     ),
+  blockBudgetMs: z
+    .int()
+    .min(1_000)
+    .max(5_000)
+    .optional()
+    .describe(
+      "Time that a height may spend on transactions under load; 1000 by default. More gives larger blocks and later finality. It counts up to the genesis's emptyBlockIntervalMs plus 2 s, and up to its messageDelayMs",
+    ),
   compactFromBytes: z
     .int()
     .min(0)
