@@ -23,6 +23,7 @@ interface CommandOptions {
   readonly blockInterval?: number;
   readonly logLevel: "debug" | "info" | "warn" | "error";
   readonly firstBlockTimeout: number;
+  readonly blockBudget?: number;
   readonly corsOrigin?: readonly string[];
   readonly json: boolean;
   readonly stopWithStdin: boolean;
@@ -74,6 +75,7 @@ async function run(command: Command, timedEntry: string): Promise<void> {
       hasFaucet: true,
       consolePort: options.console ? options.consolePort : undefined,
       corsOrigins: options.corsOrigin,
+      blockBudgetMs: options.blockBudget,
       logLevel: options.logLevel,
       parameters: blockInterval === undefined ? {} : { emptyBlockIntervalMs: blockInterval },
       timedEntry,
@@ -126,6 +128,11 @@ export function addDevnetCommand(program: Command, timedEntry: string): void {
       "inherit the coins and rules that `timed state create` has written",
     )
     .option("--block-interval <ms>", "time between empty blocks", millisecondsOption(1, 3_600_000))
+    .option(
+      "--block-budget <ms>",
+      "time for a block's transactions under load, for this run; more than 1000 gives larger blocks and later finality",
+      millisecondsOption(1_000, 5_000),
+    )
     .addOption(
       new Option("--log-level <level>", "log level of the nodes")
         .choices(["debug", "info", "warn", "error"])

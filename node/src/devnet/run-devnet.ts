@@ -42,6 +42,8 @@ export interface DevnetOptions {
   readonly hasFaucet?: boolean;
   /** The web pages that may use the nodes and the faucet during this run. */
   readonly corsOrigins?: readonly string[] | undefined;
+  /** The nodes' consensus.blockBudgetMs during this run. */
+  readonly blockBudgetMs?: number | undefined;
   /** Serves the console on this port; 0 for any free one. */
   readonly consolePort?: number | undefined;
   readonly logLevel: "debug" | "info" | "warn" | "error";
