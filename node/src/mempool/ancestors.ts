@@ -11,7 +11,7 @@ import type { MempoolEntry } from "./rate-order.ts";
 type Weighed = Pick<MempoolEntry, "fee" | "feeUnits" | "sizeBytes">;
 
 /** The parents, theirs, and so on; stops above `most`. */
-export function ancestorsFrom(parents: ReadonlySet<MempoolEntry>, most: number): Set<MempoolEntry> {
+export function ancestorsFrom(parents: Iterable<MempoolEntry>, most: number): Set<MempoolEntry> {
   const ancestors = new Set(parents);
   for (const ancestor of ancestors) {
     if (ancestors.size > most) break;
@@ -31,7 +31,7 @@ export function familyOf(root: MempoolEntry): Set<MempoolEntry> {
 export function mostDescendants(entries: Iterable<MempoolEntry>): number {
   let most = 0;
   for (const entry of entries)
-    if (entry.parents.size === 0) most = Math.max(most, familyOf(entry).size - 1);
+    if (entry.parents.length === 0) most = Math.max(most, familyOf(entry).size - 1);
   return most;
 }
 
@@ -60,11 +60,12 @@ export function checkFamily(
   most: number,
 ): void {
   const ancestors = ancestorsFrom(entry.parents, most);
-  const isKnown = [...parents].every((parent) => entry.parents.has(parent));
-  invariant(isKnown && parents.size === entry.parents.size, "an entry knows its parents");
-  for (const parent of parents) invariant(parent.children.has(entry), "a parent knows its child");
+  const isKnown = [...parents].every((parent) => entry.parents.includes(parent));
+  invariant(isKnown && parents.size === entry.parents.length, "an entry knows its parents");
+  for (const parent of parents)
+    invariant(parent.children.includes(entry), "a parent knows its child");
   for (const child of entry.children)
-    invariant(child.parents.has(entry), "a child knows its parent");
+    invariant(child.parents.includes(entry), "a child knows its parent");
   for (const { arrival } of ancestors) invariant(arrival < entry.arrival, "parents come first");
   const { bytes, rate } = packageOf(entry, ancestors);
   invariant(ancestors.size <= most && bytes <= BLOCK_BYTES_FLOOR, "a chain is within its bounds");

@@ -70,6 +70,12 @@ export type MempoolLimits = Readonly<typeof DEFAULT_MEMPOOL_LIMITS>;
 /** The part of a block that is filled by waiting time, whatever the fees. */
 const WAITING_SHARE = 1 / 2;
 
+/** Most entries have no relatives. Two empty sets of its own would cost each of them 300 bytes. */
+const NO_ENTRIES: readonly MempoolEntry[] = [];
+
+const without = (entries: readonly MempoolEntry[], gone: MempoolEntry): MempoolEntry[] =>
+  entries.filter((entry) => entry !== gone);
+
 export type AdmitErrorCode =
   | TxErrorCode
   | "TX_KNOWN"
@@ -83,8 +89,9 @@ export interface Admission {
 }
 
 /** A transaction that may wait in the pool if there is capacity and its signatures are valid. */
-interface Candidate extends Pick<MempoolEntry, "parents" | "feeUnits" | "rate"> {
+interface Candidate extends Pick<MempoolEntry, "feeUnits" | "rate"> {
   readonly priced: PricedTx;
+  readonly parents: ReadonlySet<MempoolEntry>;
   readonly ancestors: ReadonlySet<MempoolEntry>;
 }
 
@@ -111,8 +118,6 @@ export class Mempool {
   /** Which entry spends an outpoint, committed or not. */
   readonly #spenders = new Map<string, MempoolEntry>();
   readonly #byRate = new RateOrder();
-  /** Admitted since the last block, and so without a `sinceMs`. */
-  readonly #undated = new Set<MempoolEntry>();
   #sizeBytes = 0;
   #arrivals = 0;
 
@@ -180,8 +185,9 @@ export class Mempool {
       arrival: this.#arrivals,
       admittedHeight: height,
       sinceMs: undefined,
-      parents,
-      children: new Set(),
+      arrivedAtMs: undefined,
+      parents: parents.size === 0 ? NO_ENTRIES : [...parents],
+      children: NO_ENTRIES,
     };
     this.#arrivals += 1;
     for (const victim of evicted) this.#delete(victim);
@@ -287,8 +293,6 @@ export class Mempool {
     }
     const descendants = mostDescendants(this.#entries.values());
     invariant(descendants <= this.limits.maxDescendants, "a family is within its bound");
-    const undated = [...this.#entries.values()].filter(({ sinceMs }) => sinceMs === undefined);
-    invariant(undated.length === this.#undated.size, "only waiting entries wait for a date");
     invariant(bytes === this.#sizeBytes, "the size is the sum of the entries");
     invariant(this.#byTxid.size === this.#entries.size, "every txid has an entry");
     invariant(this.#spenders.size === spends, "every spent outpoint has an entry");
@@ -300,8 +304,7 @@ export class Mempool {
 
   /** Dates the new entries, and removes those that have waited too long. */
   #expire({ height, timestampMs }: BlockTime): MempoolEntry[] {
-    for (const entry of this.#undated) entry.sinceMs = timestampMs;
-    this.#undated.clear();
+    for (const entry of this.#entries.values()) entry.sinceMs ??= timestampMs;
     const { ttlBlocks } = this.limits;
     const ttlMs = ttlBlocks * this.#rules.params.emptyBlockIntervalMs;
     const expired: MempoolEntry[] = [];
@@ -379,7 +382,7 @@ export class Mempool {
     if (fits()) return victims;
     for (const candidate of this.#byRate.lowestFirst()) {
       if (candidate.rate >= newcomer.rate) return undefined;
-      if (ancestors.has(candidate) || candidate.children.size > 0) continue;
+      if (ancestors.has(candidate) || candidate.children.length > 0) continue;
       victims.push(candidate);
       bytes -= candidate.sizeBytes;
       if (fits()) return victims;
@@ -403,10 +406,9 @@ export class Mempool {
 
   #insert(entry: MempoolEntry): void {
     this.#entries.set(entry.id, entry);
-    this.#undated.add(entry);
     this.#byTxid.set(entry.txidHex, entry);
     for (const key of entry.inputKeys) this.#spenders.set(key, entry);
-    for (const parent of entry.parents) parent.children.add(entry);
+    for (const parent of entry.parents) parent.children = [...parent.children, entry];
     this.#byRate.insert(entry);
     this.#sizeBytes += entry.sizeBytes;
   }
@@ -419,10 +421,9 @@ export class Mempool {
   /** Removes the entry from everything but the rate order. */
   #forget(entry: MempoolEntry): void {
     invariant(this.#entries.delete(entry.id), "what is removed was there");
-    for (const child of entry.children) child.parents.delete(entry);
-    for (const parent of entry.parents) parent.children.delete(entry);
+    for (const child of entry.children) child.parents = without(child.parents, entry);
+    for (const parent of entry.parents) parent.children = without(parent.children, entry);
     this.#byTxid.delete(entry.txidHex);
-    this.#undated.delete(entry);
     for (const key of entry.inputKeys) this.#spenders.delete(key);
     this.#sizeBytes -= entry.sizeBytes;
   }

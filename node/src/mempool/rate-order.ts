@@ -17,10 +17,12 @@ export interface MempoolEntry extends CheckedTransaction {
   readonly admittedHeight: Height;
   /** The time of the first block after admission. That of the tip would be too early on a chain that was halted. */
   sinceMs: UnixMs | undefined;
-  /** The pending transactions whose outputs it spends. */
-  readonly parents: Set<MempoolEntry>;
-  /** The pending transactions that spend its outputs. */
-  readonly children: Set<MempoolEntry>;
+  /** The monotonic time of its admission, if the caller has noted it. The mempool itself reads no clock. */
+  arrivedAtMs: number | undefined;
+  /** The pending transactions whose outputs it spends, each once. */
+  parents: readonly MempoolEntry[];
+  /** The pending transactions that spend its outputs, each once. */
+  children: readonly MempoolEntry[];
 }
 
 /** Negative if `a` goes first. No two entries compare equal. */

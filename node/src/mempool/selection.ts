@@ -42,7 +42,7 @@ export class Selection {
 
   /** False if it does not fit. */
   #add(entry: MempoolEntry): boolean {
-    const batch = entry.parents.size === 0 ? [] : this.#missingAncestors(entry);
+    const batch = entry.parents.length === 0 ? [] : this.#missingAncestors(entry);
     batch.push(entry);
     const sizeBytes = batch.reduce((sum, part) => sum + part.sizeBytes, this.#sizeBytes);
     if (sizeBytes > this.#limit.bytes || this.#chosen.size + batch.length > this.#limit.txs)

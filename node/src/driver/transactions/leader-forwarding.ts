@@ -8,8 +8,8 @@
 // BATCHES_PER_HEIGHT batches leave in a height.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
+import { idsOf } from "@timecoin/protocol/crypto/ids";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
-import { identify } from "@timecoin/protocol/ledger/validate-transaction";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
@@ -83,7 +83,7 @@ export class LeaderForwarding {
     const { backlog, core } = this.#options;
     if (leaderOf(core.context, round) === core.context.self) this.#ledHeight = height;
     if (backlog.records.length === 0) return;
-    const included = new Set(block.transactions.map((tx) => identify(tx).id));
+    const included = new Set(block.transactions.map((tx) => idsOf(tx).id));
     const leftOut = backlog.records.filter(({ entry }) => !included.has(entry.id));
     for (const pending of leftOut) if (isSentFor(pending, height)) pending.forHeight = 0;
     this.flush(height + 1);
@@ -112,7 +112,7 @@ export class LeaderForwarding {
     const leader = isWaiting && !core.isDecided ? this.#leaderOf(height)?.peer : undefined;
     if (leader === undefined || backlog.records.some(({ forHeight }) => forHeight === height))
       return;
-    const roots = backlog.records.filter(({ entry }) => entry.parents.size === 0);
+    const roots = backlog.records.filter(({ entry }) => entry.parents.length === 0);
     // A leader may refuse a request, or not begin for it.
     const pending = roots.find(({ entry }) => entry.tx.body.payload.length === 0) ?? roots.at(-1);
     if (pending !== undefined && !this.#isCongested(leader)) this.#send(leader, [pending]);

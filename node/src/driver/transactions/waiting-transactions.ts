@@ -75,8 +75,6 @@ export interface WaitingTransactionsOptions {
 type EvictionReason = LabelsOf<"mempool_evicted_total">["reason"];
 
 function poolMetrics({ mempool, clock, metrics }: WaitingTransactionsOptions) {
-  /** When an entry came; it lives as long as the entry does. */
-  const arrivedAtMs = new WeakMap<MempoolEntry, number>();
   const evicted = (reason: EvictionReason, entries: readonly MempoolEntry[]): void => {
     if (entries.length > 0) metrics.count("mempool_evicted_total", { reason }, entries.length);
   };
@@ -84,18 +82,18 @@ function poolMetrics({ mempool, clock, metrics }: WaitingTransactionsOptions) {
     metrics.gauge("mempool_txs", mempool.size);
     metrics.gauge("mempool_bytes", mempool.sizeBytes);
   };
-  const measureFinality = (entry: MempoolEntry): void => {
-    const startedAtMs = arrivedAtMs.get(entry);
-    if (startedAtMs === undefined) return;
-    metrics.observe("finality_seconds", (clock.monotonicMs() - startedAtMs) / 1_000);
+  const measureFinality = (committed: readonly MempoolEntry[]): void => {
+    const nowMs = clock.monotonicMs();
+    for (const { arrivedAtMs } of committed)
+      if (arrivedAtMs !== undefined)
+        metrics.observe("finality_seconds", (nowMs - arrivedAtMs) / 1_000);
   };
-  const arrived = (entry: MempoolEntry): void => void arrivedAtMs.set(entry, clock.monotonicMs());
   const removed = (removal: ReturnType<Mempool["removeCommitted"]>): void => {
-    for (const entry of removal.committed) measureFinality(entry);
+    measureFinality(removal.committed);
     evicted("conflict", removal.conflicting);
     evicted("age", removal.expired);
   };
-  return { arrived, evicted, measure, removed };
+  return { evicted, measure, removed };
 }
 
 /**
@@ -106,7 +104,7 @@ function holdsOnlyFirstApprovals({ mempool, store }: WaitingTransactionsOptions)
   const state = store.head()?.validatorState;
   if (state === undefined || !isBeforeVotes(state)) return false;
   for (const { tx, parents } of mempool.entries())
-    if (parents.size === 0 && !isApproval(tx.body.payload)) return false;
+    if (parents.length === 0 && !isApproval(tx.body.payload)) return false;
   return true;
 }
 
@@ -115,7 +113,7 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
   const members = new AdmittedMembers(options);
   const requests = new WaitingRequests({ ...options, members });
   const rules = new PoolRules(options);
-  const { arrived, evicted, measure, removed } = poolMetrics(options);
+  const { evicted, measure, removed } = poolMetrics(options);
   return {
     get params() {
       return rules.params;
@@ -139,7 +137,7 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
       const admitted = mempool.admit(identified, store, store.head()?.height ?? 0);
       if (!admitted.ok) return fail(admitted.code, admitted.reason);
       const { entry } = admitted.value;
-      arrived(entry);
+      entry.arrivedAtMs = options.clock.monotonicMs();
       requests.admitted(entry);
       evicted("fee", admitted.value.evicted);
       measure();
