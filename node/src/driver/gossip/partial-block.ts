@@ -1,9 +1,13 @@
 // The transactions of a compact proposal that this node holds so far. The witness ids match the signed header, so each
 // transaction can be verified as soon as it arrives.
+//
+// Bound: the transactions of a frame share its memory. They are kept that way only if all of them are new, so a peer
+// that repeats positions cannot make one transaction hold a whole frame.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { detached, ParsedTransaction } from "@timecoin/protocol/codec/transaction";
 import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import type { TxPool } from "../transactions/waiting-transactions.ts";
@@ -11,18 +15,19 @@ import type { TxPool } from "../transactions/waiting-transactions.ts";
 export class PartialBlock {
   readonly #witnessIds: readonly Uint8Array[];
   readonly #held: (Transaction | undefined)[];
-  /** The positions that a peer has delivered, even if the pool had filled them. */
-  readonly #delivered = new Set<number>();
+  /** By position: whether a peer has delivered it, even if the pool had filled it. */
+  readonly #isDelivered: boolean[];
   #heldCount = 0;
   #heldBytes = 0;
 
   constructor(witnessIds: readonly Uint8Array[], pool: Pick<TxPool, "get">) {
     this.#witnessIds = witnessIds;
     this.#held = witnessIds.map(() => undefined);
-    for (const [index, id] of witnessIds.entries()) {
+    this.#isDelivered = witnessIds.map(() => false);
+    witnessIds.forEach((id, index) => {
       const entry = pool.get(toHex(id));
       if (entry !== undefined) this.#hold(index, entry.tx);
-    }
+    });
   }
 
   get isComplete(): boolean {
@@ -50,18 +55,23 @@ export class PartialBlock {
     if (indices.length !== transactions.length) return undefined;
     const fresh = transactions
       .map((tx, i) => ({ tx, index: indices[i] ?? -1 }))
-      .filter(({ index }) => !this.#delivered.has(index));
+      .filter(({ index }) => this.#isDelivered[index] !== true);
     if (!fresh.every(({ tx, index }) => this.#belongsAt(index, tx))) return undefined;
+    const isAllNew = fresh.length === transactions.length;
     let newBytes = 0;
     for (const { tx, index } of fresh) {
-      this.#delivered.add(index);
+      this.#isDelivered[index] = true;
       newBytes += transactionSizeBytes(tx);
-      if (this.#held[index] === undefined) this.#hold(index, tx);
+      if (this.#held[index] === undefined) this.#hold(index, isAllNew ? tx : detached(tx));
     }
     return newBytes;
   }
 
   #belongsAt(index: number, tx: Transaction): boolean {
+    const held = this.#held[index];
+    // Comparing a payment with the pool's copy costs a tenth of computing its ids.
+    if (held instanceof ParsedTransaction && tx instanceof ParsedTransaction)
+      return equalBytes(held.bytes, tx.bytes);
     const id = this.#witnessIds[index];
     return id !== undefined && equalBytes(witnessIdOf(tx), id);
   }

@@ -4,6 +4,7 @@
 
 import {
   BooleanType,
+  type ByteViews,
   ContainerType,
   ListBasicType,
   ListCompositeType,
@@ -20,6 +21,7 @@ import { ExtendedContainerType } from "./extended-container.ts";
 import { type FrameCodecs, frameCodec, LARGE_BYTES, SMALL_BYTES } from "./frame-codec.ts";
 import {
   bytes32,
+  copyOf,
   ProposalMessageSchema,
   TransactionListType,
   uint16,
@@ -69,8 +71,15 @@ export type ProposalFrames =
       readonly transactions: readonly Transaction[];
     };
 
+/** Ids that are views of one copy of their list. With arrays of their own they take over twice the memory. */
+class SharedIdsType extends ListCompositeType<typeof bytes32> {
+  override value_deserializeFromBytes(data: ByteViews, start: number, end: number): Uint8Array[] {
+    return super.value_deserializeFromBytes(copyOf(data, start, end), 0, end - start, true);
+  }
+}
+
 const CompactProposalSchema = new ExtendedContainerType(
-  { proposal: ProposalMessageSchema, witnessIds: new ListCompositeType(bytes32, MAX_BLOCK_TXS) },
+  { proposal: ProposalMessageSchema, witnessIds: new SharedIdsType(bytes32, MAX_BLOCK_TXS) },
   "partsFollow",
   new BooleanType(),
 );
@@ -78,8 +87,7 @@ const BlockPartSchema = new ContainerType({
   height: uint64,
   txRoot: bytes32,
   indices: new ListBasicType(uint16, MAX_BLOCK_TXS),
-  // A receiver may keep a single transaction of a part, which must not keep the whole frame in memory.
-  transactions: new TransactionListType(MAX_BLOCK_TXS, "separate"),
+  transactions: new TransactionListType(MAX_BLOCK_TXS, "shared"),
 });
 const ProposingSchema = new ContainerType({ height: uint64, round: uint32 });
 const GetProposalSchema = new ContainerType({ height: uint64, blockHash: bytes32 });

@@ -117,7 +117,7 @@ export class TransactionListType extends ListCompositeType<ParsedTransactionType
   }
 }
 
-function copyOf(data: ByteViews, start: number, end: number): ByteViews {
+export function copyOf(data: ByteViews, start: number, end: number): ByteViews {
   // Not slice(), which does not copy a Buffer.
   const uint8Array = new Uint8Array(data.uint8Array.subarray(start, end));
   return { uint8Array, dataView: new DataView(uint8Array.buffer) };
