@@ -4,7 +4,9 @@ import { frameTypeOf } from "@timecoin/protocol/codec/frames";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { pingIntervalMs } from "./heartbeat.ts";
+import type { Peer } from "../../ports.ts";
+import { Heartbeat, type HeartbeatOptions, pingIntervalMs } from "./heartbeat.ts";
+import { PeerState } from "./peer-book.ts";
 
 it("sends a new link addresses when it has more, and then every minute", () => {
   const network = new DriverNetwork({ validators: 1 });
@@ -41,6 +43,31 @@ it("exchanges addresses on few links of a large set, and with every other peer",
 
 it("pings a validator at least once a minute, in any set", () => {
   expect([3, 15, 49, 255].map(pingIntervalMs)).toEqual([5_000, 15_000, 50_000, 60_000]);
+});
+
+it("leaves no link silent while the largest set makes its first links", () => {
+  const links = Array.from(
+    { length: 200 },
+    (_, index) => new PeerState({ id: `${index}`, connectedAtMs: 0 } as Peer, index + 1),
+  );
+  let nowMs = 0;
+  const pinged: string[] = [];
+  const heartbeat = new Heartbeat({
+    clock: { nowMs: () => nowMs },
+    store: { base: () => 1 },
+    transport: { known: () => [] },
+    chain: { head: { height: 0 }, selfIndex: 0, validators: { length: 256 } },
+    peers: { all: () => links, validators: () => links },
+    outbound: { toEach: () => undefined },
+    roundTrips: { ping: ({ id }: Peer) => pinged.push(id) },
+    reach: { isLinking: true },
+  } as unknown as HeartbeatOptions);
+  const pingedUntil = (endMs: number): number => {
+    pinged.length = 0;
+    for (; nowMs < endMs; nowMs += 500) heartbeat.onTick();
+    return new Set(pinged).size;
+  };
+  expect([50_000, 125_000, 200_000].map(pingedUntil)).toEqual([10, 200, 200]);
 });
 
 describe("eleven validators that relay their votes", () => {

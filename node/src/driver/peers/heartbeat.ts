@@ -4,7 +4,8 @@
 // Validators get as little of this as they need, because every consensus message shows its sender's height too:
 // - After a block that was relayed to all, only those that lag get a status, and those of an older version.
 // - Each beat goes to a few of them in turn. While the chain is not healthy it goes to all, or to a third of a large
-//   set: timeouts and the clock guard need new samples then. While a large set makes its first links, it goes to one.
+//   set: timeouts and the clock guard need new samples then. While a large set makes its first links, it goes to one,
+//   and to those that have had none for a minute, because a node closes a link that stays silent.
 // - In a large set, few new links carry addresses, and one link of each beat while a validator is not connected. Whoever
 //   receives them responds with its own, once for each link.
 // Every other peer gets each status and each beat.
@@ -64,6 +65,8 @@ export class Heartbeat implements Feature<"peers"> {
   readonly #options: HeartbeatOptions;
   /** The peers that have reported an old height since the last block. At most one entry per link. */
   readonly #lagging = new Set<string>();
+  /** When each peer got its last beat. */
+  readonly #beatAtMs = new WeakMap<PeerState, number>();
   #ticks = 0;
   /** How far the turns have moved through the validators. */
   #offset = 0;
@@ -157,6 +160,7 @@ export class Heartbeat implements Feature<"peers"> {
       const { peer, addressesSent } = state;
       roundTrips.ping(peer);
       state.beatsSent++;
+      this.#beatAtMs.set(state, clock.nowMs());
       const isListDue = state.beatsSent % BEATS_PER_ADDRESS_LIST === 0;
       const isNew = clock.nowMs() - peer.connectedAtMs < NEW_LINK_MS;
       const isUseful = this.#isOneOfMany(state)
@@ -178,7 +182,14 @@ export class Heartbeat implements Feature<"peers"> {
     const turns = this.#isHealthy() ? slowTurns(links.length) : fastTurns(links.length);
     const first = this.#offset % links.length;
     this.#offset = first + (isStarting ? 1 : Math.ceil(links.length / turns));
-    return [...links, ...links].slice(first, this.#offset);
+    const inTurn = [...links, ...links].slice(first, this.#offset);
+    if (!isStarting) return inTurn;
+    return [...new Set([...inTurn, ...links.filter((state) => this.#isOverdue(state))])];
+  }
+
+  #isOverdue(state: PeerState): boolean {
+    const lastMs = this.#beatAtMs.get(state) ?? state.peer.connectedAtMs;
+    return this.#options.clock.nowMs() - lastMs >= BEAT_MS * MAX_TURNS;
   }
 
   /** Blocks are relayed and decided in their first round, and this node's clock agrees with the others. */
