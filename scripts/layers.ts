@@ -87,7 +87,7 @@ const NODE: Layers = {
   backup: ["adapters", "daemon", "driver/chain/verify-message.ts"],
   faucet: ["ports", "adapters", "clients", "rpc/read-body.ts"],
   signer: ["ports", "adapters", "daemon", "driver/peers"],
-  devnet: ["adapters", "daemon", "faucet"],
+  devnet: ["adapters", "config", "daemon", "faucet"],
   cli: ["version", "devnet", "daemon/state/state-directory.ts"],
   "timed-launcher": ["adapters", "daemon"],
   timed: ["adapters", "backup", "daemon", "devnet", "faucet", "signer"],

@@ -2,20 +2,40 @@
 // that leaves no process behind.
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths, opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { lockDataDir } from "@timecoin/node/internal/adapters/data-dir-lock";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
+import { programPath } from "../tools/program-path.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 // From the sources, as the npm scripts run them.
 const TIMED = fromRoot("node/src/timed.ts");
 const TIME_CLI = fromRoot("node/src/time-cli.ts");
+
+/** Its syncs fail once the devnet has released its process. */
+const BREAK_DISK_OF_NODE_2 = `const fs = require("node:fs");
+const { openSync, fdatasyncSync } = fs;
+const paths = new Map();
+let isReleased = false;
+if (process.send) process.once("message", () => (isReleased = true));
+fs.openSync = (path, ...rest) => {
+  const file = openSync(path, ...rest);
+  paths.set(file, String(path));
+  return file;
+};
+fs.fdatasyncSync = (file) => {
+  if (isReleased && paths.get(file)?.includes("node-2/data/wal")) throw new Error("broken disk");
+  fdatasyncSync(file);
+};
+require("node:module").syncBuiltinESMExports();`;
 
 describe("the devnet", () => {
   const directory = join(mkdtempSync(join(tmpdir(), "timecoin-devnet-")), "net");
@@ -127,5 +147,74 @@ describe("the devnet", () => {
     });
     expect(code).toBe(0);
     for (const node of nodes) await expect(fetch(`${opsUrlOf(node)}/livez`)).rejects.toThrow();
+  });
+
+  describe("with shared processes, in the same directory", () => {
+    const paths = devnetPaths(directory);
+    const guide = (heading: string): string =>
+      blocksOf("guides/testing/large-devnet.md", heading)
+        .join("")
+        .replaceAll("/tmp/large-devnet", directory)
+        .replaceAll("node node/dist/timed.js", `'${process.execPath}' '${programPath("timed")}'`)
+        .replaceAll(
+          "node node/dist/time-cli.js",
+          `'${process.execPath}' '${programPath("time-cli")}'`,
+        );
+    const timesLogged = (text: string) => () =>
+      plan().nodes.map(({ name }) => readFileSync(paths.log(name), "utf8").split(text).length - 1);
+    const pidOf = ({ name }: { readonly name: string }): number => {
+      const holder = readFileSync(join(paths.dataDirectory(name), "lock-holder.json"), "utf8");
+      return (JSON.parse(holder) as { readonly pid: number }).pid;
+    };
+    const LONG = { timeout: 60_000 };
+    let output = "";
+
+    function start(env = process.env): Promise<unknown[]> {
+      output = "";
+      devnet = spawn("bash", ["-c", `exec 2>&1 ${guide("Start the devnet")}`], { env });
+      devnet.stdout?.on("data", (chunk: Buffer) => {
+        output += chunk.toString();
+      });
+      return once(devnet, "close");
+    }
+
+    it("continues the chain in one process, and stops each node cleanly when its parent dies", async () => {
+      const ended = start();
+      await expect.poll(() => output, LONG).toContain("Ctrl-C stops it");
+      const pids = [...new Set(plan().nodes.map(pidOf))];
+      expect(pids).toHaveLength(1);
+      const { status, stdout, stderr } = spawnSync("bash", ["-euc", guide("Make a payment")], {
+        env: { ...process.env, TIME_RPC_URL: plan().nodes.map(rpcUrlOf)[0] },
+        encoding: "utf8",
+        ...LONG,
+      });
+      expect(status, stderr).toBe(0);
+      expect(stdout).toContain("1000005");
+      for (const pid of pids) process.kill(pid, "SIGHUP");
+      await expect.poll(timesLogged("configuration reloaded"), LONG).toEqual([1, 1, 1, 1]);
+      devnet.kill("SIGKILL");
+      await ended;
+      await expect.poll(timesLogged('"node stopped"'), LONG).toEqual([2, 2, 2, 2]);
+    });
+
+    it("names the node that cannot start, and stops the others cleanly", async () => {
+      const lock = await lockDataDir(paths.dataDirectory("node-3"));
+      onTestFinished(() => lock.release());
+      expect(await start()).toEqual([1, null]);
+      expect(output).toContain("DEVNET_NODE_EXITED: node-3 ended with exit code 1");
+      expect(output).toContain("| error DATA_DIR_LOCKED");
+      expect(timesLogged('"node stopped"')()).toEqual([3, 3, 2, 3]);
+    });
+
+    it("names the node whose disk fails", async () => {
+      const broken = join(directory, "broken-disk.cjs");
+      writeFileSync(broken, BREAK_DISK_OF_NODE_2);
+      expect(await start({ ...process.env, NODE_OPTIONS: `--require ${broken}` })).toEqual([
+        1,
+        null,
+      ]);
+      expect(output).toContain("DEVNET_NODE_EXITED: node-2 ended with exit code 70");
+      expect(timesLogged("it cannot continue safely")()).toEqual([0, 1, 0, 0]);
+    });
   });
 });

@@ -18,7 +18,7 @@ const BUNDLE = join(import.meta.dirname, "timed-bundle.js");
 function cachePath(): string | undefined {
   const directory = process.env["NODE_COMPILE_CACHE"];
   if (!directory || process.env["NODE_DISABLE_COMPILE_CACHE"]) return undefined;
-  const command = process.argv[2] === "run" ? "run" : "other";
+  const command = ["run", "devnet-nodes"].find((name) => name === process.argv[2]) ?? "other";
   return resolve(directory, `timed-${command}-${crc32(BUNDLE).toString(16)}-${process.getuid?.()}`);
 }
 

@@ -27,6 +27,7 @@ const COMMANDS = [
   "state",
   "migrate",
   "devnet",
+  "devnet-nodes",
   "faucet",
   "signer",
   "help",
@@ -62,6 +63,8 @@ async function addCommands(first: string | undefined): Promise<void> {
   if (first === "faucet") return await addFaucet();
   if (first === "backup") return await addBackup();
   if (first === "state") return await addState();
+  if (first === "devnet-nodes")
+    return (await import("./devnet/shared-host.ts")).addSharedHostCommand(program);
   if (first === "migrate")
     return (await import("./daemon/migration/migrate-command.ts")).addMigrateCommand(program);
   if (first === "devnet") enableCompileCache(compileCacheDirectory(process.env));
@@ -106,7 +109,7 @@ obeySigtermAsFirstProcess();
 const directory = callersDirectory(process.env);
 if (directory !== undefined) process.chdir(directory);
 // A node that runs logs through its own stream, and goes on where nobody reads it.
-if (!["run", "devnet", "faucet", "signer"].includes(process.argv[2] ?? "")) {
+if (!["run", "devnet", "devnet-nodes", "faucet", "signer"].includes(process.argv[2] ?? "")) {
   onOutputLost((reason) => {
     process.exit(report(new CodedError("CLI_FILE", reason)));
   });

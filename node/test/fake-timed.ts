@@ -5,7 +5,7 @@
 import { createServer } from "node:http";
 import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { loadConfig } from "../src/config/load.ts";
-import { awaitRelease } from "../src/daemon/held-start.ts";
+import { heldStart } from "../src/daemon/held-start.ts";
 import { onParentGone } from "../src/devnet/node-process.ts";
 
 const mode = process.env.FAKE_TIMED;
@@ -17,7 +17,7 @@ if (mode === "die" && loaded.value.config.dataDir.includes("node-2")) {
   console.log("the last words");
   process.exit(3);
 }
-await awaitRelease(new AbortController().signal);
+await heldStart(1, new AbortController().signal)();
 const status = fakeStatus({ height: mode === "stall" ? 0 : 1 });
 createServer((_request, response) => response.end(JSON.stringify(status))).listen(
   ops.port,

@@ -40,16 +40,16 @@ function fromPino(logger: Logger, family: Logger[]): NodeLog {
   };
 }
 
-/** Standard output. If its reader goes away, lines are lost but the node keeps running. */
-function standardOutput(): DestinationStream {
-  const output = destination({ dest: 1, sync: true });
+/** Appends to a file, or to standard output. If a write fails, lines are lost but the node keeps running. */
+export function logOutput(path?: string): DestinationStream {
+  const output = destination({ dest: path ?? 1, sync: true });
   output.on("error", () => undefined);
   return output;
 }
 
-/** The root log of a process. */
+/** The root log of a node. */
 export function createLog(options: LogOptions): NodeLog {
-  const stream = options.stream ?? standardOutput();
+  const stream = options.stream ?? logOutput();
   const isColoured = options.isColoured ?? process.stdout.isTTY;
   const output: DestinationStream =
     options.format === "json"

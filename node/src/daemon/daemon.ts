@@ -52,7 +52,6 @@ import { ArchivedHeight } from "./disk/archived-height.ts";
 import { DiskWatch } from "./disk/disk-watch.ts";
 import { freeSpaceForStart } from "./disk/free-space.ts";
 import { handOver, takeOver } from "./hand-over.ts";
-import { awaitRelease } from "./held-start.ts";
 import { FirstStart } from "./keys/first-start.ts";
 import { openSigners, type Signers } from "./keys/open-signer.ts";
 import { openSignerLink } from "./keys/open-signer-link.ts";
@@ -95,6 +94,10 @@ export interface DaemonOptions {
   readonly onFatal: (error: unknown) => void;
   /** The node should have joined by snapshot but still has no block; the caller restarts it. */
   readonly onNoBlocks: () => void;
+  /** Called when the node is loaded. The node dials once it resolves. */
+  readonly awaitRelease?: () => Promise<void>;
+  /** Other nodes run in this process. */
+  readonly sharesProcess?: boolean;
 }
 
 export interface Daemon {
@@ -193,8 +196,8 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     { chainId, genesisHash, height, nodeId: identity.nodeId, validator: self.validator },
     "node starting",
   );
-  await awaitRelease(options.stopRequested);
-  applyLargeSetFlags(node.chain.validators.length);
+  await options.awaitRelease?.();
+  applyLargeSetFlags(node.chain.validators.length, options.sharesProcess);
   upkeep.start();
   steps.add("pruning", () => upkeep.stop());
   node.driver.start();
@@ -283,9 +286,10 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   measureAtStart(tools, chain.genesis);
   const remoteKeys = await openSignerLink(config, { ...chain, ...tools, clock: systemClock });
   if (remoteKeys !== undefined) steps.add("signer", () => remoteKeys.close());
-  const faults = await loadFaults(tools, chain);
+  const all = { ...options, ...chain, ...tools };
+  const faults = await loadFaults(all, chain);
   const isValidator = signer !== undefined;
-  const transport = await openTransport({ ...chain, ...tools, identity, isValidator, faults });
+  const transport = await openTransport({ ...all, identity, isValidator, faults });
   const links = faults?.transport(transport) ?? transport;
   steps.add("peers", () => finished((done) => links.stop(() => done())));
   steps.add("faults", () => faults?.close());

@@ -9,13 +9,13 @@ const MIN_VALIDATORS = 10;
  * Loops over the set make much code look hot, although it runs once in a block, and optimizing it costs more than it
  * saves. These are thresholds that V8 reads whenever it needs them, so they can change while it runs.
  */
-const FLAGS = [
-  "--invocation-count-for-maglev=1500",
-  "--invocation-count-for-turbofan=60000",
-  "--heap-growing-percent=100",
-];
+const LATE_OPTIMIZATION =
+  "--invocation-count-for-maglev=1500 --invocation-count-for-turbofan=60000";
+const HEAP_GROWTH = "--heap-growing-percent=100";
 
 /** Call it once the code is loaded: with these flags V8 rejects all saved bytecode, even that of Node's own modules. */
-export function applyLargeSetFlags(validators: number): void {
-  if (validators >= MIN_VALIDATORS) setFlagsFromString(FLAGS.join(" "));
+export function applyLargeSetFlags(validators: number, sharesProcess = false): void {
+  if (validators < MIN_VALIDATORS) return;
+  // Code that is optimized once serves all nodes of a process.
+  setFlagsFromString(sharesProcess ? HEAP_GROWTH : `${LATE_OPTIMIZATION} ${HEAP_GROWTH}`);
 }

@@ -18,6 +18,7 @@ export interface LoadFaultsOptions {
   readonly config: Pick<NodeConfig, "admin" | "keys" | "dataDir" | "genesisFile">;
   readonly log: Log;
   readonly metrics: Metrics;
+  readonly sharesProcess?: boolean;
 }
 
 const filesIn = (dataDir: string): DataFiles => ({
@@ -53,7 +54,7 @@ function diskStateOf({ store, wal }: OpenChain, isValidator: boolean): () => Dis
 }
 
 export async function loadFaults(
-  { config, log, metrics }: LoadFaultsOptions,
+  { config, log, metrics, sharesProcess = false }: LoadFaultsOptions,
   chain: OpenChain,
 ): Promise<Faults | undefined> {
   const { genesis, genesisHash } = chain;
@@ -63,5 +64,5 @@ export async function loadFaults(
   const isLocal = keyFile !== undefined && readKeyReference(keyFile) === undefined;
   const key = isLocal ? openValidatorKey(keyFile) : undefined;
   const disk = { files: filesIn(config.dataDir), state: diskStateOf(chain, keyFile !== undefined) };
-  return new Loaded({ clock: systemClock, log, metrics, genesisHash, key, disk });
+  return new Loaded({ clock: systemClock, log, metrics, genesisHash, key, disk, sharesProcess });
 }

@@ -24,7 +24,11 @@ export interface OpenTransportOptions extends Pick<OpenChain, "genesis" | "genes
   readonly identity: NodeIdentity;
   readonly isValidator: boolean;
   readonly faults: Faults | undefined;
+  readonly sharesProcess?: boolean;
 }
+
+/** The handshakes of a shared process wait for one thread. More at once would only run into their deadlines. */
+const SHARED_LIMITS = { maxDialing: 2 };
 
 /** @throws CodedError P2P_PORT_IN_USE, P2P_LISTEN_FAILED, PEER_ADDRESS_INVALID, PEER_SELF. */
 export async function openTransport(options: OpenTransportOptions): Promise<WsTransport> {
@@ -45,7 +49,7 @@ export async function openTransport(options: OpenTransportOptions): Promise<WsTr
     dataDir: config.dataDir,
     lookup: faults?.lookup(lookup),
     isCutOff: faults && ((peerId) => faults.isPartitioned(peerId)),
-    limits,
+    limits: options.sharesProcess === true ? { ...SHARED_LIMITS, ...limits } : limits,
     clock: systemClock,
     random: systemRandom,
     log: log.child({ part: "peers" }),

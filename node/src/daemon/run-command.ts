@@ -1,27 +1,23 @@
-// The commands of `timed`, and the process lifecycle of `timed run`. Signal handlers are installed
-// first, so a stop request during startup is honoured. Exit codes are in daemon-exit-codes.ts.
+// The commands of `timed`. The life of a running node is in run-nodes.ts.
 
 import { dirname, join } from "node:path";
 import { CodedError, ok, orThrow, type Result } from "@timecoin/protocol/types/errors";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { admittedByOption } from "@timecoin/runtime/founding-commands";
-import { repeatedSignal } from "@timecoin/runtime/repeated-signal";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
-import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import { type Command } from "commander";
-import { namingFullDisk } from "../adapters/disk-full.ts";
-import { createLog, type NodeLog } from "../adapters/log.ts";
+import { createLog } from "../adapters/log.ts";
 import { describeConfig } from "../config/describe.ts";
 import { CONFIG_FILE_VARIABLE } from "../config/environment-layer.ts";
 import { addConfigFlags, configFlagsOf } from "../config/flags.ts";
 import { type ConfigRequest, loadConfig } from "../config/load.ts";
 import { addChainCommands } from "./backup/chain-command.ts";
-import { type Daemon, startDaemon } from "./daemon.ts";
 import { addHaltCommands } from "./halt-command.ts";
 import { initValidator } from "./keys/init-command.ts";
 import { acceptFounding, type FoundingFiles, refuseLostState } from "./keys/init-founding.ts";
 import { addMigrateCommand } from "./migration/migrate-command.ts";
+import { runNodes } from "./run-nodes.ts";
 import { writeTerminationMessage } from "./termination-message.ts";
 
 /** Adds `run`, `init`, `config`, `halt`, `chain` and `migrate`; errors are CodedErrors for the caller to print. */
@@ -127,71 +123,6 @@ async function runNode(command: Command): Promise<void> {
   const { config, warnings } = orThrow(loadConfig(requestOf(command)));
   const log = createLog(config.log);
   for (const warning of warnings) log.warn({}, warning);
-  const stopCall = Promise.withResolvers<string>();
-  const stopRequested = Promise.race([waitForStopSignal(log), stopCall.promise]);
-  const stopping = new AbortController();
-  void stopRequested.then(() => stopping.abort());
-  let daemon: Daemon | undefined;
-  process.on("SIGHUP", () => {
-    if (daemon === undefined) log.info({}, "SIGHUP during startup: nothing to reload");
-    else daemon.reload();
-  });
-  process.once("uncaughtException", (error) => exitFatally(log, error));
-  for (;;) {
-    const noBlocks = Promise.withResolvers<undefined>();
-    daemon = await startDaemon({
-      config,
-      log,
-      env: process.env,
-      isFirstStart: command.opts<RunOptions>().init,
-      readConfig: () => configNow(command),
-      stopRequested: stopping.signal,
-      // In the next turn of the event loop, so that the response is written first.
-      requestStop: () => void setImmediate(() => stopCall.resolve("the RPC method stop")),
-      onFatal: (error) => exitFatally(log, error),
-      onNoBlocks: () => noBlocks.resolve(undefined),
-    });
-    const reason = await Promise.race([stopRequested, noBlocks.promise]);
-    if (reason === undefined) log.warn({}, "no peer provides block 1: restarting to join again");
-    else log.info({ reason }, "node stopping");
-    const failed = await daemon.stop();
-    if (failed.length > 0) {
-      log.error({ code: "NODE_FATAL", failed }, "node stopped, but a shutdown step failed");
-      process.exit(DAEMON_EXITS.fatal.number);
-    }
-    daemon = undefined;
-    if (reason !== undefined) break;
-  }
-  log.info({}, "node stopped");
-  // Stray handles of libraries must not keep a stopped node alive.
-  process.exit(DAEMON_EXITS.stopped.number);
-}
-
-/** Resolves at the first stop request; a second Ctrl-C exits immediately. */
-function waitForStopSignal(log: NodeLog): Promise<string> {
-  return new Promise((resolve) => {
-    const isAgain = repeatedSignal(() => performance.now());
-    process.on("SIGTERM", () => resolve("SIGTERM"));
-    process.on("SIGINT", () => {
-      if (isAgain()) {
-        log.warn({}, "interrupted twice: exiting immediately");
-        process.exit(DAEMON_EXITS.interrupted.number);
-      }
-      resolve("SIGINT");
-    });
-    if (process.connected)
-      process.once("disconnect", () => resolve("the devnet that started this node is gone"));
-  });
-}
-
-/**
- * Exits at once, signing nothing more. The write-ahead log and sign state make the next start safe.
- */
-function exitFatally(log: NodeLog, thrown: unknown): void {
-  const error = namingFullDisk(thrown);
-  const code = error instanceof CodedError ? error.code : "NODE_FATAL";
-  const fatal = DAEMON_EXITS.fatal.number;
-  log.error({ code, cause: error }, "node exits: it cannot continue safely");
-  writeTerminationMessage(code);
-  process.exit(code === "NODE_FATAL" ? fatal : exitFor(code, fatal));
+  const isFirstStart = command.opts<RunOptions>().init;
+  await runNodes([{ config, log, isFirstStart, readConfig: () => configNow(command) }]);
 }

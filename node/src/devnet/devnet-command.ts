@@ -15,6 +15,7 @@ interface CommandOptions {
   readonly keep: boolean;
   readonly basePort?: number;
   readonly restart: boolean;
+  readonly sharedProcesses: boolean;
   readonly console: boolean;
   readonly consolePort: number;
   readonly accounts: number;
@@ -65,6 +66,7 @@ async function run(command: Command, timedEntry: string): Promise<void> {
       keep: options.keep,
       basePort: options.basePort,
       restartAfterMs: options.restart ? RESTART_AFTER_MS : undefined,
+      sharesProcesses: options.sharedProcesses,
       forNew: command.options
         .filter((option) => FOR_NEW.has(option.attributeName()))
         .filter((option) => command.getOptionValueSource(option.attributeName()) === "cli")
@@ -114,6 +116,7 @@ export function addDevnetCommand(program: Command, timedEntry: string): void {
     .option("--keep", "keep the temporary directory", false)
     .option("--base-port <port>", "first port of the range to use", wholeNumber(1, 64_000))
     .option("--restart", "restart a node that exits, instead of stopping the devnet", false)
+    .option("--shared-processes", "run several validators in each process, to save memory", false)
     .option(
       "--console-port <port>",
       "port of the web console; 0 for any free one",

@@ -35,6 +35,7 @@ import {
   DATA_FOLDER,
   DevnetPlan,
   devnetPaths,
+  NODE_RANGE,
   type NodePlan,
   peersOf,
 } from "./devnet-plan.ts";
@@ -178,7 +179,7 @@ function configOf(members: readonly Member[], index: number, spec: DevnetSpec): 
         (peer) => `${peer.nodeId}@${spec.peerName ?? peer.host}:${peer.p2pPort}`,
       ),
       // All members dial from the same loopback address.
-      clusterRanges: ["127.0.0.0/24"],
+      clusterRanges: [NODE_RANGE],
     },
     rpc: { host, port: rpcPort },
     ops: { host, port: opsPort },

@@ -2,10 +2,16 @@
 // devnet.json in the devnet's directory, so that a kept devnet can be started again as it was.
 
 import { join } from "node:path";
+import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import * as z from "zod";
 
-/** Loopback has 254 addresses; two cores have far less. */
-export const MAX_DEVNET_VALIDATORS = 100;
+export const MAX_DEVNET_VALIDATORS: number = MAX_VALIDATORS;
+
+/** The addresses of the nodes, without those that end in 0 or 255. */
+export const NODE_RANGE = "127.0.0.0/23";
+const HOSTS_PER_BYTE = 254;
+const ownHostOf = (index: number): string =>
+  `127.0.${Math.floor(index / HOSTS_PER_BYTE)}.${(index % HOSTS_PER_BYTE) + 1}`;
 
 /** Ports relative to the base, as on a testnet: 24100, 24101, 24103. */
 const RPC_OFFSET = 1;
@@ -53,7 +59,7 @@ export function planNodes(
     const base = scheme === "own" ? basePort : basePort + index * PORT_STRIDE;
     return {
       name: `node-${index + 1}`,
-      host: scheme === "own" ? `127.0.0.${index + 1}` : "127.0.0.1",
+      host: scheme === "own" ? ownHostOf(index) : "127.0.0.1",
       p2pPort: base,
       rpcPort: base + RPC_OFFSET,
       opsPort: base + OPS_OFFSET,
@@ -96,4 +102,6 @@ export const devnetPaths = (directory: string) => ({
   adminToken: (name: string) => join(directory, name, "admin-token"),
   nodeKey: (name: string) => join(directory, name, "node-key.json"),
   log: (name: string) => join(directory, name, "node.log"),
+  /** Only for the first node of a shared process: what the process prints outside the logs of its nodes. */
+  processLog: (name: string) => join(directory, name, "process.log"),
 });

@@ -19,6 +19,7 @@ import {
 const DEFAULT_BASE_PORT = DEFAULT_PORTS.Devnet.p2p;
 const BASE_PORT_STEP = 1000;
 const MAX_BASE_PORTS = 20;
+const MAX_PORT = 65_535;
 
 /** Undefined if listening succeeds. */
 function listenFailure(host: string, port: number): Promise<NodeJS.ErrnoException | undefined> {
@@ -86,6 +87,11 @@ function claimRange(basePort: number): Promise<PortClaim | NodeJS.ErrnoException
  */
 export async function claimPorts(nodes: readonly NodePlan[], hasFaucet = true): Promise<PortClaim> {
   const basePort = nodes[0]?.p2pPort ?? DEFAULT_BASE_PORT;
+  const lastPort = Math.max(...nodes.map(adminPortOf));
+  if (lastPort > MAX_PORT)
+    throw new CodedError("CLI_USAGE", `${nodes.length} nodes need ports up to ${lastPort}`, {
+      action: "Choose a lower --base-port.",
+    });
   const claim = await claimRange(basePort);
   if (claim instanceof Error) {
     throw listenError(claim, "the devnet", "127.0.0.1", basePort + CLAIM_OFFSET);

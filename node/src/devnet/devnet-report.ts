@@ -16,6 +16,7 @@ export interface ReportOptions {
   readonly isKept: boolean;
   /** Whether a node that exits is restarted. */
   readonly restarts: boolean;
+  readonly sharesProcesses?: boolean | undefined;
 }
 
 /** At most this many rows are worth reading; the directory has the rest. */
@@ -48,6 +49,11 @@ function nextSteps({ plan, directory, cli, faucetUrl }: ReportOptions): string {
   return `${lines.join("\n")}\n`;
 }
 
+function afterExit({ restarts, sharesProcesses }: ReportOptions): string {
+  if (sharesProcesses === true) return "all are stopped. The nodes share processes";
+  return restarts ? "it is restarted" : "all are stopped; --restart restarts it instead";
+}
+
 /** The first lines of the report. */
 export const firstBlockReport = ({ chainId, nodes }: DevnetPlan, firstBlockMs: number): string =>
   `==> ${chainId} runs: first block on every node after ${(firstBlockMs / 1000).toFixed(1)} s\n` +
@@ -55,7 +61,7 @@ export const firstBlockReport = ({ chainId, nodes }: DevnetPlan, firstBlockMs: n
 
 /** The rest of it. */
 export function devnetReport(options: ReportOptions): string {
-  const { plan, directory, faucetUrl, consoleUrl, isKept, restarts } = options;
+  const { plan, directory, faucetUrl, consoleUrl, isKept } = options;
   const paths = devnetPaths(directory);
   const shown = plan.nodes.slice(0, MAX_ROWS);
   const rows = shown.map((node) => ({
@@ -81,7 +87,7 @@ export function devnetReport(options: ReportOptions): string {
     consoleUrl === undefined ? "" : `  console: ${consoleUrl}\n`,
     "\n  next:\n",
     indent(indent(nextSteps(options))),
-    `\n  If a node exits, ${restarts ? "it is restarted" : "all are stopped; --restart restarts it instead"}.\n`,
+    `\n  If a node exits, ${afterExit(options)}.\n`,
     `  Ctrl-C stops it; ${directory} is then ${isKept ? "kept" : "removed"}.\n`,
   ].join("");
 }

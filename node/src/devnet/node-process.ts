@@ -8,6 +8,8 @@ import type { VersionedMembers } from "@timecoin/protocol/internal/types/version
 export interface NodeExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
+  /** In a shared process: the node that has ended it, or else the process itself. */
+  readonly source?: Pick<NodeProcess, "name" | "logPath">;
 }
 
 /** A process that is never held needs neither `loaded` nor `release`. */
@@ -68,13 +70,16 @@ export function startNode(options: NodeProcessOptions): StartedNode & { child: C
     child.once("exit", (code, signal) => end({ code, signal }));
     child.once("error", () => end({ code: null, signal: null }));
   });
+  const loaded = new Promise((resolve) => {
+    child.on("message", (message) => message === "loaded" && resolve(message));
+  });
   return {
     name,
     logPath,
     child,
     pid: child.pid,
     exited,
-    loaded: Promise.race([exited, new Promise((resolve) => child.once("message", resolve))]),
+    loaded: Promise.race([exited, loaded]),
     release() {
       // A failure means that the node has exited, which `exited` reports.
       if (child.connected) child.send("released", () => undefined);

@@ -186,6 +186,12 @@ describe("runDevnet", () => {
     const none = options({ directory: undefined, validators: 0 });
     await expect(runDevnet(none)).rejects.toMatchObject({ code: "CLI_USAGE" });
   });
+
+  it("refuses to restart nodes that share processes", async () => {
+    const both = options({ sharesProcesses: true, restartAfterMs: 1 });
+    await expect(runDevnet(both)).rejects.toThrow("--restart needs a process for each node");
+    expect(existsSync(directory)).toBe(false);
+  });
 });
 
 describe("ports", () => {
@@ -217,6 +223,10 @@ describe("claimPorts", () => {
     first.release();
     (await claimPorts(nodes)).release();
   });
+
+  it("refuses a range that ends above the last port", async () => {
+    await expect(claimPorts(planNodes(256, 64_000, "shared"))).rejects.toThrow("up to 66554");
+  });
 });
 
 describe("plan", () => {
@@ -235,6 +245,8 @@ describe("plan", () => {
       n.opsPort,
     ]);
     expect(new Set(ports).size).toBe(300);
+    const hosts = planNodes(256, 24_100, "own").map(({ host }) => host);
+    expect(hosts.slice(-3)).toEqual(["127.0.0.254", "127.0.1.1", "127.0.1.2"]);
   });
 
   it("names all others as peers, or the next eight", () => {

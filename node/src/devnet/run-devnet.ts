@@ -22,6 +22,7 @@ import { endOf, type NodeExit, type NodeProcess, tailOf } from "./node-process.t
 import { heldStarter, stopNodes } from "./node-starter.ts";
 import { type RestartedNode, restartedNode } from "./restarted-node.ts";
 import { limitForAllMs, slowerPaceOf } from "./shared-machine.ts";
+import { sharedStarter } from "./shared-processes.ts";
 
 export interface DevnetOptions {
   readonly validators: number;
@@ -33,6 +34,8 @@ export interface DevnetOptions {
   readonly basePort?: number | undefined;
   /** The first delay before a node that exits is restarted. If absent, the devnet stops when a node exits. */
   readonly restartAfterMs?: number | undefined;
+  /** Several validators run in each process during this run. It excludes `restartAfterMs`. */
+  readonly sharesProcesses?: boolean | undefined;
   /** Options that the user gave and that an existing devnet ignores. */
   readonly forNew?: readonly string[];
   readonly accounts: number;
@@ -125,7 +128,8 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
 }
 
 /** The error of a node that ended although nobody stopped it. */
-function exitError({ name, logPath }: NodeProcess, exit: NodeExit): CodedError {
+function exitError(node: NodeProcess, exit: NodeExit): CodedError {
+  const { name, logPath } = exit.source ?? node;
   const tail = tailOf(logPath, TAIL_LINES).map((line) => `  | ${line}`);
   const message = `${name} ${endOf(exit)}; the end of ${logPath}:\n${tail.join("\n")}`;
   return new CodedError("DEVNET_NODE_EXITED", message, { details: { node: name } });
@@ -169,7 +173,8 @@ async function live(
     options;
   const ended = new AbortController();
   const stop = AbortSignal.any([options.stop, ended.signal]);
-  const { start, nodes, death } = supervise(heldStarter(directory, plan, options), {
+  const starter = options.sharesProcesses === true ? sharedStarter : heldStarter;
+  const { start, nodes, death } = supervise(starter(directory, plan, options), {
     ...options,
     stop,
   });
@@ -201,6 +206,7 @@ async function live(
         consoleUrl: webConsole?.url,
         isKept,
         restarts,
+        sharesProcesses: options.sharesProcesses,
       };
       options.out(devnetReport(report));
       options.onRunning?.(plan, directory, runningDevnetOf(report));
@@ -267,6 +273,10 @@ async function run(options: DevnetOptions, directory: string, isKept: boolean): 
  * @throws CodedError DEVNET_…, PORT_IN_USE, GENESIS_INVALID; every node is stopped by then.
  */
 export async function runDevnet(options: DevnetOptions): Promise<void> {
+  if (options.sharesProcesses === true && options.restartAfterMs !== undefined)
+    throw new CodedError("CLI_USAGE", "--restart needs a process for each node", {
+      action: "Leave out --restart or --shared-processes.",
+    });
   const isTemporary = options.directory === undefined;
   const directory =
     options.directory === undefined

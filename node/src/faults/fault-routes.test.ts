@@ -94,6 +94,24 @@ it("reports what is wrong with a request", async () => {
   });
 });
 
+it("refuses the faults that would hit the other nodes of a shared process", async () => {
+  await listener.close(0);
+  const ports = { clock: new VirtualClock(0), log, metrics: new RecordedMetrics() };
+  await open(
+    new Faults({ ...ports, genesisHash: new Uint8Array(32), key: undefined, sharesProcess: true }),
+  );
+  for (const fault of [
+    { process: { action: "Pause" } },
+    { disk: { action: "Slow", delayMs: 1 } },
+    { stress: { cpuPercent: 1 } },
+  ])
+    expect(await ask("PUT", "/faults/one", { ttlMs: 5, ...fault })).toMatchObject({
+      status: 409,
+      body: { error: { message: expect.stringContaining("a process for each node") as string } },
+    });
+  expect((await ask("PUT", "/faults/cut", { ttlMs: 5, partition: {} })).status).toBe(200);
+});
+
 it("is not there on a node that can have no faults", async () => {
   await listener.close(0);
   await open(undefined);

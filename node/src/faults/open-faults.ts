@@ -2,6 +2,7 @@
 // admin API is enabled, so no other node has this code in memory.
 
 import type { LookupFunction } from "node:net";
+import { whyOwnProcess } from "@timecoin/chaos/internal/plan/own-process";
 import { type DiskState, type Fault, kindOf, type SpecOf } from "@timecoin/chaos/plan/fault-spec";
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Express } from "express";
@@ -27,6 +28,8 @@ export interface OpenFaultsOptions {
   readonly key: SigningKey | undefined;
   /** Absent if the node has no data directory. */
   readonly disk?: { readonly files: DataFiles; readonly state: () => DiskState };
+  /** Other nodes run in this process, so faults that would hit them too are refused. */
+  readonly sharesProcess?: boolean;
 }
 
 export class Faults {
@@ -43,10 +46,11 @@ export class Faults {
     this.#options = options;
     this.notes = new RoundNotes(options.clock);
     this.#machine = new NodeFaults(options.clock, this.#hits);
-    const refusal = ({ byzantine }: Fault): string | undefined =>
-      byzantine !== undefined && options.key === undefined
-        ? "this node has no validator key, which a Byzantine fault needs: it is a full node, or a signer holds the key"
-        : undefined;
+    const refusal = (fault: Fault): string | undefined => {
+      if (fault.byzantine !== undefined && options.key === undefined)
+        return "this node has no validator key, which a Byzantine fault needs: it is a full node, or a signer holds the key";
+      return options.sharesProcess === true ? whyOwnProcess(fault) : undefined;
+    };
     this.active = new ActiveFaults({
       ...options,
       refusal,

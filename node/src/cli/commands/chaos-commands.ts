@@ -11,7 +11,7 @@ import {
 import { printable } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { CommandEnd } from "../cli-io.ts";
 import { show } from "./command-tools.ts";
@@ -27,6 +27,7 @@ interface RunOptions {
   readonly basePort?: number;
   readonly timed?: string;
   readonly upgradeTo?: string;
+  readonly sharedProcesses?: boolean;
 }
 
 /** A reason may quote Prometheus, which must not be able to control the terminal. */
@@ -54,6 +55,7 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
     out,
     timed,
     upgradeTo,
+    sharesProcesses: command.opts<RunOptions>().sharedProcesses,
     say,
   };
   const { report, directory } = await runChaos(options).catch((error: unknown) => {
@@ -83,8 +85,10 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
 async function validate(io: CliIo, file: string, command: Command): Promise<void> {
   const { readExperimentOrSchedule } = await import("@timecoin/chaos/experiment-file");
   const { previewLines, previewOf } = await import("@timecoin/chaos/plan/preview");
-  const { validators, seed } = command.opts<RunOptions>();
+  const { checkSharedProcesses } = await import("@timecoin/chaos/internal/plan/own-process");
+  const { validators, seed, sharedProcesses } = command.opts<RunOptions>();
   const experiment = await readExperimentOrSchedule(file, seed);
+  if (sharedProcesses === true) orThrow(checkSharedProcesses(experiment.spec), `${file}: `);
   const preview = orThrow(
     previewOf(experiment, { validators, seed, place: "Devnet" }),
     `${file}: `,
@@ -94,6 +98,12 @@ async function validate(io: CliIo, file: string, command: Command): Promise<void
 
 const FILE_HELP =
   "the experiment: YAML of a TimeCoinChaos object or of its spec, or a module that exports `experiment`";
+
+const sharedOption = (): Option =>
+  new Option(
+    "--shared-processes",
+    "several validators in each process; refuses faults that need a process of their own",
+  );
 
 export function addChaosCommands(program: Command, io: CliIo): void {
   const chaos = program.command("chaos").description("experiments with faults, and a verdict");
@@ -115,6 +125,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
       "the build to run instead of this one: its timed.js, or its directory",
     )
     .option("--upgrade-to <path>", "the build of the experiment's Upgrade step, given like --timed")
+    .addOption(sharedOption().conflicts(["timed", "upgradeTo"]))
     .option(
       "--base-port <port>",
       "first port of the range to use; defaults to a free range",
@@ -141,6 +152,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
       4,
     )
     .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
+    .addOption(sharedOption())
     .action((file: string, _options: RunOptions, command: Command) => validate(io, file, command));
   chaos
     .command("job")

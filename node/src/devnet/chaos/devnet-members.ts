@@ -35,7 +35,7 @@ function wakeLater(pid: number, afterMs: number): ChildProcess {
 }
 
 /** DEVNET/NODE/FILE, from the report's directory. A report must not show where that is. */
-const logOf = ({ logPath }: NodeProcess): string => relative(`${logPath}/../../..`, logPath);
+const logOf = (logPath: string): string => relative(`${logPath}/../../..`, logPath);
 
 export class DevnetMembers implements MemberHost {
   /** Unexpected exits. */
@@ -76,7 +76,10 @@ export class DevnetMembers implements MemberHost {
     process.exited.then(
       (exit) => {
         if (slot.isHeldDown || this.#isStopping) return;
-        this.crashes.push(`${name} ${endOf(exit)}; its log: ${logOf(process)}`);
+        const source = exit.source ?? { name, logPath: process.logPath };
+        const crash = `${source.name} ${endOf(exit)}; its log: ${logOf(source.logPath)}`;
+        // Each node of a shared process reports the same exit.
+        if (exit.source === undefined || !this.crashes.includes(crash)) this.crashes.push(crash);
       },
       () => undefined,
     );

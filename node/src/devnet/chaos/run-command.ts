@@ -17,6 +17,7 @@ import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
 export interface ChaosRunOptions {
   readonly file: string;
   readonly validators: number;
+  readonly sharesProcesses?: boolean | undefined;
   /** Overrides the experiment's seed. */
   readonly seed: number | undefined;
   /** The report directory; a new one under chaos-reports if absent. */
@@ -41,13 +42,14 @@ export interface ChaosRunResult {
 
 /** The command that repeats this run, in the form in which the user invoked the program. */
 function replayOf(
-  { file, validators, env, timed, upgradeTo }: ChaosRunOptions,
+  { file, validators, env, timed, upgradeTo, sharesProcesses }: ChaosRunOptions,
   seed: number,
 ): string {
   const builds = Object.entries({ timed, "upgrade-to": upgradeTo })
     .map(([flag, path]) => (path === undefined ? "" : ` --${flag} ${buildArgument(path)}`))
     .join("");
-  return `${programIn(env)} chaos run ${pathArgument(file)} --devnet --validators ${validators} --seed ${seed}${builds}`;
+  const shared = sharesProcesses === true ? " --shared-processes" : "";
+  return `${programIn(env)} chaos run ${pathArgument(file)} --devnet --validators ${validators} --seed ${seed}${shared}${builds}`;
 }
 
 const DEVNET = "devnet";
@@ -87,6 +89,7 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
       upgradeTo,
       rulesVersion: (timed ?? upgradeTo) === undefined ? undefined : RULES_OF_OTHER_BUILDS,
       basePort: options.basePort,
+      sharesProcesses: options.sharesProcesses,
       application,
       say,
       signals,

@@ -18,11 +18,12 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-const runIn = (folder: string, step: object = STEP) => {
+const runIn = (folder: string, step: object = STEP, sharesProcesses = false) => {
   const { signal } = new AbortController();
   return runOnDevnet({
     spec: ExperimentSpec.parse({ allowQuorumLoss: true, steps: [step] }),
     validators: 1,
+    sharesProcesses,
     directory: folder,
     timedEntry: "nothing is to be started",
     env: {},
@@ -65,4 +66,30 @@ it("gives up as soon as a node exits at its start", async () => {
     code: "DEVNET_NO_BLOCK",
     message: expect.stringContaining("node-1 ended with exit code 1") as string,
   });
+});
+
+it.each([
+  ["a process fault", { process: { action: "Pause" } }, undefined],
+  ["a disk fault", { disk: { action: "Wipe" } }, undefined],
+  ["a stress fault", { stress: { cpuPercent: 50 } }, undefined],
+  ["a Rollout", { partition: {} }, "Rollout"],
+  ["an Upgrade", { partition: {} }, "Upgrade"],
+])("refuses %s in shared processes, and creates nothing", async (what, fault, change) => {
+  const step = {
+    ...STEP,
+    for: change ? "2m" : "1s",
+    change,
+    faults: [{ target: { count: 1 }, ...fault }],
+  };
+  await expect(runIn(join(directory, "devnet"), step, true)).rejects.toThrow(
+    `step crash: ${what} needs a process for each node`,
+  );
+  expect(readdirSync(directory)).toEqual([]);
+});
+
+it("names a shared process that exits for no reason of one node", async () => {
+  const step = { ...STEP, faults: [{ target: { count: 1 }, clock: { skew: "1s" } }] };
+  await expect(runIn(join(directory, "devnet"), step, true)).rejects.toThrow(
+    "the shared process of node-1 ended with exit code 1; its log: devnet/node-1/process.log",
+  );
 });

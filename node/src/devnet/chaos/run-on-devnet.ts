@@ -9,6 +9,7 @@ import { type BegunStep, runExperiment } from "@timecoin/chaos/experiment-run";
 import type { Application } from "@timecoin/chaos/internal/application/application";
 import { fundNewKey } from "@timecoin/chaos/internal/application/funded-key";
 import { withTested } from "@timecoin/chaos/internal/live/with-tested";
+import { checkSharedProcesses } from "@timecoin/chaos/internal/plan/own-process";
 import { ChainReader } from "@timecoin/chaos/live/chain-reader";
 import { LiveNetwork } from "@timecoin/chaos/live/live-network";
 import type { UrlOf } from "@timecoin/chaos/live/member-host";
@@ -41,6 +42,7 @@ import {
 import { choosePorts } from "../devnet-ports.ts";
 import { heldStarter } from "../node-starter.ts";
 import { limitForAllMs } from "../shared-machine.ts";
+import { sharedStarter } from "../shared-processes.ts";
 import { DevnetMembers } from "./devnet-members.ts";
 import { newBuildOf, requireUpgradeFits, type UpgradeOptions } from "./devnet-upgrade.ts";
 import { sourceCommitOf } from "./source-commit.ts";
@@ -54,6 +56,8 @@ const LOG_LEVEL = "info";
 export interface DevnetRunOptions extends UpgradeOptions {
   readonly spec: ExperimentSpec;
   readonly validators: number;
+  /** Several validators run in each process. */
+  readonly sharesProcesses?: boolean | undefined;
   /** The newest by default. */
   readonly rulesVersion?: number | undefined;
   /** Directory for the devnet's files. It must not exist yet. */
@@ -165,8 +169,9 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   const { directory, spec, say, signals, application } = options;
   const genesis = orThrow(parseGenesis(readFileSync(devnetPaths(directory).genesis, "utf8")));
   const keys = readKeyFile(devnetPaths(directory).accountKey(plan.accounts[0]?.name ?? ""));
+  const { sharesProcesses = false } = options;
   const processes = new DevnetMembers(
-    heldStarter(directory, plan, options),
+    (sharesProcesses ? sharedStarter : heldStarter)(directory, plan, options),
     newBuildOf(directory, plan, options),
   );
   const { targets } = devnetPaths(directory);
@@ -192,7 +197,9 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     const originOf = (name: string) => ({
       commit: processes.isUpgraded(name) ? newCommit : oldCommit,
     });
-    const setup = { settings: { logLevel: LOG_LEVEL } };
+    const setup = {
+      settings: { logLevel: LOG_LEVEL, ...(sharesProcesses && { sharesProcesses }) },
+    };
     const listener = {
       began: ({ name }: BegunStep) => application?.noteStep(name),
       ended: () => undefined,
@@ -229,6 +236,7 @@ function removeSecrets(directory: string, { nodes, accounts }: DevnetPlan): void
  */
 export async function runOnDevnet(options: DevnetRunOptions): Promise<Observations> {
   const { spec, validators, directory, say } = options;
+  if (options.sharesProcesses === true) orThrow(checkSharedProcesses(spec));
   requireUpgradeFits(spec, options);
   if (timesOf(spec.steps, "Join") > 0) {
     const reason = "only the operator lets validators join. Run it with kubectl timecoin chaos run";
