@@ -29,7 +29,7 @@ import { VIEW_CHANGE_BENCHMARK } from "./consensus/view-change-benchmark.ts";
 import { CONSOLE_BENCHMARK } from "./console/console-benchmark.ts";
 import { DAEMON_BENCHMARK } from "./daemon-benchmarks.ts";
 import { DISCOVERY_BENCHMARK } from "./discovery/discovery-benchmark.ts";
-import { LARGE_DEVNET_BENCHMARK } from "./large-devnet-benchmark.ts";
+import { LARGE_DEVNET_BENCHMARK, SHARED_DEVNET_BENCHMARK } from "./large-devnet-benchmark.ts";
 import { MEMORY_BENCHMARK } from "./memory-benchmarks.ts";
 import { ALERTS_BENCHMARK } from "./monitoring/alerts-benchmark.ts";
 import { ATTACK_BENCHMARK } from "./network/attack-benchmarks.ts";
@@ -97,6 +97,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CHAOS_MUTATION_BENCHMARK,
   CHAOS_COMPARE_BENCHMARK,
   LARGE_DEVNET_BENCHMARK,
+  SHARED_DEVNET_BENCHMARK,
   ...PERF_BENCHMARKS,
   SIGNER_COST_BENCHMARK,
   SUBSCRIPTIONS_BENCHMARK,

@@ -1,8 +1,12 @@
 // devnet.hundred: `timed devnet -n 100` as it is shipped, with no other flag. The clock runs from the start of the
 // command until it reports a block on every node. The last of the networks then gets payments, at all nodes in turn.
+// devnet.shared: the same start with and without --shared-processes, and a payment among the most validators.
 
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { readText } from "@timecoin/runtime/local-files";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
 import { run } from "../tools/run-command.ts";
@@ -13,7 +17,7 @@ import { loadFiguresOf } from "./comparison/load-figures.ts";
 import { median } from "./comparison/median.ts";
 import { OfferedLoad } from "./comparison/offered-load.ts";
 import { paymentsOn } from "./comparison/timecoin-api.ts";
-import { atLeast, atMost, exactly, type Figure, figure, timed } from "./figure.ts";
+import { atLeast, atMost, check, exactly, type Figure, figure, timed } from "./figure.ts";
 
 const STARTS = 5;
 const TX_PER_SEC = 20;
@@ -37,8 +41,9 @@ async function startDevnet(
   say: Say,
   validators: number,
   use: (directory: string) => Promise<readonly Figure[]> = () => Promise.resolve([]),
+  flags: readonly string[] = [],
 ): Promise<Start> {
-  const args = [compiledDaemon(), "devnet", "-n", `${validators}`];
+  const args = [compiledDaemon(), "devnet", "-n", `${validators}`, ...flags];
   const startedAtMs = performance.now();
   let seconds = Infinity;
   let used: Promise<readonly Figure[]> | undefined;
@@ -123,5 +128,92 @@ export const LARGE_DEVNET_BENCHMARK: Benchmark = {
   small: async (say) => ({
     figures: await figuresOf(say, 4, 2, 3),
     control: { fault: "no validator", figure: cleanRuns([await startDevnet(say, 0)]) },
+  }),
+};
+
+const SHARED = ["--shared-processes"];
+const PAYMENT_SECONDS = 300;
+
+const procNumber = (pid: number, file: string, field: string): number =>
+  Number(
+    new RegExp(`^${field}:\\s+(\\d+)`, "m").exec(readFileSync(`/proc/${pid}/${file}`, "utf8"))?.[1],
+  );
+
+/** The proportional set size of the nodes and of the devnet's own process. It counts a shared page only once. */
+function memoryMiB(directory: string): number {
+  const pids = (readDevnet(directory)?.nodes ?? []).flatMap(({ name }) => {
+    const holder = readText(join(devnetPaths(directory).dataDirectory(name), "lock-holder.json"));
+    const { pid } = JSON.parse(holder) as { readonly pid: number };
+    return [pid, procNumber(pid, "status", "PPid")];
+  });
+  return [...new Set(pids)].reduce(
+    (sum, pid) => sum + procNumber(pid, "smaps_rollup", "Pss") / 1_024,
+    0,
+  );
+}
+
+/** A start, and the memory when the devnet has printed its report. */
+async function weighedStart(say: Say, validators: number, flags: readonly string[]) {
+  let mib = Number.NaN;
+  const weigh = (directory: string) => {
+    mib = memoryMiB(directory);
+    return Promise.resolve([]);
+  };
+  return { ...(await startDevnet(say, validators, weigh, flags)), mib };
+}
+
+/** `time-cli send` ends with code 0 only if the payment is final. */
+async function paymentFigures(directory: string, validators: number): Promise<Figure[]> {
+  const { nodes = [], accounts = [] } = readDevnet(directory) ?? {};
+  const urls = nodes.map(rpcUrlOf);
+  const [url = ""] = urls;
+  const cli = [join(dirname(compiledDaemon()), "time-cli.js"), "-r", url];
+  const key = ["--key", devnetPaths(directory).accountKey("account-1")];
+  const send = ["send", accounts[1]?.address ?? "", "1", ...key, "--timeout", `${PAYMENT_SECONDS}`];
+  const startedAtMs = performance.now();
+  const options = { timeoutMs: SILENT_MS, allowFailure: true };
+  const { exitCode } = await run(process.execPath, [...cli, ...send], options);
+  const seconds = (performance.now() - startedAtMs) / 1_000;
+  const inSync = await nodesWithBlock(urls, await observerOf(url)<number>("getblockcount"));
+  return [
+    check("largest set: the payment is final", exitCode === 0),
+    timed("largest set: time until it is final", seconds, undefined, "s"),
+    figure("largest set: nodes with the last block", inSync, exactly(validators)),
+    timed("largest set: memory", memoryMiB(directory), undefined, "MiB"),
+  ];
+}
+
+async function sharedFigures(say: Say, compared: number, largest: number) {
+  // The shared start goes first, so that a cold compile cache counts against it.
+  const shared = await weighedStart(say, compared, SHARED);
+  const separate = await weighedStart(say, compared, []);
+  const last = await startDevnet(say, largest, (path) => paymentFigures(path, largest), SHARED);
+  return [
+    cleanRuns([shared, separate, last]),
+    timed("start, separate", separate.seconds, undefined, "s"),
+    timed("start, shared", shared.seconds, undefined, "s"),
+    timed("start, shared against separate", shared.seconds / separate.seconds, atMost(0.7)),
+    timed("memory, separate", separate.mib, undefined, "MiB"),
+    timed("memory, shared", shared.mib, undefined, "MiB"),
+    timed("memory, shared against separate", shared.mib / separate.mib, atMost(0.5)),
+    timed("largest set: start", last.seconds, undefined, "s"),
+    ...last.figures,
+  ];
+}
+
+export const SHARED_DEVNET_BENCHMARK: Benchmark = {
+  name: "devnet.shared",
+  target:
+    "100 validators start in at most 0.7 times the time and half the memory of separate processes; 256 make a payment final",
+  what: "timed devnet -n 100 with and without --shared-processes, then a payment with -n 256; memory is PSS",
+  measure: async (say, scale) => ({
+    figures: await sharedFigures(say, Math.ceil(100 * scale), Math.ceil(MAX_VALIDATORS * scale)),
+  }),
+  small: async (say) => ({
+    figures: await sharedFigures(say, 4, 16),
+    control: {
+      fault: "nodes that share a process and must restart singly",
+      figure: cleanRuns([await startDevnet(say, 4, undefined, [...SHARED, "--restart"])]),
+    },
   }),
 };

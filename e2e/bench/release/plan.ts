@@ -79,6 +79,7 @@ const MEASUREMENTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "rpc.history", minutes: 10 },
   { name: "sync.snapshot", minutes: 10 },
   { name: "chain.clone", minutes: 3 },
+  { name: "devnet.shared", minutes: 8 },
   { name: "sync.memory", minutes: 8 },
   { name: "ops.console", minutes: 15 },
   { name: "sim.view-change", minutes: 45 },
