@@ -40,11 +40,7 @@ export function fromHex(text: string, sizeBytes?: number): Uint8Array {
       `expected ${sizeBytes} bytes of hex, got ${text.length / 2}`,
     );
   }
-  return writeHex(new Uint8Array(text.length / 2), text);
-}
-
-/** Fills `bytes` from a text that is known to be hex of their length. */
-export function writeHex(bytes: Uint8Array, text: string): Uint8Array {
+  const bytes = new Uint8Array(text.length / 2);
   for (let i = 0; i < bytes.length; i++)
     bytes[i] = 16 * digitAt(text, 2 * i) + digitAt(text, 2 * i + 1);
   return bytes;

@@ -3,7 +3,7 @@
 // A browser has no synchronous SHA-256, so it takes the one of @noble/hashes.
 
 import { sha256 as sha256Pure } from "@noble/hashes/sha2.js";
-import { toHex, writeHex } from "../codec/hex.ts";
+import { fromHex, toHex } from "../codec/hex.ts";
 import { invariant } from "../types/errors.ts";
 import { pooledConcat } from "./pooled-bytes.ts";
 
@@ -38,15 +38,17 @@ export const sha256Hex = (input: Uint8Array): string =>
 
 /** The digests that share a buffer. A digest that is kept keeps the others in memory too. */
 const SHARED_BYTES = 32 * SHA256_BYTES;
-let shared = new ArrayBuffer(0);
-let sharedAt = SHARED_BYTES;
+let shared: Buffer | undefined;
+let sharedAt = 0;
 
 /** The bytes of what sha256Hex returned, as a view: one object for the collector, where an array of its own is three. */
 export function sharedDigestOf(hex: string): Uint8Array {
-  if (sharedAt === SHARED_BYTES) [shared, sharedAt] = [new ArrayBuffer(SHARED_BYTES), 0];
-  const digest = new Uint8Array(shared, sharedAt, SHA256_BYTES);
-  sharedAt += SHA256_BYTES;
-  return writeHex(digest, hex);
+  if (nativeHash === undefined) return fromHex(hex);
+  if (shared === undefined || sharedAt === SHARED_BYTES)
+    [shared, sharedAt] = [Buffer.alloc(SHARED_BYTES), 0];
+  const digest = new Uint8Array(shared.buffer, sharedAt, SHA256_BYTES);
+  sharedAt += shared.write(hex, sharedAt, SHA256_BYTES, "hex");
+  return digest;
 }
 
 /** Fills `output` with SHAKE128 (FIPS 202) of `input`. */

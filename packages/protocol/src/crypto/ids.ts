@@ -31,7 +31,7 @@ import { oncePer } from "../types/once-per.ts";
 import type { RuleChange } from "../types/rules.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { sha256, sha256Hex, sharedDigestOf } from "./hash.ts";
-import { pooledConcat, pooledEncoding } from "./pooled-bytes.ts";
+import { joinedOnce, pooledEncoding } from "./pooled-bytes.ts";
 
 const bytesOf = (tx: Transaction): Uint8Array =>
   pooledEncoding(TransactionSchema, tx as ValueOf<typeof TransactionSchema>);
@@ -55,8 +55,8 @@ export const idsOf = (tx: Transaction): TransactionIds =>
   tx instanceof ParsedTransaction ? tx.ids(computeIds) : computeIds(tx, bytesOf(tx));
 
 function computeIds(tx: Transaction, bytes: Uint8Array): TransactionIds {
-  const txidHex = sha256Hex(pooledConcat(DOMAINS.transaction, bodyWithin(bytes)));
-  const id = sha256Hex(pooledConcat(DOMAINS.witness, bytes));
+  const txidHex = sha256Hex(joinedOnce(DOMAINS.transaction, bodyWithin(bytes)));
+  const id = sha256Hex(joinedOnce(DOMAINS.witness, bytes));
   return {
     txid: sharedDigestOf(txidHex),
     witnessId: sharedDigestOf(id),

@@ -11,6 +11,7 @@
 import { invariant } from "../types/errors.ts";
 import { sha256, shake128 } from "./hash.ts";
 import { type AddPair, compileAddPair, MAX_PAIRED_BYTES, type Term } from "./lthash-kernel.ts";
+import { pooledBytes } from "./pooled-bytes.ts";
 
 const LANES = 1024;
 
@@ -27,6 +28,7 @@ export class LtHash {
   readonly #sum: Uint8Array;
   /** An element that waits for a second one, and is not yet in the sum. A copy: callers may reuse their bytes. */
   #waiting: Term | undefined;
+  #copy: Uint8Array | undefined;
 
   private constructor(sum: Uint8Array) {
     this.#sum = sum;
@@ -74,7 +76,9 @@ export class LtHash {
     if (term.element.length > MAX_PAIRED_BYTES) {
       this.#addAlone(term);
     } else if (this.#waiting === undefined) {
-      this.#waiting = { element: Buffer.from(term.element), sign: term.sign };
+      if (this.#copy?.length !== term.element.length) this.#copy = pooledBytes(term.element.length);
+      this.#copy.set(term.element);
+      this.#waiting = { element: this.#copy, sign: term.sign };
     } else {
       this.#addBoth(this.#waiting, term);
       this.#waiting = undefined;

@@ -4,7 +4,7 @@
 import { equalBytes } from "../codec/bytes.ts";
 import { invariant } from "../types/errors.ts";
 import { digestOf, sha256, sha256Text } from "./hash.ts";
-import { pooledBytes, pooledConcat } from "./pooled-bytes.ts";
+import { joinedOnce, pooledBytes } from "./pooled-bytes.ts";
 
 const LEAF_PREFIX = Uint8Array.of(0);
 const NODE_PREFIX = 1;
@@ -14,7 +14,7 @@ const HASH_BYTES = 32;
 const MAX_MERKLE_LEAVES = 2 ** 30;
 
 // Hashes inside the tree stay in the text form of sha256Text.
-const leafHash = (leaf: Uint8Array): string => sha256Text(pooledConcat(LEAF_PREFIX, leaf));
+const leafHash = (leaf: Uint8Array): string => sha256Text(joinedOnce(LEAF_PREFIX, leaf));
 
 /** `node` is a buffer for the prefix and both hashes. */
 function nodeHash(left: string, right: string, node: Uint8Array): string {

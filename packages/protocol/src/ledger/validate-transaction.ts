@@ -220,7 +220,8 @@ export function verifyWitnesses(
 ): Result<undefined, WitnessErrorCode> {
   const signBytes =
     isVerified?.(id) === true ? undefined : txSignBytes(params.genesisHash, txid, pooledConcat);
-  for (const [i, { publicKey, signature }] of tx.witnesses.entries()) {
+  let i = 0;
+  for (const { publicKey, signature } of tx.witnesses) {
     const owner = spent[i]?.address;
     if (owner === undefined || !isKeyOf(owner, publicKey)) {
       return fail("TX_WITNESS_KEY", `witness ${i} has a key of another address`);
@@ -228,6 +229,7 @@ export function verifyWitnesses(
     if (signBytes !== undefined && !verify(signature, signBytes, publicKey)) {
       return fail("TX_SIGNATURE", `the signature of witness ${i} does not verify`);
     }
+    i++;
   }
   return request === undefined || isRequestProved({ tx, request }, { params, verify })
     ? ok(undefined)
