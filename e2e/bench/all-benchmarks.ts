@@ -1,6 +1,7 @@
 // Every benchmark by name: the one list that main.ts serves.
 
 import type { Benchmark } from "./benchmark.ts";
+import { BUILDS_BENCHMARK } from "./builds/builds-benchmark.ts";
 import { CLONE_BENCHMARK } from "./chain/clone-benchmark.ts";
 import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
 import { RULES_UPGRADE_BENCHMARK } from "./chain/rules-upgrade-benchmark.ts";
@@ -99,6 +100,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   LARGE_DEVNET_BENCHMARK,
   SHARED_DEVNET_BENCHMARK,
   ...PERF_BENCHMARKS,
+  BUILDS_BENCHMARK,
   SIGNER_COST_BENCHMARK,
   SUBSCRIPTIONS_BENCHMARK,
   PROXIED_BENCHMARK,

@@ -7,6 +7,7 @@ import { quantile } from "@timecoin/runtime/pure/quantile";
 import { parseOptions, reportFailure, usageFailure, wholeNumber } from "../tools/command-line.ts";
 import { Progress } from "../tools/progress.ts";
 import { builtDaemon, WORKING_TREE } from "./builds/built-daemon.ts";
+import { whyNotDivisible } from "./builds/pairs.ts";
 import { probeBuilds } from "./builds/probe-builds.ts";
 import { workFor } from "./builds/side-by-side.ts";
 import { BLOCK_MS } from "./comparison/capacities.ts";
@@ -223,8 +224,8 @@ function workersOf(text: string | undefined): number | undefined {
 async function probeBeside(): Promise<void> {
   const choice = parseOptions({ options: BESIDE_OPTIONS }, BESIDE_USAGE).values;
   const validators = wholeNumber("--validators", choice.validators, BESIDE_USAGE);
-  if (validators < 4 || validators % 2 === 1)
-    throw usageFailure("two builds need an even number of validators, at least 4", BESIDE_USAGE);
+  const reason = whyNotDivisible(validators);
+  if (reason !== undefined) throw usageFailure(reason, BESIDE_USAGE);
   const workers = workersOf(choice.workers);
   await probeBuilds({
     ...workFor(validators, choice.quick ? QUICK : 1),

@@ -2,6 +2,12 @@
 
 import type { Rpc } from "../comparison/json-post.ts";
 
+/** Each build needs two nodes, and as many as the other. */
+export const whyNotDivisible = (validators: number): string | undefined =>
+  validators >= 4 && validators % 2 === 0
+    ? undefined
+    : `two builds need an even number of validators from 4 on, not ${validators}`;
+
 /**
  * The validators lead in the order candidate, baseline, baseline, candidate, and so on. Under a window, large and small
  * blocks alternate, so builds that led in turn would not propose equally many payments.

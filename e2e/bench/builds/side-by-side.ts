@@ -21,7 +21,7 @@ import { observerOf } from "../comparison/json-post.ts";
 import { OfferedLoad, refusedIn } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
-import { isCandidateAt, pairedObserver } from "./pairs.ts";
+import { isCandidateAt, pairedObserver, whyNotDivisible } from "./pairs.ts";
 
 /** The newest rules that version 0.2.0 reads. */
 const RULES_VERSION = 2;
@@ -191,9 +191,11 @@ async function measure(
   };
 }
 
-/** Runs a new network, whose number of validators must be even. */
+/** Runs a new network. */
 export function sideBySide(options: SideBySideOptions): Promise<SideBySide> {
   const { validators } = options;
+  const reason = whyNotDivisible(validators);
+  if (reason !== undefined) throw new RangeError(reason);
   const plan = { validators, rulesVersion: RULES_VERSION, emptyBlockIntervalMs: BLOCK_MS } as const;
   return withNetwork(plan, async (network) => {
     const nodes = nodesOf(network, options);

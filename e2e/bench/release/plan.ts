@@ -81,6 +81,7 @@ const MEASUREMENTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "chain.clone", minutes: 3 },
   { name: "devnet.shared", minutes: 8 },
   { name: "sync.memory", minutes: 8 },
+  { name: "perf.builds", minutes: 12 },
   { name: "ops.console", minutes: 15 },
   { name: "sim.view-change", minutes: 45 },
   { name: "consensus.processes", minutes: 30 },
