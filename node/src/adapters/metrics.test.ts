@@ -1,5 +1,6 @@
 import { InvariantError } from "@timecoin/protocol/types/errors";
-import { MAX_SERIES, METRIC_ROWS } from "@timecoin/protocol/types/metrics";
+import { MAX_SERIES, METRIC_ROWS, METRICS } from "@timecoin/protocol/types/metrics";
+import { Histogram, Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
 import { createMetrics } from "./metrics.ts";
 
@@ -14,6 +15,25 @@ describe("createMetrics", () => {
     expect(text).toContain('timecoin_p2p_peers{direction="in",role="validator"} 7\n');
     expect(text).toContain('timecoin_block_txs_bucket{le="50"} 1\n');
     expect(text).toContain('timecoin_block_txs_bucket{le="10"} 0\n');
+  });
+
+  it.each([
+    { name: "rpc_seconds", labelSets: [{ method: "uptime" }, { method: 'a "b"' }] },
+    { name: "block_txs", labelSets: [{}] },
+    { name: "finality_seconds", labelSets: [] },
+  ] as const)("writes the histogram $name as the library does", async ({ name, labelSets }) => {
+    const metrics = createMetrics({ runtime: false });
+    const { help, labels: labelNames, buckets } = METRICS[name];
+    const registry = new Registry();
+    const shape = { name: `timecoin_${name}`, help, labelNames, buckets: [...buckets] };
+    const theirs = new Histogram<string>({ ...shape, registers: [registry] });
+    for (const value of [-1, 0, 1e9, ...buckets.flatMap((bound) => [bound, 1.01 * bound])]) {
+      for (const labels of labelSets) {
+        metrics.observe(name, value, labels as never);
+        theirs.observe(labels, value);
+      }
+    }
+    expect(await metrics.text()).toContain(`\n${await registry.metrics()}\n`);
   });
 
   it("exports a counter at 0 before its first event, so that the event is an increase", async () => {

@@ -12,8 +12,9 @@ import {
   type MetricRow,
 } from "@timecoin/protocol/types/metrics";
 import { untypeMisnamedGauges } from "@timecoin/runtime/runtime-metrics";
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
+import { Counter, collectDefaultMetrics, Gauge, type Metric, Registry } from "prom-client";
 import type { Metrics } from "../ports.ts";
+import { HistogramCounts } from "./histogram-counts.ts";
 
 export interface PromMetrics extends Metrics {
   /** The exposition text of all metrics. */
@@ -22,11 +23,11 @@ export interface PromMetrics extends Metrics {
 }
 
 type Labels = Readonly<Record<string, string>>;
-type Instrument = Counter | Gauge | Histogram;
+type Instrument = Counter | Gauge | HistogramCounts;
 
 const NO_LABELS: Labels = {};
 
-function instrumentOf(row: MetricRow, registry: Registry): Instrument {
+function instrumentOf(row: MetricRow, series: SeriesBound, registry: Registry): Instrument {
   const shape = {
     name: METRIC_PREFIX + row.name,
     help: row.help,
@@ -35,7 +36,11 @@ function instrumentOf(row: MetricRow, registry: Registry): Instrument {
   };
   if (row.type === "counter") return new Counter(shape);
   if (row.type === "gauge") return new Gauge(shape);
-  return new Histogram({ ...shape, buckets: [...(row.buckets ?? [])] });
+  const histogram = new HistogramCounts(shape.name, row.help, row.buckets ?? []);
+  if (row.labels.length === 0) histogram.show(series.of(NO_LABELS).labels);
+  // A registry uses only a metric's name and its `get`.
+  registry.registerMetric(histogram as unknown as Metric);
+  return histogram;
 }
 
 interface Series {
@@ -179,14 +184,14 @@ function collectRuntime(registry: Registry): () => void {
 export function createMetrics(options: { readonly runtime: boolean }): PromMetrics {
   const registry = new Registry();
   const entries = new Map<MetricName, Entry>(
-    METRIC_ROWS.map((row) => [
-      row.name,
-      { instrument: instrumentOf(row, registry), series: new SeriesBound(row) },
-    ]),
+    METRIC_ROWS.map((row) => {
+      const series = new SeriesBound(row);
+      return [row.name, { instrument: instrumentOf(row, series, registry), series }];
+    }),
   );
   const find = (name: MetricName): Entry => {
     const found = entries.get(name);
-    invariant(found !== undefined, `metric ${name} is in the table`);
+    invariant(found !== undefined, "each metric is in the table");
     return found;
   };
   const beforeScrape = options.runtime ? collectRuntime(registry) : undefined;
@@ -210,7 +215,7 @@ export function createMetrics(options: { readonly runtime: boolean }): PromMetri
     },
     observe(name, value, labels: Labels = NO_LABELS) {
       const { instrument, series } = find(name);
-      invariant(instrument instanceof Histogram, "what is observed is a histogram");
+      invariant(instrument instanceof HistogramCounts, "what is observed is a histogram");
       instrument.observe(series.of(labels).labels, value);
     },
   };
