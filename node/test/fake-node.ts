@@ -22,6 +22,7 @@ import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import { CommitListeners } from "../src/rpc/commit-listeners.ts";
 import type { NodeApi, PendingEntry, SignerFacts } from "../src/rpc/node-api.ts";
 import { PaymentQueue } from "../src/rpc/payment-queue.ts";
+import { PaymentsAhead } from "../src/rpc/payments-ahead.ts";
 
 export const VALIDATOR = generateKeyPair(new Uint8Array(32).fill(1));
 export const NODE = generateKeyPair(new Uint8Array(32).fill(2));
@@ -122,6 +123,10 @@ export class FakeNode {
       maxSlotsPerAddress: 4,
       monotonicMs: () => this.monotonicMs,
       metrics: { count: ignore, gauge: ignore, observe: ignore },
+    }),
+    paymentsAhead: new PaymentsAhead({
+      verifyAhead: ignore,
+      isPending: (txid) => this.pending.has(txid),
     }),
     submit: (transaction) => this.submit(transaction),
     peers: () => [

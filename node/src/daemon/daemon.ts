@@ -373,11 +373,11 @@ function assemble(
       { ...about, ...node, commit, signers, turns, sync, remoteKeys },
       processStatus(opened, lifecycle, upkeep),
     );
-  const stopping = lifecycle.stopping.signal;
+  const parts = { stopping: lifecycle.stopping.signal, verifier: opened.verifier, remoteKeys };
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => hasCaughtUp({ ...node, sync });
-  const rpc = { store, isCaughtUp, commits, stopping, bans, metrics, limits: config.rpc };
-  const api = rpcApi({ ...about, ...node, ...rpc, blockHashAt: blockHashesOf(store), remoteKeys });
+  const rpc = { store, isCaughtUp, commits, bans, metrics, limits: config.rpc };
+  const api = rpcApi({ ...about, ...node, ...rpc, ...parts, blockHashAt: blockHashesOf(store) });
   return { node, status, upkeep, api };
 }
 

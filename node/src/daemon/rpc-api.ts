@@ -8,10 +8,11 @@ import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { systemClock } from "../adapters/system-clock.ts";
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { Driver } from "../driver/driver.ts";
-import type { DurableSigner, Metrics } from "../ports.ts";
+import type { DurableSigner, Metrics, Verifier } from "../ports.ts";
 import type { CommitListeners } from "../rpc/commit-listeners.ts";
 import type { ConsensusFacts, NodeApi } from "../rpc/node-api.ts";
 import { PaymentQueue } from "../rpc/payment-queue.ts";
+import { PaymentsAhead } from "../rpc/payments-ahead.ts";
 import { RecentBlocks } from "../rpc/recent-blocks.ts";
 
 type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey" | "remoteKeys";
@@ -25,6 +26,7 @@ export interface RpcApiOptions
   readonly commits: CommitListeners;
   readonly limits: NodeConfig["rpc"];
   readonly metrics: Metrics;
+  readonly verifier?: Pick<Verifier, "verifyAhead">;
 }
 
 export function rpcApi({
@@ -34,6 +36,7 @@ export function rpcApi({
   commits,
   limits,
   metrics,
+  verifier,
   ...options
 }: RpcApiOptions): NodeApi {
   const startedAtMs = systemClock.monotonicMs();
@@ -52,6 +55,12 @@ export function rpcApi({
       monotonicMs: () => systemClock.monotonicMs(),
       metrics,
     }),
+    paymentsAhead:
+      verifier &&
+      new PaymentsAhead({
+        verifyAhead: verifier.verifyAhead,
+        isPending: (txid) => options.mempool.getByTxid(txid) !== undefined,
+      }),
     uptimeMs: () => systemClock.monotonicMs() - startedAtMs,
     head: () => chain.head,
     utxoCount: () => options.store.utxoCount(),
@@ -73,7 +82,7 @@ export function rpcApi({
 
 function withRecentBlocks(store: NodeApi["store"], commits: CommitListeners): NodeApi["store"] {
   const recent = new RecentBlocks((height) => store.block(height));
-  commits.onCommit(() => recent.committed());
+  commits.onCommit((height, certified) => recent.committed(height, certified));
   return {
     base: () => store.base(),
     block: (height) => recent.block(height),

@@ -5,6 +5,8 @@
 //
 // Times are this thread's CPU time, so a call is not charged while other processes have the CPU.
 
+import { rotate } from "./rotate.ts";
+
 const LONG_MS = 5;
 /** Equal to the slice that the driver gives its own deferrable work. */
 const SLICE_MS = 5;
@@ -18,6 +20,8 @@ const PAYING_SLICE_MS = 25;
 const PAYING_CLOCK_MS = 50;
 
 type Start = () => void;
+
+const AT_ONCE = Promise.resolve();
 
 export class CallScheduler {
   readonly #cpuMs: () => number;
@@ -40,20 +44,44 @@ export class CallScheduler {
    * @param client identifies the caller, e.g. by address.
    */
   async run<T>(client: string, work: () => T | Promise<T>, isWaiting: boolean): Promise<T> {
-    await this.#turnOf(client);
-    const startMs = this.#cpuMs();
-    const next = (): void => {
-      const tookMs = this.#cpuMs() - startMs;
-      if (tookMs < LONG_MS) this.#begin();
-      else setTimeout(() => this.#begin(), tookMs);
-    };
-    try {
-      const outcome = work();
-      if (isWaiting) next();
-      return await outcome;
-    } finally {
-      if (!isWaiting) next();
+    await this.turnOf(client);
+    return await this.use(work, isWaiting);
+  }
+
+  /**
+   * The first half of `run`. The caller must call `use` as soon as this resolves. A batch that asks again right after
+   * `use` has its next call queued before another client's call ends.
+   */
+  turnOf(client: string): Promise<void> {
+    if (!this.#isBusy) {
+      this.#isBusy = true;
+      return this.#hasTime() ? AT_ONCE : new Promise((start) => setImmediate(start));
     }
+    return new Promise((start) => {
+      const own = this.#waiting.get(client);
+      if (own === undefined) this.#waiting.set(client, [start]);
+      else own.push(start);
+    });
+  }
+
+  /** The second half of `run`. It makes no promise for work that ends at once. */
+  use<T>(work: () => T | Promise<T>, isWaiting: boolean): T | Promise<T> {
+    const startMs = this.#cpuMs();
+    let outcome: T | Promise<T> | undefined;
+    try {
+      outcome = work();
+      if (isWaiting || !(outcome instanceof Promise)) return outcome;
+      return outcome.finally(() => this.#end(startMs));
+    } finally {
+      if (isWaiting || !(outcome instanceof Promise)) this.#end(startMs);
+    }
+  }
+
+  /** If no call runs, the next one starts only when the sockets that have input now have been read. */
+  gather(): void {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    setImmediate(() => this.#begin());
   }
 
   /** A payment was admitted in this slice. */
@@ -62,24 +90,20 @@ export class CallScheduler {
     this.#sliceMs = isOverdue ? SLICE_MS : PAYING_SLICE_MS;
   }
 
-  #turnOf(client: string): Promise<void> {
-    return new Promise((start) => {
-      const own = this.#waiting.get(client);
-      if (own === undefined) this.#waiting.set(client, [start]);
-      else own.push(start);
-      if (!this.#isBusy) this.#begin();
-    });
+  #end(startMs: number): void {
+    const tookMs = this.#cpuMs() - startMs;
+    if (tookMs < LONG_MS) this.#begin();
+    else setTimeout(() => this.#begin(), tookMs);
   }
 
   /** Starts the next client's call, and moves that client to the back. */
   #begin(): void {
-    const [next] = this.#waiting;
+    const next = rotate(this.#waiting);
     this.#isBusy = next !== undefined;
     if (next === undefined) return;
     const [client, starts] = next;
     const start = starts.shift();
-    this.#waiting.delete(client);
-    if (starts.length > 0) this.#waiting.set(client, starts);
+    if (starts.length === 0) this.#waiting.delete(client);
     if (this.#hasTime()) start?.();
     else setImmediate(() => start?.());
   }
@@ -125,7 +149,7 @@ export async function mapInSlices<T, R>(
   items: readonly T[],
   map: (item: T) => R,
   slice = SLICE,
-): Promise<readonly R[]> {
+): Promise<R[]> {
   const mapped: R[] = [];
   for (const [index, item] of items.entries()) {
     if (index > 0 && index % slice === 0) await new Promise((resolve) => setImmediate(resolve));

@@ -11,8 +11,10 @@ export interface Inclusion {
   readonly index: number;
 }
 
+type CommitListener = (height: Height, certified: CertifiedBlock) => void;
+
 export class CommitListeners {
-  readonly #ofAll = new Set<(height: Height) => void>();
+  readonly #ofAll = new Set<CommitListener>();
   readonly #byTxid = new Map<HashHex, Set<(inclusion: Inclusion) => void>>();
 
   /** Listeners of all commits, plus awaited transactions. */
@@ -21,7 +23,7 @@ export class CommitListeners {
   }
 
   /** Returns the function that unsubscribes. */
-  onCommit(listener: (height: Height) => void): () => void {
+  onCommit(listener: CommitListener): () => void {
     this.#ofAll.add(listener);
     return () => this.#ofAll.delete(listener);
   }
@@ -41,6 +43,6 @@ export class CommitListeners {
       if (this.#byTxid.size === 0) break;
       for (const listener of this.#byTxid.get(toHex(txid)) ?? []) listener({ certified, index });
     }
-    for (const listener of this.#ofAll) listener(certified.block.header.height);
+    for (const listener of this.#ofAll) listener(certified.block.header.height, certified);
   }
 }

@@ -470,6 +470,9 @@ describe("methods", () => {
     const hex = toHex(encodeTransaction(transfer(1)));
     expect(await error("sendrawtransaction", [hex])).toEqual([-26, "TX_CONFLICT"]);
     expect(await error("sendrawtransaction", ["zz"])).toEqual([-8, "CODEC_MALFORMED"]);
+    // The low byte of U+0430 is the digit 0.
+    for (const text of [`${hex}0`, `${hex}zz`, hex.replace("0", "\u0430")])
+      expect(await error("sendrawtransaction", [text])).toEqual([-8, "CODEC_MALFORMED"]);
     expect(await error("sendrawtransaction", [hex.slice(2)])).toEqual([-8, "CODEC_MALFORMED"]);
     expect(await error("sendrawtransaction", ["00".repeat(70_000)])).toEqual([
       -32602,

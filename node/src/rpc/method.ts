@@ -3,6 +3,7 @@
 // A null in a position stands for an omitted parameter.
 // The reference page is generated from these definitions.
 
+import type { Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
@@ -31,29 +32,41 @@ export interface RpcMethod extends Signature {
   /** True if the call mostly waits, so that other calls may run meanwhile. */
   readonly waits: boolean;
   /**
+   * Validates and decodes the parameters of a call. The result is the `args` of the next three.
+   * @throws CodedError if they are not valid.
+   */
+  read(params: unknown): unknown;
+  /**
    * Set if the method submits a payment, and so waits while the admission window is closed. Returns
    * whether this call runs at once nevertheless.
-   * @throws CodedError if the parameters are not valid.
    */
-  readonly skipsQueue: ((api: NodeApi, params: unknown) => boolean) | undefined;
+  skipsQueue?(api: NodeApi, args: unknown): boolean;
+  /** Set if the caller has signed the payment that the method submits. */
+  transactionOf?(args: unknown): Transaction;
+  /** Returns the result, or a promise if it is not ready yet. @throws as `call` does. */
+  handle(api: NodeApi, args: unknown, context: CallContext): unknown;
   /**
+   * `read` and `handle` in one.
    * @throws CodedError with any code that error-numbers.ts maps.
    */
   call(api: NodeApi, params: unknown, context: CallContext): Promise<unknown>;
 }
 
-interface Definition<P extends z.ZodObject, R extends z.ZodType> {
+interface Definition<P extends z.ZodObject, R extends z.ZodType, A = z.output<P>> {
   readonly name: string;
   readonly summary: string;
   readonly params: P;
   readonly result: R;
   readonly waits?: boolean;
-  readonly skipsQueue?: (api: NodeApi, params: z.output<P>) => boolean;
+  /** Turns the validated parameters into the arguments of the functions below. By default they are the same. */
+  readonly decode?: (params: z.output<P>) => A;
+  readonly skipsQueue?: (api: NodeApi, args: NoInfer<A>) => boolean;
+  readonly transactionOf?: (args: NoInfer<A>) => Transaction;
   /** Rewrites a call by position that has bitcoind's types. It must return any other call as it is. */
   readonly fromBitcoin?: (params: readonly unknown[]) => readonly unknown[];
   readonly handle: (
     api: NodeApi,
-    params: z.output<P>,
+    args: NoInfer<A>,
     context: CallContext,
   ) => z.input<R> | Promise<z.input<R>>;
 }
@@ -79,14 +92,15 @@ function namedParams(
 }
 
 /** A row of the method table. */
-export function defineMethod<P extends z.ZodObject, R extends z.ZodType>(
-  definition: Definition<P, R>,
+export function defineMethod<P extends z.ZodObject, R extends z.ZodType, A = z.output<P>>(
+  definition: Definition<P, R, A>,
 ): RpcMethod {
-  const { name, summary, params: schema, result, handle, skipsQueue } = definition;
+  const { name, summary, params: schema, result } = definition;
+  const { decode, skipsQueue, transactionOf, handle } = definition;
   const names = Object.keys(schema.shape);
-  const parse = (params: unknown): z.output<P> => {
+  const read = (params: unknown): A => {
     const parsed = schema.safeParse(namedParams(definition, names, params));
-    if (parsed.success) return parsed.data;
+    if (parsed.success) return decode === undefined ? (parsed.data as A) : decode(parsed.data);
     throw new CodedError("RPC_INVALID_PARAMS", `${name}: ${faultsOf(parsed.error)}`);
   };
   return {
@@ -95,8 +109,11 @@ export function defineMethod<P extends z.ZodObject, R extends z.ZodType>(
     params: schema,
     result,
     waits: definition.waits ?? false,
-    skipsQueue: skipsQueue && ((api, params) => skipsQueue(api, parse(params))),
-    call: async (api, params, context) => await handle(api, parse(params), context),
+    read,
+    ...(skipsQueue && { skipsQueue }),
+    ...(transactionOf && { transactionOf }),
+    handle,
+    call: async (api, params, context) => await handle(api, read(params), context),
   };
 }
 
@@ -119,10 +136,15 @@ export function withOriginalForm(
       ? isOriginal(undefined)
       : ownNames.some((name) => names.includes(name));
   };
+  const call: RpcMethod["call"] = (api, params, context) =>
+    (takes(params) ? original : method).call(api, params, context);
   return {
     ...method,
     originalForm: original,
-    call: (api, params, context) => (takes(params) ? original : method).call(api, params, context),
+    // Each form reads its own parameters.
+    read: (params) => params,
+    handle: call,
+    call,
   };
 }
 

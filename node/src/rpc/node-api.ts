@@ -23,6 +23,7 @@ import type { PaymentHistory } from "../history/api.ts";
 import type { Peer, Store } from "../ports.ts";
 import type { Inclusion } from "./commit-listeners.ts";
 import type { PaymentQueue } from "./payment-queue.ts";
+import type { PaymentsAhead } from "./payments-ahead.ts";
 
 export interface PendingEntry {
   readonly tx: Transaction;
@@ -175,6 +176,8 @@ export interface NodeApi {
   readonly admission: AdmissionWindow;
   /** Shared by the RPC port and the admin port, as the window is. */
   readonly paymentQueue: PaymentQueue;
+  /** Shared too. Without it, no payment is announced to the verification threads. */
+  readonly paymentsAhead?: PaymentsAhead | undefined;
   head(): ChainHead;
   /** The number of unspent outputs. The store keeps count, so this reads nothing. */
   utxoCount(): number;

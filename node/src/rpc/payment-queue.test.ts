@@ -175,6 +175,14 @@ it("serves addresses in turn, and the connections of an address in turn", async 
   expect(vi.getTimerCount()).toBe(0);
 });
 
+it("gives a batch every third turn beside an address with many batches", async () => {
+  node.windowTxs = 100;
+  const flood = [10, 20, 30, 40, 50, 60].map((n) => connect("a").send(n, n + 1, n + 2));
+  await Promise.all([...flood, connect("b").send(1, 2, 3, 4)]);
+  const turnOf = (n: number): number => admitted.indexOf(n);
+  expect([2, 3, 4].map((n) => turnOf(n) - turnOf(n - 1))).toEqual([3, 3, 3]);
+});
+
 it("lets a higher fee pass the queue, but not a payment of its own connection", async () => {
   node.skipsQueue = (transaction) => numberOf(transaction) >= 10;
   const own = connect("a");

@@ -9,6 +9,7 @@
 // - A full queue refuses whoever asks for most, so a flood cannot keep a modest client out.
 
 import type { Metrics } from "../ports.ts";
+import { rotate } from "./rotate.ts";
 
 /** A request takes a slot for each started 64 KiB of its body, which bounds the queue's memory. */
 export const SLOT_CHARACTERS = 64 * 1024;
@@ -80,9 +81,14 @@ export class PaymentQueue {
     return this.#refused;
   }
 
+  /** Whether any payment may be submitted now. */
+  get isClear(): boolean {
+    return this.#size === 0 && this.#options.isOpen();
+  }
+
   /** Whether a payment may be submitted now. `skipsQueue` is called only if it would have to wait. */
   mayPay({ address, connection }: Ticket, skipsQueue: () => boolean): boolean {
-    if (this.#size === 0 && this.#options.isOpen()) return true;
+    if (this.isClear) return true;
     return this.#clients.get(address)?.connections.has(connection) !== true && skipsQueue();
   }
 
@@ -201,8 +207,8 @@ export class PaymentQueue {
 
   #serveNext(): void {
     if (this.#served !== undefined || this.#size === 0 || !this.#options.isOpen()) return;
-    const client = rotate(this.#clients);
-    this.#served = client === undefined ? undefined : rotate(client.connections)?.[0];
+    const client = rotate(this.#clients)?.[1];
+    this.#served = client === undefined ? undefined : rotate(client.connections)?.[1][0];
     this.#served?.wake?.();
   }
 
@@ -269,14 +275,4 @@ export class PaymentQueue {
 function refuse(ticket: Ticket, reason: BusyReason): void {
   ticket.refusal = reason;
   ticket.wake?.();
-}
-
-/** Moves the first entry to the end, and returns its value. */
-function rotate<K, V>(map: Map<K, V>): V | undefined {
-  for (const [key, value] of map) {
-    map.delete(key);
-    map.set(key, value);
-    return value;
-  }
-  return undefined;
 }

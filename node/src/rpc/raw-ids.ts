@@ -35,6 +35,7 @@ export function parseKeepingIds(text: string): { readonly value: unknown } | und
   const ids = numberIds(text);
   if (ids === undefined) return undefined;
   const value: unknown = JSON.parse(text);
+  if (ids.size === 0) return { value };
   const requests = (Array.isArray(value) ? value : [value]).filter(isFields);
   for (const [index, request] of requests.entries()) {
     const id = ids.get(index);
@@ -43,9 +44,8 @@ export function parseKeepingIds(text: string): { readonly value: unknown } | und
   return { value };
 }
 
-/** JavaScript writes these back unchanged, and faster than a raw number. */
-const EXACT_INTEGER = /^(0|[1-9]\d{0,14})$/;
-const NUMBER_AFTER = /\s*:\s*(-?\d[\d.eE+-]*)/y;
+/** A number after a key, unless it is a short integer. JavaScript writes those back unchanged, and faster. */
+const INEXACT_NUMBER_AFTER = /\s*:\s*(?!(?:0|[1-9]\d{0,14})[^\d.eE+-])(-?\d[\d.eE+-]*)/y;
 
 /**
  * Each numeric id that needs its digits kept, by the request's index; undefined if there are too many values. It
@@ -60,10 +60,10 @@ function numberIds(text: string): ReadonlyMap<number, string> | undefined {
     switch (text[at]) {
       case '"': {
         const end = endOfString(text, at);
-        NUMBER_AFTER.lastIndex = end + 1;
+        INEXACT_NUMBER_AFTER.lastIndex = end + 1;
         const isId = depth === depthOfRequests && end === at + 3 && text.startsWith("id", at + 1);
-        const id = isId ? NUMBER_AFTER.exec(text)?.[1] : undefined;
-        if (id !== undefined && !EXACT_INTEGER.test(id)) ids.set(request, id);
+        const id = isId ? INEXACT_NUMBER_AFTER.exec(text)?.[1] : undefined;
+        if (id !== undefined) ids.set(request, id);
         else if (isId) ids.delete(request);
         at = end;
         break;

@@ -25,7 +25,20 @@ it("decodes a block once, and keeps few blocks for few commits", () => {
   for (const height of [1, 1, 6, 6, 2, 3, 4, 1, 5, 1, 5])
     expect(recent.block(height)).toBe(node.blocks[height - 1]);
   expect(reads.splice(0)).toEqual([1, 6, 6, 2, 3, 4, 5, 1]);
-  for (let count = 0; count < 8; count++) recent.committed();
+  node.listeners.onCommit((height, certified) => recent.committed(height, certified));
+  for (let count = 0; count < 8; count++) node.commit([]);
   recent.block(5);
   expect(reads).toEqual([5]);
+});
+
+it("takes new blocks from their commits, but only while a client follows the chain", () => {
+  const node = new FakeNode();
+  const read = vi.fn((height: number) => node.blocks[height - 1]);
+  const recent = new RecentBlocks(read);
+  node.listeners.onCommit((height, certified) => recent.committed(height, certified));
+  for (let height = 1; height <= 8; height++) {
+    node.commit([]);
+    if (height <= 4 || height === 8) expect(recent.block(height)).toBe(node.blocks[height - 1]);
+  }
+  expect(read.mock.calls.flat()).toEqual([1, 8]);
 });

@@ -1,5 +1,6 @@
 // The blocks that RPC calls read last, so that many calls about one block decode it once. A block
-// is dropped a few commits after it was decoded, so a node that nobody asks keeps none.
+// is dropped a few commits after it was decoded, so a node that nobody asks keeps none. While a client
+// follows the chain, each new block is kept from its commit on, with the ids that consensus has computed.
 
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 
@@ -7,24 +8,31 @@ const MAX_BLOCKS = 4;
 /** In the blocks before the two read last. A decoded payment takes over a kilobyte. */
 const MAX_OLDER_TXS = 2_000;
 const KEPT_COMMITS = 8;
+/** A client follows the chain if it has read one of so many blocks before the new one. */
+const FOLLOWED_BLOCKS = 2;
 
 export class RecentBlocks {
   readonly #read: (height: Height) => CertifiedBlock | undefined;
   /** Oldest read first. */
   readonly #kept = new Map<Height, { readonly certified: CertifiedBlock; commitsLeft: number }>();
+  #highestRead = Number.NEGATIVE_INFINITY;
 
   constructor(read: (height: Height) => CertifiedBlock | undefined) {
     this.#read = read;
   }
 
   block(height: Height): CertifiedBlock | undefined {
-    const kept = this.#kept.get(height);
-    if (kept !== undefined) return kept.certified;
-    const certified = this.#read(height);
+    const certified = this.#kept.get(height)?.certified ?? this.#read(height);
     if (certified === undefined) return undefined;
+    this.#highestRead = Math.max(this.#highestRead, height);
+    this.#keep(height, certified);
+    return certified;
+  }
+
+  #keep(height: Height, certified: CertifiedBlock): void {
+    if (this.#kept.has(height)) return;
     this.#makeSpace();
     this.#kept.set(height, { certified, commitsLeft: KEPT_COMMITS });
-    return certified;
   }
 
   #makeSpace(): void {
@@ -35,8 +43,9 @@ export class RecentBlocks {
     }
   }
 
-  committed(): void {
+  committed(newHeight: Height, certified: CertifiedBlock): void {
     for (const [height, kept] of this.#kept)
       if (--kept.commitsLeft === 0) this.#kept.delete(height);
+    if (newHeight - this.#highestRead <= FOLLOWED_BLOCKS) this.#keep(newHeight, certified);
   }
 }

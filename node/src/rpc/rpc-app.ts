@@ -12,7 +12,7 @@ import { RETRY_MS, type Scope } from "../clients/fair-slots.ts";
 import { CallScheduler, sampled } from "./call-scheduler.ts";
 import { type DispatchOptions, dispatch, type RequestContext } from "./dispatch.ts";
 import { busyError, errorObject } from "./error-numbers.ts";
-import { BodyReader } from "./read-body.ts";
+import { type BodyOutcome, BodyReader } from "./read-body.ts";
 import { type Admitted, type RequestLimitOptions, RequestLimits } from "./request-limits.ts";
 
 export interface RpcAppOptions extends Omit<DispatchOptions, "turns">, RequestLimitOptions {
@@ -135,6 +135,7 @@ interface Exchange {
 
 /** What became of a request's payments. */
 interface Payments {
+  readonly startMs: number;
   refused: number;
   retryAfterMs: number;
   isQueueFull: boolean;
@@ -176,20 +177,37 @@ async function respondAfter(
   else if (!response.destroyed) response.writeHead(204).end();
 }
 
-/** Resolves when the request no longer needs its slot or its body. */
-async function serve(
+/** Resolves when the request no longer needs its slot. No async function has the body, so that none keeps it. */
+function serve(
   body: string,
   exchange: Exchange,
   admitted: Admitted,
   options: RpcAppOptions & DispatchOptions,
 ): Promise<void> {
-  const { request, response, signal, keepsConnection } = exchange;
+  whenOver(exchange.response, exchange.signal, () => admitted.buffer.end());
+  const startMs = options.monotonicMs();
+  const payments = {
+    startMs,
+    refused: 0,
+    retryAfterMs: RETRY_MS,
+    isQueueFull: false,
+    hasAnyRun: false,
+  };
+  return dispatch(body, contextOf(exchange, admitted, payments), options).then((text) =>
+    respondTo(exchange, admitted, { text, payments }, options),
+  );
+}
+
+/** Sends the response, and slows the client down if it was refused. */
+async function respondTo(
+  exchange: Exchange,
+  admitted: Admitted,
+  { text, payments }: { readonly text: string | undefined; readonly payments: Payments },
+  options: RpcAppOptions,
+): Promise<void> {
+  const { request, response, keepsConnection } = exchange;
   const { monotonicMs, delay, slowDown } = options;
-  whenOver(response, signal, () => admitted.buffer.end());
-  const startMs = monotonicMs();
-  const payments = { refused: 0, retryAfterMs: RETRY_MS, isQueueFull: false, hasAnyRun: false };
-  const text = await dispatch(body, contextOf(exchange, admitted, payments), options);
-  const { refused, retryAfterMs, isQueueFull, hasAnyRun } = payments;
+  const { startMs, refused, retryAfterMs, isQueueFull, hasAnyRun } = payments;
   const limitedBy = admitted.limitedBy();
   if (refused > 0 || limitedBy !== undefined)
     response.setHeader("retry-after", Math.ceil(retryAfterMs / 1_000));
@@ -224,11 +242,8 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
   };
 
   // A request takes its slot once it is read. So a trickling body holds none, and a refusal leaves nothing unread.
-  const post = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const client = clients.of(request);
-    const keepsConnection = !client.isProxied && SIGNALS.has(request.socket);
-    const signal = signalOf(request.socket);
-    const body = await bodies.read(request, client.key);
+  const receive = (body: BodyOutcome, exchange: Exchange): Promise<void> | void => {
+    const { request, response, client } = exchange;
     if ("refused" in body) {
       discard(request);
       if (body.refused !== "busy") return refuseBody(response, body.refused, maxBodyBytes);
@@ -244,8 +259,20 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
       );
       return undefined;
     }
-    const exchange = { request, response, client, signal, keepsConnection };
-    return await serve(body.text, exchange, admitted, dispatchOptions).finally(admitted.release);
+    return serve(body.text, exchange, admitted, dispatchOptions).finally(admitted.release);
+  };
+
+  const post = (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const client = clients.of(request);
+    const keepsConnection = !client.isProxied && SIGNALS.has(request.socket);
+    const exchange = {
+      request,
+      response,
+      client,
+      signal: signalOf(request.socket),
+      keepsConnection,
+    };
+    return bodies.read(request, client.key).then((body) => receive(body, exchange));
   };
 
   return (request, response) => {

@@ -6,7 +6,7 @@ import { formatTime } from "@timecoin/protocol/codec/amount";
 import { blockSizeBytes, transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address";
-import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { blockHashOf, idsOf } from "@timecoin/protocol/crypto/ids";
 import { keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
@@ -142,7 +142,7 @@ export function transactionView(
   });
   const request = body.payload.length === 0 ? undefined : requestIn(body.payload);
   return {
-    txid: toHex(txidOf(body)),
+    txid: idsOf(transaction).txidHex,
     version: body.version,
     size: transactionSizeBytes(transaction),
     vin: body.inputs.map(input),
@@ -232,10 +232,8 @@ export async function blockView(
   return {
     ...headerView(api, certified),
     size: blockSizeBytes(certified.block),
-    tx: [
-      ...(isWhole
-        ? await mapInSlices(transactions, (transaction) => transactionView(api, transaction))
-        : await mapInSlices(transactions, ({ body }) => toHex(txidOf(body)), ID_SLICE)),
-    ],
+    tx: isWhole
+      ? await mapInSlices(transactions, (transaction) => transactionView(api, transaction))
+      : await mapInSlices(transactions, (transaction) => idsOf(transaction).txidHex, ID_SLICE),
   };
 }

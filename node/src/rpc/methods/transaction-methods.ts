@@ -3,7 +3,7 @@
 
 import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_TX_BYTES } from "@timecoin/protocol/types/limits";
@@ -219,15 +219,19 @@ const sendRawTransaction = defineMethod({
       ? [params[0], null, params[1]]
       : params,
   result: hash("Transaction id"),
-  skipsQueue: (api, { hex }) => api.admission.skipsQueue(transactionIn(hex)),
-  handle(api, { hex, onlyNew, maxfeerate }) {
-    const transaction = transactionIn(hex);
+  decode: ({ hex, onlyNew, maxfeerate }) => ({
+    transaction: transactionIn(hex),
+    onlyNew,
+    maxfeerate,
+  }),
+  skipsQueue: (api, { transaction }) => api.admission.skipsQueue(transaction),
+  transactionOf: ({ transaction }) => transaction,
+  handle(api, { transaction, onlyNew, maxfeerate }) {
     const submitted = feeRateFault(api, transaction, maxfeerate) ?? api.submit(transaction);
-    if (submitted.ok) return toHex(submitted.value);
+    const { txid: id, txidHex: txid } = idsOf(transaction);
+    if (submitted.ok) return txid;
     // A resent transaction fails because of its own effects: its inputs are spent, or its request
     // is applied.
-    const id = txidOf(transaction.body);
-    const txid = toHex(id);
     const height = finalHeightOf(api, id, transaction.body.outputs.length);
     if (height !== undefined) {
       if (!onlyNew) return txid;
@@ -242,10 +246,17 @@ const sendRawTransaction = defineMethod({
   },
 });
 
+/** As fromHex, which takes 8 µs for a payment in a daemon. */
+function pooledFromHex(hex: string): Uint8Array {
+  const bytes = Buffer.from(hex, "hex");
+  // Node stops at a character that is no digit, but reads only the low byte of each.
+  return 2 * bytes.length === Buffer.byteLength(hex) ? bytes : fromHex(hex);
+}
+
 /** @throws CodedError CODEC_MALFORMED if `hex` is not a transaction. */
 export function transactionIn(hex: string, name = "hex"): Transaction {
   try {
-    return decodeTransaction(fromHex(hex));
+    return decodeTransaction(pooledFromHex(hex));
   } catch (cause) {
     throw new CodedError(
       "CODEC_MALFORMED",
