@@ -5,7 +5,7 @@ import {
   type FixedRecord,
   listedRecord,
   locationRecord,
-  outputIn,
+  outputAt,
   outputRecord,
 } from "./fixed-records.ts";
 import { BalanceRecord, KEYS, LocationRecord, seal, UtxoRecord } from "./records.ts";
@@ -29,8 +29,8 @@ describe.each([
   it("an output has the bytes that the format defines, in both tables", () => {
     const payload = UtxoRecord.serialize(utxo);
     expectRecord(outputRecord(utxo), KEYS.utxo(utxo.outPoint), payload);
-    expectRecord(listedRecord(utxo), KEYS.ofAddress(utxo), payload);
-    expect(outputIn(outputRecord(utxo), utxo.outPoint)).toEqual(utxo);
+    expectRecord(listedRecord(), KEYS.ofAddress(utxo), payload);
+    expect(outputAt(utxo.outPoint)).toEqual(utxo);
   });
 
   it("a balance and a transaction's location have them too", () => {

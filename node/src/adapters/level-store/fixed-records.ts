@@ -2,26 +2,40 @@
 // format, and the tests compare the two. There is one record of each kind, and the next call
 // overwrites it: LevelDB and the cache copy what they are given.
 
-import { crc32 } from "node:zlib";
 import type { Height, OutPoint, Satoshi } from "@timecoin/protocol/types/chain";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { CRC_BYTES } from "./records.ts";
+import { shortCrc } from "./short-crc.ts";
 
 const viewOf = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
+export const WORD_BYTES = 4;
+
+/** After its letter, a key consists of whole words, and so does a payload. */
 export class FixedRecord {
   /** The key, then the payload. */
   readonly bytes: Uint8Array;
+  /** The same without the letter. */
+  readonly words: Int32Array;
+  /** The length of a typed array is a call in all but the highest tier of V8. */
+  readonly wordCount: number;
+  readonly keyWords: number;
   readonly key: Uint8Array;
   readonly keyView: DataView;
   readonly payload: Uint8Array;
   readonly payloadView: DataView;
+  readonly #view: DataView;
   readonly #value: Uint8Array;
   readonly #valueView: DataView;
 
   constructor(letter: string, keyBytes: number, payloadBytes: number) {
-    this.bytes = new Uint8Array(keyBytes + payloadBytes).fill(letter.charCodeAt(0), 0, 1);
+    const buffer = new ArrayBuffer(WORD_BYTES - 1 + keyBytes + payloadBytes);
+    this.bytes = new Uint8Array(buffer, WORD_BYTES - 1).fill(letter.charCodeAt(0), 0, 1);
+    this.words = new Int32Array(buffer, WORD_BYTES);
+    this.wordCount = this.words.length;
+    this.keyWords = (keyBytes - 1) / WORD_BYTES;
+    this.#view = viewOf(this.bytes);
     this.key = this.bytes.subarray(0, keyBytes);
     this.keyView = viewOf(this.key);
     this.payload = this.bytes.subarray(keyBytes);
@@ -30,9 +44,20 @@ export class FixedRecord {
     this.#valueView = viewOf(this.#value);
   }
 
+  /** For so few words, a loop is faster than a view and set(). */
+  copyFrom(from: Int32Array, fromAt: number): this {
+    const { words, wordCount } = this;
+    for (let at = 0; at < wordCount; at++) words[at] = from[fromAt + at] ?? 0;
+    return this;
+  }
+
+  copyTo(to: Int32Array, toAt: number): void {
+    to.set(this.words, toAt);
+  }
+
   /** The value to store: the checksum, then the payload. */
   sealed(): Uint8Array {
-    this.#valueView.setUint32(0, crc32(this.bytes), true);
+    this.#valueView.setUint32(0, shortCrc(this.#view, this.bytes.length), true);
     this.#value.set(this.payload, CRC_BYTES);
     return this.#value;
   }
@@ -45,9 +70,11 @@ export interface Balance {
 }
 
 export const OUTPUT = new FixedRecord("u", 37, 36);
+export const OUTPUT_ADDRESS = OUTPUT.payload.subarray(8, 28);
+export const ADDRESS_WORDS = OUTPUT_ADDRESS.length / WORD_BYTES;
 const LISTED_OUTPUT = new FixedRecord("a", 65, 36);
 export const BALANCE = new FixedRecord("s", 21, 16);
-const LOCATION = new FixedRecord("t", 33, 12);
+export const LOCATION = new FixedRecord("t", 33, 12);
 
 function setUint64(view: DataView, at: number, value: number): void {
   view.setUint32(at, value >>> 0, true);
@@ -57,43 +84,38 @@ function setUint64(view: DataView, at: number, value: number): void {
 const getUint64 = (view: DataView, at: number): number =>
   view.getUint32(at, true) + view.getUint32(at + 4, true) * 2 ** 32;
 
-function withOutputPayload(record: FixedRecord, { value, address, height }: Utxo): FixedRecord {
-  record.payloadView.setBigUint64(0, value, true);
-  record.payload.set(address, 8);
-  setUint64(record.payloadView, 28, height);
-  return record;
-}
-
 export function outputKey({ txid, index }: OutPoint): FixedRecord {
   OUTPUT.key.set(txid, 1);
   OUTPUT.keyView.setUint32(33, index);
   return OUTPUT;
 }
 
-export const outputRecord = (utxo: Utxo): FixedRecord =>
-  withOutputPayload(outputKey(utxo.outPoint), utxo);
-
-export const outputIn = ({ payload, payloadView }: FixedRecord, outPoint: OutPoint): Utxo => ({
-  outPoint,
-  value: payloadView.getBigUint64(0, true),
-  address: payload.slice(8, 28),
-  height: getUint64(payloadView, 28),
-});
-
-/** The key of an output in the index by address. */
-export function listedKey({ address, value, outPoint }: Utxo): FixedRecord {
-  const { key, keyView } = LISTED_OUTPUT;
-  key.set(address, 1);
-  // Inverted in halves, because inverting a bigint allocates.
-  keyView.setBigUint64(21, value);
-  keyView.setInt32(21, ~keyView.getInt32(21));
-  keyView.setInt32(25, ~keyView.getInt32(25));
-  key.set(outPoint.txid, 29);
-  keyView.setUint32(61, outPoint.index);
-  return LISTED_OUTPUT;
+export function outputRecord({ outPoint, value, address, height }: Utxo): FixedRecord {
+  OUTPUT.payloadView.setBigUint64(0, value, true);
+  OUTPUT_ADDRESS.set(address);
+  setUint64(OUTPUT.payloadView, 28, height);
+  return outputKey(outPoint);
 }
 
-export const listedRecord = (utxo: Utxo): FixedRecord => withOutputPayload(listedKey(utxo), utxo);
+/** The output that OUTPUT holds. */
+export const outputAt = (outPoint: OutPoint): Utxo => ({
+  outPoint,
+  value: OUTPUT.payloadView.getBigUint64(0, true),
+  address: OUTPUT_ADDRESS.slice(),
+  height: getUint64(OUTPUT.payloadView, 28),
+});
+
+/** The record in the index by address of the output that OUTPUT holds. */
+export function listedRecord(): FixedRecord {
+  const { key, keyView, words } = LISTED_OUTPUT;
+  key.set(OUTPUT_ADDRESS, 1);
+  // Inverted in halves, because inverting a bigint allocates.
+  keyView.setUint32(21, ~OUTPUT.payloadView.getUint32(4, true));
+  keyView.setUint32(25, ~OUTPUT.payloadView.getUint32(0, true));
+  // The rest is the outpoint and the payload.
+  words.set(OUTPUT.words, ADDRESS_WORDS + 2);
+  return LISTED_OUTPUT;
+}
 
 export function balanceKey(address: Uint8Array): FixedRecord {
   BALANCE.key.set(address, 1);

@@ -1,11 +1,11 @@
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { listedKey } from "./fixed-records.ts";
 import { PendingChange } from "./pending-change.ts";
+import { KEYS } from "./records.ts";
 
 const OWNER = new Uint8Array(20);
-const keyOf = (utxo: Utxo): Buffer => Buffer.from(listedKey(utxo).key);
+const keyOf = (utxo: Utxo): Buffer => Buffer.from(KEYS.ofAddress(utxo));
 /** As the index by address returns them. */
 const listed = (utxos: readonly Utxo[], limit: number): Utxo[] =>
   utxos

@@ -38,7 +38,7 @@ export function dropLowest(
   for (let txs = 0; base < top && txs < scale * MAX_TXS; base++)
     txs += dropBody(db, batch, base, base >= wanted.headerBase);
   const end = Math.min(wanted.headerBase, base, headerBase + scale * MAX_HEADERS);
-  for (; headerBase < end; headerBase++) batch.delete(KEYS.block(headerBase));
+  for (; headerBase < end; headerBase++) batch.del(KEYS.block(headerBase));
   batch.add(putBase(base));
   return { bases: { base, headerBase }, batch };
 }
@@ -52,8 +52,8 @@ function dropBody(db: LevelDatabase, batch: Batch, height: Height, keepsHeader: 
   // A hole: its index entries stay, and point below the base.
   if (record === undefined) return 0;
   const { header, transactions } = record.block;
-  batch.delete(KEYS.hash(blockHashOf(header)));
-  for (const tx of transactions) batch.delete(KEYS.tx(idsOf(tx).txid));
+  batch.del(KEYS.hash(blockHashOf(header)));
+  for (const tx of transactions) batch.del(KEYS.tx(idsOf(tx).txid));
   if (keepsHeader && transactions.length > 0)
     batch.putBlockRecord({ ...record, block: { ...record.block, transactions: [] } });
   return transactions.length;

@@ -9,9 +9,9 @@ import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type { Height, Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
-import { collectGarbage } from "../collect-garbage.ts";
 import { systemDisk } from "../disk.ts";
 import { eachBatch } from "./audit.ts";
+import { ChangedOutputs } from "./changed-outputs.ts";
 import { type StoredState } from "./level-store.ts";
 import { type LevelDatabase, readBlock, readRecord } from "./reads.ts";
 import {
@@ -33,11 +33,6 @@ import { Batch, put, putBase, putHead, type Write } from "./writes.ts";
 
 /** A batch is written once it reaches this size. */
 const BATCH_BYTES = 1024 * 1024;
-/**
- * classic-level frees a written batch only in a major collection, and does not report its size to V8.
- * Without one now and then, memory grows with the data.
- */
-const COLLECT_EVERY_BATCHES = 8;
 
 export const rebuildingName = (directory: string): string => `${directory}.rebuilding`;
 export const damagedName = (directory: string): string => `${directory}.damaged`;
@@ -132,7 +127,6 @@ export async function writeBalances(db: LevelDatabase, writer: BatchWriter): Pro
 export class BatchWriter {
   readonly #db: LevelDatabase;
   #batch: Batch;
-  #written = 0;
 
   constructor(db: LevelDatabase) {
     this.#db = db;
@@ -145,7 +139,7 @@ export class BatchWriter {
   }
 
   async addOutputs(utxos: readonly Utxo[]): Promise<void> {
-    this.#batch.putOutputs(utxos);
+    this.#batch.changeOutputs(new ChangedOutputs({ spent: [], created: utxos }));
     await this.#flushIfFull();
   }
 
@@ -158,7 +152,6 @@ export class BatchWriter {
   async flush(): Promise<void> {
     await this.#batch.write({ sync: true });
     this.#batch = new Batch(this.#db);
-    if (++this.#written % COLLECT_EVERY_BATCHES === 0) collectGarbage("major");
   }
 
   async #flushIfFull(): Promise<void> {

@@ -5,10 +5,11 @@ import { RecordCache } from "./record-cache.ts";
 
 /** A key is a bucket, and a name within it. */
 function cacheOf(slots: number) {
-  const record = new FixedRecord("k", 10, 1);
+  const record = new FixedRecord("k", 13, 4);
   const cache = new RecordCache(record, slots);
   const at = (bucket: number, name = 0) => {
-    record.key.set([bucket, name], 4);
+    // An entry holds bits of the first byte, so it can tell some names apart.
+    record.key.set([0x70 * (name % 3), 0, 0, bucket, name], 1);
     return cache;
   };
   return {

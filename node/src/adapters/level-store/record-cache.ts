@@ -2,25 +2,29 @@
 // costs a tenth of a signature check, and reads that search several files make it compact sooner.
 //
 // Records lie in a ring of slots, and a new one replaces the oldest. An index finds them: the key
-// selects a bucket of WAYS entries. Invariants:
+// selects a bucket of WAYS entries. An entry holds a slot and some bits of the key, so that a search seldom waits for
+// the memory of another record. Invariants:
 // - A record is cached only while an entry points to its slot, and a key has at most one entry.
 // - A full bucket drops a record. So colliding keys cost a read, and no search is longer than WAYS.
 //
 // Bound: `slots` records, in arrays that add no work for the garbage collector. Their pages take
 // memory only once they are written.
 
-import type { FixedRecord } from "./fixed-records.ts";
+import { invariant } from "@timecoin/protocol/types/errors";
+import { type FixedRecord, WORD_BYTES } from "./fixed-records.ts";
 
 const WAYS = 4;
 /** An empty entry. Slots are numbered from 1. */
 const EMPTY = 0;
+/** The bits of an entry that hold its slot. */
+const SLOT_BITS = 2 ** 20 - 1;
 
 export class RecordCache {
   /** The one record through which all keys and payloads are passed. */
   readonly #record: FixedRecord;
   readonly #slots: number;
   /** Each slot holds a key, then its payload. */
-  readonly #ring: Uint8Array;
+  readonly #ring: Int32Array;
   /** As many buckets as slots. */
   readonly #index: Int32Array;
   /** For each slot, the entry that pointed to it last. */
@@ -28,9 +32,10 @@ export class RecordCache {
   #newestSlot = EMPTY;
 
   constructor(record: FixedRecord, slots: number) {
+    invariant(slots <= SLOT_BITS, "an entry can hold each slot");
     this.#record = record;
     this.#slots = slots;
-    this.#ring = new Uint8Array((slots + 1) * record.bytes.length);
+    this.#ring = new Int32Array((slots + 1) * record.wordCount);
     this.#index = new Int32Array(slots * WAYS);
     this.#entryOfSlot = new Int32Array(slots + 1);
   }
@@ -39,14 +44,12 @@ export class RecordCache {
   load(): boolean {
     const entry = this.#find();
     if (entry === undefined) return false;
-    const { key, payload } = this.#record;
-    const from = this.#offsetOf(entry) + key.length;
-    for (let i = 0; i < payload.length; i++) payload[i] = this.#ring[from + i] ?? 0;
+    this.#record.copyFrom(this.#ring, this.#offsetOf(entry));
     return true;
   }
 
   save(): void {
-    this.#ring.set(this.#record.bytes, this.#offsetOf(this.#find() ?? this.#newEntry()));
+    this.#record.copyTo(this.#ring, this.#offsetOf(this.#find() ?? this.#newEntry()));
   }
 
   delete(): void {
@@ -54,17 +57,24 @@ export class RecordCache {
     if (entry !== undefined) this.#index[entry] = EMPTY;
   }
 
-  /** The first entry of the key's bucket. After its letter, a key begins with a hash. An output's ends with its index. */
-  #bucket(): number {
-    const { key, keyView } = this.#record;
-    const mixed = keyView.getInt32(1) + keyView.getInt32(key.length - 4);
-    return ((mixed & 0x3fff_ffff) % this.#slots) * WAYS;
+  /** After its letter, a key begins with a hash. An output's ends with its index. */
+  #hash(): number {
+    const { keyView, keyWords } = this.#record;
+    return keyView.getInt32(1) ^ keyView.getInt32(1 + (keyWords - 1) * WORD_BYTES);
+  }
+
+  /** The first entry of a bucket. */
+  #bucket(hash: number): number {
+    return ((hash & SLOT_BITS) % this.#slots) * WAYS;
   }
 
   #find(): number | undefined {
-    const first = this.#bucket();
+    const hash = this.#hash();
+    const first = this.#bucket(hash);
     for (let entry = first; entry < first + WAYS; entry++) {
-      if (this.#index[entry] !== EMPTY && this.#isKeyAt(this.#offsetOf(entry))) return entry;
+      const held = this.#index[entry] ?? EMPTY;
+      const isAlike = held !== EMPTY && ((held ^ hash) & ~SLOT_BITS) === 0;
+      if (isAlike && this.#isKeyAt(this.#offsetOf(entry))) return entry;
     }
     return undefined;
   }
@@ -74,22 +84,27 @@ export class RecordCache {
     const slot = (this.#newestSlot % this.#slots) + 1;
     this.#newestSlot = slot;
     const old = this.#entryOfSlot[slot] ?? 0;
-    if (this.#index[old] === slot) this.#index[old] = EMPTY;
-    let entry = this.#bucket();
+    if (this.#slotOf(old) === slot) this.#index[old] = EMPTY;
+    const hash = this.#hash();
+    let entry = this.#bucket(hash);
     const last = entry + WAYS - 1;
     while (entry < last && this.#index[entry] !== EMPTY) entry++;
-    this.#index[entry] = slot;
+    this.#index[entry] = (hash & ~SLOT_BITS) | slot;
     this.#entryOfSlot[slot] = entry;
     return entry;
   }
 
+  #slotOf(entry: number): number {
+    return (this.#index[entry] ?? EMPTY) & SLOT_BITS;
+  }
+
   #offsetOf(entry: number): number {
-    return (this.#index[entry] ?? EMPTY) * this.#record.bytes.length;
+    return this.#slotOf(entry) * this.#record.wordCount;
   }
 
   #isKeyAt(offset: number): boolean {
-    const { key } = this.#record;
-    for (let i = 0; i < key.length; i++) if (this.#ring[offset + i] !== key[i]) return false;
+    const { words, keyWords } = this.#record;
+    for (let at = 0; at < keyWords; at++) if (this.#ring[offset + at] !== words[at]) return false;
     return true;
   }
 }

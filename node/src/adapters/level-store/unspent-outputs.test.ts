@@ -2,10 +2,11 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type OutputChange, PendingChange } from "./pending-change.ts";
 import type { LevelDatabase } from "./reads.ts";
-import { unseal } from "./records.ts";
+import { BalanceRecord, KEYS, UtxoRecord, unseal } from "./records.ts";
 import { UnspentOutputs } from "./unspent-outputs.ts";
 import { Batch } from "./writes.ts";
 
@@ -32,7 +33,9 @@ function world(...stored: Utxo[]) {
     const put = (key: Uint8Array, value: Uint8Array) =>
       changed.set(toHex(key), unseal(key, value).slice());
     const del = (key: Uint8Array) => changed.set(toHex(key), undefined);
-    const batch = new Batch({ batch: () => ({ put, del }) } as unknown as LevelDatabase);
+    const batch = new Batch({
+      batch: () => ({ _put: put, _del: del }),
+    } as unknown as LevelDatabase);
     const staged = outputs.stage(batch, new PendingChange(change));
     for (const [key, payload] of changed) records.set(key, payload);
     return () => outputs.written(staged);
@@ -40,7 +43,21 @@ function world(...stored: Utxo[]) {
   stage(new UnspentOutputs(read), { created: stored, spent: [] })();
   reads.length = 0;
   const outputs = new UnspentOutputs(read);
-  return { outputs, reads, stage: (change: OutputChange) => stage(outputs, change) };
+  return { outputs, reads, records, stage: (change: OutputChange) => stage(outputs, change) };
+}
+
+/** Keys and payloads in hex. */
+function recordsOf(utxos: readonly Utxo[]): Map<string, string> {
+  const records = new Map<string, string>();
+  for (const utxo of utxos) {
+    for (const key of [KEYS.utxo(utxo.outPoint), KEYS.ofAddress(utxo)])
+      records.set(toHex(key), toHex(UtxoRecord.serialize(utxo)));
+    const owned = utxos.filter(({ address }) => toHex(address) === toHex(utxo.address));
+    const balance = owned.reduce((sum, { value }) => sum + value, 0n);
+    const payload = BalanceRecord.serialize({ balance, count: owned.length });
+    records.set(toHex(KEYS.balance(utxo.address)), toHex(payload));
+  }
+  return records;
 }
 
 describe("UnspentOutputs", () => {
@@ -75,6 +92,29 @@ describe("UnspentOutputs", () => {
     stage({ spent: [coin(1)], created: [] })();
     expect(outputs.utxo(coin(1).outPoint)).toBeUndefined();
     expect(outputs.balanceOf(coin(1).address)).toEqual({ balance: 0n, count: 0 });
+  });
+
+  it("writes the records that the format defines, however addresses and ids resemble each other", () => {
+    const alike = (length: number) =>
+      fc
+        .tuple(fc.constantFrom(0, 3, 4, length - 1), fc.constantFrom(0, 1, 0x80, 0xff))
+        .map(([at, byte]) => new Uint8Array(length).fill(byte, at, at + 1));
+    const fate = fc.constantFrom("kept", "spent", "created", "replaced");
+    const output = fc.tuple(fate, alike(32), alike(20), fc.bigInt(0n, 2n ** 58n));
+    fc.assert(
+      fc.property(fc.array(output, { maxLength: 40, size: "max" }), (all) => {
+        const of = (...fates: string[]): Utxo[] =>
+          all.flatMap(([one, txid, address, value], index) =>
+            fates.includes(one) ? { outPoint: { txid, index }, address, value, height: 7 } : [],
+          );
+        const { records, stage } = world(...of("kept", "spent", "replaced"));
+        stage({ spent: of("spent", "replaced"), created: of("created", "replaced") })();
+        const written = [...records].flatMap(([key, payload]) =>
+          payload === undefined ? [] : [[key, toHex(payload)] as const],
+        );
+        expect(new Map(written)).toEqual(recordsOf(of("kept", "created", "replaced")));
+      }),
+    );
   });
 
   it("keeps apart the records that share a bucket", () => {

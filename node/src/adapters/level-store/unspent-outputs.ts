@@ -4,9 +4,11 @@
 //
 // Bounds: CACHED_OUTPUTS and CACHED_BALANCES, 12.5 MiB together.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { outPointKey } from "@timecoin/protocol/codec/out-point";
-import type { OutPoint, Satoshi } from "@timecoin/protocol/types/chain";
+import type { OutPoint } from "@timecoin/protocol/types/chain";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { ChangedOutputs } from "./changed-outputs.ts";
 import {
   BALANCE,
   type Balance,
@@ -14,12 +16,13 @@ import {
   balanceKey,
   balanceRecord,
   OUTPUT,
-  outputIn,
+  outputAt,
   outputKey,
   outputRecord,
 } from "./fixed-records.ts";
 import type { OutputChange, PendingChange } from "./pending-change.ts";
 import { RecordCache } from "./record-cache.ts";
+import { RecordList } from "./record-list.ts";
 import { corrupt, keyName } from "./records.ts";
 import type { Batch } from "./writes.ts";
 
@@ -29,37 +32,14 @@ const CACHED_BALANCES = 16_384;
 
 const NO_BALANCE: Balance = { balance: 0n, count: 0 };
 
-interface AddressBalance {
-  readonly address: Uint8Array;
-  readonly before: Balance;
-  balance: Satoshi;
-  count: number;
-}
-
-/** A change, with the new balance of each address in it. */
-export interface StagedChange extends OutputChange {
-  readonly balances: readonly AddressBalance[];
+/** The records of a change. */
+export interface StagedChange {
+  readonly outputs: ChangedOutputs;
+  readonly balances: RecordList;
 }
 
 /** The payload under `key`, or undefined. @throws CodedError STORE_CORRUPT if it is damaged. */
 type ReadPayload = (key: Uint8Array) => Uint8Array | undefined;
-
-/** An address as a map key: its 20 bytes as 10 UTF-16 code units. */
-function nameOf(address: Uint8Array): string {
-  const pair = (at: number): number => (address[at] ?? 0) | ((address[at + 1] ?? 0) << 8);
-  return String.fromCharCode(
-    pair(0),
-    pair(2),
-    pair(4),
-    pair(6),
-    pair(8),
-    pair(10),
-    pair(12),
-    pair(14),
-    pair(16),
-    pair(18),
-  );
-}
 
 export class UnspentOutputs {
   readonly #read: ReadPayload;
@@ -67,20 +47,22 @@ export class UnspentOutputs {
   readonly #balances = new RecordCache(BALANCE, CACHED_BALANCES);
   /** The change that is being written. */
   #pending: PendingChange | undefined;
-  #pendingBalances: ReadonlyMap<string, AddressBalance> | undefined;
+  #balancesBefore: RecordList | undefined;
+  /** The same by address, built at the first read that needs it. */
+  #beforeByAddress: ReadonlyMap<string, Balance> | undefined;
 
   constructor(read: ReadPayload) {
     this.#read = read;
   }
 
   utxo(outPoint: OutPoint): Utxo | undefined {
-    return this.#loadOutput(outPoint) ? outputIn(OUTPUT, outPoint) : undefined;
+    return this.#loadOutput(outPoint) ? outputAt(outPoint) : undefined;
   }
 
   balanceOf(address: Uint8Array): Balance {
     const record = balanceKey(address);
     if (!this.#balances.load()) {
-      const before = this.#pendingBalances?.get(nameOf(address))?.before;
+      const before = this.#balanceBefore(address);
       const payload = before === undefined ? this.#read(record.key) : undefined;
       if (payload === undefined) balanceRecord(address, before ?? NO_BALANCE);
       else record.payload.set(payload);
@@ -94,45 +76,41 @@ export class UnspentOutputs {
    * @throws CodedError STORE_CORRUPT if a spent output is missing, or a balance cannot be right.
    */
   stage(batch: Batch, change: PendingChange): StagedChange {
-    const { created, spent } = change;
-    const balances = new Map<string, AddressBalance>();
-    for (const utxo of spent) {
-      if (!this.#loadOutput(utxo.outPoint))
+    const outputs = new ChangedOutputs(change);
+    change.spent.forEach(({ outPoint }, index) => {
+      outputs.at(index);
+      if (!this.#outputs.load() && !this.#loadOutput(outPoint))
         throw corrupt(`the spent output ${keyName(OUTPUT.key)} is missing`);
-      const sum = this.#sumOf(balances, utxo.address);
-      sum.balance -= utxo.value;
-      sum.count--;
-    }
-    for (const utxo of created) {
-      const sum = this.#sumOf(balances, utxo.address);
-      sum.balance += utxo.value;
-      sum.count++;
-    }
-    const sums = [...balances.values()];
-    const wrong = sums.find(({ balance, count }) => count < 0 || balance < 0n);
-    if (wrong !== undefined)
-      throw corrupt(`the balance ${keyName(balanceKey(wrong.address).key)} is wrong`);
-    batch.deleteOutputs(spent);
-    batch.putOutputs(created);
-    batch.setBalances(sums);
+    });
+    batch.changeOutputs(outputs);
+    const balancesBefore = new RecordList(BALANCE, outputs.addressCount);
+    const balances = new RecordList(BALANCE, outputs.addressCount);
+    outputs.forEachAddress((address, gain) => {
+      const before = this.balanceOf(address);
+      balancesBefore.push();
+      const after = { balance: before.balance + gain.balance, count: before.count + gain.count };
+      if (after.count < 0 || after.balance < 0n)
+        throw corrupt(`the balance ${keyName(BALANCE.key)} is wrong`);
+      // An address without outputs has no record.
+      const isEmpty = after.count === 0;
+      batch.change(balanceRecord(address, isEmpty ? NO_BALANCE : after), isEmpty);
+      balances.push();
+    });
     this.#pending = change;
-    this.#pendingBalances = balances;
-    return { created, spent, balances: sums };
+    this.#balancesBefore = balancesBefore;
+    return { outputs, balances };
   }
 
   /** The batch is written, and reads see it from now on. */
-  written({ created, spent, balances }: StagedChange): void {
-    this.#pending = this.#pendingBalances = undefined;
-    for (const { outPoint } of spent) {
-      outputKey(outPoint);
-      this.#outputs.delete();
+  written({ outputs, balances }: StagedChange): void {
+    this.#pending = this.#balancesBefore = this.#beforeByAddress = undefined;
+    for (let index = 0; index < outputs.length; index++) {
+      outputs.at(index);
+      if (outputs.isSpent(index)) this.#outputs.delete();
+      else this.#outputs.save();
     }
-    for (const utxo of created) {
-      outputRecord(utxo);
-      this.#outputs.save();
-    }
-    for (const sum of balances) {
-      balanceRecord(sum.address, sum.count === 0 ? NO_BALANCE : sum);
+    for (let index = 0; index < balances.length; index++) {
+      balances.at(index);
       this.#balances.save();
     }
   }
@@ -150,15 +128,17 @@ export class UnspentOutputs {
     return true;
   }
 
-  #sumOf(balances: Map<string, AddressBalance>, address: Uint8Array): AddressBalance {
-    const name = nameOf(address);
-    let sum = balances.get(name);
-    if (sum === undefined) {
-      const before = this.balanceOf(address);
-      sum = { address, before, balance: before.balance, count: before.count };
-      balances.set(name, sum);
-    }
-    return sum;
+  /** Undefined unless the change that is being written has the address. Its key is in BALANCE afterwards. */
+  #balanceBefore(address: Uint8Array): Balance | undefined {
+    const balances = this.#balancesBefore;
+    if (balances === undefined) return undefined;
+    this.#beforeByAddress ??= new Map(
+      Array.from({ length: balances.length }, (_, index) => {
+        const record = balances.at(index);
+        return [toHex(record.key), balanceIn(record)];
+      }),
+    );
+    return this.#beforeByAddress.get(toHex(balanceKey(address).key));
   }
 }
 
