@@ -1,8 +1,11 @@
 // One call of a request body, from its parsing to its response. Its parameters are validated and decoded at most once,
 // whether the look-ahead, the payment queue or the method needs them first.
 
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RpcMethod } from "./method.ts";
 import { methodNamed } from "./method-table.ts";
+import type { SignedCall } from "./payments-ahead.ts";
 import {
   type NoRequest,
   type Request,
@@ -11,12 +14,11 @@ import {
   type Version,
 } from "./request.ts";
 
-export class Call {
+export class Call implements SignedCall {
   readonly method: RpcMethod;
   readonly version: Version;
   readonly id: RequestId;
   readonly isNotification: boolean;
-  /** The size of its transaction while payments-ahead.ts counts it. */
   aheadBytes = 0;
   /** The parameters as they were sent, until the arguments replace them. */
   #value: unknown;
@@ -39,6 +41,15 @@ export class Call {
     if (!this.#isRead) this.#value = this.method.read(this.#value);
     this.#isRead = true;
     return this.#value;
+  }
+
+  transaction(): Transaction | undefined {
+    try {
+      return this.method.transactionOf?.(this.arguments());
+    } catch (cause) {
+      if (cause instanceof CodedError) return undefined;
+      throw cause;
+    }
   }
 }
 

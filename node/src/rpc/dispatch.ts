@@ -240,7 +240,11 @@ function replyUnlessClosed(
 function announceFrom(index: number, body: Body, { paymentsAhead }: NodeApi): boolean {
   if (paymentsAhead === undefined) return false;
   const [before, from] = [body.announced, Math.max(index, body.announced)];
-  const next = paymentsAhead.announce(body.elements, index, from);
+  const callAt = (at: number): Call | undefined => {
+    const call = body.elements[at];
+    return call instanceof Call && call.method.transactionOf !== undefined ? call : undefined;
+  };
+  const next = paymentsAhead.announce(callAt, index, from);
   if (next > from) body.announced = next;
   return before === 0 && next > from;
 }

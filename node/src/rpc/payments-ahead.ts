@@ -7,9 +7,7 @@
 
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
-import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Verifier } from "../ports.ts";
-import { Call, type Element } from "./call.ts";
 
 /** About 600 payments, and at most 1,400 signatures, so a full block fits beside them into the threads' ring. */
 export const MAX_AHEAD_BYTES = 128 * 1024;
@@ -18,6 +16,14 @@ export const REGROWTH = 1 / 4;
 const BATCHES_SHARE = 3 / 4;
 /** What a malformed call counts as. Its error costs as much time as decoding several payments. */
 const MALFORMED_BYTES = 1_024;
+
+/** A call that submits a transaction which its caller has signed. */
+export interface SignedCall {
+  /** What it counts as, from its announcement until it is settled. */
+  aheadBytes: number;
+  /** Undefined if the call is malformed, which it reports in its turn. */
+  transaction(): Transaction | undefined;
+}
 
 export interface PaymentsAheadOptions {
   readonly verifyAhead: Verifier["verifyAhead"];
@@ -40,13 +46,13 @@ export class PaymentsAhead {
    * @param from the first index, from `due` on, that is not announced yet.
    * @returns the index at which to continue.
    */
-  announce(elements: readonly Element[], due: number, from: number): number {
+  announce(callAt: (index: number) => SignedCall | undefined, due: number, from: number): number {
     const announced: { readonly tx: Transaction; readonly txid: Uint8Array }[] = [];
     let next = from;
     for (; this.#aheadBytes < (next === due ? 1 : BATCHES_SHARE) * this.#limitBytes; next++) {
-      const call = elements[next];
-      if (!(call instanceof Call) || call.method.transactionOf === undefined) break;
-      const tx = transactionOf(call);
+      const call = callAt(next);
+      if (call === undefined) break;
+      const tx = call.transaction();
       const ids = tx && idsOf(tx);
       call.aheadBytes = ids?.sizeBytes ?? MALFORMED_BYTES;
       this.#aheadBytes += call.aheadBytes;
@@ -58,20 +64,10 @@ export class PaymentsAhead {
   }
 
   /** A call, announced or not, has run or never will. @param admittedBytes what it added to the mempool. */
-  settle(call: Call, admittedBytes: number): void {
+  settle(call: SignedCall, admittedBytes: number): void {
     const change = admittedBytes > 0 ? REGROWTH * admittedBytes : -call.aheadBytes;
     this.#limitBytes = Math.min(MAX_AHEAD_BYTES, this.#limitBytes + change);
     this.#aheadBytes -= call.aheadBytes;
     call.aheadBytes = 0;
-  }
-}
-
-/** Undefined if the call is malformed, which it reports in its turn. */
-function transactionOf(call: Call): Transaction | undefined {
-  try {
-    return call.method.transactionOf?.(call.arguments());
-  } catch (cause) {
-    if (cause instanceof CodedError) return undefined;
-    throw cause;
   }
 }

@@ -8,7 +8,7 @@ const MAX_BLOCKS = 4;
 /** In the blocks before the two read last. A decoded payment takes over a kilobyte. */
 const MAX_OLDER_TXS = 2_000;
 const KEPT_COMMITS = 8;
-/** A client follows the chain if it has read one of so many blocks before the new one. */
+/** A client follows the chain if it has read one of this many blocks before the new one. */
 const FOLLOWED_BLOCKS = 2;
 
 export class RecentBlocks {
