@@ -4,7 +4,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { currentPage, currentRoadmap } from "../e2e/bench/record/record.ts";
+import { RECORD_PAGES, readRecord } from "../e2e/bench/record/record.ts";
 import { operatorFiles } from "../operator/gen/generate.ts";
 import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
@@ -23,7 +23,10 @@ export interface GeneratedFile {
 
 /** A new generated file is one row here. */
 export const GENERATED_FILES: readonly GeneratedFile[] = [
-  { path: "docs/benchmarks/figures.md", render: currentPage },
+  ...Object.entries(RECORD_PAGES).map(([path, render]) => ({
+    path,
+    render: () => render(readRecord()),
+  })),
   { path: "docs/reference/cli.md", render: cliReference },
   { path: "docs/reference/config.md", render: configReference },
   { path: "docs/reference/errors.md", render: errorsReference },
@@ -32,7 +35,6 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/openrpc.json", render: openRpcReference },
   { path: "docs/reference/rpc.md", render: rpcReference },
   { path: "docs/reference/status.md", render: statusReference },
-  { path: "docs/roadmap.md", render: currentRoadmap },
   { path: SDK_METHODS_PATH, render: sdkMethods },
   ...[...operatorFiles(), ...FORWARDING_PAGES].map(({ path, text }) => ({
     path,

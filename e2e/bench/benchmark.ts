@@ -1,5 +1,6 @@
 // A benchmark is a target and the code that measures it. README.md describes how to add one.
 
+import type { Point } from "./comparison/point.ts";
 import type { Figure } from "./figure.ts";
 
 /** The values of single runs, by quantity. */
@@ -12,6 +13,8 @@ export interface Measurement {
   readonly detail?: string;
   /** Recorded with the figures, so that `npm run bench -- --append` can add runs to them. */
   readonly samples?: Samples;
+  /** The points of its curves. They are recorded, and the chart is drawn from them. */
+  readonly points?: readonly Point[];
   /** The cells of the table behind it, by the table's name. */
   readonly tables?: Readonly<Record<string, readonly object[]>>;
 }

@@ -9,6 +9,7 @@ import { DEFAULT_SECONDS, repeatsOf, TrialRunner } from "./comparison/trial-runn
 import { describeFigure } from "./figure.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { prepareRecord, readRecord, record } from "./record/record.ts";
+import { pointsIn } from "./record/runs.ts";
 
 /** These rows have no target, so they belong to no benchmark and are not recorded. */
 const OTHER_ROWS = {
@@ -37,10 +38,11 @@ const HELP = `${USAGE}
   --ours           ours alone, beside the last record; records nothing
   --rows A,B       some of: ${ROWS.join(", ")}
   --validators N,M instead of each row's own sizes
-  --seconds N      how long each run is measured (${DEFAULT_SECONDS}); a flood lasts twice as long. Another value records nothing
+  --seconds N      how long each run is measured (${DEFAULT_SECONDS}); a flood lasts twice as long, and a peak of \`throughput\` two thirds.
+                   Another value records nothing
   --rate N         transactions offered a second for \`finality\`, instead of half of our capacity; records nothing
   --repeats N      runs of each program, instead of each row's own number
-  --append         adds the runs to those on record for this code, and uses their rates and windows
+  --append         adds the runs to those on record for this code, and uses their capacity and sweeps
   --try            records nothing
 
 Rows with a target go to docs/benchmarks/figures.json and its page. Exit code 0 if every target is met, 1 if not.`;
@@ -73,13 +75,17 @@ async function compare(): Promise<number> {
     ({ commit }) => choice.append && isMethodKept && commit === conditions.commit,
   );
   const earlier = Object.fromEntries(appended.flatMap((run) => Object.entries(run.samples ?? {})));
-  const runner = new TrialRunner({ isOursAlone: choice.ours, earlier });
+  const runner = new TrialRunner({
+    isOursAlone: choice.ours,
+    earlier,
+    earlierPoints: pointsIn(appended),
+  });
   let holds = true;
   for (const { name: benchmark, trials } of GROUPS) {
     const chosen = trials.filter(({ name }) => rows.includes(name));
     if (chosen.length === 0) continue;
     const needed = repeatsOf(chosen);
-    const measured = await runner.run(chosen, { ...extent, repeats: repeats ?? needed });
+    const measured = await runner.run(chosen, { ...extent, repeats });
     const { figures } = measured;
     const onRecord = last.flatMap((run) => (run.benchmark === benchmark ? run.figures : []));
     for (const one of figures) {

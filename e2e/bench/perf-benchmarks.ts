@@ -30,6 +30,8 @@ interface PlantedFault extends Pick<TrialRunnerOptions, "earlier" | "withFault">
   readonly fault: string;
   /** The figure that must then miss its target. */
   readonly figure: string;
+  /** Replaces the window of each point that the sweeps found. */
+  readonly window?: number;
 }
 
 let runner: TrialRunner | undefined;
@@ -40,7 +42,11 @@ async function small(trials: readonly Trial[], planted: PlantedFault): Promise<S
   const run = await smallRunner.run(trials, SMALL);
   const theirs = Object.entries(run.samples ?? {}).filter(([key]) => key.endsWith("/cometbft"));
   const earlier = { ...Object.fromEntries(theirs), ...planted.earlier };
-  const faultyRunner = new TrialRunner({ ...planted, earlier, isOursAlone: true });
+  const earlierPoints = (run.points ?? []).map((one) => ({
+    ...one,
+    window: planted.window ?? one.window,
+  }));
+  const faultyRunner = new TrialRunner({ ...planted, earlier, earlierPoints, isOursAlone: true });
   const { figures } = await faultyRunner.run(trials.slice(0, 1), SMALL);
   const figure = figures.find(({ name }) => name === `4 validators: ${planted.figure}`);
   if (figure === undefined) throw new Error(`there is no figure "${planted.figure}"`);
@@ -54,7 +60,7 @@ const measuring = (trials: readonly Trial[], planted: PlantedFault) => ({
     runner ??= new TrialRunner();
     return runner.run(trials, {
       validators,
-      repeats: repeats ?? Math.ceil(repeatsOf(trials) * scale),
+      repeats: repeats ?? (scale < 1 ? Math.ceil(repeatsOf(trials) * scale) : undefined),
       seconds: Math.max(MIN_SECONDS, Math.round(DEFAULT_SECONDS * scale)),
     });
   },
@@ -74,7 +80,7 @@ const changing =
 /** Half of the validators freeze as the load begins: the timer fires once its payments are signed. */
 const frozenFor = (seconds: number): Omit<PlantedFault, "figure"> => ({
   fault: `two of four validators frozen for ${seconds} s`,
-  earlier: { [sampleKey("payments", 4, "ours")]: [LIGHT_TX_PER_SEC] },
+  earlier: { [sampleKey("capacity", 4, "ours")]: [LIGHT_TX_PER_SEC] },
   withFault: changing((chain) => ({
     async transactions(coins) {
       const transactions = await chain.transactions(coins);
@@ -96,12 +102,12 @@ export const PERF_BENCHMARKS: readonly PerfBenchmark[] = [
   {
     name: "perf.throughput",
     target:
-      "medians of 1.3, 1.5 and 2.0 times CometBFT's at 4, 16 and 50 validators; a payment costs a validator at most 3 signature checks",
-    what: "the most payments a second that are sustained, beside CometBFT with the same ledger, in five pairs of runs",
+      "with equal work, peaks of 1.0, 1.25 and 1.5 times CometBFT's at 4, 16 and 50 validators; at 50, twice its highest rate with a median finality under 5 s",
+    what: "finality against the payments a second, and the peak that is sustained, beside CometBFT with the same ledger",
     ...measuring([THROUGHPUT_TRIAL], {
       fault: "one payment in each block",
-      figure: "CPU for a payment",
-      earlier: { [sampleKey("paymentsWindow", 4, "ours")]: [1] },
+      figure: "peak against CometBFT's",
+      window: 1,
     }),
   },
   {

@@ -2,21 +2,22 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { Capacities } from "./capacities.ts";
 import type { Contender } from "./chain.ts";
 import { type Offer, OfferedLoad, type Outcome } from "./offered-load.ts";
+import { isCounted } from "./point.ts";
 
-const earlierLoads = new WeakMap<OfferedLoad, number>();
-
-/** A window of 8,000 is the fastest, but each load slows its network down. */
-function send(this: OfferedLoad, offer: Offer): Promise<Outcome> {
-  const loads = earlierLoads.get(this) ?? 0;
-  earlierLoads.set(this, loads + 1);
-  const count = (offer.mode === "window" && offer.size === 8_000 ? 110 : 100) - 15 * loads;
-  const blocks = Array.from({ length: offer.seconds }, (_, height) => ({
-    height,
-    atMs: 1_000 * height,
-    count,
-  }));
-  const endMs = 1_000 * offer.seconds;
-  return Promise.resolve({ startMs: 0, endMs, sent: [], calls: 0, refusals: new Map(), blocks });
+/** Finalizes a whole window in each block. A window of 1,024 is the fastest. */
+function send(offer: Offer): Promise<Outcome> {
+  const size = offer.mode === "window" ? offer.size : 0;
+  const intervalMs = (1_000 * size) / (size === 1_024 ? 800 : 640);
+  const blocks: Outcome["blocks"][number][] = [];
+  while (offer.continuesWhile?.(blocks, blocks.at(-1)?.atMs ?? 0) === true)
+    blocks.push({ height: blocks.length, atMs: (blocks.length + 1) * intervalMs, count: size });
+  const sent = blocks.flatMap(({ height, atMs }) => {
+    const heights = { sentHeight: height, admittedHeight: height, finalHeight: height };
+    const times = { dueMs: atMs - intervalMs, finalMs: atMs };
+    return Array.from({ length: size }, (_, index) => ({ index, ...heights, ...times }));
+  });
+  const endMs = blocks.at(-1)?.atMs ?? 0;
+  return Promise.resolve({ startMs: 0, endMs, sent, calls: 0, refusals: new Map(), blocks });
 }
 
 function measuredWith(sender: typeof send) {
@@ -29,42 +30,41 @@ function measuredWith(sender: typeof send) {
     transactions: () => ({ chains: 0, prepare: vi.fn() }),
     remove: vi.fn(),
   }));
-  const contender: Contender = { name: "cometbft", mostTxPerSec: () => 0, create };
-  const ours: Contender = { ...contender, name: "ours" };
-  const capacities = new Capacities({
-    ours,
-    known: { window: () => undefined, txPerSec: () => [] },
-    log: vi.fn(),
-  });
-  return { capacities, contender, ours, create };
+  const ours: Contender = { name: "ours", mostTxPerSec: () => 0, create };
+  const known = { points: () => [], txPerSec: () => [] };
+  const capacities = new Capacities({ ours, known, log: vi.fn() });
+  const run = { contender: ours, validators: 4, seconds: 30, coins: undefined };
+  return { capacities, run, create };
 }
 
-it.each(["contender", "ours"] as const)(
-  "gives %s the window that is best on a new network, and each run a new network",
-  async (program) => {
-    const { capacities, [program]: contender, create } = measuredWith(send);
-    for (const repeat of [0, 1]) {
-      const run = { contender, validators: 4, seconds: 30, coins: 50_000, repeat };
-      expect(await capacities.of(run)).toMatchObject({ window: 8_000, txPerSec: 110 });
-    }
-    // One for the search, two for its best windows, and two for the runs.
-    expect(create).toHaveBeenCalledTimes(5);
-  },
-);
+it("sweeps once, and measures the best window on a new network for each run", async () => {
+  const { capacities, run, create } = measuredWith(send);
+  const peak = { setting: "no-history", window: 1_024, txPerSec: 800 };
+  expect(await capacities.peak(run, ["no-history"])).toMatchObject(peak);
+  expect(await capacities.peak(run, ["no-history"])).toMatchObject(peak);
+  expect(create).toHaveBeenCalledTimes(3);
+  expect(create).toHaveBeenLastCalledWith(expect.objectContaining({ hasHistory: false }));
+});
 
-it("measures a network that finalizes its window once in 40 s, with empty blocks between", async () => {
-  const { capacities, contender } = measuredWith(async (offer) => {
-    const blocks = [];
-    const finalMs: number[] = [];
-    let endMs = 0;
-    while (endMs < 1_000 * offer.seconds || offer.continuesWhile?.(finalMs, endMs) === true) {
-      endMs += 10_000;
-      const count = endMs % 40_000 === 30_000 ? 320 : 0;
-      blocks.push({ height: endMs / 10_000, atMs: endMs, count });
-      if (count > 0) finalMs.push(endMs);
-    }
-    return { startMs: 0, endMs, sent: [], calls: 0, refusals: new Map(), blocks };
-  });
-  const run = { contender, validators: 50, seconds: 30, coins: 320, repeat: 0 };
-  expect(await capacities.of(run)).toMatchObject({ txPerSec: 8 });
+it("measures our capacity once, with the defaults", async () => {
+  const { capacities, run, create } = measuredWith(send);
+  expect([await capacities.ours(run), await capacities.ours(run)]).toEqual([800, 800]);
+  expect(create).toHaveBeenCalledTimes(2);
+  expect(create).not.toHaveBeenCalledWith(expect.objectContaining({ hasHistory: false }));
+});
+
+it("moves a sweep to a new network when the database has grown", async () => {
+  const { capacities, run, create } = measuredWith(send);
+  await capacities.sweep({ ...run, seconds: 300 }, "defaults");
+  expect(create.mock.calls.length).toBeGreaterThan(1);
+});
+
+it("keeps the points of a sweep whose networks fail", async () => {
+  const { capacities, run, create } = measuredWith((offer) =>
+    offer.mode === "window" && offer.size > 256 ? Promise.reject(new Error("down")) : send(offer),
+  );
+  await capacities.sweep(run, "defaults");
+  const points = capacities.pointsOf(run.contender, 4);
+  expect(points.map((point) => isCounted(point) && point.window)).toEqual([64, 256, false, false]);
+  expect(create).toHaveBeenCalledTimes(2);
 });

@@ -1,173 +1,206 @@
-// The most that each network sustains. It is measured once for each run, and shared by the trials that need it.
+// The most that each network sustains. A sweep of windows finds it, once for all trials that need it. The later windows
+// of a sweep meet a larger database, and its fastest point is partly luck, so a peak is measured again on a new network.
 
-import { signatureCheckUs } from "../signature-check.ts";
-import type { Contender } from "./chain.ts";
-import { loadFiguresOf } from "./load-figures.ts";
-import { type MeasuredLoad, measureLoad } from "./measured-load.ts";
+import { reasonOf } from "../../tools/coded-error.ts";
+import { type Contender, chainsFor, mostPaymentsPerSec } from "./chain.ts";
+import { fastestOf, nextWindow, pointsWith } from "./curve.ts";
 import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
-import { rankWindows } from "./window-search.ts";
+import {
+  type CountedPoint,
+  type Failure,
+  type LoadPlan,
+  type Point,
+  paymentsFor,
+  type Reading,
+  readingOf,
+  spanOf,
+} from "./point.ts";
+import { longestWaitSecondsOf, SETTINGS, type SettingName } from "./settings.ts";
+import { total } from "./total.ts";
 import { withChain } from "./with-chain.ts";
 
 /** The interval of empty blocks, and CometBFT's pause after each block. */
 export const BLOCK_MS = 1_000;
-/** Divided by the validators: about two seconds of what two cores finalize. */
-const FIRST_WINDOW = 16_000;
+/** The blocks that fund the load follow these. */
+const SETTLED_HEIGHT = 5;
+/** A sweep continues on a new network after this many payments, so that a large database decides no window. */
+const MAX_SWEPT_PAYMENTS = 60_000;
+/** The windows that become final after the ramp, at least. */
+const WINDOWS = { sweep: 1, peak: 1.5 };
+/** A load needs about three of the longest waits. It is given up after this many. */
+const MAX_WAITS = 5;
+/** What is pending when a load ends has this long to become final, and as long again as the load overran. */
+const DRAIN_MS = 60_000;
 
 /** Pools and blocks fill before anything counts. Large networks have longer blocks. */
 export const rampSecondsOf = (validators: number): number => Math.ceil(2 + validators / 16);
-/** A step lasts for several blocks: it finalizes its window this often at the rate of the step before. */
-const WINDOWS_IN_STEP = 3;
-/**
- * A load continues until this many blocks with payments have followed its ramp. A network may finalize a whole window in
- * one block, with empty ones between, and take longer for that than the load was meant to last.
- */
-const MIN_BLOCKS = 4;
-const MAX_LOAD_MS = 300_000;
-const leastStepSecondsOf = (validators: number): number => 5 + validators / 5;
 
-export interface Capacity {
-  readonly txPerSec: number;
-  /** Transactions sent and not yet final at that rate. */
-  readonly window: number;
-  /** CPU time of a validator for a transaction, in signature checks. */
-  readonly checksPerTx: number;
-}
+/** Of a run's seconds, for each window of a sweep: 4.5 s of 30 s with 4 validators, and 10 s with 50. */
+const sweepShareOf = (validators: number): number => (32 + validators) / 240;
+
+/**
+ * Enough for any window with this wait. Half of `mostPaymentsPerSec` would leave a validator on shared cores 170 µs for
+ * a payment. More coins than needed would take a large set a long time to fund.
+ */
+export const windowCoinsFor = (
+  validators: number,
+  waitSeconds = longestWaitSecondsOf(validators),
+): number =>
+  Math.max(chainsFor(validators), Math.ceil(0.5 * mostPaymentsPerSec(validators) * waitSeconds));
 
 export interface CapacityRun {
   readonly contender: Contender;
   readonly validators: number;
   readonly seconds: number;
-  /** The most payments that can be pending at once. */
-  readonly coins: number;
-  /** Counts from 0. */
-  readonly repeat: number;
-}
-
-/** What earlier runs of the same build found. */
-export interface KnownCapacities {
-  window(contender: Contender, validators: number): number | undefined;
-  /** Our rates. */
-  txPerSec(validators: number): readonly number[];
+  /** The most payments that can be pending at once, instead of enough for any load. */
+  readonly coins: number | undefined;
 }
 
 export interface CapacitiesOptions {
   readonly ours: Contender;
-  readonly known: KnownCapacities;
+  /** What earlier runs of the same build found. */
+  readonly known: {
+    points(contender: Contender): readonly Point[];
+    /** Our rates with the defaults. */
+    txPerSec(validators: number): readonly number[];
+  };
   readonly log: (line: string) => void;
 }
 
-type Sustained = Pick<MeasuredLoad, "finalPerSec" | "nodeCores" | "lost">;
+/** A new network, which is funded and has had no load. */
+interface Network {
+  measure(plan: Omit<LoadPlan, "rampSeconds">): Promise<Reading | Failure>;
+  /** Payments so far. */
+  sent: number;
+}
 
-/** Keeps a window of transactions pending for some seconds after a ramp. */
-type Step = (window: number, seconds: number) => Promise<Sustained>;
+/** With coins to spare, no payment spends an output that its entry node has not yet seen. */
+const peakCoinsFor = (validators: number, window: number): number =>
+  Math.max(chainsFor(validators), Math.min(2 * window, windowCoinsFor(validators)));
+
+const textOf = (found: Reading | Failure): string =>
+  "problem" in found
+    ? `does not count: ${found.problem}`
+    : `${found.txPerSec} a second, median ${found.medianMs} ms, p99 ${found.p99Ms} ms, ${found.cpuUs} µs of CPU`;
 
 export class Capacities {
   readonly #options: CapacitiesOptions;
-  readonly #runs: (CapacityRun & Capacity)[] = [];
-  readonly #windows: (CapacityRun & Pick<Capacity, "window">)[] = [];
+  readonly #points = new Map<Contender, Point[]>();
+  readonly #ownRates = new Map<number, number>();
 
   constructor(options: CapacitiesOptions) {
     this.#options = options;
   }
 
-  /** The best window of a program at a size. It is searched for once, on networks whose rates do not count. */
-  async windowOf(run: CapacityRun): Promise<number> {
-    const { contender, validators } = run;
-    const known =
-      this.#windows.find((one) => one.contender === contender && one.validators === validators)
-        ?.window ?? this.#options.known.window(contender, validators);
-    if (known !== undefined) return known;
-    const window = await this.#search(run);
-    this.#windows.push({ ...run, window });
-    return window;
+  /** All points of a program at a size, in the order in which they were measured. */
+  pointsOf(contender: Contender, validators: number): readonly Point[] {
+    return this.#allOf(contender).filter((point) => point.validators === validators);
   }
 
-  /** Measures the best window on a new network. */
-  async of(run: CapacityRun): Promise<Capacity> {
+  /** Sweeps a setting, unless it has points already. It never throws: a failure is a point that does not count. */
+  async sweep(run: CapacityRun, setting: SettingName): Promise<void> {
     const { contender, validators } = run;
-    const done = this.#runsOf(contender, validators).find(({ repeat }) => repeat === run.repeat);
-    if (done !== undefined) return done;
-    const window = await this.windowOf(run);
-    const checkUs = signatureCheckUs();
-    const { finalPerSec, nodeCores, lost } = await this.#measure(run, window);
-    if (finalPerSec === 0) throw new Error("there are no two blocks to measure between");
-    if (lost > 0) throw new Error(`${lost} accepted transactions did not become final`);
-    const cpuUsPerTx = (1e6 * nodeCores) / validators / finalPerSec;
-    const capacity = { txPerSec: finalPerSec, window, checksPerTx: cpuUsPerTx / checkUs };
-    this.#runs.push({ ...run, ...capacity });
-    return capacity;
+    const swept = () =>
+      this.pointsOf(contender, validators).filter((one) => one.setting === setting);
+    if (swept().length > 0) return;
+    const longestWaitSeconds = SETTINGS[setting].longestWaitSeconds(validators);
+    const range = {
+      firstWindow: SETTINGS[setting].firstWindow(validators),
+      longestWaitSeconds,
+      coins: run.coins ?? windowCoinsFor(validators, longestWaitSeconds),
+    };
+    const seconds = run.seconds * sweepShareOf(validators);
+    const next = (): number | undefined => nextWindow(swept(), range);
+    const add = (found: Reading | Failure): void => {
+      const window = next();
+      if (window === undefined) return;
+      this.#allOf(contender).push({ validators, setting, window, ...found });
+      this.#log(run, setting, window, found);
+    };
+    const sweepOn = async (network: Network): Promise<void> => {
+      for (let window = next(); window !== undefined; window = next()) {
+        const found = await network.measure({ window, seconds, windows: WINDOWS.sweep });
+        add(found);
+        if ("problem" in found || network.sent >= MAX_SWEPT_PAYMENTS) return;
+      }
+    };
+    const addFailure = (error: unknown): void => add({ problem: reasonOf(error), lost: 0 });
+    while (next() !== undefined)
+      await this.#onNewNetwork(run, { setting, coins: range.coins }, sweepOn).catch(addFailure);
   }
 
-  /** The median of our rates at this size. It is measured once if none is known. */
+  /** Measures the fastest point of these settings on a new network. It throws if the rate does not count. */
+  async peak(run: CapacityRun, settings: readonly SettingName[]): Promise<CountedPoint> {
+    const { contender, validators, seconds } = run;
+    for (const setting of settings) await this.sweep(run, setting);
+    const best = fastestOf(pointsWith(this.pointsOf(contender, validators), settings));
+    if (best === undefined) throw new Error("no point of the sweep counts");
+    const { setting, window } = best;
+    const coins = run.coins ?? peakCoinsFor(validators, window);
+    const found = await this.#onNewNetwork(run, { setting, coins }, (network) =>
+      network.measure({ window, seconds, windows: WINDOWS.peak }),
+    );
+    this.#log(run, setting, window, found);
+    if ("problem" in found) throw new Error(found.problem);
+    return { ...best, ...found };
+  }
+
+  /** Our peak with the defaults at this size. It is measured once if none is known. */
   async ours(run: CapacityRun): Promise<number> {
     const { validators } = run;
     const { ours, known } = this.#options;
-    const measured = this.#runsOf(ours, validators).map(({ txPerSec }) => txPerSec);
-    const rates = [...known.txPerSec(validators), ...measured];
-    if (rates.length > 0) return median(rates);
-    return (await this.of({ ...run, contender: ours, repeat: 0 })).txPerSec;
+    if (known.txPerSec(validators).length > 0) return median(known.txPerSec(validators));
+    const txPerSec =
+      this.#ownRates.get(validators) ??
+      (await this.peak({ ...run, contender: ours }, ["defaults"])).txPerSec;
+    this.#ownRates.set(validators, txPerSec);
+    return txPerSec;
   }
 
-  #runsOf(contender: Contender, validators: number): readonly (CapacityRun & Capacity)[] {
-    return this.#runs.filter((run) => run.contender === contender && run.validators === validators);
+  #allOf(contender: Contender): Point[] {
+    const points = this.#points.get(contender) ?? [...this.#options.known.points(contender)];
+    this.#points.set(contender, points);
+    return points;
   }
 
-  /**
-   * The steps of a search are short, and later ones meet a larger database. That must not cost a program its best window,
-   * so its two fastest are measured again as a run would measure them.
-   */
-  async #search(run: CapacityRun): Promise<number> {
-    const first = Math.ceil(FIRST_WINDOW / Math.max(4, run.validators));
-    if (run.coins <= first) return run.coins;
-    const range = { least: Math.ceil(first / 8), first, most: run.coins };
-    const [best = first, second = first] = await this.#onNewNetwork(run, (step) =>
-      rankWindows(range, shortSteps(run, step)),
-    );
-    const [ofBest, ofSecond] = [await this.#measure(run, best), await this.#measure(run, second)];
-    return ofSecond.finalPerSec > ofBest.finalPerSec ? second : best;
+  #log(run: CapacityRun, setting: SettingName, window: number, found: Reading | Failure): void {
+    const network = `${run.validators} validators, ${run.contender.name}, ${SETTINGS[setting].label}`;
+    this.#options.log(`${network}, a window of ${window}: ${textOf(found)}`);
   }
 
-  #measure(run: CapacityRun, window: number): Promise<Sustained> {
-    return this.#onNewNetwork(run, (step) => step(window, run.seconds));
-  }
-
-  #onNewNetwork<T>(run: CapacityRun, use: (step: Step) => Promise<T>): Promise<T> {
-    const { contender, validators, coins } = run;
-    const conditions = { validators, blockMs: BLOCK_MS, pauseMs: BLOCK_MS };
-    const rampSeconds = rampSecondsOf(validators);
-    const rampMs = 1_000 * rampSeconds;
+  #onNewNetwork<T>(
+    run: CapacityRun,
+    { setting, coins }: { readonly setting: SettingName; readonly coins: number },
+    use: (network: Network) => Promise<T>,
+  ): Promise<T> {
+    const { contender, validators } = run;
+    const pace = { blockMs: BLOCK_MS, settledHeight: SETTLED_HEIGHT };
+    const conditions = { validators, ...pace, ...SETTINGS[setting].conditions };
     return withChain(contender, conditions, 0, async (chain) => {
       const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(coins));
-      return await use(async (size, seconds) => {
-        const inTime = contender.mostTxPerSec(validators) * (rampSeconds + seconds);
-        load.prepare(size + Math.max(inTime, (MIN_BLOCKS + 1) * size));
-        const { outcome, nodeCores, lost } = await measureLoad(chain, load, {
-          mode: "window",
-          size,
-          seconds,
-          rampSeconds,
-          continuesWhile: (finalMs, nowMs) =>
-            nowMs < MAX_LOAD_MS && finalMs.filter((atMs) => atMs >= rampMs).length < MIN_BLOCKS,
-        });
-        // A rate that began at an empty block would leave out work on the payments of the next.
-        const blocks = outcome.blocks.filter(({ count }) => count > 0);
-        const { finalPerSec } = loadFiguresOf({ ...outcome, blocks }, rampMs);
-        this.#options.log(
-          `${contender.name}, a window of ${size}: ${finalPerSec.toFixed(0)} a second`,
-        );
-        return { finalPerSec, nodeCores, lost };
-      });
+      const cpuMs = (): number => total(chain.nodes.map((node) => node.cpuMs())) / validators;
+      const network: Network = {
+        sent: 0,
+        async measure(wanted) {
+          const plan = { ...wanted, rampSeconds: rampSecondsOf(validators) };
+          const seconds = plan.rampSeconds + plan.seconds;
+          const maxMs = 1_000 * (seconds + MAX_WAITS * longestWaitSecondsOf(validators));
+          load.prepare(paymentsFor(plan, contender.mostTxPerSec(validators)));
+          const startCpuMs = cpuMs();
+          const outcome = await load.send({
+            mode: "window",
+            size: plan.window,
+            seconds,
+            continuesWhile: (blocks, nowMs) => nowMs < maxMs && spanOf(blocks, plan) === undefined,
+            drainMs: DRAIN_MS,
+            resendsInDrain: true,
+          });
+          network.sent += outcome.sent.length;
+          return readingOf(outcome, plan, cpuMs() - startCpuMs);
+        },
+      };
+      return await use(network);
     });
   }
-}
-
-/** Returns the function that measures a window's rate for a few blocks. */
-function shortSteps({ validators, seconds }: CapacityRun, step: Step) {
-  let lastRate = Infinity;
-  return async (size: number): Promise<number> => {
-    const wanted = Math.max(leastStepSecondsOf(validators), (WINDOWS_IN_STEP * size) / lastRate);
-    lastRate = (await step(size, Math.min(seconds, Math.ceil(wanted)))).finalPerSec;
-    return lastRate;
-  };
 }

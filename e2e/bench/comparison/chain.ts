@@ -49,6 +49,11 @@ export interface Conditions {
   readonly pauseMs?: number;
   /** Both programs wait for a leader as long as ours does by default. */
   readonly areTimeoutsAlike?: boolean;
+  /** The height from which the network counts as started, instead of 10. */
+  readonly settledHeight?: number;
+  /** Ours only: `history.enabled` and `consensus.blockBudgetMs`, instead of their defaults. */
+  readonly hasHistory?: boolean;
+  readonly budgetMs?: number;
   /** Ours only: further flags for Node.js. */
   readonly nodeFlags?: readonly string[];
 }
@@ -64,7 +69,7 @@ export interface Contender {
   create(conditions: Conditions): Promise<Chain>;
 }
 
-/** Enough chains of transactions for any window, and for the calls that nodes hold during a flood. */
+/** Enough chains of transactions for our largest window, and for the calls that nodes hold during a flood. */
 export const chainsFor = (validators: number): number =>
   Math.ceil(200_000 / Math.max(4, validators));
 

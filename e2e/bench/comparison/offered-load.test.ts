@@ -66,7 +66,20 @@ it("continues after its time until enough blocks have held its transactions", as
     mode: "window",
     size: 1,
     seconds: 0,
-    continuesWhile: (finalMs) => finalMs.length < 3,
+    continuesWhile: (blocks) => blocks.length < 3,
   });
   expect(sent).toHaveLength(3);
+});
+
+it("can send the refused transactions again after its end, and then sends no new one", async () => {
+  const { load, blocks } = await smallChain();
+  const { sent } = await load.send({
+    mode: "window",
+    size: CHAINS,
+    seconds: 0,
+    continuesWhile: (final) => final.length === 0,
+    drainMs: 60_000,
+    resendsInDrain: true,
+  });
+  expect([sent.length, blocks.flat().length]).toEqual([CHAINS, CHAINS]);
 });

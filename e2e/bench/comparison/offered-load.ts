@@ -27,13 +27,15 @@ export type Pace =
   /** Calls at this rate, or as many as the connections carry. It ignores the time to retry. */
   | { readonly mode: "flood"; readonly txPerSec: number };
 
+export type FinalBlock = Pick<SeenBlock, "atMs" | "count">;
+
 export type Offer = Pace & {
   readonly seconds: number;
   /**
-   * After its seconds, the load continues while this holds, and `drainMs` grows by as much. `finalMs` has the times of
-   * the blocks with its transactions. All times count from its start.
+   * After its seconds, the load continues while this holds, and `drainMs` grows by as much. `blocks` are those
+   * with its transactions. All times count from its start.
    */
-  readonly continuesWhile?: (finalMs: readonly number[], nowMs: number) => boolean;
+  readonly continuesWhile?: (blocks: readonly FinalBlock[], nowMs: number) => boolean;
   /** Calls in a request at a rate; by default, those that are due. */
   readonly inBatch?: number;
   /** Requests in flight to one node, instead of the mode's own number. */
@@ -44,6 +46,8 @@ export type Offer = Pace & {
   readonly turnMs?: number;
   /** How long to wait afterwards for accepted transactions to become final; by default, not at all. */
   readonly drainMs?: number;
+  /** That wait includes the refused transactions, which are sent again. */
+  readonly resendsInDrain?: boolean;
   /** The shortest pause between two polls for a new block. */
   readonly pollMs?: number;
 };
@@ -75,6 +79,8 @@ interface Run {
   readonly refusals: Map<string, number>;
   readonly requests: Set<Promise<void>>;
   calls: number;
+  /** No new transaction is sent any more. */
+  isDraining: boolean;
 }
 
 export class OfferedLoad {
@@ -82,8 +88,8 @@ export class OfferedLoad {
   readonly #entries: readonly Entry[];
   readonly #backlog: Backlog;
   readonly #follower: BlockFollower;
-  /** When the blocks with transactions of the current `send` were seen. */
-  #finalMs: number[] = [];
+  /** The blocks with transactions of the current `send`. */
+  #finalBlocks: FinalBlock[] = [];
   #turn = 0;
   #isStopped = false;
 
@@ -93,7 +99,7 @@ export class OfferedLoad {
     this.#entries = rpcUrls.map((url) => ({ url: new URL(url), requests: 0 }));
     this.#backlog = new Backlog(transactions);
     this.#follower = new BlockFollower(transactions, (indices, moment) => {
-      if (indices.length > 0) this.#finalMs.push(moment.nowMs);
+      if (indices.length > 0) this.#finalBlocks.push({ atMs: moment.nowMs, count: indices.length });
       this.#backlog.finalized(indices, moment);
     });
   }
@@ -117,7 +123,7 @@ export class OfferedLoad {
   async send(offer: Offer): Promise<Outcome> {
     await this.#follower.catchUp();
     this.#backlog.rewind();
-    this.#finalMs = [];
+    this.#finalBlocks = [];
     const over = new AbortController();
     const following = this.#follower.follow(over.signal, offer.pollMs);
     const run: Run = {
@@ -128,6 +134,7 @@ export class OfferedLoad {
       refusals: new Map(),
       requests: new Set(),
       calls: 0,
+      isDraining: false,
     };
     let endMs: number;
     try {
@@ -136,6 +143,7 @@ export class OfferedLoad {
       await Promise.all(run.requests);
       const overtimeMs = Math.max(0, endMs - run.startMs - 1_000 * offer.seconds);
       await this.#drain(
+        run,
         (offer.drainMs ?? 0) + (offer.continuesWhile === undefined ? 0 : overtimeMs),
       );
     } finally {
@@ -151,17 +159,21 @@ export class OfferedLoad {
     const nowMs = performance.now() - startMs;
     const isEven = offer.mode === "even";
     if (nowMs >= 1_000 * offer.seconds * (isEven ? 2 : 1)) {
-      const finalMs = this.#finalMs.map((atMs) => atMs - startMs);
-      if (offer.continuesWhile?.(finalMs, nowMs) !== true) return true;
+      const blocks = this.#finalBlocks.map(({ atMs, count }) => ({ atMs: atMs - startMs, count }));
+      if (offer.continuesWhile?.(blocks, nowMs) !== true) return true;
     }
     const { isUsedUp, open, pending } = this.#backlog;
     const isAllSent = isUsedUp || (isEven && sent.length >= totalOf(offer));
     return isAllSent && open === pending;
   }
 
-  async #drain(drainMs: number): Promise<void> {
+  async #drain(run: Run, drainMs: number): Promise<void> {
     const endMs = performance.now() + drainMs;
-    while (this.#backlog.pending > 0 && performance.now() < endMs) await sleep(TURN_MS);
+    const awaited = run.offer.resendsInDrain === true ? "open" : "pending";
+    run.isDraining = true;
+    for (; this.#backlog[awaited] > 0 && performance.now() < endMs; await sleep(TURN_MS))
+      if (awaited === "open") this.#sendDue(run);
+    await Promise.all(run.requests);
   }
 
   #sendDue(run: Run): void {
@@ -199,13 +211,13 @@ export class OfferedLoad {
       sent.push(...taken);
       return taken;
     };
-    if (offer.mode === "flood") {
+    if (offer.mode === "flood" && !run.isDraining) {
       const size = dueCalls(offer, nowMs - startMs, run.calls);
       const again = this.#backlog.takeRefused(size, Infinity);
       return [...again, ...takeNew(size - again.length, nowMs)];
     }
     const again = this.#backlog.takeRefused(MAX_BATCH, nowMs);
-    if (again.length > 0) return again;
+    if (again.length > 0 || run.isDraining) return again;
     if (offer.mode === "window") return takeNew(Math.min(spread, this.#freeInWindow(offer)), nowMs);
     const size = Math.min(
       dueCalls(offer, nowMs - startMs, sent.length),

@@ -3,32 +3,40 @@
 
 import { FAST_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { atLeast, atMost, below, exactly } from "../figure.ts";
-import { BLOCK_MS, rampSecondsOf } from "./capacities.ts";
+import { BLOCK_MS, rampSecondsOf, windowCoinsFor } from "./capacities.ts";
 import { chainsFor } from "./chain.ts";
 import { type MeasuredLoad, measureLoad } from "./measured-load.ts";
 import { OfferedLoad } from "./offered-load.ts";
+import { EQUAL_WORK, SETTING_NAMES, SHORT_PAUSE_MS } from "./settings.ts";
 import type { Trial, TrialRun, Values } from "./trial.ts";
 import { withChain } from "./with-chain.ts";
 
-const SIZES = [4, 16, 50];
+export const SIZES = [4, 16, 50];
 /** The flood, as a multiple of the capacity. */
 const OVERLOAD = 10;
-/** Our least time between two heights with payments, up to `FAST_VALIDATORS`; above them it is a second. */
-const SHORT_PAUSE_MS = 50;
+/** Of a run's seconds. Several shorter pairs show the spread better than fewer long ones. */
+const PEAK_SHARE = 2 / 3;
 
 async function measureThroughput(run: TrialRun): Promise<Values> {
-  const { txPerSec, window, checksPerTx } = await run.capacities.of(run);
-  return { payments: txPerSec, paymentsWindow: window, paymentCpu: checksPerTx };
+  const shorter = { ...run, seconds: PEAK_SHARE * run.seconds };
+  const peak = await run.capacities.peak(shorter, EQUAL_WORK[run.contender.name]);
+  return {
+    payments: peak.txPerSec,
+    paymentsWindow: peak.window,
+    paymentsMedian: peak.medianMs / 1_000,
+    paymentCpuUs: peak.cpuUs,
+  };
 }
 
 async function measureKvstore(run: TrialRun): Promise<Values> {
-  const { txPerSec, window } = await run.capacities.of(run);
+  const setting = run.contender.name === "ours" ? "defaults" : "long-pause";
+  const { txPerSec, window } = await run.capacities.peak(run, [setting]);
   return { throughput: txPerSec, throughputWindow: window };
 }
 
 /** It lasts twice as long as the other trials, and has no ramp: the start of a flood is part of it. */
 async function measureOverload(run: TrialRun): Promise<Values> {
-  const { contender, validators, coins } = run;
+  const { contender, validators, coins = chainsFor(validators) } = run;
   const capacity = await run.capacities.ours(run);
   const seconds = 2 * run.seconds;
   return await withChain(contender, { validators, blockMs: BLOCK_MS }, 0, async (chain) => {
@@ -37,6 +45,7 @@ async function measureOverload(run: TrialRun): Promise<Values> {
     const offer = { mode: "flood", txPerSec: OVERLOAD * capacity, seconds } as const;
     const found = await measureLoad(chain, load, { ...offer, rampSeconds: 0 });
     return {
+      capacity,
       overloadOffered: found.offeredPerSec / capacity,
       overloadFinal: (100 * found.finalPerSec) / capacity,
       overloadBlocks: found.blocksWaited.p99,
@@ -52,7 +61,7 @@ function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<M
   return withChain(contender, { validators, blockMs: BLOCK_MS, pauseMs }, 0, async (chain) => {
     const rampSeconds = rampSecondsOf(validators);
     const count = txPerSec * (rampSeconds + seconds);
-    const chains = Math.min(count, run.coins);
+    const chains = Math.min(count, run.coins ?? chainsFor(validators));
     const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(chains));
     load.prepare(count);
     return await measureLoad(chain, load, { mode: "even", txPerSec, seconds, rampSeconds });
@@ -62,13 +71,15 @@ function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<M
 /** CometBFT runs with a pause of a second after each block and with ours. The better of the two counts. */
 async function measureFinality(run: TrialRun): Promise<Values> {
   const { contender, validators } = run;
-  const txPerSec = run.txPerSec ?? Math.round((await run.capacities.ours(run)) / 2);
+  const capacity = run.txPerSec === undefined ? await run.capacities.ours(run) : 2 * run.txPerSec;
+  const txPerSec = Math.round(capacity / 2);
   const paced = await atEvenRate(run, txPerSec, BLOCK_MS);
   const hasChoice = contender.name === "cometbft" && validators <= FAST_VALIDATORS;
   const short = hasChoice ? await atEvenRate(run, txPerSec, SHORT_PAUSE_MS) : paced;
   const { finalityMs, intervalMs, peakMB } =
     short.finalityMs.p50 < paced.finalityMs.p50 ? short : paced;
   return {
+    capacity,
     finalityRate: txPerSec,
     finalityMedian: finalityMs.p50,
     finalityTail: finalityMs.p99,
@@ -82,25 +93,27 @@ export const THROUGHPUT_TRIAL: Trial = {
   name: "throughput",
   validators: SIZES,
   peer: "ledger",
-  repeats: 5,
-  prepare: (run) => run.capacities.windowOf(run),
+  repeats: 2,
+  minutes: { 4: 12, 16: 13, 50: 24 },
+  sweeps: SETTING_NAMES,
   quantities: {
     payments: {
-      what: "final payments a second",
+      what: "peak with equal work",
       ratio: {
-        what: "rate against CometBFT's",
-        target: { 4: atLeast(1.3), 16: atLeast(1.5), 50: atLeast(2) },
+        what: "peak against CometBFT's",
+        target: { 4: atLeast(1), 16: atLeast(1.25), 50: atLeast(1.5) },
       },
     },
+    paymentsMedian: { what: "median finality at the peak", unit: "s" },
+    paymentCpuUs: { what: "CPU for a payment at the peak", unit: "µs" },
     paymentsWindow: {
-      what: "window",
+      what: "window of the peak",
       // A best window that takes all coins of the load might have been larger.
       theirs: {
         what: "CometBFT's window",
-        target: Object.fromEntries(SIZES.map((size) => [size, below(chainsFor(size))])),
+        target: Object.fromEntries(SIZES.map((size) => [size, below(windowCoinsFor(size))])),
       },
     },
-    paymentCpu: { what: "CPU for a payment", unit: "checks", target: atMost(3) },
   },
   measure: measureThroughput,
 };

@@ -3,7 +3,9 @@
 import type { Samples } from "../benchmark.ts";
 import { exactly, type Figure, figure, type Target, timed } from "../figure.ts";
 import type { Contender } from "./chain.ts";
+import { curveFiguresOf } from "./curve-figures.ts";
 import { median } from "./median.ts";
+import type { Point } from "./point.ts";
 import { total } from "./total.ts";
 import type { Quantity, Targets, Trial } from "./trial.ts";
 
@@ -85,7 +87,12 @@ function quantityFigures(
 }
 
 /** The figures of one trial at one size. The last one counts the runs of both programs. */
-export function figuresOf(trial: Trial, validators: number, samples: Samples): readonly Figure[] {
+export function figuresOf(
+  trial: Trial,
+  validators: number,
+  samples: Samples,
+  points: readonly Point[] = [],
+): readonly Figure[] {
   const runsOf = (name: string): Runs => ({
     ours: samples[sampleKey(name, validators, "ours")] ?? [],
     cometbft: samples[sampleKey(name, validators, "cometbft")] ?? [],
@@ -96,6 +103,12 @@ export function figuresOf(trial: Trial, validators: number, samples: Samples): r
     ...Object.entries(trial.quantities).flatMap(([name, quantity]) =>
       quantityFigures(quantity, validators, runsOf(name), completions),
     ),
+    ...(trial.sweeps === undefined
+      ? []
+      : curveFiguresOf(
+          validators,
+          points.filter((point) => point.validators === validators),
+        )),
     figure(`complete ${trial.name} runs`, total(all), exactly(all.length)),
   ].map((one) => ({ ...one, name: `${validators} validators: ${one.name}` }));
 }

@@ -1,4 +1,5 @@
-// Our network as the trials see it: the daemons as they are shipped, with their defaults.
+// Our network as the trials see it: the daemons as they are shipped, with their defaults unless a trial names
+// a setting.
 
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
@@ -39,6 +40,14 @@ function timesOf({ blockMs }: Conditions) {
     : { emptyBlockIntervalMs: blockMs };
 }
 
+function configure(node: LocalNode, { nodeFlags = [], hasHistory, budgetMs }: Conditions): void {
+  node.addNodeFlags(...nodeFlags);
+  if (hasHistory !== undefined)
+    node.editConfig("history", (keys) => ({ ...keys, enabled: hasHistory }));
+  if (budgetMs !== undefined)
+    node.editConfig("consensus", (keys) => ({ ...keys, blockBudgetMs: budgetMs }));
+}
+
 /**
  * @param entry the compiled daemon.
  * @param profileTo a directory for a CPU profile of the second node.
@@ -50,7 +59,7 @@ export const timecoin = (entry: string, profileTo?: string): Contender => ({
     const parameters = timesOf(conditions);
     const network = await LocalNetwork.create(conditions.validators, parameters, { entry });
     const first = network.node(0);
-    for (const node of network.nodes) node.addNodeFlags(...(conditions.nodeFlags ?? []));
+    for (const node of network.nodes) configure(node, conditions);
     if (profileTo !== undefined) {
       network.node(PROFILED).addNodeFlags("--cpu-prof", `--cpu-prof-dir=${profileTo}`);
     }

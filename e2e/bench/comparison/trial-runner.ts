@@ -1,14 +1,16 @@
-// Runs trials: for each size several pairs with one run of each program, so that a machine that is slower for a while
-// is slower for both. A run that fails is counted, and the others go on. Each program is built when it is first needed.
+// Runs trials: for each size the sweeps, and then several pairs with one run of each program, so that a machine that is
+// slower for a while is slower for both. A run that fails is counted, and the others go on. Each program is built when
+// it is first needed.
 
 import { reasonOf } from "../../tools/coded-error.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { Progress } from "../../tools/progress.ts";
 import type { Measurement, Samples } from "../benchmark.ts";
 import { Capacities } from "./capacities.ts";
-import { type Application, type Contender, chainsFor } from "./chain.ts";
+import { type Application, type Contender } from "./chain.ts";
 import { cometbft } from "./cometbft.ts";
 import { programOf } from "./cometbft-program.ts";
+import type { Point } from "./point.ts";
 import {
   appendSamples,
   completionOf,
@@ -17,11 +19,14 @@ import {
   resultsOf,
   sampleKey,
 } from "./samples.ts";
+import { SETTINGS, type SettingName } from "./settings.ts";
 import { timecoin } from "./timecoin.ts";
 import type { Trial, TrialRun, Values } from "./trial.ts";
 
 export const DEFAULT_SECONDS = 30;
 const DEFAULT_REPEATS = 3;
+/** Pairs of a trial that has time to spare. */
+const MAX_REPEATS = 5;
 
 /** The runs of each program that the figures of these trials need. */
 export const repeatsOf = (trials: readonly Trial[]): number =>
@@ -31,7 +36,8 @@ export interface Extent {
   /** Instead of each trial's own sizes. */
   readonly validators?: readonly number[] | undefined;
   readonly seconds: number;
-  readonly repeats: number;
+  /** Instead of the number that the trials need, and of those for which they have time. */
+  readonly repeats?: number | undefined;
   /** Instead of the trial's own rate. */
   readonly txPerSec?: number | undefined;
   /** The most payments that can be pending at once, instead of enough for any load. */
@@ -41,21 +47,45 @@ export interface Extent {
 export interface TrialRunnerOptions {
   /** Leaves CometBFT out. */
   readonly isOursAlone?: boolean;
-  /** Runs of this build that count too. Their rates and windows are not searched for again. */
+  /** Runs of this build that count too. Their capacity is not measured again. */
   readonly earlier?: Samples;
+  /** Their sweeps, which are not repeated. */
+  readonly earlierPoints?: readonly Point[];
   /** Plants a fault in our network. */
   readonly withFault?: (ours: Contender) => Contender;
 }
 
-interface Run extends TrialRun {
+/** One trial at one size. */
+type Row = Omit<TrialRun, "contender"> & {
   readonly trial: Trial;
+  readonly contenders: readonly Contender[];
+  readonly repeats: number;
+  /** For further pairs, counted from the start of the row. */
+  readonly allowedMs: number;
+};
+
+/** What the runs of one call have found. */
+interface Found {
+  readonly samples: Record<string, number[]>;
+  readonly failures: string[];
 }
 
-const stepOf = ({ trial, validators, contender, repeat }: Run): string =>
-  `${trial.name}, ${validators} validators, ${contender.name}, run ${repeat + 1}`;
+const stepOf = ({ trial, validators }: Row, { name }: Contender, repeat: number): string =>
+  `${trial.name}, ${validators} validators, ${name}, run ${repeat + 1}`;
 
-/** With the start, the settling and the end of a network. */
-const plannedSecondsOf = ({ seconds, validators }: Run): number => seconds + 12 + validators;
+const sweepStepOf = ({ validators }: Row, setting: SettingName): string =>
+  `sweep ${setting}, ${validators} validators`;
+
+/** The seconds of each step, with the start, the settling and the end of a network. */
+function planOf(row: Row): readonly (readonly [string, number])[] {
+  const { trial, contenders, repeats, seconds, validators } = row;
+  const runs = Array.from({ length: repeats }, (_, repeat) =>
+    contenders.map((contender) => stepOf(row, contender, repeat)),
+  ).flat();
+  const steps = [...(trial.sweeps ?? []).map((setting) => sweepStepOf(row, setting)), ...runs];
+  const each = Math.max(seconds + 12 + validators, row.allowedMs / 1_000 / steps.length);
+  return steps.map((step) => [`bench: ${step}`, each]);
+}
 
 export class TrialRunner {
   readonly #options: TrialRunnerOptions;
@@ -65,73 +95,94 @@ export class TrialRunner {
   readonly #capacities: Capacities;
 
   constructor(options: TrialRunnerOptions = {}) {
-    const { earlier = {}, withFault = (ours: Contender) => ours } = options;
+    const { earlier = {}, earlierPoints = [], withFault = (ours: Contender) => ours } = options;
     this.#options = options;
     this.#ours = withFault(timecoin(compiledDaemon()));
     this.#capacities = new Capacities({
       ours: this.#ours,
       known: {
-        window: (contender, validators) => {
-          const isKvstore = contender === this.#peers.get("kvstore");
-          const name = isKvstore ? "throughputWindow" : "paymentsWindow";
-          return earlier[sampleKey(name, validators, contender.name)]?.[0];
-        },
-        txPerSec: (validators) => earlier[sampleKey("payments", validators, "ours")] ?? [],
+        points: (contender) =>
+          contender === this.#peers.get("kvstore")
+            ? []
+            : earlierPoints.filter(({ setting }) => SETTINGS[setting].program === contender.name),
+        txPerSec: (validators) => earlier[sampleKey("capacity", validators, "ours")] ?? [],
       },
       log: (line) => this.#progress.log("bench", line),
     });
   }
 
   async run(trials: readonly Trial[], extent: Extent): Promise<Measurement> {
-    const runs: Run[] = [];
-    for (const trial of trials) runs.push(...(await this.#runsOf(trial, extent)));
-    this.#progress.follow(
-      Object.fromEntries(runs.map((run) => [`bench: ${stepOf(run)}`, plannedSecondsOf(run)])),
-    );
-    const measured: Record<string, number[]> = {};
-    const failures: string[] = [];
-    for (const run of runs) {
-      const values = await this.#measure(run).catch((error: unknown): Values => {
-        failures.push(`${stepOf(run)}: ${reasonOf(error)}`);
-        this.#progress.log("bench", reasonOf(error));
-        return { [completionOf(run.trial)]: 0 };
-      });
-      for (const [name, value] of Object.entries(values)) {
-        const key = sampleKey(name, run.validators, run.contender.name);
-        measured[key] = [...(measured[key] ?? []), Number(value.toPrecision(5))];
-      }
+    const rows: Row[] = [];
+    for (const trial of trials)
+      rows.push(...(await this.#rowsOf(trial, extent, repeatsOf(trials))));
+    this.#progress.follow(Object.fromEntries(rows.flatMap(planOf)));
+    const found: Found = { samples: {}, failures: [] };
+    const points: Point[] = [];
+    for (const row of rows) {
+      const endMs = performance.now() + row.allowedMs;
+      points.push(...(await this.#sweep(row)));
+      await this.#runPairs(row, endMs, found);
     }
     const { earlier = {} } = this.#options;
-    const samples = appendSamples(earlier, measured);
+    const { failures } = found;
+    const samples = appendSamples(earlier, found.samples);
     const all = { ...earlier, ...samples };
-    const figures = trials.flatMap((trial) =>
-      (extent.validators ?? trial.validators).flatMap((size) => figuresOf(trial, size, all)),
-    );
+    const figures = rows.flatMap((row) => figuresOf(row.trial, row.validators, all, points));
     const results = resultsOf(samples).map((one) => ({
       ...one,
       failures,
       seconds: extent.seconds,
     }));
-    return { figures, samples, tables: { results }, detail: failures.join("; ") };
+    const curves = points.length === 0 ? {} : { points };
+    const tables = { results, ...curves };
+    return { figures, samples, ...curves, tables, detail: failures.join("; ") };
   }
 
-  async #runsOf(trial: Trial, extent: Extent): Promise<readonly Run[]> {
+  async #rowsOf(trial: Trial, extent: Extent, needed: number): Promise<readonly Row[]> {
+    const { seconds, txPerSec, coins, repeats = needed } = extent;
     const contenders = await this.#contendersOf(trial);
-    const { seconds, txPerSec } = extent;
-    const repeats = Array.from({ length: extent.repeats }, (_, repeat) => repeat);
-    return (extent.validators ?? trial.validators).flatMap((validators) => {
-      const coins = extent.coins ?? chainsFor(validators);
-      const shared = { trial, validators, seconds, txPerSec, coins, capacities: this.#capacities };
-      const done =
-        this.#options.earlier?.[sampleKey(completionOf(trial), validators, "ours")] ?? [];
-      return repeats.flatMap((repeat) =>
-        orderIn(done.length + repeat, contenders).map((contender) => ({
-          ...shared,
-          contender,
-          repeat,
-        })),
-      );
+    const shared = { trial, contenders, seconds, txPerSec, coins, repeats };
+    return (extent.validators ?? trial.validators).map((validators) => {
+      const minutes = extent.repeats === undefined ? (trial.minutes?.[validators] ?? 0) : 0;
+      return { ...shared, validators, allowedMs: 60_000 * minutes, capacities: this.#capacities };
     });
+  }
+
+  /** Returns the points of the row's curves. */
+  async #sweep(row: Row): Promise<readonly Point[]> {
+    const { trial, contenders, validators } = row;
+    if (trial.sweeps === undefined) return [];
+    for (const setting of trial.sweeps) {
+      const contender = contenders.find(({ name }) => name === SETTINGS[setting].program);
+      if (contender === undefined) continue;
+      const sweep = () => this.#capacities.sweep({ ...row, contender }, setting);
+      await this.#progress.step("bench", sweepStepOf(row, setting), sweep);
+    }
+    return contenders.flatMap((contender) => this.#capacities.pointsOf(contender, validators));
+  }
+
+  async #runPairs(row: Row, endMs: number, { samples, failures }: Found): Promise<void> {
+    const { trial, contenders, validators } = row;
+    const done = this.#options.earlier?.[sampleKey(completionOf(trial), validators, "ours")] ?? [];
+    let longestMs = 0;
+    const hasTime = (): boolean => performance.now() + longestMs < endMs;
+    for (let repeat = 0; repeat < row.repeats || (repeat < MAX_REPEATS && hasTime()); repeat++) {
+      const startMs = performance.now();
+      for (const contender of orderIn(done.length + repeat, contenders)) {
+        const values = await this.#measure(row, contender, repeat).catch(
+          (error: unknown): Values => {
+            failures.push(`${stepOf(row, contender, repeat)}: ${reasonOf(error)}`);
+            this.#progress.log("bench", reasonOf(error));
+            return { [completionOf(trial)]: 0 };
+          },
+        );
+        for (const [name, value] of Object.entries(values)) {
+          const key = sampleKey(name, validators, contender.name);
+          samples[key] = [...(samples[key] ?? []), Number(value.toPrecision(5))];
+        }
+      }
+      longestMs = Math.max(longestMs, performance.now() - startMs);
+    }
   }
 
   async #contendersOf({ peer = "kvstore" }: Trial): Promise<readonly Contender[]> {
@@ -142,19 +193,15 @@ export class TrialRunner {
     return [this.#ours, contender];
   }
 
-  async #measure(run: Run): Promise<Values> {
-    const { trial } = run;
-    const contenders = await this.#contendersOf(trial);
-    const values = await this.#progress.step("bench", stepOf(run), async () => {
-      for (const contender of contenders) await trial.prepare?.({ ...run, contender });
-      return await trial.measure(run);
-    });
+  async #measure(row: Row, contender: Contender, repeat: number): Promise<Values> {
+    const measure = () => row.trial.measure({ ...row, contender });
+    const values = await this.#progress.step("bench", stepOf(row, contender, repeat), measure);
     const missing = Object.keys(values).filter((name) => !Number.isFinite(values[name]));
     if (missing.length > 0) {
       throw new Error(`too little became final to measure ${missing.join(", ")}`);
     }
     const reported = Object.entries(values).map(([name, value]) => `${name} ${value.toFixed(1)}`);
     this.#progress.log("bench", reported.join(", "));
-    return { ...values, [completionOf(run.trial)]: 1 };
+    return { ...values, [completionOf(row.trial)]: 1 };
   }
 }

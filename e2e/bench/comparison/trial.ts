@@ -3,6 +3,7 @@
 import type { Target } from "../figure.ts";
 import type { Capacities, CapacityRun } from "./capacities.ts";
 import type { Application } from "./chain.ts";
+import type { SettingName } from "./settings.ts";
 
 /** One target for all sizes, or one for each number of validators. */
 export type Targets = Target | Readonly<Record<number, Target>>;
@@ -34,10 +35,12 @@ export interface Trial {
   readonly validators: readonly number[];
   /** The application with which CometBFT runs it; the kvstore if absent. */
   readonly peer?: Application | "none";
-  /** Runs of each program that a figure needs, if more than usual. */
+  /** Runs of each program that a figure needs, if not the usual number. */
   readonly repeats?: number;
-  /** Called for both programs before a run, so that work which is done once never separates the runs of a pair. */
-  prepare?(run: TrialRun): Promise<unknown>;
+  /** By size: further pairs of runs follow while the trial, with its sweeps, stays within this time. */
+  readonly minutes?: Readonly<Record<number, number>>;
+  /** The settings whose curves it reports. They are swept first, so that no sweep separates the runs of a pair. */
+  readonly sweeps?: readonly SettingName[];
   readonly quantities: Readonly<Record<string, Quantity>>;
   /** A value for each quantity. Further values are only printed. */
   measure(run: TrialRun): Promise<Values>;

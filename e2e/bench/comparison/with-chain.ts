@@ -16,7 +16,7 @@ export async function withChain<T>(
   const chain = await contender.create(conditions);
   try {
     for (const node of chain.nodes) node.start();
-    await reach(chain, SETTLED_HEIGHT, START_MS);
+    await reach(chain, conditions.settledHeight ?? SETTLED_HEIGHT, START_MS);
     await sleep(settleMs);
     return await use(chain);
   } finally {

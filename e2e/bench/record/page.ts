@@ -1,7 +1,7 @@
 // The page docs/benchmarks/figures.md, from the list of benchmarks and the record. Pure.
 
 import type { Benchmark } from "../benchmark.ts";
-import { type RecordedRun, versionsOf } from "./runs.ts";
+import { type RecordedFigure, type RecordedRun, versionsOf } from "./runs.ts";
 
 type Listed = Pick<Benchmark, "name" | "what" | "target">;
 
@@ -35,15 +35,19 @@ function missedSection(runs: readonly RecordedRun[]): string {
   ].join("\n\n");
 }
 
-function runText({ version, commit, hardware, date, isWhole, figures }: RecordedRun): string {
+export function figuresTable(figures: readonly RecordedFigure[]): string {
   const rows = figures.map(({ name, value, target, isMet }) => [
     name,
     isMet ? value : `**${value}: missed**`,
     target,
   ]);
+  return table(["figure", "value", "target"], rows);
+}
+
+function runText({ version, commit, hardware, date, isWhole, figures }: RecordedRun): string {
   const conditions = `Version ${version} (${commit}), ${date}, ${hardware}.`;
   const part = isWhole ? "" : " Part of the benchmark.";
-  return `${conditions}${part}\n\n${table(["figure", "value", "target"], rows)}`;
+  return `${conditions}${part}\n\n${figuresTable(figures)}`;
 }
 
 export function figuresPage(benchmarks: readonly Listed[], runs: readonly RecordedRun[]): string {

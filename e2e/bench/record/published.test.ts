@@ -19,7 +19,7 @@ const withoutCodeAndLinks = (text: string): string => text.replaceAll(/`[^`]*`|\
 const runs = readRecord();
 const files = readdirSync(fromRoot("docs/benchmarks"), { recursive: true, encoding: "utf8" });
 const textsOf = (names: readonly string[]) => names.map((name) => read(`docs/benchmarks/${name}`));
-const handWritten = textsOf(files.filter((name) => !/^figures\.(json|md)$/.test(name)));
+const handWritten = textsOf(files.filter((name) => !/^(figures|comparison)\./.test(name)));
 
 describe("the record", () => {
   it("holds only figures of today's subjects and targets: measure the others again, or delete them", () => {
@@ -42,7 +42,7 @@ const HEADLINES = {
   "signer.cost":
     "**Finality:** a payment is final after a median of {median finality with local keys}, with four validators at half of their capacity. Keys in Vault add {finality that Vault adds}",
   "perf.throughput":
-    "**Throughput:** four validators finalize {4 validators: final payments a second} payments a second",
+    "**Throughput:** with the default settings, four validators finalize up to {4 validators: best point with the defaults} payments a second",
   "stress.hundred-validators":
     "**Network size:** {validators} validators on one cluster are Ready after {apply to Ready}, and make a block every {mean time between blocks}",
   "stress.fifty":

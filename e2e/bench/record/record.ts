@@ -10,14 +10,22 @@ import { fromRoot } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/progress.ts";
 import { ALL_BENCHMARKS } from "../all-benchmarks.ts";
 import type { Benchmark, Measurement } from "../benchmark.ts";
+import { comparisonChart } from "./chart.ts";
+import { comparisonPage } from "./comparison-page.ts";
 import { type Conditions, currentCommit, currentConditions } from "./conditions.ts";
 import { figuresPage } from "./page.ts";
 import { roadmapPage } from "./roadmap-page.ts";
-import { definitionOf, type RecordedRun, recordText, withRun } from "./runs.ts";
+import { definitionOf, pointsIn, type RecordedRun, recordText, withRun } from "./runs.ts";
 
 const RECORD = "docs/benchmarks/figures.json";
-const PAGE = "docs/benchmarks/figures.md";
-const ROADMAP_PAGE = "docs/roadmap.md";
+
+/** The files that are generated from the record, by path. */
+export const RECORD_PAGES: Readonly<Record<string, (runs: readonly RecordedRun[]) => string>> = {
+  "docs/benchmarks/comparison.md": comparisonPage,
+  "docs/benchmarks/comparison.svg": (runs) => comparisonChart(pointsIn(runs)),
+  "docs/benchmarks/figures.md": (runs) => figuresPage(ALL_BENCHMARKS, runs),
+  "docs/roadmap.md": roadmapPage,
+};
 
 /** Errors: BENCHMARK_RECORD. */
 export function readRecord(root: string = fromRoot()): readonly RecordedRun[] {
@@ -34,9 +42,6 @@ export function readRecord(root: string = fromRoot()): readonly RecordedRun[] {
   }
 }
 
-export const currentPage = (root?: string): string => figuresPage(ALL_BENCHMARKS, readRecord(root));
-export const currentRoadmap = (root?: string): string => roadmapPage(readRecord(root));
-
 /** Call it before a run that is to be recorded. It reports at once what would prevent that. */
 export async function prepareRecord(): Promise<Conditions> {
   readRecord();
@@ -49,7 +54,7 @@ export async function prepareRecord(): Promise<Conditions> {
 export async function record(
   benchmark: Pick<Benchmark, "name" | "what" | "target">,
   run: Conditions & Pick<RecordedRun, "isWhole">,
-  { figures, samples }: Measurement,
+  { figures, samples, points }: Measurement,
   root: string = fromRoot(),
 ): Promise<void> {
   if (figures.length === 0) return console.error("Not recorded: the run has no figures.");
@@ -58,12 +63,15 @@ export async function record(
   const added = { benchmark: benchmark.name, definition: definitionOf(benchmark), ...run };
   const write = () => {
     const draft = join(root, `${RECORD}.new`);
-    writeFileSync(draft, recordText(withRun(readRecord(root), { ...added, samples, figures })));
+    writeFileSync(
+      draft,
+      recordText(withRun(readRecord(root), { ...added, samples, points, figures })),
+    );
     renameSync(draft, join(root, RECORD));
-    writeFileSync(join(root, PAGE), currentPage(root));
-    writeFileSync(join(root, ROADMAP_PAGE), currentRoadmap(root));
+    for (const [path, render] of Object.entries(RECORD_PAGES))
+      writeFileSync(join(root, path), render(readRecord(root)));
     return Promise.resolve();
   };
   await withCacheLock(new Progress(), write, "record.lock");
-  console.error(`Recorded. Commit ${RECORD}, ${PAGE} and ${ROADMAP_PAGE}.`);
+  console.error(`Recorded. Commit ${RECORD} and the pages that changed with it.`);
 }

@@ -122,7 +122,7 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
       goal: "Reasonable CPU use",
       figures: [
         of("daemon.cpu", "between blocks"),
-        of("perf.throughput", "4 validators: final payments a second"),
+        of("perf.throughput", "4 validators: best point with the defaults"),
       ],
       isOnlyReported: true,
       conditions:

@@ -2,6 +2,7 @@
 
 import { hash } from "node:crypto";
 import type { Benchmark, Samples } from "../benchmark.ts";
+import type { Point } from "../comparison/point.ts";
 import type { Figure } from "../figure.ts";
 import type { Conditions } from "./conditions.ts";
 
@@ -14,6 +15,7 @@ export interface RecordedRun extends Conditions {
   /** False for a run of some sizes. */
   readonly isWhole: boolean;
   readonly samples?: Samples | undefined;
+  readonly points?: readonly Point[] | undefined;
   readonly figures: readonly RecordedFigure[];
 }
 
@@ -40,13 +42,22 @@ export function withRun(runs: readonly RecordedRun[], added: RecordedRun): reado
     .toSorted((a, b) => a.benchmark.localeCompare(b.benchmark, "en"));
 }
 
-/** JSON with a line for each figure, so that a review shows what a measurement changed. */
+/** For each size, the points of the latest run that has some. */
+export const pointsIn = (runs: readonly RecordedRun[]): readonly Point[] => {
+  const bySize = runs.flatMap(({ points = [] }) => [
+    ...Map.groupBy(points, (one) => one.validators),
+  ]);
+  return [...new Map(bySize).values()].flat();
+};
+
+/** JSON with a line for each figure and point, so that a review shows what a measurement changed. */
 export function recordText(runs: readonly RecordedRun[]): string {
-  const texts = runs.map(({ figures, ...run }) => {
-    const rows = figures.map(({ name, value, target, isMet }) =>
-      JSON.stringify({ name, value, target, isMet }),
-    );
-    return `${JSON.stringify(run).slice(0, -1)},"figures":[\n  ${rows.join(",\n  ")}]}`;
+  const list = (key: string, rows: readonly object[]): string =>
+    `,"${key}":[\n  ${rows.map((row) => JSON.stringify(row)).join(",\n  ")}]`;
+  const texts = runs.map(({ figures, points, ...run }) => {
+    const rows = figures.map(({ name, value, target, isMet }) => ({ name, value, target, isMet }));
+    const curves = points === undefined ? "" : list("points", points);
+    return `${JSON.stringify(run).slice(0, -1)}${curves}${list("figures", rows)}}`;
   });
   return `[\n${texts.join(",\n")}\n]\n`;
 }

@@ -98,7 +98,7 @@ const MEASUREMENTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "perf.cpu", minutes: 25 },
   { name: "perf.overload", minutes: 45 },
   { name: "perf.finality", minutes: 60 },
-  { name: "perf.throughput", minutes: 120 },
+  { name: "perf.throughput", minutes: 50 },
   { name: "chaos.experiments", minutes: 120 },
   // Last, because it runs `npm run down`.
   { name: "start.cold", minutes: 25 },

@@ -21,7 +21,7 @@ import { atLeast, atMost, exactly, figure, timed } from "../figure.ts";
 
 const VALIDATORS = 4;
 const PAIRS = 4;
-/** Where the search of perf.throughput begins. */
+/** About two seconds of what two cores finalize. */
 const WINDOW = 4_000;
 const SECONDS = 10;
 /** A load that leaves the cores free, which shows the delay of the signatures alone. */
