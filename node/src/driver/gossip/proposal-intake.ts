@@ -7,6 +7,7 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { countsOf } from "@timecoin/protocol/codec/transaction";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Peer } from "../../ports.ts";
@@ -140,6 +141,7 @@ export class ProposalIntake implements ProposalSink {
     const { support, pool, known } = this.#options;
     if (polc !== undefined || known.awaits(proposal)) return undefined;
     for (const tx of block.transactions) {
+      if (countsOf(tx).payloadBytes === 0) continue;
       const reason = support.mayPrevote(tx) ? pool.refuseJoin(tx) : UNSUPPORTED;
       if (reason !== undefined) return reason;
     }

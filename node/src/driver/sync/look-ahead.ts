@@ -4,6 +4,7 @@
 // Bound: MAX_SIGNATURES beyond the last executed block, plus one block. These blocks are not verified yet, so only an
 // executed block makes room for more.
 
+import { countsOf } from "@timecoin/protocol/codec/transaction";
 import type { Block, Height } from "@timecoin/protocol/types/chain";
 import type { BlockSync } from "./block-sync.ts";
 
@@ -34,7 +35,7 @@ export class LookAhead {
       const next = height + this.#announced.length + 1;
       const block = sync.waitingAt(next)?.block;
       if (block === undefined) return;
-      const signatures = block.transactions.reduce((sum, tx) => sum + tx.witnesses.length, 0);
+      const signatures = block.transactions.reduce((sum, tx) => sum + countsOf(tx).witnesses, 0);
       this.#announced.push({ height: next, signatures });
       this.#signatures += signatures;
       chain.verifyAhead(block);

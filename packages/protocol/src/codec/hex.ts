@@ -7,6 +7,10 @@ const DIGITS = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
 /** The stack limits the number of arguments of a call. */
 const CHUNK_BYTES = 4_096;
 
+/** Reused, because the array is six times as large as the text of a hash. */
+const HASH_BYTES = 32;
+const hashCodes: number[] = Array(2 * HASH_BYTES).fill(0);
+
 /**
  * Lowercase hex of `bytes`, as a flat string. V8 keeps a string built with `+=` as a tree of its pieces until it is
  * read. That takes ten times the memory (6 MB in a daemon at height 800) and three times as long.
@@ -20,7 +24,7 @@ export function toHex(bytes: Uint8Array): string {
 }
 
 function digitsOf(bytes: Uint8Array): string {
-  const codes: number[] = Array(2 * bytes.length);
+  const codes: number[] = bytes.length === HASH_BYTES ? hashCodes : Array(2 * bytes.length);
   for (let i = 0; i < bytes.length; i++) {
     const byte = bytes[i] ?? 0;
     codes[2 * i] = DIGITS[byte >> 4] ?? 0;

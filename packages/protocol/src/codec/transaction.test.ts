@@ -9,7 +9,7 @@ import { decodeTransaction, encodeTransaction } from "./chain.ts";
 import { toHex } from "./hex.ts";
 import { outPointKey, outPointText } from "./out-point.ts";
 import { ParsedTransactionSchema, TransactionListType, TransactionSchema } from "./schemas.ts";
-import { detached } from "./transaction.ts";
+import { countsOf, detached } from "./transaction.ts";
 
 type Wire = ValueOf<typeof TransactionSchema>;
 
@@ -183,6 +183,7 @@ describe("a decoded transaction", () => {
       (tx: Wire) => structuredClone(tx),
     ])
       expect(all.map(copy)).toEqual(plains);
+    expect(all.map(countsOf)).toEqual(plains.map(countsOf));
     // Only a large one keeps its parts while others are read.
     const bodies = all.map(({ body }) => body);
     expect(all.map(({ body }, i) => body === bodies[i])).toEqual([false, true, false]);

@@ -36,6 +36,8 @@ const MAX_PACKED_BYTES = 1024;
  */
 export type Parts = "kept" | "packed";
 
+export type TransactionCounts = Readonly<Record<"outputs" | "payloadBytes" | "witnesses", number>>;
+
 /** Returns `build` with a memory of its last call, because rules read one transaction several times in a row. */
 function rememberingLast<T>(build: (tx: ParsedTransaction) => T): (this: ParsedTransaction) => T {
   let lastTx: ParsedTransaction | undefined;
@@ -92,6 +94,24 @@ export class ParsedTransaction implements Transaction {
 
   get sizeBytes(): number {
     return this.#end - this.#start;
+  }
+
+  /** The inputs, without the rest of the body. */
+  get inputs(): readonly OutPoint[] {
+    const outputsAt = outputsAtIn(this.#source, this.#start);
+    return readList(INPUTS, this.#source, this.#start + INPUTS_BEGIN, outputsAt);
+  }
+
+  get counts(): TransactionCounts {
+    const source = this.#source;
+    const outputsAt = outputsAtIn(source, this.#start);
+    const payloadAt = payloadAtIn(source, this.#start);
+    const witnessesAt = witnessesAtIn(source, this.#start);
+    return {
+      outputs: (payloadAt - outputsAt) / OUTPUT_BYTES,
+      payloadBytes: witnessesAt - payloadAt,
+      witnesses: (this.#end - witnessesAt) / WITNESS_BYTES,
+    };
   }
 
   /** The ids, computed at the first call. The caller supplies the hashing, which the codec may not import. */
@@ -163,6 +183,13 @@ function checkLayout(source: DataView, start: number, end: number): void {
       `${payloadBytes} bytes of payload, at most ${MAX_TX_PAYLOAD_BYTES} allowed`,
     );
   checkList(WITNESSES, end - witnessesAt);
+}
+
+/** For a loop over a block's transactions: it builds none of their parts. */
+export function countsOf(tx: Transaction): TransactionCounts {
+  if (tx instanceof ParsedTransaction) return tx.counts;
+  const { outputs, payload } = tx.body;
+  return { outputs: outputs.length, payloadBytes: payload.length, witnesses: tx.witnesses.length };
 }
 
 /** For keeping a transaction: one from a block would otherwise keep all of that block's transactions in memory. */

@@ -62,7 +62,7 @@ function computeIds(tx: Transaction, bytes: Uint8Array): TransactionIds {
     witnessId: sharedDigestOf(id),
     id,
     txidHex,
-    inputKeys: tx.body.inputs.map(outPointKey),
+    inputKeys: (tx instanceof ParsedTransaction ? tx : tx.body).inputs.map(outPointKey),
     sizeBytes: bytes.length,
   };
 }

@@ -6,6 +6,7 @@
 
 import { formatTime, MAX_SATOSHI } from "../codec/amount.ts";
 import { txSignBytes } from "../codec/sign-bytes.ts";
+import { countsOf } from "../codec/transaction.ts";
 import { sha256Text } from "../crypto/hash.ts";
 import { idsOf } from "../crypto/ids.ts";
 import { pooledConcat } from "../crypto/pooled-bytes.ts";
@@ -166,10 +167,11 @@ interface Shape extends Pick<PricedTx, "request"> {
 
 /** The checks that need no view. */
 function checkShape(
-  { tx: { body, witnesses }, inputKeys, sizeBytes }: IdentifiedTx,
+  { tx, inputKeys, sizeBytes }: IdentifiedTx,
   { dust }: LedgerParams,
 ): Result<Shape, TxErrorCode> {
-  const { version, inputs, outputs, payload } = body;
+  const { version, inputs, outputs, payload } = tx.body;
+  const { witnesses } = countsOf(tx);
   if (version !== TX_VERSION) return fail("TX_VERSION", `version ${version}, not ${TX_VERSION}`);
   if (inputs.length === 0 || inputs.length > MAX_TX_INPUTS) {
     return fail("TX_STRUCTURE", `${inputs.length} inputs, not 1 to ${MAX_TX_INPUTS}`);
@@ -182,8 +184,8 @@ function checkShape(
   if (sizeBytes > MAX_TX_BYTES) {
     return fail("TX_TOO_LARGE", `${sizeBytes} bytes, at most ${MAX_TX_BYTES}`);
   }
-  if (witnesses.length !== inputs.length) {
-    return fail("TX_WITNESS_COUNT", `${witnesses.length} witnesses for ${inputs.length} inputs`);
+  if (witnesses !== inputs.length) {
+    return fail("TX_WITNESS_COUNT", `${witnesses} witnesses for ${inputs.length} inputs`);
   }
   if (inputs.length > 1 && new Set(inputKeys).size !== inputs.length) {
     return fail("TX_DUPLICATE_INPUT", "an output is spent twice");
