@@ -57,7 +57,6 @@ import { openSigners, type Signers } from "./keys/open-signer.ts";
 import { openSignerLink } from "./keys/open-signer-link.ts";
 import { checkOwnKeys, isValidatorOf } from "./keys/own-keys.ts";
 import { seenSigning } from "./keys/seen-signing.ts";
-import { applyLargeSetFlags } from "./large-set-flags.ts";
 import { openControl, openLevels, openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { openMigrated } from "./migration/migrate.ts";
@@ -77,6 +76,7 @@ import { SyncState } from "./status/sync-state.ts";
 import { ChainUpkeep } from "./sync/chain-upkeep.ts";
 import { forgetTrust, type OpenTrust, openTrust } from "./sync/pending-trust.ts";
 import { joinBySnapshot, waitForBlocks } from "./sync/state-sync.ts";
+import { applyV8Flags } from "./v8-flags.ts";
 
 export interface DaemonOptions {
   readonly config: NodeConfig;
@@ -197,7 +197,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     "node starting",
   );
   await options.awaitRelease?.();
-  applyLargeSetFlags(node.chain.validators.length, options.sharesProcess);
+  applyV8Flags(node.chain.validators.length, options.sharesProcess);
   upkeep.start();
   steps.add("pruning", () => upkeep.stop());
   node.driver.start();

@@ -1,6 +1,13 @@
-// V8's settings for a node of a large validator set (docs/design/performance.md#shared-cores).
+// V8's settings for a running node (docs/design/performance.md#garbage-collection).
 
 import { setFlagsFromString } from "node:v8";
+
+/**
+ * Once most objects from one line of code have survived, V8 allocates all its later objects in the old generation. The
+ * same lines make a block's outputs and short-lived ones, which then keep their neighbours alive too. That costs 9 % of
+ * a payment.
+ */
+const PRETENURING = "allocation-site-pretenuring";
 
 /** A smaller set carries more payments, which repay early optimization and already fill the heap. */
 const MIN_VALIDATORS = 10;
@@ -14,8 +21,14 @@ const LATE_OPTIMIZATION =
 const HEAP_GROWTH = "--heap-growing-percent=100";
 
 /** Call it once the code is loaded: with these flags V8 rejects all saved bytecode, even that of Node's own modules. */
-export function applyLargeSetFlags(validators: number, sharesProcess = false): void {
+export function applyV8Flags(validators: number, sharesProcess = false): void {
+  setFlagsFromString(`--no-${PRETENURING}`);
+  // The launcher saves its bytecode at the exit, if the flags are those of the start. That needs a small set.
+  if (process.listenerCount("exit", resetPretenuring) === 0)
+    process.prependOnceListener("exit", resetPretenuring);
   if (validators < MIN_VALIDATORS) return;
   // Code that is optimized once serves all nodes of a process.
   setFlagsFromString(sharesProcess ? HEAP_GROWTH : `${LATE_OPTIMIZATION} ${HEAP_GROWTH}`);
 }
+
+const resetPretenuring = (): void => setFlagsFromString(`--${PRETENURING}`);
