@@ -20,6 +20,7 @@ import type { BlockCommit, ChainHead, Utxo } from "@timecoin/protocol/types/ledg
 import { openLevelStore } from "../src/adapters/level-store/open.ts";
 import { openDatabase } from "../src/adapters/level-store/reads.ts";
 import { HistoryDatabase } from "../src/history/history-database.ts";
+import { groupsOf } from "../src/history/records.ts";
 import { close, initialise } from "./store-commits.ts";
 
 const random = (sizeBytes: number): Uint8Array => new Uint8Array(randomBytes(sizeBytes));
@@ -146,9 +147,11 @@ export async function historyBytes(count: number, head: ChainHead): Promise<numb
     } as const;
   };
   const blocks = Array.from({ length: count / PER_BLOCK }, (_, at) => ({
-    height: at + 1,
-    timeMs: head.timestampMs + 1_000 * at,
-    entries: Array.from({ length: PER_BLOCK }, entry),
+    groups: groupsOf(
+      at + 1,
+      head.timestampMs + 1_000 * at,
+      Array.from({ length: PER_BLOCK }, entry),
+    ),
     payouts: [],
     spentRewards: [],
   }));

@@ -6,7 +6,6 @@ import { decodeMemberRequest } from "@timecoin/protocol/codec/member-request";
 import { idsOf, payoutIdOf } from "@timecoin/protocol/crypto/ids";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import type {
-  Height,
   OutPoint,
   Satoshi,
   Transaction,
@@ -15,22 +14,12 @@ import type {
 } from "@timecoin/protocol/types/chain";
 import type { BlockCommit, ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import { bondOfTier } from "@timecoin/protocol/types/tiers";
-import type { PaymentKind } from "./api.ts";
+import { type Entry, type Group, groupsOf } from "./records.ts";
 
-export interface Entry {
-  readonly kind: PaymentKind;
-  readonly txid: Uint8Array;
-  readonly fee: Satoshi;
-  /** The coins that it spends. For a payout, the earlier reward that it replaces. */
-  readonly inputs: readonly TxOutput[];
-  readonly outputs: readonly TxOutput[];
-}
-
+/** It holds no transaction, so a block is not kept in memory while its payments are written. */
 export interface BlockPayments {
-  readonly height: Height;
-  readonly timeMs: UnixMs;
   /** In the order of their positions. */
-  readonly entries: readonly Entry[];
+  readonly groups: readonly Group[];
   readonly payouts: readonly Utxo[];
   /** Those of the parent's latest rewards that the block spends or replaces. */
   readonly spentRewards: readonly OutPoint[];
@@ -39,42 +28,53 @@ export interface BlockPayments {
 const sumOf = (coins: readonly TxOutput[]): Satoshi =>
   coins.reduce((sum, { value }) => sum + value, 0n);
 
-export const genesisPayments = (allocations: readonly Utxo[], timeMs: UnixMs): BlockPayments => ({
-  height: 0,
-  timeMs,
-  entries: allocations.map((coin) => ({
-    kind: "genesis",
+export function genesisPayments(allocations: readonly Utxo[], timeMs: UnixMs): BlockPayments {
+  const entries = allocations.map((coin) => ({
+    kind: "genesis" as const,
     txid: coin.outPoint.txid,
     fee: 0n,
     inputs: [],
     outputs: [coin],
-  })),
-  payouts: [],
-  spentRewards: [],
-});
+  }));
+  return { groups: groupsOf(0, timeMs, entries), payouts: [], spentRewards: [] };
+}
 
 export function blockPayments(
   parent: ChainHead,
-  { certified, created, spent, head }: BlockCommit,
+  commit: BlockCommit,
   validatorBond: Satoshi,
 ): BlockPayments {
-  const coins = new Map(spent.map((coin) => [outPointKey(coin.outPoint), coin]));
-  const rewards = coins.size === 0 ? [] : (parent.validatorState.rules?.rewardOutputs ?? []);
-  const spentRewards = rewards.filter((outPoint) => coins.has(outPointKey(outPoint)));
-  const transfers = transactionEntries(certified.block.transactions, coins, validatorBond);
+  const { created, spent, head } = commit;
   // Payouts are the last outputs that a block creates.
   const isPayout = (coin: Utxo): boolean => equalBytes(coin.outPoint.txid, payoutIdOf(coin));
   const payouts = created.slice(created.findLastIndex((coin) => !isPayout(coin)) + 1);
-  const entries = [...transfers, ...payoutEntries(payouts, [...coins.values()])];
-  return { height: head.height, timeMs: head.timestampMs, entries, payouts, spentRewards };
+  return {
+    groups: groupsOf(head.height, head.timestampMs, entriesOf(commit, payouts, validatorBond)),
+    payouts,
+    spentRewards: spentAmong(parent.validatorState.rules?.rewardOutputs ?? [], spent),
+  };
 }
 
-/** Removes from `coins` those that the transactions spend. */
-function transactionEntries(
-  transactions: readonly Transaction[],
-  coins: Map<string, Utxo>,
+const isSame = (a: OutPoint, b: OutPoint): boolean =>
+  a.index === b.index && equalBytes(a.txid, b.txid);
+
+/** Two bytes rule out nearly every coin, which saves the 0.15 µs of its key. */
+function spentAmong(rewards: readonly OutPoint[], spent: readonly Utxo[]): OutPoint[] {
+  if (spent.length === 0) return [];
+  const startOf = ({ txid }: OutPoint): number => 256 * (txid[0] ?? 0) + (txid[1] ?? 0);
+  const starts = new Set(rewards.map(startOf));
+  const similar = spent.filter(({ outPoint }) => starts.has(startOf(outPoint)));
+  const keys = new Set(similar.map(({ outPoint }) => outPointKey(outPoint)));
+  return rewards.filter((outPoint) => keys.has(outPointKey(outPoint)));
+}
+
+/** `spent` follows the order of the inputs, and ends with the rewards that the payouts replace. */
+function* entriesOf(
+  { certified, spent }: BlockCommit,
+  payouts: readonly Utxo[],
   validatorBond: Satoshi,
-): Entry[] {
+): Generator<Entry> {
+  const { transactions } = certified.block;
   let byTxid: ReadonlyMap<string, Transaction> | undefined;
   const keyOf = (txid: Uint8Array): string => outPointKey({ txid, index: 0 });
   const madeInBlock = ({ txid, index }: OutPoint): TxOutput => {
@@ -83,22 +83,25 @@ function transactionEntries(
     if (output === undefined) throw new RangeError("a commit lacks a coin that its block spends");
     return output;
   };
-  return transactions.map((tx) => {
-    const { txid, inputKeys } = idsOf(tx);
-    const { outputs, payload } = tx.body;
-    const inputs = tx.body.inputs.map((outPoint, index) => {
-      const key = inputKeys[index] ?? "";
-      const coin = coins.get(key);
-      coins.delete(key);
-      return coin ?? madeInBlock(outPoint);
-    });
+  let taken = 0;
+  const coinAt = (outPoint: OutPoint): TxOutput => {
+    const coin = spent[taken];
+    if (coin === undefined || !isSame(coin.outPoint, outPoint)) return madeInBlock(outPoint);
+    taken++;
+    return coin;
+  };
+  for (const tx of transactions) {
+    const { inputs: outPoints, outputs, payload } = tx.body;
+    const inputs = outPoints.map(coinAt);
     const request = payload.length === 0 ? undefined : decodeMemberRequest(payload);
     const bond = request?.kind === "register" ? bondOfTier(request.tier, validatorBond) : 0n;
     const fee = sumOf(inputs) - sumOf(outputs) - bond;
     // Only an inherited state is paid out without a signature. Shops count every other transaction as a sale.
     const isInherited = inputs.length > 0 && tx.witnesses.length === 0;
-    return { kind: isInherited ? "genesis" : "transaction", txid, fee, inputs, outputs };
-  });
+    const kind = isInherited ? "genesis" : "transaction";
+    yield { kind, txid: idsOf(tx).txid, fee, inputs, outputs };
+  }
+  yield* payoutEntries(payouts, spent.slice(taken));
 }
 
 /** An owner's reward comes after its returned bonds, and only the reward replaces an earlier one. */

@@ -16,7 +16,7 @@ it("deletes the spent payouts in rounds, and no other", async () => {
     address: new Uint8Array(20),
     height: 1,
   }));
-  const block = { height: 1, timeMs: 1, entries: [], payouts, spentRewards: [] };
+  const block = { groups: [], payouts, spentRewards: [] };
   await db.add([block], { from: 0, head: ledgerWorld().head });
   const left = () => payouts.filter(({ outPoint }) => db.payout(outPoint) !== undefined);
   for (const step of [2, 4]) {

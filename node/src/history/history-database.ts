@@ -10,7 +10,7 @@ import { Database } from "../adapters/level-store/database.ts";
 import { endedWithinMerge, mergeEndsProcess } from "../adapters/level-store/merge-trial.ts";
 import { PrunedSpace } from "../adapters/level-store/pruned-space.ts";
 import { type LevelDatabase, readPayload, readRecord } from "../adapters/level-store/reads.ts";
-import { seal, UtxoRecord, unseal } from "../adapters/level-store/records.ts";
+import { UtxoRecord, unseal } from "../adapters/level-store/records.ts";
 import { rewriteSplitKeys } from "../adapters/level-store/split-keys.ts";
 import {
   addressName,
@@ -19,26 +19,29 @@ import {
   type PageRequest,
   type ScannedPayments,
 } from "./api.ts";
-import type { BlockPayments, Entry } from "./block-payments.ts";
+import type { BlockPayments } from "./block-payments.ts";
 import {
   CHECKPOINT_RANGE,
   type Checkpoint,
   decodeCheckpoint,
   decodePositions,
   encodeCheckpoint,
-  encodeGroup,
-  encodePositions,
   entryIn,
-  firstPositionOfGroupKey,
+  forEachAddress,
   GROUP_ENTRIES,
+  type Group,
+  groupIn,
   heightOfAddressKey,
   KEYS,
+  MAX_POSITION,
   numberOfKey,
   outPointOfPayoutKey,
   PAYOUT_RANGE,
   type StoredEntry,
   UNORDERED_RANGES,
 } from "./records.ts";
+import { applyWrite, type Write } from "./write.ts";
+import type { WriteThread } from "./write-thread.ts";
 
 /** Open tables are mapped into memory, so their number is near LevelDB's minimum. */
 const LEVEL_OPTIONS = {
@@ -47,6 +50,7 @@ const LEVEL_OPTIONS = {
   cacheSize: 1024 * 1024,
   writeBufferSize: 4 * 1024 * 1024,
   maxOpenFiles: 80,
+  multithreading: true,
 } as const;
 /** Groups that one write deletes. */
 const PRUNED_GROUPS = 64;
@@ -56,37 +60,17 @@ const SWEPT_PAYOUTS = 256;
 const POINT_READS = 4;
 /** One scan ends at either bound, with a whole group. */
 const SCAN = { limit: 256, highWaterMarkBytes: 64 * 1024 };
-/** A cursor may name any position, and a key has two bytes for it. */
-const MAX_POSITION = 2 ** 16;
-
-type Batch = ReturnType<LevelDatabase["batch"]>;
 
 /** The index cannot be continued, and must be built again. */
 export const unusable = (reason: string): CodedError => new CodedError("STORE_CORRUPT", reason);
 
-/** The ascending positions of each address, by its name. */
-function positionsByAddress(entries: readonly Entry[]): Map<string, number[]> {
-  const found = new Map<string, number[]>();
-  entries.forEach(({ inputs, outputs }, position) => {
-    for (const { address } of [...inputs, ...outputs]) {
-      const name = addressName(address);
-      const positions = found.get(name);
-      if (positions === undefined) found.set(name, [position]);
-      else if (positions.at(-1) !== position) positions.push(position);
-    }
-  });
-  return found;
-}
-
-const entriesIn = (group: Uint8Array): Entry[] =>
-  Array.from({ length: GROUP_ENTRIES }, (_, at) => entryIn(group, at) ?? []).flat();
-
-const put = (batch: Batch, key: Uint8Array, payload: Uint8Array): void =>
-  void batch.put(key, seal(key, payload));
+const groupsIn = (records: readonly [Uint8Array, Uint8Array][]): Group[] =>
+  records.map(([key, value]) => groupIn(key, unseal(key, value)));
 
 export class HistoryDatabase {
   readonly #db: LevelDatabase;
   readonly #space: PrunedSpace;
+  readonly #thread: WriteThread | undefined;
   #checkpointNumber = 0;
   /** Every payment below this height is deleted. */
   #prunedBelow: Height = 0;
@@ -95,14 +79,22 @@ export class HistoryDatabase {
   /** The next write reports it. */
   #compactionFailure: unknown;
 
-  private constructor(db: LevelDatabase) {
+  private constructor(db: LevelDatabase, thread: WriteThread | undefined) {
     this.#db = db;
+    this.#thread = thread;
     const keyOf = (height: Height): Uint8Array => KEYS.group(height, 0);
     this.#space = new PrunedSpace({ db, keyOf, hashed: UNORDERED_RANGES, base: 0 });
   }
 
-  /** Opens or creates it. Only LevelDB's own files are ever removed from the directory. */
-  static async open(directory: string, isEmptied: boolean): Promise<HistoryDatabase> {
+  /**
+   * Opens or creates it. Only LevelDB's own files are ever removed from the directory.
+   * @param thread for the same directory. close() stops it.
+   */
+  static async open(
+    directory: string,
+    isEmptied: boolean,
+    thread?: WriteThread,
+  ): Promise<HistoryDatabase> {
     if (isEmptied) await ClassicLevel.destroy(directory);
     else if (endedWithinMerge(directory) && (await mergeEndsProcess(directory)))
       throw unusable("a damaged table cannot be compacted");
@@ -112,7 +104,7 @@ export class HistoryDatabase {
       await db.close();
       throw error;
     });
-    return new HistoryDatabase(db);
+    return new HistoryDatabase(db, thread);
   }
 
   /** Undefined if the database is empty. Call it before the first write. @throws CodedError STORE_CORRUPT. */
@@ -128,33 +120,21 @@ export class HistoryDatabase {
   }
 
   /** Returns the names of the addresses that have payments in these blocks. */
-  async add(blocks: readonly BlockPayments[], checkpoint: Checkpoint): Promise<Set<string>> {
-    const batch = this.#db.batch();
-    const names = new Set<string>();
-    for (const { height, timeMs, entries, payouts, spentRewards } of blocks) {
-      for (let first = 0; first < entries.length; first += GROUP_ENTRIES) {
-        const group = entries.slice(first, first + GROUP_ENTRIES);
-        put(batch, KEYS.group(height, first), encodeGroup(timeMs, group));
-      }
-      for (const [name, positions] of positionsByAddress(entries)) {
-        put(batch, KEYS.address(name, height), encodePositions(positions));
-        names.add(name);
-      }
-      for (const outPoint of spentRewards) batch.del(KEYS.payout(outPoint));
-      for (const coin of payouts)
-        put(batch, KEYS.payout(coin.outPoint), UtxoRecord.serialize(coin));
-    }
-    await this.#write(batch, checkpoint);
-    return names;
+  add(blocks: readonly BlockPayments[], checkpoint: Checkpoint): Promise<ReadonlySet<string>> {
+    const groups = blocks.flatMap((block) => block.groups);
+    const records = blocks.flatMap(({ spentRewards, payouts }): Write["records"] => [
+      ...spentRewards.map((outPoint) => [KEYS.payout(outPoint)] as const),
+      ...payouts.map((coin) => [KEYS.payout(coin.outPoint), UtxoRecord.serialize(coin)] as const),
+    ]);
+    return this.#write({ action: "add", groups, records }, checkpoint);
   }
 
   /** Deletes some payments from `lowest` up to below the checkpoint's range. Returns the `lowest` of the next call. */
   async prune(lowest: Height, checkpoint: Checkpoint): Promise<Height> {
     const range = { gte: KEYS.group(lowest, 0), lt: KEYS.group(checkpoint.from, 0) };
-    const groups = await this.#db.iterator({ ...range, limit: PRUNED_GROUPS }).all();
-    if (groups.length > 0) await this.#write(this.#deletionOf(groups), checkpoint);
-    const last = groups[PRUNED_GROUPS - 1];
-    this.#prunedBelow = last === undefined ? checkpoint.from : numberOfKey(last[0]);
+    const groups = groupsIn(await this.#db.iterator({ ...range, limit: PRUNED_GROUPS }).all());
+    if (groups.length > 0) await this.#write({ action: "delete", groups, records: [] }, checkpoint);
+    this.#prunedBelow = groups[PRUNED_GROUPS - 1]?.height ?? checkpoint.from;
     this.#space.pruned(
       () => ({ base: this.#prunedBelow, headerBase: this.#prunedBelow }),
       (cause) => {
@@ -196,23 +176,19 @@ export class HistoryDatabase {
   }
 
   async scan({ height, position }: ChainPosition, to: Height): Promise<ScannedPayments> {
+    // A cursor may name any position.
     const gte = KEYS.group(height, Math.min(position, MAX_POSITION));
     const iterator = this.#db.iterator({ gte, lt: KEYS.group(to + 1, 0), ...SCAN });
-    let groups: readonly [Uint8Array, Uint8Array][];
+    let groups: readonly Group[];
     try {
-      groups = await iterator.nextv(SCAN.limit);
+      groups = groupsIn(await iterator.nextv(SCAN.limit));
     } finally {
       await iterator.close();
     }
-    const names = groups
-      .flatMap(([key, value]) => entriesIn(unseal(key, value)))
-      .flatMap(({ inputs, outputs }) => [...inputs, ...outputs])
-      .map(({ address }) => addressName(address));
-    const [last] = groups.at(-1) ?? [];
-    const next = last && {
-      height: numberOfKey(last),
-      position: firstPositionOfGroupKey(last) + GROUP_ENTRIES,
-    };
+    const names: string[] = [];
+    for (const group of groups) forEachAddress(group, (name) => names.push(name));
+    const last = groups.at(-1);
+    const next = last && { height: last.height, position: last.position + GROUP_ENTRIES };
     return { names, next };
   }
 
@@ -245,27 +221,22 @@ export class HistoryDatabase {
   }
 
   async close(): Promise<void> {
+    await this.#thread?.stop();
     await this.#space.close();
     await this.#db.close();
   }
 
-  #deletionOf(groups: readonly [Uint8Array, Uint8Array][]): Batch {
-    const batch = this.#db.batch();
-    for (const [key, value] of groups) {
-      const [height, group] = [numberOfKey(key), unseal(key, value)];
-      for (const name of positionsByAddress(entriesIn(group)).keys())
-        batch.del(KEYS.address(name, height));
-      batch.del(key);
-    }
-    return batch;
-  }
-
-  #write(batch: Batch, checkpoint: Checkpoint): Promise<void> {
+  async #write(write: Write, checkpoint: Checkpoint): Promise<ReadonlySet<string>> {
     if (this.#compactionFailure !== undefined) throw this.#compactionFailure;
-    batch.del(KEYS.checkpoint(this.#checkpointNumber++));
     const payload = encodeCheckpoint(checkpoint);
-    put(batch, KEYS.checkpoint(this.#checkpointNumber), payload);
+    const records: Write["records"] = [
+      ...write.records,
+      [KEYS.checkpoint(this.#checkpointNumber++)],
+      [KEYS.checkpoint(this.#checkpointNumber), payload],
+    ];
     this.#space.replaced(payload.length);
-    return batch.write();
+    const whole = { ...write, records };
+    const names = write.groups.length > 0 ? await this.#thread?.apply(whole) : undefined;
+    return names ?? (await applyWrite(this.#db, whole));
   }
 }

@@ -19,7 +19,7 @@ import {
 import { seal } from "../adapters/level-store/records.ts";
 import { finished } from "../daemon/open-chain.ts";
 import { addressName } from "./api.ts";
-import { encodeGroup, KEYS } from "./records.ts";
+import { addressRecord, encodeGroup, KEYS } from "./records.ts";
 
 it.each([1, 2])(
   "sums to every balance under rules %i, whether built live or later",
@@ -121,4 +121,10 @@ it("writes payments in format 1", () => {
     (head + coins).replaceAll(" ", ""),
   );
   expect(toHex(KEYS.group(258, 17))).toBe("650000000001020001");
+  const [name, height] = [addressName(coin(200).address), 2 ** 40 + 2 ** 31 + 1];
+  const record = addressRecord(name, height, [1, 258]);
+  expect(toHex(record.key)).toBe(`61${"c8".repeat(20)}010080000001`);
+  expect(toHex(record.value)).toBe(
+    toHex(seal(KEYS.address(name, height), Uint8Array.of(0, 1, 1, 2))),
+  );
 });

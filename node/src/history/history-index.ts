@@ -13,7 +13,7 @@ import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
 import { oncePer } from "@timecoin/protocol/internal/types/once-per";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { BlockCommit } from "@timecoin/protocol/types/ledger";
+import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 import { storeError } from "../adapters/level-store/errors.ts";
 import type { Log, Metrics, Store } from "../ports.ts";
 import {
@@ -33,6 +33,7 @@ import { HistoryDatabase, unusable } from "./history-database.ts";
 import { readPage, readPayment } from "./read-page.ts";
 import type { Checkpoint } from "./records.ts";
 import { Replay } from "./replay.ts";
+import { WriteThread, type WriteThreadOptions } from "./write-thread.ts";
 
 export interface HistoryOptions {
   readonly directory: string;
@@ -41,6 +42,8 @@ export interface HistoryOptions {
   readonly store: Pick<Store, "head" | "base" | "block" | "heightOf" | "transaction" | "utxo">;
   readonly log: Log;
   readonly metrics: Metrics;
+  /** Default: the main thread writes. */
+  readonly thread?: WriteThreadOptions | undefined;
 }
 
 const MAX_QUEUED_BLOCKS = 256;
@@ -64,7 +67,13 @@ interface OpenIndex {
   checkpoint: Checkpoint;
 }
 
-/** Cached, because every commit weighs the whole queue. */
+/** The payments of consecutive blocks, and the head after them. */
+interface Addition {
+  readonly blocks: readonly BlockPayments[];
+  readonly head: ChainHead;
+}
+
+/** Cached, because every commit weighs the whole queue. A block that is alone in it is never weighed. */
 const weighed = oncePer((commit: BlockCommit) => ({ txs: weightOf(commit.certified.block) }));
 const txsOf = (commit: BlockCommit | undefined): number => (commit ? weighed(commit).txs : 0);
 
@@ -103,12 +112,12 @@ export class HistoryIndex implements PaymentHistory {
 
   /** These blocks are durable. */
   committed(blocks: readonly BlockCommit[]): void {
-    this.#queue.push(...blocks);
-    let txs = this.#queue.reduce((sum, commit) => sum + txsOf(commit), 0);
+    if (this.#isIdle) this.#wake?.();
     // One commit may exceed the bounds: its blocks are in memory anyway.
+    if (this.#queue.push(...blocks) === blocks.length) return;
+    let txs = this.#queue.reduce((sum, commit) => sum + txsOf(commit), 0);
     const isOver = (): boolean => txs > MAX_QUEUED_TXS || this.#queue.length > MAX_QUEUED_BLOCKS;
     while (this.#queue.length > blocks.length && isOver()) txs -= txsOf(this.#queue.shift());
-    if (this.#isIdle) this.#wake?.();
   }
 
   async read(request: PageRequest): Promise<Page> {
@@ -213,11 +222,12 @@ export class HistoryIndex implements PaymentHistory {
   }
 
   async #run(): Promise<void> {
-    const { directory, log, metrics } = this.#options;
+    const { directory, log, metrics, thread: threadOptions } = this.#options;
+    const thread = threadOptions && new WriteThread(directory, threadOptions);
     let isEmptied = false;
     for (let failures = 0; !this.#isClosing; failures++) {
       try {
-        await this.#use(await HistoryDatabase.open(directory, isEmptied));
+        await this.#use(await HistoryDatabase.open(directory, isEmptied, thread));
       } catch (cause) {
         const { code, message } = storeError(cause, directory);
         const reason = message.replace(/^chain database.*?: /, "");
@@ -281,15 +291,15 @@ export class HistoryIndex implements PaymentHistory {
     this.#sliceStartMs = performance.now();
     while (this.#readFailure === undefined) {
       const { head } = open.checkpoint;
-      const queued = this.#takeQueued(head.height + 1);
-      if (queued.length > 0) await this.#add(open, queued);
+      const queued = this.#additionOf(head, this.#takeQueued(head.height + 1));
+      if (queued.blocks.length > 0) await this.#add(open, queued);
       else if (this.#isClosing) return void (await open.db.add([], open.checkpoint));
       else if (head.height < (store.head()?.height ?? 0)) {
         const certified = store.block(head.height + 1);
         if (head.height + 1 < store.base()) throw unusable(`block ${head.height + 1} is pruned`);
         // A lost block comes back from a peer.
         if (certified === undefined) await this.#sleep(MAX_PAUSE_MS);
-        else await this.#add(open, [await replay.execute(head, certified)]);
+        else await this.#add(open, this.#additionOf(head, [await replay.execute(head, certified)]));
         await this.#pace();
       } else if (store.base() > Math.max(1, prunedBelow)) {
         open.checkpoint = { head, from: Math.max(open.checkpoint.from, store.base()) };
@@ -311,21 +321,26 @@ export class HistoryIndex implements PaymentHistory {
     const queue = this.#queue;
     while ((queue[0]?.head.height ?? next) < next) queue.shift();
     if (queue[0]?.head.height !== next) return [];
-    let txs = 0;
-    const last = queue.findIndex((commit) => (txs += txsOf(commit)) >= WRITE_TXS);
-    return queue.splice(0, last === -1 ? queue.length : last + 1);
+    let count = 1;
+    for (let txs = 0; count < queue.length; count++)
+      if ((txs += txsOf(queue[count - 1])) >= WRITE_TXS) break;
+    return queue.splice(0, count);
   }
 
-  async #add(open: OpenIndex, commits: readonly BlockCommit[]): Promise<void> {
+  #additionOf(parent: ChainHead, commits: readonly BlockCommit[]): Addition {
     const { validatorBond } = this.#options.genesis.parameters;
     const blocks: BlockPayments[] = [];
-    let { head } = open.checkpoint;
+    let head = parent;
     for (const commit of commits) {
       blocks.push(blockPayments(head, commit, validatorBond));
       head = commit.head;
     }
+    return { blocks, head };
+  }
+
+  async #add(open: OpenIndex, { blocks, head }: Addition): Promise<void> {
     const checkpoint = { ...open.checkpoint, head };
-    const hasPayments = blocks.some(({ entries }) => entries.length > 0);
+    const hasPayments = blocks.some(({ groups }) => groups.length > 0);
     let names = NOBODY;
     if (hasPayments || head.height >= this.#savedHeight + CHECKPOINT_BLOCKS) {
       names = await open.db.add(blocks, checkpoint);

@@ -14,11 +14,11 @@ import {
   encodeValidatorState,
   validatorStateFromWire,
 } from "@timecoin/protocol/codec/validator-state";
-import type { Height, OutPoint, TxOutput, UnixMs } from "@timecoin/protocol/types/chain";
+import type { Height, OutPoint, Satoshi, TxOutput, UnixMs } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
-import { EncodedHeadRecord, HeadRecord } from "../adapters/level-store/records.ts";
-import { addressName, PAYMENT_KINDS } from "./api.ts";
-import type { Entry } from "./block-payments.ts";
+import { CRC_BYTES, EncodedHeadRecord, HeadRecord } from "../adapters/level-store/records.ts";
+import { shortCrc } from "../adapters/level-store/short-crc.ts";
+import { addressName, type ChainPosition, PAYMENT_KINDS, type PaymentKind } from "./api.ts";
 
 /** An index of any other version is rebuilt. */
 const HISTORY_FORMAT_VERSION = 1;
@@ -27,8 +27,25 @@ export const GROUP_ENTRIES = 16;
 
 const NUMBER_BYTES = 6;
 const ADDRESS_BYTES = 20;
+const ADDRESS_KEY_BYTES = 1 + ADDRESS_BYTES + NUMBER_BYTES;
+/** A record has two bytes for a position. */
+export const MAX_POSITION = 2 ** 16;
 const COIN_BYTES = ADDRESS_BYTES + 8;
 const ENTRY_BYTES = 45;
+
+export interface Entry {
+  readonly kind: PaymentKind;
+  readonly txid: Uint8Array;
+  readonly fee: Satoshi;
+  /** The coins that it spends. For a payout, the earlier reward that it replaces. */
+  readonly inputs: readonly TxOutput[];
+  readonly outputs: readonly TxOutput[];
+}
+
+/** Consecutive entries of a block, encoded. The position is that of the first. */
+export interface Group extends ChainPosition {
+  readonly payload: Uint8Array;
+}
 
 function keyOf(prefix: string, number: number, moreBytes = 0): Buffer {
   const key = Buffer.allocUnsafe(prefix.length + NUMBER_BYTES + moreBytes);
@@ -67,16 +84,40 @@ export const outPointOfPayoutKey = (key: Uint8Array): OutPoint => ({
 /** The height in the key of a group, or the number in that of a checkpoint. */
 export const numberOfKey = (key: Uint8Array): number => bufferOf(key).readUIntBE(1, NUMBER_BYTES);
 
-export const firstPositionOfGroupKey = (key: Uint8Array): number =>
-  GROUP_ENTRIES * bufferOf(key).readUInt16BE(1 + NUMBER_BYTES);
+export const groupIn = (key: Uint8Array, payload: Uint8Array): Group => ({
+  height: numberOfKey(key),
+  position: GROUP_ENTRIES * bufferOf(key).readUInt16BE(1 + NUMBER_BYTES),
+  payload,
+});
 
 export const heightOfAddressKey = (key: Uint8Array): Height =>
   bufferOf(key).readUIntBE(1 + ADDRESS_BYTES, NUMBER_BYTES);
 
-export function encodePositions(positions: readonly number[]): Uint8Array {
-  const bytes = Buffer.allocUnsafe(2 * positions.length);
-  positions.forEach((position, index) => bytes.writeUInt16BE(position, 2 * index));
-  return bytes;
+/** The key of an address and then its positions, as the checksum covers them. */
+const CHECKED = new DataView(new ArrayBuffer(ADDRESS_KEY_BYTES + 2 * MAX_POSITION));
+const CHECKED_KEY = new Uint8Array(CHECKED.buffer, 0, ADDRESS_KEY_BYTES).fill("a".charCodeAt(0));
+const SEALED = Buffer.alloc(CRC_BYTES + 2 * MAX_POSITION);
+
+/**
+ * Equals KEYS.address() and seal() of the positions, until the next call overwrites both. A payment has up to three such
+ * records. Reusing the buffers and the batch saves 0.7 µs for each.
+ */
+export function addressRecord(
+  name: string,
+  height: Height,
+  positions: readonly number[],
+): { readonly key: Uint8Array; readonly value: Uint8Array } {
+  for (let at = 0; at < ADDRESS_BYTES; at++) CHECKED_KEY[1 + at] = name.charCodeAt(at);
+  CHECKED.setUint16(1 + ADDRESS_BYTES, Math.floor(height / 2 ** 32));
+  CHECKED.setUint32(3 + ADDRESS_BYTES, height >>> 0);
+  let sizeBytes = 0;
+  for (const position of positions) {
+    SEALED.writeUInt16BE(position, CRC_BYTES + sizeBytes);
+    CHECKED.setUint16(ADDRESS_KEY_BYTES + sizeBytes, position);
+    sizeBytes += 2;
+  }
+  SEALED.writeUInt32LE(shortCrc(CHECKED, ADDRESS_KEY_BYTES + sizeBytes));
+  return { key: CHECKED_KEY, value: SEALED.subarray(0, CRC_BYTES + sizeBytes) };
 }
 
 export function decodePositions(payload: Uint8Array): number[] {
@@ -106,6 +147,40 @@ export function encodeGroup(timeMs: UnixMs, entries: readonly Entry[]): Uint8Arr
     outputs.forEach(writeCoin);
   }
   return bytes;
+}
+
+/** Takes the entries of a block one by one, so that no more than a group of them is alive. */
+export function groupsOf(height: Height, timeMs: UnixMs, all: Iterable<Entry>): Group[] {
+  const groups: Group[] = [];
+  const entries: Entry[] = [];
+  const endGroup = (): void => {
+    const payload = encodeGroup(timeMs, entries.splice(0));
+    groups.push({ height, position: GROUP_ENTRIES * groups.length, payload });
+  };
+  for (const entry of all) if (entries.push(entry) === GROUP_ENTRIES) endGroup();
+  if (entries.length > 0) endGroup();
+  return groups;
+}
+
+const NAME_CODES = Array.from({ length: ADDRESS_BYTES }, () => 0);
+
+/** Equals addressName() of those bytes, which takes 0.3 µs because it converts a typed array. */
+function nameAt(bytes: Uint8Array, start: number): string {
+  for (let at = 0; at < ADDRESS_BYTES; at++) NAME_CODES[at] = bytes[start + at] ?? 0;
+  return String.fromCharCode(...NAME_CODES);
+}
+
+/** Visits the address of each input and output, in their order. */
+export function forEachAddress(
+  { payload, position: first }: Group,
+  visit: (name: string, position: number) => void,
+): void {
+  const view = new DataView(payload.buffer, payload.byteOffset, payload.length);
+  for (let at = 8, position = first; at < payload.length; position++) {
+    const coins = view.getUint16(at + 41) + view.getUint16(at + 43);
+    at += ENTRY_BYTES;
+    for (let coin = 0; coin < coins; coin++, at += COIN_BYTES) visit(nameAt(payload, at), position);
+  }
 }
 
 export interface StoredEntry extends Entry {
