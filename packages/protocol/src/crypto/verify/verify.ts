@@ -21,6 +21,10 @@ export function ownMemory(bytes: Uint8Array): Uint8Array {
   return bytes.buffer instanceof ArrayBuffer ? bytes : Uint8Array.from(bytes);
 }
 
+/** The addon gets copies. It would move a small array out of the heap, for as long as its transaction lives. */
+const signatureCopy = Buffer.alloc(SIGNATURE_BYTES);
+const keyCopy = Buffer.alloc(PUBLIC_KEY_BYTES);
+
 /**
  * Whether the signature is valid under the network's rule. False for wrong lengths and for values that are not a
  * Uint8Array. Only a literal `true` from the backend counts.
@@ -33,13 +37,9 @@ export function verifySignature(
   if (!(signature instanceof Uint8Array) || signature.length !== SIGNATURE_BYTES) return false;
   if (!(publicKey instanceof Uint8Array) || publicKey.length !== PUBLIC_KEY_BYTES) return false;
   if (!(message instanceof Uint8Array)) return false;
-  // Copies: the addon would move a small array out of the heap, for as long as its transaction lives.
-  const result = sodium.crypto_sign_verify_detached(
-    Buffer.from(signature),
-    ownMemory(message),
-    Buffer.from(publicKey),
-  );
-  return result === true;
+  signatureCopy.set(signature);
+  keyCopy.set(publicKey);
+  return sodium.crypto_sign_verify_detached(signatureCopy, ownMemory(message), keyCopy) === true;
 }
 
 /** Name and versions of the backend behind verifySignature, for logs and the self-test's error. */
