@@ -186,24 +186,6 @@ describe("the node's image", () => {
     expect(queue.isProved(signed)).toBe(true);
   });
 
-  it("has a thread that writes the history", async () => {
-    const program = `
-      const { ClassicLevel } = require("/app/dist/node_modules/classic-level");
-      const db = new ClassicLevel("/tmp/history", { multithreading: true });
-      db.open().then(async () => {
-        const options = { workerData: db.location, execArgv: [] };
-        const worker = new worker_threads.Worker("/app/dist/history-thread.js", options);
-        await events.once(worker, "message");
-        worker.postMessage({ action: "add", groups: [], records: [[Buffer.from("h"), Buffer.of(1)]] });
-        await events.once(worker, "message");
-        await worker.terminate();
-        console.log((await db.keys().all()).join());
-      });`;
-    const run = ["run", "--rm", "--read-only", "--tmpfs", "/tmp", "--entrypoint", "node", image];
-    const { stdout } = await docker([...run, "-e", program], { timeoutMs: WAIT_MS });
-    expect(stdout.trim()).toBe("h");
-  });
-
   it("has bytecode that V8 accepts with a pod's options, and no keys of the devnet that made it", async () => {
     const source = readFileSync(fromRoot("node/src/adapters/cached-script.ts"), "utf8");
     const program = `${source}

@@ -25,7 +25,6 @@ import { openLevelStore } from "../src/adapters/level-store/open.ts";
 import { finished } from "../src/daemon/open-chain.ts";
 import { type AddressPayment, type ChainPosition } from "../src/history/api.ts";
 import { HistoryIndex } from "../src/history/history-index.ts";
-import type { WriteThreadOptions } from "../src/history/write-thread.ts";
 import { RecordedMetrics } from "./recorded-metrics.ts";
 import { close, commit, utxosOf } from "./store-commits.ts";
 
@@ -35,9 +34,6 @@ export const SOON = { interval: 5 };
 export const addressOf = (wallet: number): Uint8Array => walletOf(wallet).address;
 const OWNERS = VALIDATORS.map(({ publicKey }) => keyHashOf(publicKey));
 export const ADDRESSES = [...[0, 1, 2, 3, 4, 5].map(addressOf), ...OWNERS];
-
-const ignore = (): void => {};
-const SILENT = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 export async function chainOf(rulesVersion = 2) {
   const root = mkdtempSync(join(tmpdir(), "timecoin-history-"));
@@ -78,12 +74,17 @@ export async function chainOf(rulesVersion = 2) {
   };
   const caughtUp = (index: HistoryIndex) =>
     expect.poll(() => index.range?.to, SOON).toBe(store.head()?.height);
-  const open = async (
-    directory = join(root, "history"),
-    thread?: WriteThreadOptions,
-  ): Promise<HistoryIndex> => {
-    const options = { directory, genesis, genesisHash: GENESIS_HASH, store, metrics, thread };
-    const index = new HistoryIndex({ ...options, log: SILENT });
+  const open = async (directory = join(root, "history")): Promise<HistoryIndex> => {
+    const ignore = (): void => {};
+    const log = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+    const index = new HistoryIndex({
+      directory,
+      genesis,
+      genesisHash: GENESIS_HASH,
+      store,
+      log,
+      metrics,
+    });
     opened.push(index);
     store.onCommitted((blocks) => index.committed(blocks));
     await caughtUp(index);
@@ -91,8 +92,7 @@ export async function chainOf(rulesVersion = 2) {
   };
   const coinsOf = (address: Uint8Array) => utxosOf(store, address);
   const rebuilds = () => metrics.value("history_failures_total", { action: "rebuild" });
-  const failures = () => rebuilds() + metrics.value("history_failures_total", { action: "retry" });
-  return { root, store, add, open, caughtUp, coinsOf, rebuilds, failures };
+  return { root, store, add, open, caughtUp, coinsOf, rebuilds };
 }
 type Chain = Awaited<ReturnType<typeof chainOf>>;
 

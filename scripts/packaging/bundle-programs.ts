@@ -11,7 +11,6 @@ const sourceOf = (path: string): string => join(CHECKOUT, "node/src", path);
 const MODULES = {
   timed: sourceOf("timed-launcher.ts"),
   "time-cli": sourceOf("time-cli.ts"),
-  "history-thread": sourceOf("history/history-thread.ts"),
   "merge-process": sourceOf("adapters/level-store/merge-process.ts"),
   "verify-thread": sourceOf("adapters/verify-threads/verify-thread.ts"),
 };

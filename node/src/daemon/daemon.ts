@@ -37,7 +37,7 @@ import {
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Reloaded } from "../ops/admin-controls.ts";
-import type { Transport } from "../ports.ts";
+import type { Transport, Verifier } from "../ports.ts";
 import { blockHashesOf } from "../rpc/block-hashes.ts";
 import { CommitListeners } from "../rpc/commit-listeners.ts";
 
@@ -151,7 +151,7 @@ interface Opened extends OpenChain, OpenTrust, Tools, Signers {
   readonly links: Transport;
   readonly peersFile: PeersFile | undefined;
   readonly faults: Faults | undefined;
-  readonly verifier: VerifyThreads;
+  readonly verifier: Verifier;
   /** The store to close at shutdown; joining by snapshot replaces it. */
   readonly held: { store: LevelStore };
   readonly disk: DiskWatch;

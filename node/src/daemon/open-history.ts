@@ -12,18 +12,14 @@ interface Parts extends Pick<OpenChain, "genesis" | "genesisHash" | "store"> {
   readonly config: Pick<NodeConfig, "dataDir" | "history">;
   readonly log: NodeLog;
   readonly metrics: Metrics;
-  readonly verifier: { readonly isRunning: boolean };
 }
 
 /** Call it before the driver starts, so that it closes after the driver's last block. */
 export function openHistory(parts: Parts, steps: ShutdownSteps): PaymentHistory | undefined {
-  const { config, store, verifier } = parts;
+  const { config, store, log } = parts;
   if (!config.history.enabled) return undefined;
   const directory = historyDirectory(config.dataDir);
-  const log = parts.log.child({ part: "history" });
-  // One rule for all threads: they run under load, and only if cores are spare or configured.
-  const thread = { isWanted: () => verifier.isRunning, log };
-  const history = new HistoryIndex({ ...parts, directory, log, thread });
+  const history = new HistoryIndex({ ...parts, directory, log: log.child({ part: "history" }) });
   store.onCommitted((blocks) => history.committed(blocks));
   steps.add("history", () => history.close());
   return history;

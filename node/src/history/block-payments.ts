@@ -3,6 +3,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeMemberRequest } from "@timecoin/protocol/codec/member-request";
+import { countsOf } from "@timecoin/protocol/codec/transaction";
 import { idsOf, payoutIdOf } from "@timecoin/protocol/crypto/ids";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import type {
@@ -97,7 +98,7 @@ function* entriesOf(
     const bond = request?.kind === "register" ? bondOfTier(request.tier, validatorBond) : 0n;
     const fee = sumOf(inputs) - sumOf(outputs) - bond;
     // Only an inherited state is paid out without a signature. Shops count every other transaction as a sale.
-    const isInherited = inputs.length > 0 && tx.witnesses.length === 0;
+    const isInherited = inputs.length > 0 && countsOf(tx).witnesses === 0;
     const kind = isInherited ? "genesis" : "transaction";
     yield { kind, txid: idsOf(tx).txid, fee, inputs, outputs };
   }

@@ -41,7 +41,6 @@ import {
   UNORDERED_RANGES,
 } from "./records.ts";
 import { applyWrite, type Write } from "./write.ts";
-import type { WriteThread } from "./write-thread.ts";
 
 /** Open tables are mapped into memory, so their number is near LevelDB's minimum. */
 const LEVEL_OPTIONS = {
@@ -50,7 +49,6 @@ const LEVEL_OPTIONS = {
   cacheSize: 1024 * 1024,
   writeBufferSize: 4 * 1024 * 1024,
   maxOpenFiles: 80,
-  multithreading: true,
 } as const;
 /** Groups that one write deletes. */
 const PRUNED_GROUPS = 64;
@@ -70,7 +68,6 @@ const groupsIn = (records: readonly [Uint8Array, Uint8Array][]): Group[] =>
 export class HistoryDatabase {
   readonly #db: LevelDatabase;
   readonly #space: PrunedSpace;
-  readonly #thread: WriteThread | undefined;
   #checkpointNumber = 0;
   /** Every payment below this height is deleted. */
   #prunedBelow: Height = 0;
@@ -79,22 +76,14 @@ export class HistoryDatabase {
   /** The next write reports it. */
   #compactionFailure: unknown;
 
-  private constructor(db: LevelDatabase, thread: WriteThread | undefined) {
+  private constructor(db: LevelDatabase) {
     this.#db = db;
-    this.#thread = thread;
     const keyOf = (height: Height): Uint8Array => KEYS.group(height, 0);
     this.#space = new PrunedSpace({ db, keyOf, hashed: UNORDERED_RANGES, base: 0 });
   }
 
-  /**
-   * Opens or creates it. Only LevelDB's own files are ever removed from the directory.
-   * @param thread for the same directory. close() stops it.
-   */
-  static async open(
-    directory: string,
-    isEmptied: boolean,
-    thread?: WriteThread,
-  ): Promise<HistoryDatabase> {
+  /** Opens or creates it. Only LevelDB's own files are ever removed from the directory. */
+  static async open(directory: string, isEmptied: boolean): Promise<HistoryDatabase> {
     if (isEmptied) await ClassicLevel.destroy(directory);
     else if (endedWithinMerge(directory) && (await mergeEndsProcess(directory)))
       throw unusable("a damaged table cannot be compacted");
@@ -104,7 +93,7 @@ export class HistoryDatabase {
       await db.close();
       throw error;
     });
-    return new HistoryDatabase(db, thread);
+    return new HistoryDatabase(db);
   }
 
   /** Undefined if the database is empty. Call it before the first write. @throws CodedError STORE_CORRUPT. */
@@ -221,7 +210,6 @@ export class HistoryDatabase {
   }
 
   async close(): Promise<void> {
-    await this.#thread?.stop();
     await this.#space.close();
     await this.#db.close();
   }
@@ -235,8 +223,6 @@ export class HistoryDatabase {
       [KEYS.checkpoint(this.#checkpointNumber), payload],
     ];
     this.#space.replaced(payload.length);
-    const whole = { ...write, records };
-    const names = write.groups.length > 0 ? await this.#thread?.apply(whole) : undefined;
-    return names ?? (await applyWrite(this.#db, whole));
+    return await applyWrite(this.#db, { ...write, records });
   }
 }

@@ -33,7 +33,6 @@ import { HistoryDatabase, unusable } from "./history-database.ts";
 import { readPage, readPayment } from "./read-page.ts";
 import type { Checkpoint } from "./records.ts";
 import { Replay } from "./replay.ts";
-import { WriteThread, type WriteThreadOptions } from "./write-thread.ts";
 
 export interface HistoryOptions {
   readonly directory: string;
@@ -42,8 +41,6 @@ export interface HistoryOptions {
   readonly store: Pick<Store, "head" | "base" | "block" | "heightOf" | "transaction" | "utxo">;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Default: the main thread writes. */
-  readonly thread?: WriteThreadOptions | undefined;
 }
 
 const MAX_QUEUED_BLOCKS = 256;
@@ -222,12 +219,11 @@ export class HistoryIndex implements PaymentHistory {
   }
 
   async #run(): Promise<void> {
-    const { directory, log, metrics, thread: threadOptions } = this.#options;
-    const thread = threadOptions && new WriteThread(directory, threadOptions);
+    const { directory, log, metrics } = this.#options;
     let isEmptied = false;
     for (let failures = 0; !this.#isClosing; failures++) {
       try {
-        await this.#use(await HistoryDatabase.open(directory, isEmptied, thread));
+        await this.#use(await HistoryDatabase.open(directory, isEmptied));
       } catch (cause) {
         const { code, message } = storeError(cause, directory);
         const reason = message.replace(/^chain database.*?: /, "");

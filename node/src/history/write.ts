@@ -1,5 +1,5 @@
-// One atomic write to the history's database, as data that either thread can turn into records. Repeating a write
-// changes nothing, so it may be repeated if nobody knows whether it has happened.
+// One atomic write to the history's database. The records of addresses are derived from the encoded payments, so
+// indexing and pruning name the same records.
 
 import type { LevelDatabase } from "../adapters/level-store/reads.ts";
 import { RecordBatch } from "../adapters/level-store/record-batch.ts";

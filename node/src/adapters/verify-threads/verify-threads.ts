@@ -63,10 +63,6 @@ export class VerifyThreads implements Verifier {
     this.#load = typeof threads === "number" ? SOME_SIGNATURES : MANY_SIGNATURES;
   }
 
-  get isRunning(): boolean {
-    return this.#work !== undefined;
-  }
-
   readonly verifyAhead: Verifier["verifyAhead"] = (transactions) => {
     const { clock, genesisHash } = this.#options;
     const nowMs = clock.monotonicMs();
