@@ -47,8 +47,8 @@ const MAX_COINS = 32;
 /** The faucet's account, in TIME, and its coins. */
 const FAUCET_AMOUNT = "200000";
 const FAUCET_COINS = 12;
-/** A node's default. */
-const SHUTDOWN_MS = 8_000;
+/** A node's default, and the most that it accepts. */
+const [SHUTDOWN_MS, MAX_SHUTDOWN_MS] = [8_000, 60_000];
 const SECRET_MODE = 0o600;
 const PUBLIC_MODE = 0o644;
 
@@ -188,7 +188,7 @@ function configOf(members: readonly Member[], index: number, spec: DevnetSpec): 
       : {}),
     log: { level: spec.logLevel, format: "json" },
     // All nodes close their links at once.
-    shutdownTimeoutMs: limitForAllMs(SHUTDOWN_MS, members.length),
+    shutdownTimeoutMs: Math.min(MAX_SHUTDOWN_MS, limitForAllMs(SHUTDOWN_MS, members.length)),
   };
 }
 

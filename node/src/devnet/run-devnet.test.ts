@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import {
   existsSync,
   mkdirSync,
@@ -15,7 +16,15 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { readGenesisFile } from "../cli/genesis-source.ts";
-import { type DevnetPlan, devnetPaths, peersOf, planNodes } from "./devnet-plan.ts";
+import { loadConfig } from "../config/load.ts";
+import { writeDevnet } from "./devnet-files.ts";
+import {
+  type DevnetPlan,
+  devnetPaths,
+  MAX_DEVNET_VALIDATORS,
+  peersOf,
+  planNodes,
+} from "./devnet-plan.ts";
 import { addressScheme, claimPorts } from "./devnet-ports.ts";
 import { type DevnetOptions, runDevnet } from "./run-devnet.ts";
 
@@ -227,6 +236,13 @@ describe("claimPorts", () => {
   it("refuses a range that ends above the last port", async () => {
     await expect(claimPorts(planNodes(256, 64_000, "shared"))).rejects.toThrow("up to 66554");
   });
+});
+
+it("writes a valid configuration for the last node of the largest devnet", () => {
+  const nodes = planNodes(MAX_DEVNET_VALIDATORS, 24_100, "own");
+  writeDevnet({ ...options(), directory, nodes, randomBytes, nowMs: Date.now() });
+  const file = devnetPaths(directory).config(`node-${MAX_DEVNET_VALIDATORS}`);
+  expect(loadConfig({ file, env: {}, directory })).toMatchObject({ ok: true });
 });
 
 describe("plan", () => {
