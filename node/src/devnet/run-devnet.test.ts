@@ -240,7 +240,7 @@ describe("claimPorts", () => {
 
 it("writes a valid configuration for the last node of the largest devnet", () => {
   const nodes = planNodes(MAX_DEVNET_VALIDATORS, 24_100, "own");
-  writeDevnet({ ...options(), directory, nodes, randomBytes, nowMs: Date.now() });
+  writeDevnet({ ...options(), directory, nodes, state: undefined, randomBytes, nowMs: Date.now() });
   const file = devnetPaths(directory).config(`node-${MAX_DEVNET_VALIDATORS}`);
   expect(loadConfig({ file, env: {}, directory })).toMatchObject({ ok: true });
 });
