@@ -1,5 +1,5 @@
-// Starts the nodes of a devnet, and waits until each has committed a block. It polls one node's /status at a time,
-// because each request takes CPU time from the start.
+// Starts the nodes of a devnet, and waits until each has committed a block. It polls only one node's /status until that
+// node has a block, because each request takes CPU time from the start.
 
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -9,6 +9,8 @@ import { type StartHeld, startInTurn } from "./start-in-turn.ts";
 
 const POLL_MS = 100;
 const STATUS_TIMEOUT_MS = 2_000;
+/** A busy node responds late. One after the other, 256 of them take half a minute. */
+const POLLS_AT_ONCE = 16;
 
 /** `timeoutMs` covers the start too. */
 export async function reachFirstBlock(
@@ -38,8 +40,13 @@ export async function awaitFirstBlock(
   timeout = AbortSignal.timeout(timeoutMs),
 ): Promise<void> {
   const over = AbortSignal.any([stop, timeout]);
-  for (const node of nodes)
-    while (!over.aborted && ((await heightOf(node, over)) ?? 0) === 0) await pause(POLL_MS);
+  const poll = async (waiting: Iterable<NodePlan>): Promise<void> => {
+    for (const node of waiting)
+      while (!over.aborted && ((await heightOf(node, over)) ?? 0) === 0) await pause(POLL_MS);
+  };
+  await poll(nodes.slice(0, 1));
+  const others = nodes.slice(1).values();
+  await Promise.all(Array.from({ length: POLLS_AT_ONCE }, () => poll(others)));
   if (!timeout.aborted) return;
   const heights = await Promise.all(nodes.map((node) => heightOf(node, stop)));
   const lagging = nodes.filter((_, i) => (heights[i] ?? 0) === 0);
