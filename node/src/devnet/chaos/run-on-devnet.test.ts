@@ -72,6 +72,7 @@ it.each([
   ["a process fault", { process: { action: "Pause" } }, undefined],
   ["a disk fault", { disk: { action: "Wipe" } }, undefined],
   ["a stress fault", { stress: { cpuPercent: 50 } }, undefined],
+  ["a dns fault, which acts after a kill,", { dns: { action: "Fail" } }, undefined],
   ["a Rollout", { partition: {} }, "Rollout"],
   ["an Upgrade", { partition: {} }, "Upgrade"],
 ])("refuses %s in shared processes, and creates nothing", async (what, fault, change) => {

@@ -19,12 +19,20 @@ export function whyOwnProcess(
   return kind && needsOwn(`a ${kind} fault`);
 }
 
+/** In an experiment, a node looks a name up only after its peer was killed. */
+const whyOwnInStep = (
+  fault: ExperimentSpec["steps"][number]["faults"][number],
+): string | undefined =>
+  fault.dns === undefined
+    ? whyOwnProcess(fault)
+    : needsOwn("a dns fault, which acts after a kill,");
+
 export function checkSharedProcesses({ steps }: ExperimentSpec): Result<void, "CHAOS_EXPERIMENT"> {
   for (const { name, change, faults } of steps) {
     const why =
       change !== undefined && restartsMembers(change)
         ? needsOwn(aChange(change))
-        : faults.map(whyOwnProcess).find((reason) => reason !== undefined);
+        : faults.map(whyOwnInStep).find((reason) => reason !== undefined);
     if (why !== undefined) return fail("CHAOS_EXPERIMENT", `step ${name}: ${why}`);
   }
   return ok(undefined);
