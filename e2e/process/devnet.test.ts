@@ -214,6 +214,7 @@ describe("the devnet", () => {
         null,
       ]);
       expect(output).toContain("DEVNET_NODE_EXITED: node-2 ended with exit code 70");
+      expect(output).toContain("use --restart instead of --shared-processes");
       expect(timesLogged("it cannot continue safely")()).toEqual([0, 1, 0, 0]);
     });
   });

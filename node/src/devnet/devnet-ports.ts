@@ -94,7 +94,15 @@ export async function claimPorts(nodes: readonly NodePlan[], hasFaucet = true): 
     });
   const claim = await claimRange(basePort);
   if (claim instanceof Error) {
-    throw listenError(claim, "the devnet", "127.0.0.1", basePort + CLAIM_OFFSET);
+    const error = listenError(claim, "the devnet", "127.0.0.1", basePort + CLAIM_OFFSET);
+    if (error.code !== "PORT_IN_USE") throw error;
+    const action =
+      "A devnet probably runs on these ports already. Use it, or stop it first. A new devnet can take another --base-port.";
+    throw new CodedError(error.code, error.message, {
+      cause: claim,
+      details: error.details,
+      action,
+    });
   }
   const failure =
     (await firstBusyPort(nodes)) ?? (hasFaucet ? await busyFaucetPort(nodes) : undefined);

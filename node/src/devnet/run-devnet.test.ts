@@ -228,7 +228,10 @@ describe("claimPorts", () => {
   it("gives a range to one devnet at a time", async () => {
     const nodes = planNodes(2, BASE_PORT, "shared");
     const first = await claimPorts(nodes);
-    await expect(claimPorts(nodes)).rejects.toMatchObject({ code: "PORT_IN_USE" });
+    await expect(claimPorts(nodes)).rejects.toMatchObject({
+      code: "PORT_IN_USE",
+      action: expect.stringContaining("A devnet probably runs") as string,
+    });
     first.release();
     (await claimPorts(nodes)).release();
   });

@@ -130,9 +130,14 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
 /** The error of a node that ended although nobody stopped it. */
 function exitError(node: NodeProcess, exit: NodeExit): CodedError {
   const { name, logPath } = exit.source ?? node;
-  const tail = tailOf(logPath, TAIL_LINES).map((line) => `  | ${line}`);
-  const message = `${name} ${endOf(exit)}; the end of ${logPath}:\n${tail.join("\n")}`;
-  return new CodedError("DEVNET_NODE_EXITED", message, { details: { node: name } });
+  const tail = tailOf(logPath, TAIL_LINES).filter((line) => line !== "");
+  const quoted = [`the end of ${logPath}:`, ...tail].join("\n  | ");
+  const message = `${name} ${endOf(exit)}; ${tail.length > 0 ? quoted : `${logPath} is empty`}`;
+  const details = { node: name };
+  if (exit.source === undefined) return new CodedError("DEVNET_NODE_EXITED", message, { details });
+  const action =
+    "All nodes of that process have ended with it. Start the devnet's directory again to continue. To kill single nodes, use --restart instead of --shared-processes.";
+  return new CodedError("DEVNET_NODE_EXITED", message, { details, action });
 }
 
 const untilAborted = (signal: AbortSignal): Promise<void> =>
