@@ -18,7 +18,7 @@ import {
 } from "./side-by-side.ts";
 
 const SIZES = [4, 16];
-/** The most that a node starts by default. */
+/** The most that version 0.2.0 starts by default. */
 const WORKERS = 2;
 const SMALL: Work = { validators: 4, window: 100, warmUp: 100, payments: 400 };
 const STEADY: Target = {

@@ -3,7 +3,9 @@ import { describe, expect, it } from "vitest";
 import { LookAhead, MAX_SIGNATURES } from "./look-ahead.ts";
 
 /** Four of these blocks reach the bound. */
-const transactions = [{ witnesses: Array.from({ length: MAX_SIGNATURES / 4 }) }];
+const transactions = [
+  { body: { outputs: [], payload: [] }, witnesses: Array.from({ length: MAX_SIGNATURES / 4 }) },
+];
 
 function world(...heights: Height[]) {
   const waiting = new Set(heights);
