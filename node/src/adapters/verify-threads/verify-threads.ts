@@ -16,7 +16,7 @@ import { PART_OUTPUTS } from "./output-sums.ts";
 import { SharedWork } from "./shared-work.ts";
 import type { Signed } from "./signature-queue.ts";
 
-/** This many signatures take a tenth of a second. Workers start if they arrive within START_MS. */
+/** This many signatures take a tenth of a second. Workers start if they are announced within START_MS. */
 export const MANY_SIGNATURES = 2_000;
 /** The same for a fixed number of workers, whose cores and memory the operator has set aside. */
 export const SOME_SIGNATURES = 100;
@@ -76,12 +76,15 @@ export class VerifyThreads implements Verifier {
     for (let from = 0; from < transactions.length; from += GROUP) {
       const signed: Signed[] = [];
       for (const { tx, txid } of transactions.slice(from, from + GROUP)) {
-        const message = txSignBytes(genesisHash, txid, pooledConcat);
+        let message: Uint8Array | undefined;
         for (const { signature, publicKey } of tx.witnesses) {
-          // Catch-up announces a block early, and the ledger announces it again.
-          if (!work.signatures.holds(signature)) signed.push({ signature, message, publicKey });
+          // Block parts and catch-up announce a block early, and the ledger announces it again.
+          if (work.signatures.holds(signature)) continue;
+          message ??= txSignBytes(genesisHash, txid, pooledConcat);
+          signed.push({ signature, message, publicKey });
         }
       }
+      if (signed.length === 0) continue;
       work.signatures.add(signed);
       work.wake(signed.length);
     }

@@ -34,6 +34,19 @@ describe("a partial block", () => {
     expect(third?.byteLength).toBe(PAYMENT_BYTES);
   });
 
+  it("announces each of the block's transactions once, while others are still missing", () => {
+    const announced: Uint8Array[] = [];
+    const block = new PartialBlock(payments.map(witnessIdOf), {
+      get: () => undefined,
+      verifyAhead: (all) => announced.push(...all.map(({ tx }) => witnessIdOf(tx))),
+    });
+    expect(block.add([0], decoded(c))).toBeUndefined();
+    block.add([0], decoded(a));
+    block.add([0, 1], decoded(a, b));
+    block.add([2], decoded(c));
+    expect(announced).toEqual([a, b].map(witnessIdOf));
+  });
+
   it("refuses a transaction that differs from the pool's only in its signature", () => {
     const pool = new Mempool(world.rules);
     const view = { utxo: () => world.utxos[0] };

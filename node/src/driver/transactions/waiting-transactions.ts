@@ -30,7 +30,7 @@ export interface TxPool {
   get(witnessId: HashHex): MempoolEntry | undefined;
   /** Validates against the committed state and keeps the transaction, or returns why not. */
   admit(tx: IdentifiedTx): Result<MempoolEntry>;
-  /** A hint of what will soon be passed to `admit`. */
+  /** A hint of what will soon be passed to `admit`, or executed in a block. */
   readonly verifyAhead?: TxRules["verifyAhead"];
 }
 
