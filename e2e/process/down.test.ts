@@ -11,8 +11,8 @@ afterAll(() => {
   rmSync(cache, { recursive: true, force: true });
 });
 
-const down = () =>
-  spawnSync(process.execPath, ["e2e/tools/down.ts"], {
+const down = (...args: string[]) =>
+  spawnSync(process.execPath, ["e2e/tools/down.ts", ...args], {
     env: { ...process.env, TIMECOIN_CACHE: cache, DOCKER_HOST: `unix://${cache}/none.sock` },
     encoding: "utf8",
   });
@@ -31,4 +31,14 @@ it("needs the engine if a cluster was created, and keeps its record", () => {
   expect(stderr).toContain("CLUSTER_ENGINE_MISSING");
   expect(status).toBe(1);
   expect(existsSync(record)).toBe(true);
+});
+
+it("leaves the other clusters alone if one is named", () => {
+  mkdirSync(join(cache, "clusters", "one"), { recursive: true });
+  writeFileSync(join(cache, "clusters", "one", "content-key"), "a key");
+  const other = down("--name", "two");
+  expect(other.stderr).toContain("this cache has no cluster two");
+  expect(other.status).toBe(0);
+  expect(down("--name", "one").stderr).toContain("CLUSTER_ENGINE_MISSING");
+  expect(down("--name", "two", "--cache").stderr).toContain("takes no --name");
 });

@@ -1,13 +1,14 @@
 // `npm run down`: removes what `npm start` created: the cluster with its network, the engine if it was
 // started for it, and with --cache everything that was built. It never touches an engine that somebody
-// else started, or a cluster that this cache did not create.
+// else started, or a cluster that this cache did not create. With --name it removes only that cluster,
+// and leaves the engine and the cache to the others.
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { cachePath, cacheRoot } from "./cluster/cache.ts";
 import { deleteCluster, stopOwnEngine } from "./cluster/cluster.ts";
 import { ownEngine } from "./cluster/engine.ts";
 import { formatFailure } from "./coded-error.ts";
-import { parseOptions } from "./command-line.ts";
+import { parseOptions, usageFailure } from "./command-line.ts";
 import { Progress } from "./progress.ts";
 
 async function down(progress: Progress, withCache: boolean): Promise<void> {
@@ -27,12 +28,16 @@ async function down(progress: Progress, withCache: boolean): Promise<void> {
   }
 }
 
+const USAGE = "npm run down -- [--cache | --name NAME]";
+const OPTIONS = { cache: { type: "boolean", default: false }, name: { type: "string" } } as const;
+
 try {
-  const { values } = parseOptions(
-    { options: { cache: { type: "boolean", default: false } } },
-    "npm run down -- [--cache]",
-  );
-  await down(new Progress(), values.cache);
+  const { name, cache } = parseOptions({ options: OPTIONS }, USAGE).values;
+  const progress = new Progress();
+  if (name === undefined) await down(progress, cache);
+  else if (cache) throw usageFailure("--cache removes all clusters, so it takes no --name", USAGE);
+  else if (!(await deleteCluster(name, progress)))
+    progress.log("cluster", `this cache has no cluster ${name}`);
 } catch (error) {
   console.error(formatFailure(error));
   process.exitCode = 1;
