@@ -202,6 +202,6 @@ export const API_ERRORS = {
   ),
   DEVNET_NO_BLOCK: entry(
     "The devnet produced no block in time.",
-    "Read the nodes' logs in the named directory; a busy machine may need --first-block-timeout.",
+    "Read the nodes' logs in the named directory. On a busy machine, start fewer nodes, or give timed devnet a longer --first-block-timeout.",
   ),
 } as const satisfies Record<string, ErrorEntry>;
