@@ -61,7 +61,11 @@ import { SIGNER_CLUSTER_BENCHMARK } from "./signer/cluster-benchmark.ts";
 import { SIGNER_COST_BENCHMARK } from "./signer/cost-benchmark.ts";
 import { SOAK_BENCHMARK } from "./soak-benchmarks.ts";
 import { START_BENCHMARK } from "./start-benchmarks.ts";
-import { LARGE_STRESS_BENCHMARK, STRESS_BENCHMARK } from "./stress-benchmarks.ts";
+import {
+  LARGE_STRESS_BENCHMARK,
+  RELEASE_STRESS_BENCHMARK,
+  STRESS_BENCHMARK,
+} from "./stress-benchmarks.ts";
 
 export const ALL_BENCHMARKS: readonly Benchmark[] = [
   START_BENCHMARK,
@@ -93,6 +97,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CONTROL_PLANE_BENCHMARK,
   STRESS_BENCHMARK,
   LARGE_STRESS_BENCHMARK,
+  RELEASE_STRESS_BENCHMARK,
   CHAOS_EXPERIMENTS_BENCHMARK,
   CHAOS_MESH_BENCHMARK,
   CHAOS_MUTATION_BENCHMARK,

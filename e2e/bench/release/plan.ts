@@ -93,6 +93,7 @@ const MEASUREMENTS: readonly Omit<ReleaseCheck, "kind">[] = [
   { name: "ops.year", minutes: 25 },
   { name: "ops.continuous-backup", minutes: 20 },
   { name: "stress.fifty", minutes: 45 },
+  { name: "stress.beside-release", minutes: 30 },
   { name: "stress.hundred-validators", minutes: 25 },
   { name: "net.soak", minutes: 60 },
   { name: "perf.cpu", minutes: 25 },

@@ -7,11 +7,13 @@ import { orThrow } from "@timecoin/protocol/types/errors";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { KubeGateway } from "../../tools/network/kube-gateway.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import type { InstalledProduct } from "../../tools/network/operator-release.ts";
+import { type InstalledProduct, installOperator } from "../../tools/network/operator-release.ts";
 import { killAllProcesses } from "../../tools/network/pod-processes.ts";
 import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
+import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Say, type SmallRun, seconds } from "../benchmark.ts";
+import { onRelease } from "../clusters/on-release.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
@@ -54,20 +56,38 @@ interface Trial {
 
 /** Runs in a namespace of its own, which is removed at the end. */
 export const stress = (request: StressRequest, say: Say): Promise<SmallRun> =>
-  onCluster(NAME, async (kube, product) => {
-    const capacity = await capacityOf(kube);
-    requireCapacity(capacity, request);
-    const warning = warningOf(capacity, request);
-    if (warning !== undefined) say(warning);
-    say(`if you stop this run, its network goes on until you delete the namespace ${NAME}`);
-    const members = request.validators + request.fullNodes;
-    await using cleanUp = new AsyncDisposableStack();
-    if (kube.cluster.isKind)
-      cleanUp.adopt(await PreparedVolumes.make(kube, members), (volumes) => volumes.remove());
-    const cpu = cpuRequestOf(await freeCoresOf(kube), members);
-    say(`each member requests ${cpu} of CPU`);
-    return await measure(kube, { product, cpu }, { request, say });
+  onCluster(NAME, (kube, product) => stressOn(kube, product, { request, say }));
+
+/** The same network and load, with the operator and the node image of an earlier release. */
+export const stressRelease = (
+  commit: string,
+  request: StressRequest,
+  say: Say,
+): Promise<SmallRun> =>
+  onRelease(commit, NAME, async (kube, old) => {
+    const result = await stressOn(kube, old, { request, say });
+    await installOperator(kube.cluster, new Progress());
+    return result;
   });
+
+async function stressOn(
+  kube: KubeAccess,
+  product: InstalledProduct,
+  { request, say }: Pick<Trial, "request" | "say">,
+): Promise<SmallRun> {
+  const capacity = await capacityOf(kube);
+  requireCapacity(capacity, request);
+  const warning = warningOf(capacity, request);
+  if (warning !== undefined) say(warning);
+  say(`if you stop this run, its network goes on until you delete the namespace ${NAME}`);
+  const members = request.validators + request.fullNodes;
+  await using cleanUp = new AsyncDisposableStack();
+  if (kube.cluster.isKind)
+    cleanUp.adopt(await PreparedVolumes.make(kube, members), (volumes) => volumes.remove());
+  const cpu = cpuRequestOf(await freeCoresOf(kube), members);
+  say(`each member requests ${cpu} of CPU`);
+  return await measure(kube, { product, cpu }, { request, say });
+}
 
 async function measure(
   kube: KubeAccess,
