@@ -235,7 +235,7 @@ it("does not guess among operators, or take one that serves another namespace", 
 it.each([
   ["", "name a network"],
   [" demo loud", "'loud' is not a log level; expected debug or info or warn or error"],
-  [" demo debug --for soon", "such as 500ms"],
+  [" demo debug --for soon", "such as 1m30s"],
   [" demo debug --for 0", "expected 1 to 604800 seconds"],
   [" demo debug --for 169h", "expected 1 to 604800 seconds"],
   [" demo --for 1m", "--for needs a level"],

@@ -1,18 +1,24 @@
 // A duration as the value of a command-line option, for commander. A bare number is in the option's own unit.
 
 import { InvalidArgumentError } from "commander";
-import { DURATION_EXAMPLES, parseDuration } from "./pure/duration.ts";
+import { parseDuration } from "./pure/duration.ts";
+
+/** An error shows the first that the option accepts. */
+const EXAMPLES = ["1m30s", "1.5s", "500ms", "1h"];
 
 const durationIn =
   (unit: "s" | "ms", name: string) =>
   (least: number, most: number) =>
   (typed: string): number => {
-    const text = typed.trim();
-    const durationMs = parseDuration(text) ?? parseDuration(`${text}${unit}`) ?? Number.NaN;
-    const value = /^\d{1,15}$/.test(text) ? Number(text) : durationMs / (unit === "s" ? 1_000 : 1);
-    if (value >= least && value <= most) return value;
+    const valueOf = (text: string): number => {
+      const durationMs = parseDuration(text) ?? parseDuration(`${text}${unit}`) ?? Number.NaN;
+      return /^\d{1,15}$/.test(text) ? Number(text) : durationMs / (unit === "s" ? 1_000 : 1);
+    };
+    const fits = (text: string): boolean => valueOf(text) >= least && valueOf(text) <= most;
+    if (fits(typed.trim())) return valueOf(typed.trim());
+    const example = EXAMPLES.find(fits) ?? `${least}${unit}`;
     throw new InvalidArgumentError(
-      `expected ${least} to ${most} ${name}, as a number or as a duration such as ${DURATION_EXAMPLES}.`,
+      `expected ${least} to ${most} ${name}, as a number or as a duration such as ${example}.`,
     );
   };
 
