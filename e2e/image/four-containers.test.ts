@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { deflateSync, inflateSync } from "node:zlib";
 import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths } from "@timecoin/node/devnet/devnet-plan";
-import { SignatureQueue } from "@timecoin/node/internal/adapters/verify-threads/signature-queue";
+import { SharedWork } from "@timecoin/node/internal/adapters/verify-threads/shared-work";
 import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import {
@@ -166,18 +166,20 @@ describe("the node's image", () => {
     const { key } = walletOf(0);
     const message = randomBytes(80);
     const signed = { message, publicKey: key.publicKey, signature: key.sign(message) };
-    const queue = new SignatureQueue();
+    const { signatures: queue, memory } = new SharedWork();
     queue.add([signed]);
     // The queue travels into the container, and back when the state of its first slot is "valid".
     const program = `
       const bytes = zlib.inflateSync(Buffer.from(process.argv[1], "base64"));
-      const workerData = new SharedArrayBuffer(bytes.length);
-      bytes.copy(Buffer.from(workerData));
+      const signatures = new SharedArrayBuffer(bytes.length);
+      bytes.copy(Buffer.from(signatures));
+      const sums = new SharedArrayBuffer(${memory.sums.byteLength});
+      const workerData = { signatures, sums, signal: new SharedArrayBuffer(${memory.signal.byteLength}) };
       new worker_threads.Worker("/app/dist/verify-thread.js", { workerData, execArgv: [] }).unref();
       const timer = setInterval(() => {
-        if (Atomics.load(new Int32Array(workerData), 0) !== 3) return;
+        if (Atomics.load(new Int32Array(signatures), 0) !== 3) return;
         clearInterval(timer);
-        console.log(zlib.deflateSync(Buffer.from(workerData)).toString("base64"));
+        console.log(zlib.deflateSync(Buffer.from(signatures)).toString("base64"));
       }, 10);`;
     const sent = deflateSync(Buffer.from(queue.memory)).toString("base64");
     const run = ["run", "--rm", "--read-only", "--entrypoint", "node", image];
