@@ -42,7 +42,7 @@ function summaryOf(statuses: readonly CheckStatus[]): string {
 export function listChecks({ checks, root, isJson }: ChecksOptions): boolean {
   const statuses = statusesOf(checks, root);
   for (const { name, kind, state, minutes, notes } of statuses) {
-    const row = `${name.padEnd(24)}${kind.padEnd(13)}${state.padEnd(12)}${durationOf(minutes).padStart(11)}`;
+    const row = `${name.padEnd(27)}${kind.padEnd(13)}${state.padEnd(12)}${durationOf(minutes).padStart(11)}`;
     const log = state === "failed" ? [`The log is ${logOf(name)}`] : [];
     if (isJson) console.log(JSON.stringify({ name, kind, state, minutes, notes }));
     else console.log([row, ...notes, ...log].join("\n    "));
