@@ -1,4 +1,5 @@
 import type { BlocksRequest, Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { type CertifiedBlock, PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
@@ -21,8 +22,8 @@ const blockAt = (height: number): CertifiedBlock => {
   return certified;
 };
 
-/** Catch-up of the full node at height 0, with one peer that claims height 6. */
-function world() {
+/** Catch-up of the full node at height 0, with one peer that claims height 6. It takes `blockMs` for each block. */
+function world(blockMs = 0) {
   const clock = new VirtualClock();
   const peers = new PeerBook([]);
   const peer = {
@@ -50,7 +51,9 @@ function world() {
     { clock, requester, peers },
     { window: 3, requestTimeoutMs: 1_000, graceMs: 300 },
   );
+  let nowMs = 0;
   const catchUp = new CatchUp({
+    clock: { monotonicMs: () => (nowMs += blockMs) },
     chain: network.at(4).node.chain,
     hold: new SignHold({
       isLost: false,
@@ -91,6 +94,18 @@ describe("CatchUp", () => {
     catchUp.deliver();
     expect(fed.length).toBe(1);
     expect(asked.at(-1)).toMatchObject({ fromHeight: 4, count: 3 });
+  });
+
+  it.each([
+    { blockMs: 10, heights: [1, 2, 3] },
+    { blockMs: 200, heights: [1, 2] },
+    { blockMs: 2_000, heights: [1] },
+  ])("writes blocks $heights together if each takes $blockMs ms", ({ blockMs, heights }) => {
+    const { catchUp, response } = world(blockMs);
+    response(blockAt(1), blockAt(2), blockAt(3));
+    const hash = toHex(blockAt(1).certificate.blockHash);
+    const blocks = catchUp.withFollowers(network.at(4).node.chain.decided(blockAt(1), hash));
+    expect(blocks.map(({ certified }) => certified.block.header.height)).toEqual(heights);
   });
 
   const bad: readonly (readonly [string, () => CertifiedBlock])[] = [

@@ -6,6 +6,7 @@ import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
+import type { Clock } from "../../ports.ts";
 import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { CoreLoop } from "../core/core-loop.ts";
@@ -19,8 +20,11 @@ import { LookAhead } from "./look-ahead.ts";
 /** A write ends at this many blocks, or once it has the weight of this many transactions. */
 const MAX_RUN_BLOCKS = 64;
 const MAX_RUN_TXS = 500;
+/** A write also ends after this time. A node with little CPU time would otherwise let its handshakes expire. */
+const MAX_RUN_MS = 250;
 
 export interface CatchUpOptions {
+  readonly clock: Pick<Clock, "monotonicMs">;
   readonly chain: ChainState;
   readonly hold: SignHold;
   readonly peers: PeerBook;
@@ -102,15 +106,16 @@ export class CatchUp {
    * one stays queued, and deliver() reports it later.
    */
   withFollowers(first: DecidedBlock): readonly DecidedBlock[] {
-    const { chain, hold, sync } = this.#options;
+    const { clock, chain, hold, sync } = this.#options;
     let { height } = first.certified.block.header;
     let txs = weightOf(first.certified.block);
     if (!this.brought(height)) return [first];
     const run = chain.runFrom(first);
+    const endMs = clock.monotonicMs() + MAX_RUN_MS;
     this.#lookAhead.executed(height);
     while (run.blocks.length < MAX_RUN_BLOCKS && txs < MAX_RUN_TXS && height < hold.stopHeight) {
       const next = sync.waitingAt(height + 1);
-      if (next === undefined || run.add(next) !== undefined) break;
+      if (next === undefined || clock.monotonicMs() > endMs || run.add(next) !== undefined) break;
       txs += weightOf(next.block);
       height++;
       this.#lookAhead.executed(height);
