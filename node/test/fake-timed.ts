@@ -1,6 +1,6 @@
 // Replaces timed in tests of the devnet. It reads its configuration with the real loader, serves /status with height 1,
 // and exits on SIGTERM. FAKE_TIMED makes it misbehave: die (node-2 exits with code 3), deaf (ignores SIGTERM), stall
-// (never makes a block).
+// (never makes a block), busy (responds after 2.5 s).
 
 import { createServer } from "node:http";
 import { fakeStatus } from "@timecoin/sdk/test/fake-status";
@@ -19,10 +19,9 @@ if (mode === "die" && loaded.value.config.dataDir.includes("node-2")) {
 }
 await heldStart(1, new AbortController().signal)();
 const status = fakeStatus({ height: mode === "stall" ? 0 : 1 });
-createServer((_request, response) => response.end(JSON.stringify(status))).listen(
-  ops.port,
-  ops.host,
-);
+createServer((_request, response) => {
+  setTimeout(() => response.end(JSON.stringify(status)), mode === "busy" ? 2_500 : 0);
+}).listen(ops.port, ops.host);
 onParentGone(() => process.exit(0));
 process.on("SIGTERM", () => {
   if (mode !== "deaf") process.exit(0);

@@ -8,7 +8,8 @@ import { type NodePlan, opsUrlOf } from "./devnet-plan.ts";
 import { type StartHeld, startInTurn } from "./start-in-turn.ts";
 
 const POLL_MS = 100;
-const STATUS_TIMEOUT_MS = 2_000;
+/** Only for the error message. Until then, a busy node may take any time to respond. */
+const LAST_STATUS_MS = 2_000;
 /** A busy node responds late. One after the other, 256 of them take half a minute. */
 const POLLS_AT_ONCE = 16;
 
@@ -40,25 +41,28 @@ export async function awaitFirstBlock(
   timeout = AbortSignal.timeout(timeoutMs),
 ): Promise<void> {
   const over = AbortSignal.any([stop, timeout]);
+  const heights = new Map<NodePlan, number | undefined>();
+  const lacksBlock = async (node: NodePlan, waitMs: number, signal: AbortSignal) => {
+    if (!heights.get(node))
+      heights.set(node, (await readStatus(opsUrlOf(node), waitMs, signal))?.height);
+    return !heights.get(node);
+  };
   const poll = async (waiting: Iterable<NodePlan>): Promise<void> => {
     for (const node of waiting)
-      while (!over.aborted && ((await heightOf(node, over)) ?? 0) === 0) await pause(POLL_MS);
+      while (!over.aborted && (await lacksBlock(node, timeoutMs, over))) await pause(POLL_MS);
   };
   await poll(nodes.slice(0, 1));
   const others = nodes.slice(1).values();
   await Promise.all(Array.from({ length: POLLS_AT_ONCE }, () => poll(others)));
   if (!timeout.aborted) return;
-  const heights = await Promise.all(nodes.map((node) => heightOf(node, stop)));
-  const lagging = nodes.filter((_, i) => (heights[i] ?? 0) === 0);
+  await Promise.all(nodes.map((node) => lacksBlock(node, LAST_STATUS_MS, stop)));
+  const lagging = nodes.filter((node) => !heights.get(node));
   const [first] = lagging;
   if (first === undefined || stop.aborted) return;
-  const isSilent = heights[nodes.indexOf(first)] === undefined;
+  const isSilent = heights.get(first) === undefined;
   throw new CodedError(
     "DEVNET_NO_BLOCK",
     `${lagging.length} of ${nodes.length} nodes have no block after ${timeoutMs} ms; ` +
       `${first.name} ${isSilent ? "has no valid /status" : "is at height 0"}`,
   );
 }
-
-const heightOf = async (node: NodePlan, signal: AbortSignal): Promise<number | undefined> =>
-  (await readStatus(opsUrlOf(node), STATUS_TIMEOUT_MS, signal))?.height;

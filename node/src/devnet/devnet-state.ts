@@ -9,7 +9,6 @@ import { type StateDirectory, stateDirectoryIn } from "../daemon/state/state-dir
 import { type DevnetPlan, opsUrlOf } from "./devnet-plan.ts";
 
 const POLL_MS = 250;
-const STATUS_TIMEOUT_MS = 5_000;
 
 /** A kept devnet then needs no other directory. */
 export function copyState({ directory }: StateDirectory, dataDir: string): void {
@@ -37,7 +36,7 @@ export async function awaitState(
   for (const node of nodes) {
     let [reached, endMs] = [0, performance.now() + timeoutMs];
     while (!stop.aborted) {
-      const height = (await readStatus(opsUrlOf(node), STATUS_TIMEOUT_MS, stop))?.height ?? 0;
+      const height = (await readStatus(opsUrlOf(node), timeoutMs, stop))?.height ?? 0;
       if (height >= stateBlocks) break;
       if (height > reached) [reached, endMs] = [height, performance.now() + timeoutMs];
       if (performance.now() > endMs)

@@ -187,6 +187,12 @@ describe("runDevnet", () => {
     expect(output).not.toContain("first block on every node");
   });
 
+  it("sees the first block of nodes that respond late", async () => {
+    const env = environment({ FAKE_TIMED: "busy" });
+    await runDevnet(options({ env, onRunning: () => stop.abort() }));
+    expect(output).toContain("first block on every node");
+  });
+
   it("refuses a directory that holds something else, and impossible sizes", async () => {
     mkdirSync(join(directory, "something"), { recursive: true });
     await expect(runDevnet(options())).rejects.toMatchObject({ code: "DEVNET_DIRECTORY" });
