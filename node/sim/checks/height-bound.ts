@@ -41,7 +41,10 @@ export interface BoundInputs extends Timeouts {
 
 /** A: the time for one exchange of frames between all validators. By default, those of a test chain share two cores. */
 export const exchangeMs = (settings: Settings, validators: number): number =>
-  Math.min(10_000, 2 * validators * (settings.validatorsPerCore ?? validators / 2));
+  Math.min(
+    Math.max(10_000, 100 * validators),
+    2 * validators * (settings.validatorsPerCore ?? validators / 2),
+  );
 
 /** The most that nodes choose on links with a constant delay. */
 export function steadyTimeouts(settings: Settings, validators: number, delayMs: number): Timeouts {

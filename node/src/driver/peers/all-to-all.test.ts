@@ -23,8 +23,9 @@ it.each([
   },
 );
 
-it("grants an exchange at most 10 s, and a quiet link four exchanges", () => {
-  expect(allToAllMs({ length: 200 }, {})).toBe(10_000);
+it("grants an exchange at most 10 s or 100 ms a validator, and a quiet link four exchanges", () => {
+  expect(allToAllMs({ length: 60 }, { validatorsPerCore: 120 })).toBe(10_000);
+  expect(allToAllMs({ length: 256 }, {})).toBe(25_600);
   expect(quietMs({ length: 50 }, { validatorsPerCore: 1 })).toBe(400);
 });
 

@@ -11,8 +11,9 @@ export const RELAY_VALIDATORS = 10;
 const MS_PER_LINK = 2;
 /** The smallest machine on which a whole test network must run without a setting. */
 const TEST_MACHINE_CORES = 2;
-/** The exchange of 100 validators on two cores. */
+/** The exchange of 100 validators on two cores. Above that size, the limit grows only with the set. */
 const MAX_MS = 10_000;
+const MAX_MS_PER_VALIDATOR = 100;
 
 interface Sized {
   readonly length: number;
@@ -36,7 +37,8 @@ export const isLargeOnSharedCores = (set: Sized, { validatorsPerCore }: CoreShar
 /** The time that is granted to one exchange. For 50 validators it is 100 ms with a core each, and 2.5 s on two cores. */
 export function allToAllMs({ length }: Sized, sharing: CoreSharing): number {
   const { validatorsPerCore = length / TEST_MACHINE_CORES } = sharing;
-  return Math.min(MAX_MS, MS_PER_LINK * length * validatorsPerCore);
+  const maxMs = Math.max(MAX_MS, MAX_MS_PER_VALIDATOR * length);
+  return Math.min(maxMs, MS_PER_LINK * length * validatorsPerCore);
 }
 
 /** After this long without a frame a link counts as silent, and no further link is expected. */
