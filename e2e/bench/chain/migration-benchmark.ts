@@ -7,15 +7,25 @@
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cpSync, mkdtempDisposableSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openDatabase } from "@timecoin/node/internal/adapters/level-store/reads";
 import { migrate } from "@timecoin/node/internal/daemon/migration/migrate-command";
 import { reasonOf } from "@timecoin/protocol/types/errors";
+import { DevnetSigner, SIGNER_FILES } from "../../compatibility/devnet-signer.ts";
 import { FIRST_RELEASE, releases } from "../../compatibility/fixtures.ts";
 import { StoredDevnet } from "../../compatibility/stored-devnet.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
+import { freePort } from "../../tools/processes/free-port.ts";
 import { run } from "../../tools/run-command.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
 import { atLeast, exactly, figure } from "../figure.ts";
@@ -76,6 +86,17 @@ async function digestOf(folder: string): Promise<string> {
   return hash.digest("hex");
 }
 
+/** From 0.2.0 on, a signer holds the key of the third node, whose vote the quorum needs. */
+async function startSigner(devnet: StoredDevnet, timed: string): Promise<DevnetSigner | undefined> {
+  const path = join(devnet.directory, SIGNER_FILES.reference);
+  if (!existsSync(path)) return undefined;
+  const signer = new DevnetSigner(devnet.directory, await freePort());
+  const reference = JSON.parse(readFileSync(path, "utf8")) as object;
+  writeFileSync(path, JSON.stringify({ ...reference, signer: signer.address }));
+  signer.start(devnet.clock, timed);
+  return signer;
+}
+
 /** Starts the release's devnet with the first node's data from `folder`. Returns what is wrong. */
 async function faultsOfNetwork(
   release: string,
@@ -83,7 +104,9 @@ async function faultsOfNetwork(
   { timed }: Tools,
 ): Promise<readonly string[]> {
   const devnet = await StoredDevnet.unpack(release, timed);
+  let signer: DevnetSigner | undefined;
   try {
+    signer = await startSigner(devnet, timed);
     copyMigrated(folder, devnet.directory);
     const first = devnet.start(1, "--store-audit=full");
     const differences = await devnet.differences();
@@ -92,6 +115,7 @@ async function faultsOfNetwork(
     const paid = await devnet.pay();
     return paid.includes('"final":true') ? differences : [...differences, paid];
   } finally {
+    await signer?.end("SIGKILL");
     await devnet.remove();
   }
 }
