@@ -69,7 +69,7 @@ export function untilPruned({ network }: Scene): Promise<number> {
   return network.until("all members but the archives have pruned", async () => {
     const members = [...(await network.nodeStatuses())].filter(([pod]) => !pod.includes("archive"));
     const bases = members.map(([, { store }]) => store?.baseHeight ?? 1);
-    return bases.length > VALIDATORS && bases.every((base) => base > 1)
+    return bases.length >= VALIDATORS && bases.every((base) => base > 1)
       ? { done: bases.length }
       : { waiting: `the lowest blocks are ${bases.join()}` };
   });
