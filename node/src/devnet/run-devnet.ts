@@ -21,7 +21,7 @@ import { awaitState } from "./devnet-state.ts";
 import { endOf, type NodeExit, type NodeProcess, tailOf } from "./node-process.ts";
 import { heldStarter, stopNodes } from "./node-starter.ts";
 import { type RestartedNode, restartedNode } from "./restarted-node.ts";
-import { limitForAllMs, slowerPaceOf } from "./shared-machine.ts";
+import { slowerPaceOf, startLimitMs } from "./shared-machine.ts";
 import { sharedStarter } from "./shared-processes.ts";
 
 export interface DevnetOptions {
@@ -174,7 +174,7 @@ async function live(
   { directory, isKept }: { readonly directory: string; readonly isKept: boolean },
 ): Promise<void> {
   const startMs = performance.now();
-  const { firstBlockTimeoutMs = limitForAllMs(FIRST_BLOCK_SECONDS * 1_000, plan.nodes.length) } =
+  const { firstBlockTimeoutMs = startLimitMs(FIRST_BLOCK_SECONDS * 1_000, plan.nodes.length) } =
     options;
   const ended = new AbortController();
   const stop = AbortSignal.any([options.stop, ended.signal]);

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { memoryFlags } from "./memory-flags.ts";
-import { sharedMachineFlags, slowerPaceOf } from "./shared-machine.ts";
+import { sharedMachineFlags, slowerPaceOf, startLimitMs } from "./shared-machine.ts";
 
 it.each([
   { validators: 31, cores: 1, paceMs: undefined },
@@ -15,6 +15,11 @@ it.each([
     expect([pace?.minBlockMs, pace?.emptyBlockIntervalMs]).toEqual([paceMs, paceMs]);
   },
 );
+
+it("waits for a start in step with the nodes, and above 100 nodes in step with the links", () => {
+  const limitsMs = [4, 100, 200].map((nodes) => startLimitMs(60_000, nodes));
+  expect(limitsMs).toEqual([60_000, 240_000, 960_000]);
+});
 
 it("starts nodes with no flag for which V8 rejects saved bytecode", () => {
   const tagWith = (...flags: readonly string[]) =>

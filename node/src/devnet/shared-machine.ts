@@ -27,6 +27,10 @@ export function slowerPaceOf(validators: number, cores: number): Pace | undefine
 export const limitForAllMs = (limitMs: number, nodes: number): number =>
   limitMs * Math.ceil(nodes / 25);
 
+/** The same for a start. Above 100 nodes, making the links takes most of the time, and their number grows faster. */
+export const startLimitMs = (limitMs: number, nodes: number): number =>
+  Math.round(limitForAllMs(limitMs, nodes) * Math.max(1, nodes / 100));
+
 /** A large devnet lacks CPU time before it lacks memory. Most other flags would make V8 reject saved bytecode. */
 export const sharedMachineFlags = (nodes: number): readonly string[] =>
   nodes <= FAST_VALIDATORS
