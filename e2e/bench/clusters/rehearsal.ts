@@ -161,8 +161,9 @@ const CRDS = "kubectl get crds -o name";
 const MEMBERS = `kubectl -n "$NAMESPACE" get pods -l timecoin.dev/network=demo -o jsonpath='{..metadata.uid}'`;
 const KEPT = `kubectl -n "$NAMESPACE" get secrets,pvc,configmaps -o custom-columns=:.metadata.name,:.metadata.uid,:.metadata.deletionTimestamp |
   awk '$1 ~ /^demo-.*(keys|data|treasury|genesis)$/ { print $1, $2, $3 }'`;
-const OPERATOR_IMAGE =
-  "kubectl get deployments -A -l app.kubernetes.io/name=timecoin-operator -o jsonpath='{..image}'";
+/** The operator's own image, and the image that it gives to runners. */
+const OPERATOR_IMAGES = `kubectl get deployments -A -l app.kubernetes.io/name=timecoin-operator \\
+  -o jsonpath='{..image} {..env[?(@.name=="TIMECOIN_OPERATOR_IMAGE")].value}'`;
 /** The key Secrets and claims of four validators, the treasury and the genesis. */
 const KEPT_OBJECTS = 10;
 
@@ -205,16 +206,15 @@ async function upgradeAndUninstall(check: Check, reader: PageReader, way: "Helm"
   await reader.follow("Upgrade the operator", block);
   await reader.follow("Use your own registry");
   await reader.follow("Use your own registry", block + 1);
-  const isMirrored = /\/mirror-[\w-]+\/operator:.*@sha256:/.test(
-    await reader.shell(OPERATOR_IMAGE),
-  );
-  check(`${way}: the operator runs from the mirror, by digest`, isMirrored);
+  const images = await reader.shell(OPERATOR_IMAGES);
+  const mirrored = images.match(/\/mirror-[\w-]+\/operator:\S*@sha256:/g) ?? [];
+  check(`${way}: the operator and its runners use the mirror, by digest`, mirrored.length, 2);
   check(`${way}: it replaced no member`, members !== "" && (await reader.shell(MEMBERS)), members);
   await reader.follow("Uninstall");
   const count = `grep -c -E '^ +"(validator|treasury|genesis).json":' demo-keys.json`;
   check(`${way}: four keys, treasury and genesis are saved`, Number(await reader.shell(count)), 6);
   await reader.follow("Uninstall", block + 1);
-  const left = (await reader.shell(CRDS)) + (await reader.shell(OPERATOR_IMAGE));
+  const left = (await reader.shell(CRDS)) + (await reader.shell(OPERATOR_IMAGES));
   check(`${way}: the uninstall leaves no CRD or operator`, !/timecoin|operator/.test(left));
   check(`${way}: the uninstall keeps keys, claims and genesis`, await reader.shell(KEPT), kept);
 }
