@@ -28,17 +28,6 @@ export async function checkOut(folder: string, commit: string): Promise<void> {
   await run("tar", ["-xf", archive, "-C", folder], TIMEOUT);
 }
 
-/** Extracts the parent of the last commit that these arguments of `git log` select, and returns its id. */
-export async function checkOutBefore(
-  folder: string,
-  ...selection: readonly string[]
-): Promise<string> {
-  const change = await git("log", "-1", "--format=%H", ...selection);
-  const commit = await git("rev-parse", "--short", `${change}^`);
-  await checkOut(folder, commit);
-  return commit;
-}
-
 /** Makes the node of an earlier checkout runnable, with its own workspace packages and today's other libraries. */
 export function linkDependencies(folder: string): void {
   symlinkSync(fromRoot("node_modules"), join(folder, "node_modules"));

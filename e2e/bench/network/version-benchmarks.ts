@@ -1,7 +1,7 @@
 // net.versions: two older daemons beside two of this checkout, so each quorum needs both kinds. One of each kind is
 // flooded with payments, while the other of each kind is killed and restarted. The entry nodes stay up, so every payment
 // that they admit must become final. Then the older ones are upgraded on their data. They come from this checkout's
-// history: the previous release, the oldest supported one, and the last build of the previous peer protocol.
+// history: one supported release after the other.
 
 import { mkdtempDisposableSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,10 +21,10 @@ import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
 import {
   checkOut,
-  checkOutBefore,
   linkDependencies,
   PREVIOUS_RELEASE,
   RELEASE,
+  RELEASE_WITH_INIT,
 } from "../earlier-checkout.ts";
 import { atLeast, exactly, figure } from "../figure.ts";
 
@@ -37,19 +37,15 @@ const SMALL = { txPerSec: 10, signed: 3_000, chains: 100, blocks: 4, afterUpgrad
 type Size = typeof WHOLE;
 
 interface OlderBuild {
-  readonly extract: (folder: string) => Promise<unknown>;
+  readonly commit: string;
   /** Of the chain that both kinds of daemon run. */
   readonly rulesVersion: 1 | 2;
 }
 
 const OLDER_BUILDS: readonly OlderBuild[] = [
-  { extract: (folder) => checkOut(folder, PREVIOUS_RELEASE), rulesVersion: 2 },
-  { extract: (folder) => checkOut(folder, RELEASE), rulesVersion: 1 },
-  {
-    extract: (folder) =>
-      checkOutBefore(folder, "-Gconst PROTOCOL_VERSION =", "--", "node/src", "packages"),
-    rulesVersion: 1,
-  },
+  { commit: PREVIOUS_RELEASE, rulesVersion: 2 },
+  { commit: RELEASE_WITH_INIT, rulesVersion: 2 },
+  { commit: RELEASE, rulesVersion: 1 },
 ];
 
 interface Mixed {
@@ -131,9 +127,9 @@ async function runMixed(mixed: Mixed) {
   return { ...flooded, forks, banning, halted };
 }
 
-async function besideOlder({ extract, rulesVersion }: OlderBuild, say: Say, size: Size) {
+async function besideOlder({ commit, rulesVersion }: OlderBuild, say: Say, size: Size) {
   using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-older-"));
-  await extract(folder.path);
+  await checkOut(folder.path, commit);
   linkDependencies(folder.path);
   const entry = join(folder.path, "node/src/timed.ts");
   return await withNetwork({ ...PLAN, rulesVersion }, async (network) => {
