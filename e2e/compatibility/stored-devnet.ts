@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { type NodePlan, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { LocalNode, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 import { run } from "../tools/run-command.ts";
@@ -113,7 +114,10 @@ export class StoredDevnet {
     const different = covers(await first.answer(), { genesisHash, height, blockHash })
       ? []
       : ["/status"];
-    for (const { method, params, result } of answers) {
+    for (const { method, params, result: stored } of answers) {
+      // This field describes the release, and not the chain.
+      const result =
+        method === "getrules" ? { ...(stored as object), newestVersion: NEWEST_RULES } : stored;
       const byHash = method === "getblock" ? [[(result as { hash: string }).hash]] : [];
       for (const each of [params, ...byHash]) {
         const found = await first.rpc(method, each);
