@@ -1,5 +1,7 @@
 // The benchmarks that a release requires, in the order in which they run (docs/development/releasing.md).
 
+import { globSync } from "node:fs";
+import { fromRoot } from "../../tools/network/product-images.ts";
 import type { Figure } from "../figure.ts";
 
 export interface ReleaseCheck {
@@ -9,7 +11,7 @@ export interface ReleaseCheck {
   readonly kind: "test" | "measurement";
   /** A rough estimate for two cores. The duration of the last pass replaces it. */
   readonly minutes: number;
-  /** The pages below docs/ whose commands the benchmark runs. */
+  /** The pages below docs/ whose commands the benchmark runs, and the examples that it applies. */
   readonly guides?: readonly string[];
   /** Figures of a test that may miss their targets. docs/benchmarks/missed-targets.md gives the causes. */
   readonly knownMisses?: readonly string[];
@@ -58,7 +60,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
       "guides/kubernetes/save-keys.md",
       "guides/kubernetes/lifecycle.md",
       "guides/kubernetes/tasks.md",
-      "runbooks/member-halted.md",
+      ...globSync("runbooks/*.md", { cwd: fromRoot("docs") }).toSorted(),
     ],
     knownMisses: ["p99 of a scrape"],
   },

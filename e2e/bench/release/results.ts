@@ -56,8 +56,10 @@ function stateOf(result: Result | undefined, key: string): CheckStatus["state"] 
 
 export function statusesOf(checks: readonly ReleaseCheck[], root: string): readonly CheckStatus[] {
   const code = codeKey(root);
-  const commandsOf = (guide: string): readonly string[] =>
-    readFileSync(join(root, "docs", guide), "utf8").match(/^ *```sh\n.*?^ *```$/gms) ?? [];
+  const commandsOf = (guide: string): readonly string[] => {
+    const text = readFileSync(join(root, "docs", guide), "utf8");
+    return guide.endsWith(".md") ? (text.match(/^ *```sh\n.*?^ *```$/gms) ?? []) : [text];
+  };
   return checks.map((check) => {
     const key = contentKey({ code, commands: (check.guides ?? []).flatMap(commandsOf) });
     const result = readResult(check.name);
