@@ -51,6 +51,10 @@ export async function operatorRolledOut(kube: KubeAccess): Promise<void> {
 export async function scaleOperator(kube: KubeAccess, replicas: number): Promise<void> {
   await operatorOf(kube).run(["scale", "deployment/timecoin-operator", `--replicas=${replicas}`]);
   await operatorRolledOut(kube);
+  if (replicas > 0) return;
+  // A rollout ignores a terminating pod, whose operator may still revert a change.
+  const pods = () => operatorOf(kube).list("pods", "app.kubernetes.io/name=timecoin-operator");
+  await waitUntil("the operator's pod is gone", async () => (await pods()).length === 0);
 }
 
 /** Starts a rollout by changing the CPU request. */
