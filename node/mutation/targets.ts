@@ -65,6 +65,7 @@ export const TARGETS: readonly Target[] = [
     outside(
       `packages/protocol/src/ledger/${name}.ts`,
       "packages/protocol/src/ledger/rule-versions.test.ts",
+      "packages/protocol/src/ledger/member-votes.test.ts",
       "packages/protocol/src/ledger/two-ledgers.test.ts",
     ),
   ),
