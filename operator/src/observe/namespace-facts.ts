@@ -22,9 +22,13 @@ import { objectIn } from "./object-facts.ts";
 import { childrenOf, type Reflectors } from "./stores.ts";
 
 const MAX_REMEMBERED = 1_000;
-/** OpenShift annotates a namespace shortly after its creation, and does not change the range later. */
-const UNASSIGNED_MS = 30_000;
-const ASSIGNED_MS = 600_000;
+/**
+ * OpenShift annotates a namespace shortly after its creation, and does not change the range later. So the pause between
+ * two reads of a namespace without the annotation grows quickly.
+ */
+const FIRST_PAUSE_MS = 30_000;
+const PAUSE_GROWTH = 4;
+const MAX_PAUSE_MS = 600_000;
 
 export interface NamespaceReaderOptions {
   readonly http: Pick<KubeHttp, "get">;
@@ -34,7 +38,8 @@ export interface NamespaceReaderOptions {
 
 interface Assignment {
   readonly user: PodUser | undefined;
-  readonly untilMs: number;
+  readonly readAtMs: number;
+  readonly pauseMs: number;
 }
 
 export class NamespaceReader {
@@ -61,11 +66,13 @@ export class NamespaceReader {
   async #assignedUser(name: string): Promise<PodUser | undefined> {
     const { http, clock } = this.#options;
     const known = this.#assignments.get(name);
-    if (known !== undefined && clock.monotonicMs() < known.untilMs) return known.user;
+    if (known !== undefined && clock.monotonicMs() - known.readAtMs < known.pauseMs)
+      return known.user;
     const namespace = await readIfThere(http, { kind: KINDS.Namespace, name }).catch(ifForbidden);
     const user = userAssignedBy(namespace?.metadata.annotations ?? {}) ?? known?.user;
-    const untilMs = clock.monotonicMs() + (user === undefined ? UNASSIGNED_MS : ASSIGNED_MS);
-    this.#assignments.set(name, { user, untilMs });
+    const grownMs = known === undefined ? FIRST_PAUSE_MS : PAUSE_GROWTH * known.pauseMs;
+    const pauseMs = user === undefined ? Math.min(grownMs, MAX_PAUSE_MS) : MAX_PAUSE_MS;
+    this.#assignments.set(name, { user, readAtMs: clock.monotonicMs(), pauseMs });
     return user;
   }
 }

@@ -45,24 +45,28 @@ function refuseHugeRequests(object: KubeObject): string | undefined {
 }
 
 /** Watches left out, after the first minute, with a reconcile every half minute. */
-async function requestsInTenMinutes(): Promise<number> {
+async function requestsInTenMinutes(): Promise<string[]> {
   const halfMinutes = async (count: number) => {
     for (let i = 0; i < count; i++) {
       await bench.reconcile();
       await bench.pauses.advance(30_000);
+      bench.later(30_000);
     }
   };
-  const sent = () => bench.fake.seen.filter(({ url }) => !url.includes("watch=")).length;
+  const sent = () => bench.fake.seen.filter(({ url }) => !url.includes("watch="));
   await halfMinutes(2);
-  const before = sent();
+  const before = sent().length;
   await halfMinutes(20);
-  return sent() - before;
+  return sent()
+    .slice(before)
+    .map(({ url }) => url);
 }
 
 describe("a spec that the chain would refuse", () => {
-  it("costs no request", async () => {
+  it("costs two reads of its namespace in ten minutes, and no other request", async () => {
     bench.applyNetwork({ spec: withCoins({ address: GOOD, amount: "0" }) });
-    expect(await requestsInTenMinutes()).toBe(0);
+    const requests = await requestsInTenMinutes();
+    expect(requests).toEqual(["/api/v1/namespaces/chain", "/api/v1/namespaces/chain"]);
   });
 
   it.each([
@@ -165,7 +169,7 @@ describe("a spec that the API server would refuse", () => {
       spec: { ports: [{ port: 80 }] },
     });
     bench.applyNetwork();
-    expect(await requestsInTenMinutes()).toBeLessThan(10);
+    expect((await requestsInTenMinutes()).length).toBeLessThan(10);
     bench.remove("Service", "demo-rpc");
     await bench.pauses.advance(240_000);
     await bench.converge();
