@@ -414,6 +414,11 @@ describe("frames", () => {
     }
   });
 
+  it("of peers keep a byte order mark in an address, so that each has one encoding", () => {
+    const message = { ...MESSAGES.peers, addresses: ["\uFEFFnode-1:24100"] };
+    expect(decodeFrame(encodeFrame(message))).toEqual(message);
+  });
+
   it("of a block part are refused without one ascending index for each transaction", () => {
     const { blockPart } = MESSAGES;
     const transactions = [...blockPart.transactions, ...blockPart.transactions];

@@ -53,7 +53,7 @@ const PeersSchema = new ContainerType({
 });
 
 const text = new TextEncoder();
-const fromText = new TextDecoder("utf-8", { fatal: true });
+const fromText = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
   reach: frameCodec(

@@ -61,7 +61,7 @@ const HelloSchema = new ContainerType({ body: BodySchema, signature: bytes64 });
 
 const ROLES: readonly PeerRole[] = ["full", "validator"];
 const text = new TextEncoder();
-const fromText = new TextDecoder("utf-8", { fatal: true });
+const fromText = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** The frame of `hello` on the channel with this exported keying material. */
 export function encodeHello(
