@@ -104,7 +104,10 @@ export async function restoredVolume(network: WatchedNetwork): Promise<void> {
   const [member, pod] = ["val-2", "demo-val-2-0"];
   const volume = await network.volumeOf(member);
   const copy = `${volume}.copy`;
-  await network.whileFenced(member, () => network.onWorker("cp", "-a", volume, copy));
+  await network.whileFenced(
+    member,
+    async () => void (await network.onWorker("cp", "-a", volume, copy)),
+  );
   await network.waitForSigning(pod, WAIT_MS);
   const restore = async (): Promise<void> => {
     await network.onWorker("find", volume, "-mindepth", "1", "-delete");
@@ -184,25 +187,28 @@ export function stoppedOperator(network: WatchedNetwork): Promise<void> {
 export const VOLUMES = "/var/local-path-provisioner";
 export const VOLUMES_MIB = 1_024;
 
-/** A file takes 80 % of the file system that holds all volumes, and then grows by at most 100 MiB more. */
+/** A file fills the file system that holds all volumes to 80 %, and then grows by at most 100 MiB. */
 export function fillingDisk(network: WatchedNetwork): Promise<void> {
   const file = `${VOLUMES}/filler`;
   const fillTo = (mib: number) =>
     network.onWorker("fallocate", "-l", `${Math.round(mib)}MiB`, file);
   let isFixed = false;
   let growing: Promise<void> | undefined;
-  const grow = async (): Promise<void> => {
+  const grow = async (firstMib: number): Promise<void> => {
     for (let more = 0; more < 100; more++) {
       if (isFixed) return;
-      await fillTo(0.8 * VOLUMES_MIB + more);
+      await fillTo(firstMib + more);
       await pause(2_000);
     }
   };
   return network.prove({
     alerts: ["DiskAlmostFull", "DiskFilling"],
     cause: async () => {
-      await fillTo(0.8 * VOLUMES_MIB);
-      growing = grow();
+      const usage = await network.onWorker("df", "-m", "--output=used", VOLUMES);
+      const firstMib = 0.8 * VOLUMES_MIB - Number(/\d+/.exec(usage)?.[0]);
+      network.stage.say(`the filler starts at ${Math.round(firstMib)} MiB`);
+      await fillTo(firstMib);
+      growing = grow(firstMib);
     },
     fix: async () => {
       isFixed = true;

@@ -112,9 +112,10 @@ export class WatchedNetwork extends NetworkHandle {
     await waitFor(`${name} ${isFiring ? "fires" : "is silent"}`, WAIT_MS, probe, POLL_MS);
   }
 
-  /** Runs a command on the worker that has the volumes. */
-  async onWorker(...command: string[]): Promise<void> {
-    await docker(["exec", this.stage.prometheus.node, ...command], { timeoutMs: 120_000 });
+  /** Runs a command on the worker that has the volumes, and returns its output. */
+  async onWorker(...command: string[]): Promise<string> {
+    const args = ["exec", this.stage.prometheus.node, ...command];
+    return (await docker(args, { timeoutMs: 120_000 })).stdout;
   }
 
   /** The path of a member's volume on its worker. */
