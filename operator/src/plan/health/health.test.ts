@@ -118,6 +118,20 @@ describe("Quorate", () => {
     expect([Quorate.status, Ready.status]).toEqual(["False", "False"]);
   });
 
+  it("counts a validator whose key the chain has replaced only if its pod has a newer key", () => {
+    const signsWith = (keys: object) => {
+      const facts = withMembers(healthyFacts(), (member, i) =>
+        i === 0 && member.pod !== undefined
+          ? { ...member, isKeyCurrent: false, pod: { ...member.pod, ...keys } }
+          : member,
+      );
+      return healthOf(facts).signing.has("val-0");
+    };
+    expect(signsWith({})).toBe(false);
+    expect(signsWith({ nextKey: { number: 2, keyHash: "ab" } })).toBe(true);
+    expect(signsWith({ keyNumber: 2 })).toBe(true);
+  });
+
   it("does not believe f members alone that there are fresh blocks", () => {
     const facts = withResponses(3, (response) => ({ ...response, commitAgeMs: 60_000 }));
     expect(assessed(facts).conditions.Quorate.reason).toBe("NoRecentCommit");

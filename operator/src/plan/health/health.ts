@@ -80,9 +80,15 @@ const SILENT_UNREADY_MS = 30_000;
 export const signingResponse = (facts: Facts, member: MemberFacts) =>
   validResponse(facts, member, member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS);
 
+/** The pod has only the roster's key, and the chain has replaced that key, for example at a thief's request. */
+const hasOnlyReplacedKey = ({ member, pod, isKeyCurrent }: MemberFacts): boolean =>
+  isKeyCurrent === false && pod?.nextKey === undefined && pod?.keyNumber === member.keyNumber;
+
+/** On a halted chain the last signatures stay recent, so a validator must also be able to sign again. */
 function signs(facts: Facts, member: MemberFacts): boolean {
   const response = signingResponse(facts, member);
   if (response?.signedAgeMs === undefined || response.isStateLost) return false;
+  if (hasOnlyReplacedKey(member)) return false;
   return response.signedAgeMs <= STALE_MS && !reportsSignerFailure(member);
 }
 
