@@ -41,7 +41,10 @@ const LOSSES: ReadonlySet<string> = new Set(["StateLost", "KeyMissing"] satisfie
 function whyStalled(facts: Facts, assessment: Assessment): Cause | undefined {
   const fault = faultOf(facts, assessment);
   const idle = noProgress(facts, assessment);
-  if (fault === undefined) return idle;
+  // A payment needs a block, so the advice to pay must not hide the cause of a halt.
+  const needsBlock = fault?.nextSteps?.[0]?.action === "FundTreasury";
+  if (fault === undefined || (needsBlock && assessment.conditions.Quorate.status !== "True"))
+    return idle;
   const restore = assessment.bucket?.restore;
   if (isRestoreOpen(restore) && restore.hasData !== true && !restore.awaitsNetwork)
     return idle ?? fault;

@@ -9,9 +9,11 @@ import {
   withMembers,
   withStatus,
 } from "../../test/facts-fixture.ts";
+import { nextStep } from "../api/next-steps.ts";
 import type { Facts, PodFacts, ResponseFacts } from "../plan/facts.ts";
 import { lostQuorumAdvice } from "../plan/health/repairs.ts";
 import { membersKnown } from "../plan/keys/external-validators.ts";
+import { assess } from "./conditions.ts";
 import { networkStatus } from "./network-status.ts";
 import { withIdleTime } from "./no-progress.ts";
 import { ProgressClock } from "./progress-clock.ts";
@@ -79,6 +81,20 @@ it("keeps the report when the operator restarts, but not for a new spec", () => 
   clock = new ProgressClock();
   expect(reportAt(0, stalled)).toMatch(/^NoProgress/);
   expect(reportAt(1, { ...stalled, network: { ...stalled.network, generation: 99 } })).toBe("None");
+});
+
+it("advises a payment to the treasury only while blocks are decided", () => {
+  const actionAt = (minutes: number, facts: Facts) => {
+    const nextSteps = [nextStep(facts.network, "FundTreasury", { value: "TIME0" })];
+    const assessment = assess(assessed(facts), {
+      scaleRefused: { status: "True", reason: "TreasuryEmpty", message: "no coins", nextSteps },
+    });
+    const reading = { clock, key: "demo", nowMs: minutes * 60_000 };
+    return networkStatus(facts, withIdleTime(facts, assessment, reading)).nextSteps?.[0]?.action;
+  };
+  const halted = changed(4, { ready: false, running: false }, { commitAgeMs: 600_000 });
+  expect(actionAt(0, healthyFacts())).toBe("FundTreasury");
+  expect([1, 11].map((minute) => actionAt(minute, halted))).toEqual([undefined, "Investigate"]);
 });
 
 it.each(["suspend", "paused"])("never stalls a network with spec.%s", (field) => {

@@ -88,11 +88,15 @@ export class RecoveryJudge {
       throw new Error("advice: a chain with all its blocks and a quorum of keys is ended");
   }
 
+  get isHalted(): boolean {
+    return Date.now() - this.chain.newest.timeMs > 2_000;
+  }
+
   /** What keeps the network from being healthy; undefined if nothing does. */
   get defect(): string | undefined {
     const { nodes, spec } = this.#world;
     const { newest } = this.chain;
-    if (Date.now() - newest.timeMs > 2_000) return "the chain is halted";
+    if (this.isHalted) return "the chain is halted";
     const own = [...nodes.own.values()];
     const behind = own.find(({ head }) => head !== newest);
     if (behind !== undefined) return `${behind.options.name} does not follow the chain`;

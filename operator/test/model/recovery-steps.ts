@@ -146,7 +146,8 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
     const data = { [TREASURY_KEY_FILE]: btoa(formatSeed(new Uint8Array(32).fill(7))) };
     return createMissing(run, [{ apiVersion: "v1", kind: "Secret", metadata: { name }, data }]);
   },
-  async FundTreasury({ world, judge: { chain } }, { value = "" }) {
+  async FundTreasury({ world, judge: { chain, isHalted } }, { value = "" }) {
+    if (isHalted) return false;
     // A partner's vote may be pending, and the same coin pays for both.
     await world.runNodes(1, () => false);
     await payOn(chain.ledgerAt(chain.newest), value, 2_500n);
