@@ -152,6 +152,8 @@ function podSpec(context: BuildContext, chaos: TimeCoinChaos): JsonObject {
   } = context.network;
   const fieldRef = { fieldPath: `metadata.annotations['${ASSIGNMENT_ANNOTATION}']` };
   const sources = [
+    // First, because Kubernetes 1.32 wrongly warns of overlapping paths if a source without items follows another.
+    { secret: { name: chaosSecretName(name) } },
     { downwardAPI: { items: [{ path: RUNNER_FILES.assignment, fieldRef }] } },
     {
       configMap: {
@@ -159,7 +161,6 @@ function podSpec(context: BuildContext, chaos: TimeCoinChaos): JsonObject {
         items: [{ key: GENESIS_KEY, path: RUNNER_FILES.genesis }],
       },
     },
-    { secret: { name: chaosSecretName(name) } },
   ];
   return {
     restartPolicy: "Never",
