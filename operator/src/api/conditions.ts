@@ -379,12 +379,11 @@ export const NETWORK_CONDITIONS = {
         "KeyUnusable",
         "RemovalNeedsVote",
         "TreasuryMissing",
+        "TreasuryEmpty",
       ),
-      TreasuryEmpty:
-        "As in ScaleRefused. A payment needs a block, so a halted network reports the cause of its halt first.",
       ...same("Ready", "AwaitingStatement", "RestoreFailed", "CopyFailed"),
       NoProgress:
-        "The network is not Ready, and has made no progress for ten minutes, or for one minute if only a person can remove the cause. A Ready network also gets this reason if a join or an exit has been blocked for ten minutes. The operator keeps trying. A network that is suspended, paused, in an experiment or waiting for its genesis does not get this reason.",
+        "The network is not Ready, and has made no progress for ten minutes, or for one minute if only a person can remove the cause. A Ready network also gets this reason if a join or an exit has been blocked for ten minutes. A halted network reports its halt before an empty treasury or a removal by other parties, because both need a block. The operator keeps trying. A network that is suspended, paused, in an experiment or waiting for its genesis does not get this reason.",
       DataAtRisk: "A change is pending, and DisruptionBlocked names data that must be saved first.",
     },
   },

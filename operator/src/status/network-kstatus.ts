@@ -7,6 +7,7 @@
 import { isRestoreOpen } from "../api/backup-spec.ts";
 import { type Reason, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { type Cause, type Kstatus, reconciling, SETTLED, stalled } from "../api/kstatus.ts";
+import type { NextAction } from "../api/next-steps.ts";
 import { type Facts, isStopped } from "../plan/facts.ts";
 import { whatFails } from "../plan/health/failing.ts";
 import { outdatedMembers } from "../plan/permits/rollout.ts";
@@ -37,12 +38,17 @@ export function networkKstatus(facts: Facts, assessment: Assessment): Kstatus {
 /** The reasons of Accepted for which the user starts a task. */
 const LOSSES: ReadonlySet<string> = new Set(["StateLost", "KeyMissing"] satisfies Reason[]);
 
+/** These steps change nothing on a halted chain, so they must not hide the cause of the halt. */
+const NEED_A_BLOCK: ReadonlySet<string | undefined> = new Set([
+  "FundTreasury",
+  "AskForRemoval",
+] satisfies NextAction[]);
+
 /** A fault comes before the lack of progress that it causes. Until spec.restore has filled the PVCs, a loss is no fault. */
 function whyStalled(facts: Facts, assessment: Assessment): Cause | undefined {
   const fault = faultOf(facts, assessment);
   const idle = noProgress(facts, assessment);
-  // A payment needs a block, so the advice to pay must not hide the cause of a halt.
-  const needsBlock = fault?.nextSteps?.[0]?.action === "FundTreasury";
+  const needsBlock = NEED_A_BLOCK.has(fault?.nextSteps?.[0]?.action);
   if (fault === undefined || (needsBlock && assessment.conditions.Quorate.status !== "True"))
     return idle;
   const restore = assessment.bucket?.restore;

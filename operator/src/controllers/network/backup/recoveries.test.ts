@@ -8,7 +8,7 @@ it.each([
   ["a party's backup is older than one of its validators", 148, "RemoveValidator"],
   ["a key is stolen, and a PVC is lost during its move", 1354, "RecoverQuorum"],
   ["a thief's rotation halts a chain that has just been recovered", 490, "DeclareKeyLost"],
-  ["a new treasury is empty, and a damaged store halts the chain", 752, "FundTreasury"],
+  ["a new treasury is empty, and a damaged store halts the chain", 1511, "FundTreasury"],
   ["the namespace is lost, and so is a key in Vault", 63, "DeclareKeyLost"],
   ["the only archive is damaged, and has no backup", 806, "PeerSnapshot"],
   ["a volume is lost while a restore fills the PVCs", 866, "DeleteClaim"],
