@@ -142,7 +142,7 @@ export const RESTORE_FAULTS: Faults = {
   "a restored request counts": [["api/network.ts", "=== identity.uid", "!== undefined"]],
 };
 
-/** Like RESTORE_FAULTS. With each of them, some recovery never ends. */
+/** Like RESTORE_FAULTS. With each of them, some recovery does harm or never ends. */
 export const RECOVERY_FAULTS: Faults = {
   "a lost key blocks the other validators": [
     ["plan/keys/lost-keys.ts", "isGivenUp(facts, subject) &&", "false &&"],
@@ -326,7 +326,8 @@ async function exploreRecoveries(
     planted[names.indexOf(name)] = found?.failure;
   });
   const failed = (kind: RegExp) => failures.filter(({ failure }) => kind.test(failure)).length;
-  const noticed = planted.filter((text = "") => /^(wait|advice):/.test(text));
+  // An exception does not count, because it may only show that the replacement is invalid code.
+  const noticed = planted.filter((text = "") => /^(safety|wait|advice):/.test(text));
   const allPairs = count < COVERING_RECOVERIES ? undefined : exactly(pairs.valid);
   return {
     figures: [
