@@ -34,19 +34,26 @@ async function begin({ kube }: WatchedNetwork, name: string, spec: ExperimentInp
 async function expectVerdict(
   { kube }: WatchedNetwork,
   name: string,
-  wanted: string,
+  ...wanted: readonly string[]
 ): Promise<void> {
   const wait = ["wait", `tcx/${name}`, "--for=condition=Complete", `--timeout=${WAIT_MS}ms`];
   await kube.run(wait, { timeoutMs: 2 * WAIT_MS });
   const path = '{.status.verdict}: {.status.conditions[?(@.type=="Passed")].message}';
   const { stdout } = await kube.run(["get", `tcx/${name}`, "-o", `jsonpath=${path}`]);
-  if (!stdout.startsWith(wanted)) throw new Error(`experiment ${name} is ${stdout}`);
+  if (!wanted.some((verdict) => stdout.startsWith(verdict)))
+    throw new Error(`experiment ${name} is ${stdout}`);
+}
+
+interface Expected {
+  readonly firing: readonly string[];
+  readonly silent?: readonly string[];
+  readonly verdicts?: readonly string[];
 }
 
 function proveBy(
   network: WatchedNetwork,
   spec: ExperimentInput,
-  { firing, silent = [] }: { firing: readonly string[]; silent?: readonly string[] },
+  { firing, silent = [], verdicts = ["Passed"] }: Expected,
 ): Promise<void> {
   const name = String(firing[0]).toLowerCase();
   const named = (names: readonly string[]) => names.map((alert) => `TimeCoin${alert}`);
@@ -62,7 +69,7 @@ function proveBy(
     alerts: firing,
     member: "val-1",
     cause: () => begin(network, name, { ...spec, alerts }),
-    fix: () => expectVerdict(network, name, "Passed"),
+    fix: () => expectVerdict(network, name, ...verdicts),
   });
 }
 
@@ -148,6 +155,8 @@ export async function tooLittleCpu(stage: Stage): Promise<void> {
   });
   const neighbour: Fault = { ...on("val-1"), stress: { cpuPercent: 50 } };
   const spec = { ...step(90, neighbour), load: { ratePerSecond: 100 } };
-  await proveBy(network, spec, { firing: ["MemberSaturated"] });
+  // A saturated member may fall behind the load, and an experiment whose load is below its rate is Inconclusive.
+  const verdicts = ["Passed", "Inconclusive"];
+  await proveBy(network, spec, { firing: ["MemberSaturated"], verdicts });
   await network.delete();
 }
