@@ -45,6 +45,9 @@ const buckets = (name: string, rates: Record<string, number>) =>
 
 const now = (seconds: number) => seconds;
 const frozen = (_seconds: number, start: number) => start;
+/** The series is absent during every fourth minute. */
+const sometimesMissing = (value: number) => (seconds: number, start: number) =>
+  Math.floor((seconds - start) / 60) % 4 === 3 ? Number.NaN : value;
 const GIB = 2 ** 30;
 const FRESH = condition("Quorate", "True", "CommitsFresh");
 const MARGIN = operator("network_quorum_margin");
@@ -419,6 +422,15 @@ export const CASES: readonly AlertCase[] = [
     21: ["MemberSaturated"],
     27: [],
   }),
+  fires(
+    "a busy event loop that misses scrapes",
+    25,
+    gauges({
+      [own("event_loop_utilization")]: sometimesMissing(1),
+      [own("sync_state")]: sometimesMissing(2),
+    }),
+    { 15: [], 21: ["MemberSaturated"], 27: [] },
+  ),
   fires("a full mempool", 17, gauges({ [own("mempool_txs")]: 19_000 }), {
     14: [],
     16: ["MemberSaturated"],

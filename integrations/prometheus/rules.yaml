@@ -255,9 +255,9 @@ groups:
       - alert: TimeCoinMemberSaturated
         expr: |-
           (
-            max by (namespace, timecoin_dev_network, timecoin_dev_member) (avg_over_time(event_loop_utilization{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) and timecoin_sync_state{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} == 2) > 0.9
-            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_mempool_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} / timecoin_mempool_limit_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) > 0.9
-            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_mempool_txs{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"} / timecoin_mempool_limit_txs{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}) > 0.9
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (avg_over_time(event_loop_utilization{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) and last_over_time(timecoin_sync_state{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) == 2) > 0.9
+            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (last_over_time(timecoin_mempool_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) / last_over_time(timecoin_mempool_limit_bytes{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m])) > 0.9
+            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (last_over_time(timecoin_mempool_txs{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m]) / last_over_time(timecoin_mempool_limit_txs{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[5m])) > 0.9
           )
           unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}"}[3m]) == 1
           unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", timecoin_dev_network!~"rehearsal-[0-9a-f]{8}", alert="TimeCoinMemberSaturated"}[3m])) == 1

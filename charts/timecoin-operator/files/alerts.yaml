@@ -288,9 +288,9 @@ alerts:
       alert: TimeCoinMemberSaturated
       expr: |-
         (
-          max by (namespace, timecoin_dev_network, timecoin_dev_member) (avg_over_time(event_loop_utilization{$(scope)}[$(window)]) and timecoin_sync_state{$(scope)} == 2) > $(threshold)
-          or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_mempool_bytes{$(scope)} / timecoin_mempool_limit_bytes{$(scope)}) > $(threshold)
-          or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_mempool_txs{$(scope)} / timecoin_mempool_limit_txs{$(scope)}) > $(threshold)
+          max by (namespace, timecoin_dev_network, timecoin_dev_member) (avg_over_time(event_loop_utilization{$(scope)}[$(window)]) and last_over_time(timecoin_sync_state{$(scope)}[$(window)]) == 2) > $(threshold)
+          or max by (namespace, timecoin_dev_network, timecoin_dev_member) (last_over_time(timecoin_mempool_bytes{$(scope)}[$(window)]) / last_over_time(timecoin_mempool_limit_bytes{$(scope)}[$(window)])) > $(threshold)
+          or max by (namespace, timecoin_dev_network, timecoin_dev_member) (last_over_time(timecoin_mempool_txs{$(scope)}[$(window)]) / last_over_time(timecoin_mempool_limit_txs{$(scope)}[$(window)])) > $(threshold)
         )
         unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
         unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{$(scope), alert="TimeCoinMemberSaturated"}[$(settle)])) == 1

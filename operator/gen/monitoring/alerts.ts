@@ -43,6 +43,8 @@ const operator = (name: string, ...matchers: string[]) => node(`operator_${name}
 const perNetwork = (expr: string) => `max by (${NETWORK}) (${expr})`;
 const perMember = (expr: string) => `max by (${MEMBER}) (${expr})`;
 const over = (apply: string, selector: string) => `${apply}(${selector}[${WINDOW}])`;
+/** A saturated member misses some scrapes. Without its last sample, each miss would restart the alert's wait. */
+const latest = (name: string) => over("last_over_time", node(name));
 const condition = (kind: string, type: string, ...matchers: string[]) =>
   operator(`${kind}_condition`, `type="${type}"`, ...matchers);
 const quorate = (reasons: string) => condition("network", "Quorate", `reason=~"${reasons}"`);
@@ -303,9 +305,9 @@ export const ALERTS = {
     window: "5m",
     threshold: { value: 0.9, meaning: "share in use", below: 1 },
     expr: [
-      `${perMember(`${over("avg_over_time", select("event_loop_utilization"))} and ${node("sync_state")} == 2`)} > ${THRESHOLD}`,
-      `or ${perMember(`${node("mempool_bytes")} / ${node("mempool_limit_bytes")}`)} > ${THRESHOLD}`,
-      `or ${perMember(`${node("mempool_txs")} / ${node("mempool_limit_txs")}`)} > ${THRESHOLD}`,
+      `${perMember(`${over("avg_over_time", select("event_loop_utilization"))} and ${latest("sync_state")} == 2`)} > ${THRESHOLD}`,
+      `or ${perMember(`${latest("mempool_bytes")} / ${latest("mempool_limit_bytes")}`)} > ${THRESHOLD}`,
+      `or ${perMember(`${latest("mempool_txs")} / ${latest("mempool_limit_txs")}`)} > ${THRESHOLD}`,
     ],
   },
   TimeCoinDiskFilling: {
