@@ -3,7 +3,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { queryPrometheus } from "../../tools/monitoring/prometheus.ts";
-import { fail, type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
+import { fail, SMALL_REQUESTS, type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
 
 /** The network whose dashboards are checked. */
 export const LOADED_NAMESPACE = "alerts-crashes";
@@ -145,16 +145,15 @@ export async function badMachines(stage: Stage): Promise<void> {
   });
 }
 
-/** Two validators with a tenth of a core each, a load, and a neighbour that takes their CPU time. */
-export async function tooLittleCpu(stage: Stage): Promise<void> {
-  const network = new WatchedNetwork(stage, "alerts-cpu");
+/** One of two validators is killed, so no block empties the small mempool of the other. */
+export async function fullMempool(stage: Stage): Promise<void> {
+  const network = new WatchedNetwork(stage, "alerts-mempool");
   await network.start({
     ...FOR_EXPERIMENTS,
     validators: { replicas: 2, allowNoFaultTolerance: true },
-    template: { resources: { requests: { cpu: "10m" }, limits: { cpu: "100m" } } },
+    template: { resources: SMALL_REQUESTS, settings: { mempool: { maxTxs: 100 } } },
   });
-  const neighbour: Fault = { ...on("val-1"), stress: { cpuPercent: 50 } };
-  const spec = { ...step(90, neighbour), load: { ratePerSecond: 100 } };
+  const spec = { ...step(90, kill("val-0")), allowQuorumLoss: true, load: { ratePerSecond: 30 } };
   // A saturated member may fall behind the load, and an experiment whose load is below its rate is Inconclusive.
   const verdicts = ["Passed", "Inconclusive"];
   await proveBy(network, spec, { firing: ["MemberSaturated"], verdicts });

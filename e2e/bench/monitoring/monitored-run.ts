@@ -156,9 +156,9 @@ const onStage = (say: Say, run: (stage: Stage) => Promise<SmallRun>, cluster = {
 
 export async function proveAllAlerts(say: Say): Promise<SmallRun> {
   // After the others have started, which takes both cores.
-  const cpuThenSigner = async (stage: Stage) => {
+  const mempoolThenSigner = async (stage: Stage) => {
     await pause(120_000);
-    await injected.tooLittleCpu(stage);
+    await injected.fullMempool(stage);
     await manual.stoppedSigner(stage);
   };
   const accidentsThenParty = (stage: Stage) =>
@@ -169,7 +169,7 @@ export async function proveAllAlerts(say: Say): Promise<SmallRun> {
     await docker(["exec", stage.prometheus.node, ...mount.split(" ")], { timeoutMs: 60_000 });
     return await runPlan(stage, {
       quietMs: 600_000,
-      causes: [injected.crashes, injected.badMachines, cpuThenSigner, accidentsThenParty],
+      causes: [injected.crashes, injected.badMachines, mempoolThenSigner, accidentsThenParty],
       laterCauses: [manual.refusedStatus, manual.fillingDisk],
       lastCause: manual.stoppedOperator,
       alerts: plainRules().length,

@@ -17,6 +17,9 @@ import type { Say } from "../benchmark.ts";
 import { waitUntil } from "../operator/workers.ts";
 import type { ClusterPrometheus } from "./cluster-prometheus.ts";
 
+/** With these requests, all networks fit on two cores. */
+export const SMALL_REQUESTS = { requests: { cpu: "10m", memory: "96Mi" } };
+
 export const WAIT_MS = 270_000;
 const POLL_MS = 2_000;
 
@@ -59,9 +62,8 @@ export class WatchedNetwork extends NetworkHandle {
     await this.untilReady();
   }
 
-  /** With requests so small that all networks fit on two cores. */
   async apply(changes: object): Promise<void> {
-    const template = { resources: { requests: { cpu: "10m", memory: "96Mi" } } };
+    const template = { resources: SMALL_REQUESTS };
     await this.kube.ensureNamespace();
     await this.kube.apply(smallNetwork(this.name, this.stage.product, { template, ...changes }));
   }
