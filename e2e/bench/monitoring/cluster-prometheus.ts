@@ -20,6 +20,7 @@ const PROGRAM = "/usr/local/bin/prometheus";
 const PORT = 9090;
 const NODE_PORT = 30_090;
 const INTERVAL = "5s";
+export const SHORT_WINDOW_SECONDS = 30;
 const LABELS = { "app.kubernetes.io/name": "prometheus" };
 
 /** Only times are shortened, never the threshold of a symptom. */
@@ -41,7 +42,7 @@ function shortValues(): object {
     alert,
     {
       for: wait === "0s" ? wait : "40s",
-      ...("window" in settings[alert].properties ? { window: "30s" } : {}),
+      ...("window" in settings[alert].properties ? { window: `${SHORT_WINDOW_SECONDS}s` } : {}),
       ...shorter[alert],
     },
   ]);

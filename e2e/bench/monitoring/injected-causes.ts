@@ -3,6 +3,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { queryPrometheus } from "../../tools/monitoring/prometheus.ts";
+import { SHORT_WINDOW_SECONDS } from "./cluster-prometheus.ts";
 import { fail, SMALL_REQUESTS, type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
 
 /** The network whose dashboards are checked. */
@@ -34,26 +35,19 @@ async function begin({ kube }: WatchedNetwork, name: string, spec: ExperimentInp
 async function expectVerdict(
   { kube }: WatchedNetwork,
   name: string,
-  ...wanted: readonly string[]
+  wanted: string,
 ): Promise<void> {
   const wait = ["wait", `tcx/${name}`, "--for=condition=Complete", `--timeout=${WAIT_MS}ms`];
   await kube.run(wait, { timeoutMs: 2 * WAIT_MS });
   const path = '{.status.verdict}: {.status.conditions[?(@.type=="Passed")].message}';
   const { stdout } = await kube.run(["get", `tcx/${name}`, "-o", `jsonpath=${path}`]);
-  if (!wanted.some((verdict) => stdout.startsWith(verdict)))
-    throw new Error(`experiment ${name} is ${stdout}`);
+  if (!stdout.startsWith(wanted)) throw new Error(`experiment ${name} is ${stdout}`);
 }
 
-interface Expected {
-  readonly firing: readonly string[];
-  readonly silent?: readonly string[];
-  readonly verdicts?: readonly string[];
-}
-
-function proveBy(
+async function proveBy(
   network: WatchedNetwork,
   spec: ExperimentInput,
-  { firing, silent = [], verdicts = ["Passed"] }: Expected,
+  { firing, silent = [] }: { firing: readonly string[]; silent?: readonly string[] },
 ): Promise<void> {
   const name = String(firing[0]).toLowerCase();
   const named = (names: readonly string[]) => names.map((alert) => `TimeCoin${alert}`);
@@ -65,12 +59,14 @@ function proveBy(
     clearWithin: "2m",
     matchers: [{ name: "times", value: "short" }],
   };
-  return network.prove({
+  await network.prove({
     alerts: firing,
     member: "val-1",
     cause: () => begin(network, name, { ...spec, alerts }),
-    fix: () => expectVerdict(network, name, ...verdicts),
+    fix: () => expectVerdict(network, name, "Passed"),
   });
+  // Symptoms that this experiment has muted stay in the rules' windows, and would make the next one Inconclusive.
+  await pause(SHORT_WINDOW_SECONDS * 1_000);
 }
 
 export async function crashes(stage: Stage): Promise<void> {
@@ -151,11 +147,10 @@ export async function fullMempool(stage: Stage): Promise<void> {
   await network.start({
     ...FOR_EXPERIMENTS,
     validators: { replicas: 2, allowNoFaultTolerance: true },
-    template: { resources: SMALL_REQUESTS, settings: { mempool: { maxTxs: 100 } } },
+    template: { resources: SMALL_REQUESTS, settings: { mempool: { maxTxs: 20 } } },
   });
-  const spec = { ...step(90, kill("val-0")), allowQuorumLoss: true, load: { ratePerSecond: 30 } };
-  // A saturated member may fall behind the load, and an experiment whose load is below its rate is Inconclusive.
-  const verdicts = ["Passed", "Inconclusive"];
-  await proveBy(network, spec, { firing: ["MemberSaturated"], verdicts });
+  // The load goes on after the step. On the shared cores, a higher rate would keep the members saturated.
+  const spec = { ...step(90, kill("val-0")), allowQuorumLoss: true, load: { ratePerSecond: 2 } };
+  await proveBy(network, spec, { firing: ["MemberSaturated"] });
   await network.delete();
 }
