@@ -19,6 +19,8 @@ const MAX_LISTING_BYTES = 64 * 2 ** 20;
 const SAMPLE_MS = 1_000;
 /** An idle kind cluster uses less than this. */
 const QUIET_CORES = 0.5;
+/** A cluster that was just created or deleted keeps the cores busy for some seconds. */
+const SAMPLES = 20;
 
 const busyMs = (): number =>
   cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
@@ -28,6 +30,11 @@ async function busyCores(): Promise<number> {
   const [before, startedAtMs] = [busyMs(), performance.now()];
   await sleep(SAMPLE_MS);
   return (busyMs() - before) / (performance.now() - startedAtMs);
+}
+
+async function becomesQuiet(): Promise<boolean> {
+  for (let i = 0; i < SAMPLES; i++) if ((await busyCores()) <= QUIET_CORES) return true;
+  return false;
 }
 
 /** Runs git on the code: everything except docs/ and Markdown files. */
@@ -53,7 +60,7 @@ export const codeKey = (cwd: string): string =>
 /** Call it before the benchmark starts, so that only other programs make the hardware "busy". */
 export async function currentConditions(): Promise<Conditions> {
   const model = cpus()[0]?.model.replace(/\((?:R|TM)\)| Processor/g, "") ?? "unknown processor";
-  const load = (await busyCores()) > QUIET_CORES ? ", busy" : "";
+  const load = (await becomesQuiet()) ? "" : ", busy";
   return {
     version: manifest.version,
     commit: currentCommit(),
