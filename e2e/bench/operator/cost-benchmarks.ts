@@ -114,10 +114,12 @@ async function measureThousand(say: Say, wanted: number, watchedMs: number): Pro
       }
       const watched = await operatorMetrics(kube);
       const { reconciles, p99Ms } = reconcilesBetween(made, watched);
+      const { reads, writes } = sentBetween(made, watched, say);
       const figures = [
         running(pods),
         figure("reconciles", reconciles, atLeast(1)),
         timed("99 % of the reconciles end within", p99Ms, atMost(500), "ms"),
+        timed("API requests a second", (1_000 * (reads + writes)) / watchedMs),
         timed("memory of the operator", residentMbOf(watched), undefined, "MB"),
       ];
       return { figures, control };
