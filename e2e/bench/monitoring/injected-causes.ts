@@ -32,16 +32,38 @@ async function begin({ kube }: WatchedNetwork, name: string, spec: ExperimentInp
   await kube.apply({ ...head, spec: { ...LOOSE_LIMITS, ...spec } });
 }
 
-async function expectVerdict(
-  { kube }: WatchedNetwork,
-  name: string,
-  wanted: string,
-): Promise<void> {
+/** Waits for the experiment's end, and returns its verdict and message. */
+async function verdictOf({ kube }: WatchedNetwork, name: string): Promise<string> {
   const wait = ["wait", `tcx/${name}`, "--for=condition=Complete", `--timeout=${WAIT_MS}ms`];
   await kube.run(wait, { timeoutMs: 2 * WAIT_MS });
   const path = '{.status.verdict}: {.status.conditions[?(@.type=="Passed")].message}';
-  const { stdout } = await kube.run(["get", `tcx/${name}`, "-o", `jsonpath=${path}`]);
-  if (!stdout.startsWith(wanted)) throw new Error(`experiment ${name} is ${stdout}`);
+  return (await kube.run(["get", `tcx/${name}`, "-o", `jsonpath=${path}`])).stdout;
+}
+
+async function expectVerdict(network: WatchedNetwork, name: string, wanted: string): Promise<void> {
+  const verdict = await verdictOf(network, name);
+  if (!verdict.startsWith(wanted)) throw new Error(`experiment ${name} is ${verdict}`);
+}
+
+/** Symptoms that an experiment has muted stay in the rules' windows, and would make the next one Inconclusive. */
+const rest = (): Promise<void> => pause(SHORT_WINDOW_SECONDS * 1_000);
+
+/**
+ * A network that starts on the shared cores can cause a symptom here before the fault does, such as a slow fsync.
+ * The experiment is then rightly Inconclusive, and is repeated once.
+ */
+async function expectPassed(
+  network: WatchedNetwork,
+  name: string,
+  spec: ExperimentInput,
+): Promise<void> {
+  const verdict = await verdictOf(network, name);
+  if (!/^Inconclusive.*before the first fault/.test(verdict))
+    return await expectVerdict(network, name, "Passed");
+  network.stage.say(`repeating ${name}, which is ${verdict}`);
+  await rest();
+  await begin(network, `${name}-again`, spec);
+  await expectVerdict(network, `${name}-again`, "Passed");
 }
 
 async function proveBy(
@@ -63,10 +85,9 @@ async function proveBy(
     alerts: firing,
     member: "val-1",
     cause: () => begin(network, name, { ...spec, alerts }),
-    fix: () => expectVerdict(network, name, "Passed"),
+    fix: () => expectPassed(network, name, { ...spec, alerts }),
   });
-  // Symptoms that this experiment has muted stay in the rules' windows, and would make the next one Inconclusive.
-  await pause(SHORT_WINDOW_SECONDS * 1_000);
+  await rest();
 }
 
 export async function crashes(stage: Stage): Promise<void> {
@@ -120,14 +141,15 @@ export async function oneCause(stage: Stage): Promise<void> {
 export async function badMachines(stage: Stage): Promise<void> {
   const network = new WatchedNetwork(stage, "alerts-machines");
   await network.start({ ...FOR_EXPERIMENTS, validators: { replicas: 5 } });
-  const slowDisk: Fault = { ...on("val-1"), disk: { action: "Slow", delay: "400ms" } };
-  await proveBy(network, step(65, slowDisk), { firing: ["DiskSlow"] });
+  await skewedClock(network);
   const lateVotes = { delay: "950ms", jitter: "600ms", direction: "Egress" } as const;
   await proveBy(network, step(80, { ...on("val-1"), network: lateVotes }), {
     firing: ["ValidatorMissesBlocks"],
     silent: ["ValidatorNotSigning"],
   });
-  await skewedClock(network);
+  // Not first, because the start of all networks slows every fsync.
+  const slowDisk: Fault = { ...on("val-1"), disk: { action: "Slow", delay: "400ms" } };
+  await proveBy(network, step(65, slowDisk), { firing: ["DiskSlow"] });
   await proveBy(network, step(90, { ...on("val-1"), partition: {} }), {
     firing: ["MemberBehind"],
     silent: ["ChainHalted", "MemberDown"],
