@@ -35,6 +35,7 @@ const NO_FAILURES =
   "spares work: no leader failed and nothing is on record, so the record stays empty";
 const IS_MEMBER =
   "for the type only: leaders are indices into the set of their height, so each has a key";
+const SHORTCUT = "spares work only: the code after this shortcut has the same result";
 const NO_SIGNER = "beyond the last signer there is none: undefined is not true";
 
 export const EQUIVALENTS: readonly Equivalent[] = [
@@ -199,6 +200,12 @@ export const EQUIVALENTS: readonly Equivalent[] = [
     "timing/leader-samples.ts module: this.#set = validators; -> ;",
   ].map((id) => ({
     id: `${DRIVER}/${id}`,
-    reason: "spares work only: the code after this shortcut has the same result",
+    reason: SHORTCUT,
   })),
+  ...[
+    "rule-changes.ts withApprovals: state.approvals.length + approved.length === 0 -> false",
+    "rule-changes.ts withApprovals: return state; -> ;",
+    "late-precommits.ts entries: counted.length === 0 -> false",
+    "late-precommits.ts entries: return entry; -> ;",
+  ].map((id) => ({ id: `packages/protocol/src/ledger/${id}`, reason: SHORTCUT })),
 ];

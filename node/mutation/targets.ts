@@ -61,9 +61,14 @@ export const TARGETS: readonly Target[] = [
     "packages/protocol/src/ledger/failed-slots.ts",
     "packages/protocol/src/ledger/failed-slots.test.ts",
   ),
-  ...["rule-changes", "horizons", "late-precommits", "false-header", "end-block"].map((name) =>
+  outside(
+    "packages/protocol/src/ledger/false-header.ts",
+    "packages/protocol/src/ledger/false-header.test.ts",
+  ),
+  ...["rule-changes", "horizons", "late-precommits", "end-block"].map((name) =>
     outside(
       `packages/protocol/src/ledger/${name}.ts`,
+      "packages/protocol/src/ledger/late-precommits.test.ts",
       "packages/protocol/src/ledger/rule-versions.test.ts",
       "packages/protocol/src/ledger/member-votes.test.ts",
       "packages/protocol/src/ledger/two-ledgers.test.ts",

@@ -261,6 +261,39 @@ describe("step", () => {
     });
   });
 
+  it("broadcasts a PoLC once, if the vote that makes it jump to a far round is also the polka", () => {
+    const round = FUTURE_ROUNDS + 2;
+    const validators = context(0).validators.map((one, i) => ({ ...one, power: i === 1 ? 7 : 1 }));
+    const list: Input[] = [
+      { type: "enterHeight", context: { ...context(0), validators }, startInMs: 0 },
+      timeout("newHeight"),
+      proposal(0, 1),
+      { type: "vote", vote: vote({ round, validatorIndex: 1, blockHash: hashOf(1) }) },
+      // This nil prevote is dissent, which calls for the PoLC once the validator locks.
+      { type: "vote", vote: vote({ round, validatorIndex: 2 }) },
+      timeout("propose", round),
+    ];
+    let state = initialState(TEST_PARAMS);
+    const effects = list.flatMap((input) => {
+      const result = step(state, { nowMs: NOW, input });
+      state = result.state;
+      return result.effects;
+    });
+    expect(state.lock).toMatchObject({ round });
+    expect(effects.filter(({ type }) => type === "broadcastCertificate")).toHaveLength(1);
+  });
+
+  it("logs a leader's second proposal, also if it holds that block already", () => {
+    const before = [enter(0), timeout("newHeight"), proposal(0, 1), proposal(1, 2)];
+    const state = before.reduce(
+      (now, input) => step(now, { nowMs: NOW, input }).state,
+      initialState(TEST_PARAMS),
+    );
+    const { changed, effects } = step(state, { nowMs: NOW, input: proposal(1, 1) });
+    expect(effects).toMatchObject([{ type: "evidence", kind: "doubleProposal" }]);
+    expect(changed).toBe(true);
+  });
+
   it.each<[string, readonly Input[]]>([
     ["an unverified certificate", [{ type: "certificate", certificate: certificate({}, [1, 2]) }]],
     [

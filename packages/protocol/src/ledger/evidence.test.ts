@@ -214,6 +214,16 @@ describe("a block's evidence", () => {
     expect(roots[0]).toBe(toHex(merkleRoot([])));
   });
 
+  it("shares that root with the late precommits", () => {
+    const late = { height: 1, round: 0, validatorIndex: 0, signature: new Uint8Array(64) };
+    const piece = all.slice(0, 1);
+    const roots = [[], piece].flatMap((pieces) => [
+      toHex(evidenceRootOf(pieces)),
+      toHex(evidenceRootOf(pieces, [late])),
+    ]);
+    expect(new Set(roots).size).toBe(4);
+  });
+
   it("is selected so that the block is valid, and the last validator stays", () => {
     const stale = doubleSigned(key(0), { ...place, height: 1 });
     const picked = selectEvidence([evidence, stale, evidence, ...all.toReversed()], context);

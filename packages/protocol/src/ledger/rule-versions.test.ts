@@ -12,7 +12,7 @@ import { changeIdOf } from "../crypto/ids.ts";
 import { keyHashOf } from "../crypto/pure-keys.ts";
 import { MAX_TX_OUTPUTS } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
-import { type RuleChange, rulesVersionOf } from "../types/rules.ts";
+import { firstRuleState, type RuleChange, rulesVersionOf } from "../types/rules.ts";
 import { NEVER } from "../types/validator-state.ts";
 import { readyHashOf, releaseTimeOf } from "./horizons.ts";
 import { trustPeriodOf } from "./light-client.ts";
@@ -116,6 +116,13 @@ describe("a change of the rules", () => {
     ]);
   });
 
+  it("leads from version 0 to version 2 or later, never to version 1", () => {
+    const ledger = new Ledger();
+    ledger.head = { ...ledger.head, validatorState: { ...ledger.state, rules: firstRuleState(0) } };
+    expect(ledger.refusal(approve(0, changeOf({ version: 1 })))).toContain("must name 2 or more");
+    expect(ledger.refusal(approve(0))).toBeUndefined();
+  });
+
   it("has one encoding, within the bounds of its parameters", () => {
     const change = changeOf({ parameters: { minFee: 5n, dust: 6n }, admissionKey: founder(0) });
     const payload = encodeMemberRequest(approve(0, change));
@@ -192,6 +199,26 @@ describe("time limits of version 2", () => {
     expect(heldMs(1_000, 2)).toBe(102 * 1_000);
     expect(heldMs(50, 2)).toBeGreaterThan(80_000);
     expect(heldMs(50, 2)).toBeLessThan(91_000);
+  });
+
+  it("state when a bond's time ends: the evidence age after the checkpoint that follows its last vote", () => {
+    const { head } = new Ledger();
+    const checkpoints = [20, 30].map((height) => ({
+      ...head,
+      height,
+      timestampMs: height * 1_000,
+    }));
+    const statedMs = (until: number, version = 2) => {
+      const rules = { ...firstRuleState(version), evidenceHorizon: { height: 10, checkpoints } };
+      const validatorState = { ...head.validatorState, rules };
+      return releaseTimeOf({ ...head, validatorState }, until, { maxEvidenceAgeMs: 80_000 });
+    };
+    expect([11, 20, 21].map((until) => statedMs(until))).toEqual([100_000, 100_000, 110_000]);
+    // The next checkpoint is due an eighth of the age after the last one.
+    expect(statedMs(31)).toBe(120_000);
+    for (const none of [statedMs(10), statedMs(NEVER), statedMs(20, 1)])
+      expect(none).toBeUndefined();
+    expect(releaseTimeOf(head, 20, {})).toBeUndefined();
   });
 
   it.each([
