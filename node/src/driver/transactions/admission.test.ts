@@ -91,6 +91,19 @@ describe("the admission window", () => {
     expect(Math.max(...waits)).toBeLessThanOrEqual(4);
   });
 
+  it("keeps a useful size if missing links delay each transaction, while the blocks are nearly empty", () => {
+    const { window, backlog, fill } = node();
+    let taken = 0;
+    for (let height = 1; height <= 400; height++) {
+      fill(height - 1);
+      const own = backlog.sweep(({ admittedHeight }) => height - admittedHeight < 4);
+      window.committed(height, own.length * TX_BYTES, own);
+      if (height > 300) taken += own.length;
+    }
+    // A window of one transaction would take 25.
+    expect(taken).toBeGreaterThan(150);
+  });
+
   it("lets a higher fee pass, at a price that grows with the excess", () => {
     const { window, add, fill } = node();
     fill(0);

@@ -9,13 +9,15 @@
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Backlog, Pending, Source } from "./backlog.ts";
-import type { BlockTarget } from "./block-target.ts";
+import { type BlockTarget, PAYMENT_BYTES } from "./block-target.ts";
 import type { DriverPool } from "./waiting-transactions.ts";
 
 const WINDOW_BLOCKS = 2;
 /** A mean wait of more blocks than this, from admission to finality, shrinks the window. */
 const LATE_BLOCKS = 2.75;
-/** The window then grows by this factor with each block, and faster after a block that left nothing pending. */
+/** A smaller block shows that something other than load made its transactions late, such as a missing link. */
+const LOADED_BYTES = 8 * PAYMENT_BYTES;
+/** A shrunken window grows by this factor with each block, and faster after a block that left nothing pending. */
 const REGROWTH = 1.1;
 const IDLE_REGROWTH = 1.5;
 /** A leader receives the windows of all validators, whose block targets may be larger than its own. */
@@ -139,7 +141,8 @@ export class AdmissionWindow implements Admission {
     }
     // By Little's law. A node's transactions often enter one block together, so the last blocks would overstate it.
     const takenBytes = (bytes + leftBytes) / meanBlocks;
-    if (wasFull && txBytes > 0 && meanBlocks > LATE_BLOCKS)
+    const isLoaded = txBytes >= Math.min(LOADED_BYTES, this.#options.target.bytes / 2);
+    if (wasFull && isLoaded && meanBlocks > LATE_BLOCKS)
       this.#scale = Math.min(this.#scale, takenBytes / this.#shareBytes());
     else if (leftBytes === 0) this.#scale = Math.min(1, this.#scale * IDLE_REGROWTH);
     else if (own.length > 0) this.#scale = Math.min(1, this.#scale * REGROWTH);
