@@ -38,6 +38,7 @@ it("restores a lost namespace from keys, genesis and backup, although the networ
   const height = await guide.saveToFiles();
 
   await emptyNamespace(kube.cluster, NAMESPACE);
+  await expect(guide.download()).rejects.toThrow("already has a backup");
   await kube.run([
     "label",
     "namespace",

@@ -45,8 +45,12 @@ export class RestoreGuide implements Disposable {
     this.#chainBackups += 1;
     const result = await this.#follow("backup-to-files", "Back up the chain");
     await this.saveKeys();
-    await this.#follow("backup-to-files", "Save to files");
+    await this.download();
     return Number(/saved blocks 1 to (\d+)/.exec(result)?.[1]);
+  }
+
+  async download(): Promise<void> {
+    await this.#follow("backup-to-files", "Save to files");
   }
 
   async saveKeys(): Promise<void> {
