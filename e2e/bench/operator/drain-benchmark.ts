@@ -95,7 +95,7 @@ async function loseWorker(network: SpreadNetwork): Promise<void> {
   const [{ worker, pod }] = await network.workersWith(1);
   await docker(["kill", worker], { timeoutMs: DRAINED_MS });
   try {
-    await network.waitForCondition("Ready", "False", SETTLED_MS);
+    await network.waitForReport("Ready", new RegExp(`on worker ${worker}, which does not report`));
     const guide = { member: memberIn(pod), timeoutMs: SETTLED_MS };
     await followGuide(network.kube, "With local disks", { ...guide, page: "worker-gone" });
     await network.waitUntilHealthy();

@@ -39,6 +39,20 @@ it.each([
   expect(waitText(podFactsOf({ apiVersion: "v1", kind: "Pod", metadata: {}, status }))).toBe(text);
 });
 
+it.each([
+  [{ status: "False" }, "True", true],
+  [{ status: "False", reason: "ReadinessGatesNotReady" }, "True", undefined],
+  [{ status: "False" }, "False", undefined],
+  [{ status: "True" }, "True", undefined],
+])("recognizes a worker that is down: Ready %j, ContainersReady %s", (ready, containers, is) => {
+  const conditions = [
+    { type: "Ready", ...ready },
+    { type: "ContainersReady", status: containers },
+  ];
+  const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status: { conditions } };
+  expect(podFactsOf(pod).isWorkerDown).toBe(is);
+});
+
 const ended = (exitCode: number) => ({ terminated: { exitCode } });
 
 it.each([

@@ -82,6 +82,7 @@ function readPod(pod: KubeObject): PodFacts {
     ...(signer === undefined ? {} : { signer }),
     ...initIn(pod.spec),
     nodeName: textIn(pod.spec, "nodeName"),
+    ...(isWorkerDown(conditions) && { isWorkerDown: true }),
     waiting: waitingReason(suspects, conditions),
     ...culpritIn(pod, suspects),
     noNode: schedulerMessage(conditions),
@@ -97,6 +98,18 @@ function readPod(pod: KubeObject): PodFacts {
     ...(lacksTrust(pod) && { lacksTrust: true }),
     createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
+}
+
+/**
+ * If a kubelet stops reporting, Kubernetes sets its pods' Ready to False, without a reason, and leaves ContainersReady
+ * as it was. The kubelet itself always gives a reason. This needs no permission to read Nodes.
+ */
+function isWorkerDown(conditions: readonly JsonObject[]): boolean {
+  const [pod, containers] = ["Ready", "ContainersReady"].map((type) =>
+    conditions.find((each) => textIn(each, "type") === type),
+  );
+  const isMarked = textIn(pod, "status") === "False" && textIn(pod, "reason") === "";
+  return isMarked && textIn(containers, "status") === "True";
 }
 
 /** A node that exits for lack of a trusted block has not crashed, however often the kubelet restarts it. */

@@ -126,6 +126,8 @@ export interface PodFacts {
   /** It has `--init`, from an operator before 0.2.0. */
   readonly hasInit?: true;
   readonly nodeName: string;
+  /** Its worker has stopped reporting, so the state of its containers is only the last one known. */
+  readonly isWorkerDown?: true;
   /** Why it waits, e.g. ImagePullBackOff; "" while it runs. */
   readonly waiting: string;
   /** The scheduler's message while the pod is unschedulable; otherwise "". */

@@ -80,7 +80,9 @@ function readyState(facts: Facts, subject: MemberFacts): ConditionState {
     return { status: "False", reason: "NoPod", message: `${member.name} has no pod` };
   }
   if (pod.deleting) {
-    return { status: "False", reason: "Stopping", message: `pod ${pod.name} is being stopped` };
+    const message =
+      pod.isWorkerDown === true ? whatFails(facts, subject) : `pod ${pod.name} is being stopped`;
+    return { status: "False", reason: "Stopping", message };
   }
   if (pod.halted) {
     const message = `${pod.name} has halted permanently (exit code 71): its log and \`timed halt show\` say why, and what to do before \`timed halt clear\``;

@@ -95,6 +95,11 @@ describe("a network with a member that fails", () => {
       "val-2 is not ready (CrashLoopBackOff)",
     ],
     ["finds no node", { ...podless(MINUTE_MS), pod: nowhere }, `val-2 finds no node (${NO_NODE})`],
+    [
+      "is on a worker that is down",
+      { pod: { ...unready(MINUTE_MS, "").pod, nodeName: "w2", isWorkerDown: true as const } },
+      "val-2 is on worker w2, which does not report: see docs/incidents/worker-gone.md",
+    ],
     ["has no pod", podless(MINUTE_MS), "val-2 has no pod"],
     ["does not sign", idle, "val-2 is ready but does not sign"],
   ])("is not Ready once the member %s for half a minute", (_, change, text) => {

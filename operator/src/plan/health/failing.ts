@@ -208,6 +208,8 @@ function restoreAdvice(facts: Facts, subject: MemberFacts, symptom: string): Adv
 function symptomOf(facts: Facts, subject: MemberFacts): string {
   const { member, pod } = subject;
   if (pod === undefined) return `${member.name} has no pod`;
+  if (pod.isWorkerDown === true)
+    return `${member.name} is on worker ${pod.nodeName}, which does not report: see docs/incidents/worker-gone.md`;
   if (hasFullDisk(facts, subject))
     return `${member.name} has a full disk (${pod.crash?.cause}): see ${DISK_GUIDE}`;
   if (pod.crash !== undefined && !pod.halted && crashes(facts, subject))

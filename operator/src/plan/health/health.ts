@@ -241,7 +241,8 @@ function whoWaits(facts: Facts): string {
     lost.length === 1
       ? `; the sign state of ${names} is lost, so it waits for blocks`
       : `; the sign states of ${names} are lost, so they wait for blocks`;
-  return rest >= quorumOf(total) ? wait : `${wait}, and the other ${rest} cannot decide any`;
+  if (rest >= quorumOf(total)) return wait;
+  return `${wait}, and ${rest === 0 ? "no validator can" : `the other ${rest} cannot`} decide any`;
 }
 
 /** Why validator pods are not running, if one of them gives a reason. */

@@ -65,7 +65,7 @@ export function recoveryOf(facts: Facts): Proposal {
   );
   if (silent.length > 0) {
     return unsafe(
-      `no response from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. If a claim is permanently lost, run a Restore task for it first`,
+      `no response from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. If a claim is permanently lost, run a Restore task for it first. If a worker is gone, see docs/incidents/worker-gone.md`,
     );
   }
   const voters = members.filter((each) => isVoter(each) && !keyless.includes(each));
@@ -164,7 +164,7 @@ function planFor(
         ? []
         : [`Read the claims of ${reads.join(", ")}, and refuse if one has a later block.`]),
       `Stop ${names}.`,
-      `Give each a new sign state, which lets its key sign above height ${top}.`,
+      `Write a new sign state for ${names}, which allows signatures above height ${top}.`,
       `Start ${names}. Any other validator without its sign state waits ten blocks, as usual.`,
     ],
     risks: [
