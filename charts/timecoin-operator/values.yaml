@@ -46,7 +46,8 @@ podAnnotations: {}
 # UID and GID of the operator's pods. If unset, OpenShift assigns a UID, and elsewhere the image runs as 1000.
 # runAsUser: 1000
 
-# Scheduling of the operator's pods, as in a pod spec.
+# Scheduling of the operator's pods, as in a pod spec. Unless your tolerations say otherwise, a pod is replaced 30 s
+# after Kubernetes finds its worker down.
 nodeSelector: {}
 tolerations: []
 affinity: {}

@@ -93,6 +93,7 @@ describe("the charts", () => {
     const rendered = await template("timecoin-operator", "--set-json", setJson(values));
     for (const line of ['istio.io/inject": "true"', "inject: enabled", "runAsUser: 1000650000"])
       expect(rendered).toContain(line);
+    expect(rendered).toMatch(/key: infra\n.*\n.*not-ready.*: 30}\n.*unreachable.*: 30}/);
     await kube.run(["apply", "--server-side", "--validate=strict", "--dry-run=server", "-f", "-"], {
       input: rendered,
     });
