@@ -29,6 +29,7 @@ import { followGuide } from "../tools/network/guides.ts";
 import { type KubeJson } from "../tools/network/kube-access.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { smallNetwork } from "../tools/network/small-network.ts";
+import { applyOrSetImage } from "../tools/network/start-network.ts";
 import { type ApiServer, kubeconfigOf, startApiServer } from "../tools/processes/api-server.ts";
 import { freePort } from "../tools/processes/free-port.ts";
 import { Progress } from "../tools/progress.ts";
@@ -59,8 +60,9 @@ let server: ApiServer;
 const kube = {
   run: (args: readonly string[], options: { input?: string; allowFailure?: boolean } = {}) =>
     kubectl(server, args, { timeoutMs: 120_000, ...options }),
-  apply: (object: object) =>
-    kube.run(["apply", "--server-side", "-f", "-"], { input: JSON.stringify(object) }),
+  apply: async (object: object) => {
+    await kube.run(["apply", "--server-side", "-f", "-"], { input: JSON.stringify(object) });
+  },
 };
 
 /** Helm prints the API server's warnings there. */
@@ -599,6 +601,16 @@ describe("an invalid spec", () => {
       expect(stderr).toContain(field);
     }
   });
+});
+
+it("lets npm start update the image of a network that the user has scaled", async () => {
+  const build = (tag: string) =>
+    smallNetwork("scaled", { ...product, tag }) as Parameters<typeof applyOrSetImage>[1];
+  expect(await applyOrSetImage(kube, build("1"))).toBe(true);
+  await kube.run(["scale", "tcn/scaled", "--replicas", "7"]);
+  expect(await applyOrSetImage(kube, build("2"))).toBe(false);
+  const fields = "jsonpath={.spec.image.tag} {.spec.validators.replicas}";
+  expect((await kube.run(["get", "tcn/scaled", "-o", fields])).stdout).toBe("2 7");
 });
 
 // Helm 4 applies on the server. With that turned off, it patches as Helm 3 does.

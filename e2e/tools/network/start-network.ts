@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { Cluster } from "../cluster/cluster.ts";
 import { stallMsOf } from "../cluster/cluster-stages.ts";
-import { ToolingError } from "../coded-error.ts";
+import { formatFailure, ToolingError } from "../coded-error.ts";
 import { formatElapsed, type Progress } from "../progress.ts";
 import { Faucet } from "./faucet.ts";
 import { KubeAccess } from "./kube-access.ts";
@@ -61,9 +61,27 @@ export async function applyNetwork(cluster: Cluster, progress: Progress): Promis
     ]);
     const before = genesis === undefined ? undefined : found;
     const { chain = made.spec.chain } = before?.spec ?? {};
-    await kube.apply({ ...made, spec: { ...made.spec, chain } });
+    const spec = { ...made.spec, chain };
+    if (await applyOrSetImage(kube, { ...made, spec })) return;
+    progress.log("network", `you have changed ${name} with kubectl, so only its image is updated`);
   });
   return { network, faucet };
+}
+
+/** Returns false if the manifest would undo a change of the user's, such as `kubectl scale`. Only the image is set then. */
+export async function applyOrSetImage(
+  kube: Pick<KubeAccess, "apply" | "run">,
+  manifest: { readonly metadata: { name: string }; readonly spec: { image: object } },
+): Promise<boolean> {
+  try {
+    await kube.apply(manifest);
+    return true;
+  } catch (error) {
+    if (!formatFailure(error).includes("--force-conflicts")) throw error;
+  }
+  const patch = JSON.stringify({ spec: { image: manifest.spec.image } });
+  await kube.run(["patch", "tcn", manifest.metadata.name, "--type=merge", "-p", patch]);
+  return false;
 }
 
 /** Waits for the network, shows that a payment becomes final, and prints the next steps. */
