@@ -49,6 +49,15 @@ const unready = (agoMs: number, waiting = ""): Partial<MemberFacts> => ({
   pod: podOf("demo", "val-2", { ready: false, readyTurnedAtMs: NOW_MS - agoMs, waiting }),
 });
 
+const onLostWorker: Partial<MemberFacts> = {
+  pod: podOf("demo", "val-2", {
+    ready: false,
+    readyTurnedAtMs: NOW_MS - MINUTE_MS,
+    nodeName: "w2",
+    isWorkerDown: true,
+  }),
+};
+
 const NO_NODE =
   "0/3 nodes are available: 1 node(s) were unschedulable, 2 node(s) didn't match PersistentVolume's node affinity";
 const nowhere = podFactsOf({
@@ -97,7 +106,7 @@ describe("a network with a member that fails", () => {
     ["finds no node", { ...podless(MINUTE_MS), pod: nowhere }, `val-2 finds no node (${NO_NODE})`],
     [
       "is on a worker that is down",
-      { pod: { ...unready(MINUTE_MS, "").pod, nodeName: "w2", isWorkerDown: true as const } },
+      onLostWorker,
       "val-2 is on worker w2, which does not report: see docs/incidents/worker-gone.md",
     ],
     ["has no pod", podless(MINUTE_MS), "val-2 has no pod"],
