@@ -3,7 +3,6 @@
 import { parseTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
 import { Endpoint } from "@timecoin/sdk/endpoint";
 import { shownUrl } from "@timecoin/sdk/http-request";
@@ -13,6 +12,7 @@ import type { BusyRetry } from "@timecoin/sdk/retry-busy";
 import { createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliIo, GlobalOptions } from "../cli-io.ts";
+import { inWords } from "../in-words.ts";
 import { rpcHeadersOf } from "../rpc-headers.ts";
 
 /** RPC timeout; longer than the 15 s of one waiting call. */
@@ -23,22 +23,10 @@ const globalsOf = (command: Command): GlobalOptions => command.optsWithGlobals<G
 
 export const isJson = (command: Command): boolean => globalsOf(command).json;
 
-/** People read words in place of the admission key that selects admission by vote. */
-function withVoteInWords(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withVoteInWords);
-  if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([name, one]) => [
-      name,
-      name === "admissionKey" && one === ADMISSION_BY_VOTE ? "by vote" : withVoteInWords(one),
-    ]),
-  );
-}
-
 /** Prints a result: as JSON for programs, or as `text` (or aligned lines) for people. */
 export function show(io: CliIo, command: Command, result: unknown, text?: string): void {
   const { json } = globalsOf(command);
-  io.out(json ? `${JSON.stringify(result)}\n` : (text ?? formatForPeople(withVoteInWords(result))));
+  io.out(json ? `${JSON.stringify(result)}\n` : (text ?? formatForPeople(inWords(result))));
 }
 
 /**
