@@ -108,6 +108,9 @@ describe("a network of four validators", () => {
       metadata: { name: "demo-treasury" },
     });
     await shown(/Scaling .*4 of 5 validators vote; the treasury cannot pay/);
+    const printed = await follow("treasury", "Pay into the treasury", { SECRET: "bank" });
+    const { stdout } = await kube.run(["describe", "tcn/demo"]);
+    expect(stdout).toContain(`Pay to ${/testnetAddress: +(\w+)/.exec(printed)?.[1]}`);
     const ADMISSION = (
       await follow("admit-validator", "Admit an external validator", { VALIDATOR_KEY, NODE_KEY })
     ).trim();
