@@ -5,6 +5,7 @@
 import { compareBytes, equalBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type {
   CertifiedBlock,
   HashHex,
@@ -43,6 +44,7 @@ export class MemoryStore implements Store {
   readonly #locations = new Map<HashHex, TxLocation>();
   readonly #utxos = new Map<string, Utxo>();
   readonly #holes = new Set<Height>();
+  readonly #unindexed = new Set<Height>();
   #head: ChainHead | undefined;
   #genesisHash: Uint8Array | undefined;
   /** The change that has been handed over and is not durable yet. */
@@ -129,7 +131,8 @@ export class MemoryStore implements Store {
   }
 
   transaction(txid: Uint8Array): TxLocation | undefined {
-    return this.#locations.get(toHex(txid));
+    const location = this.#locations.get(toHex(txid));
+    return location === undefined || this.#unindexed.has(location.height) ? undefined : location;
   }
 
   commit(blocks: readonly BlockCommit[], done: (error?: Error) => void): void {
@@ -143,8 +146,9 @@ export class MemoryStore implements Store {
     return this.#holes;
   }
 
-  audit(): undefined {
-    return undefined;
+  audit(height: Height): StoredBlock | undefined {
+    const certified = this.#unindexed.has(height) ? this.block(height) : undefined;
+    return certified && storedBlockOf(certified);
   }
 
   restore({ certified }: StoredBlock, done: (error?: Error) => void): void {
@@ -153,6 +157,7 @@ export class MemoryStore implements Store {
     const write = (): void => {
       this.#blocks.set(height, certified);
       this.#holes.delete(height);
+      this.#unindexed.delete(height);
       done();
     };
     this.#restoring.add(write);
@@ -164,6 +169,11 @@ export class MemoryStore implements Store {
   /** The disk loses the block of `height`. */
   damage(height: Height): void {
     this.#holes.add(height);
+  }
+
+  /** The disk loses the index of that block's transactions. */
+  damageIndex(height: Height): void {
+    this.#unindexed.add(height);
   }
 
   close(done: (error?: Error) => void): void {

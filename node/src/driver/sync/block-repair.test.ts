@@ -128,6 +128,25 @@ describe("blocks that a disk has lost", () => {
   });
 });
 
+it("finds a payment again whose index the disk has lost, and logs the damage once", () => {
+  const { network, node } = damaged();
+  const payment = network.payment(0, 1);
+  const find = () => node.store.transaction(txidOf(payment.body));
+  node.node.driver.submit(payment);
+  network.until("the payment is final", () => find() !== undefined);
+  const height = find()?.height ?? 0;
+  network.untilHeight(height + 100);
+  node.crash();
+  node.store.damageIndex(height);
+  expect(find()).toBeUndefined();
+  node.start();
+  network.until("the payment is found again", () => find()?.height === height);
+  network.untilHeight(node.height + 2);
+  expect(node.log.filter(({ message }) => message.includes("index is damaged"))).toMatchObject([
+    { level: "warn", fields: { height } },
+  ]);
+});
+
 /** Responses that must not be written: none, another height, another body. */
 function wrongBlocks(network: DriverNetwork, sound: CertifiedBlock): CertifiedBlock[][] {
   const { block, certificate } = sound;

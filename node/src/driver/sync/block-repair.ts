@@ -95,12 +95,16 @@ export class BlockRepair {
 
   /** Audits the next slice of blocks, going down. */
   #walk(): void {
-    const { store } = this.#options;
+    const { log, store } = this.#options;
     let txs = 0;
     if (this.#walkAt < store.base()) this.#walkAt = 0;
     for (let blocks = 0; blocks < SLICE_BLOCKS && txs < SLICE_TXS && this.#walkAt > 0; blocks++) {
       const unindexed = store.audit(this.#walkAt);
       if (unindexed !== undefined) {
+        log.warn(
+          { height: this.#walkAt },
+          "a block's index is damaged: rebuilding it. Check the disk",
+        );
         this.#write(unindexed);
         return;
       }
