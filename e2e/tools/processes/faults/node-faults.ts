@@ -94,6 +94,7 @@ export const DISK_FAULTS: readonly Fault[] = [
   onOneNode("chain damaged", async (node, trial) => {
     await kill(node, trial);
     damage(node, trial);
+    trial.damaged.add(node);
     trial.start(node);
     const end = await Promise.race([node.ended(), sleep(REFUSAL_MS, undefined, { ref: false })]);
     if (end === undefined) return;

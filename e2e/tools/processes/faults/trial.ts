@@ -17,6 +17,7 @@ import { Payments } from "../payments.ts";
 import { CuttableLinks } from "./cuttable-links.ts";
 
 export const WAIT_MS = 180_000;
+const RETRY_MS = 1_000;
 
 export interface Fault {
   readonly name: string;
@@ -77,6 +78,8 @@ export class Trial {
   readonly say: (line: string) => void;
   /** Nodes that are not running, or not signing yet. */
   readonly down = new Set<LocalNode>();
+  /** Nodes whose database was damaged. They may lack an index entry until their background scan has reached it. */
+  readonly damaged = new Set<LocalNode>();
   /** The height at which the faults began. */
   firstHeight = 0;
   payments: Payments | undefined;
@@ -172,12 +175,7 @@ export class Trial {
           height,
           (hashes.get(height) ?? new Set<string>()).add(await hashAt(node, height)),
         );
-      for (const txid of baseHeight > 1 ? [] : (this.payments?.finalTxids ?? [])) {
-        const found = await node.rpc<{ status: string }>("gettransaction", [txid]).catch(String);
-        if (typeof found !== "string" && found.status === "final") continue;
-        this.say(`${node.plan.name} has lost ${txid}`);
-        report.lost++;
-      }
+      if (baseHeight <= 1) report.lost += await this.#countLost(node);
       const { ejected } = (await node.answer()).validators;
       this.expect(ejected.length === 0, `${node.plan.name} reports an ejected validator`);
     }
@@ -186,10 +184,31 @@ export class Trial {
     this.#plan.inspect?.(this);
     this.say(`${top} heights compared, ${this.payments?.final ?? 0} payments final`);
   }
+
+  async #countLost(node: LocalNode): Promise<number> {
+    const untilMs = performance.now() + (this.damaged.has(node) ? WAIT_MS : 0);
+    let lost = 0;
+    for (const txid of this.payments?.finalTxids ?? []) {
+      let status = await statusOf(node, txid);
+      if (status === "final") continue;
+      this.say(`${node.plan.name} does not report ${txid} as final: ${status}`);
+      while (status !== "final" && performance.now() < untilMs) {
+        await sleep(RETRY_MS);
+        status = await statusOf(node, txid);
+      }
+      this.say(`${node.plan.name} has ${status === "final" ? "indexed" : "lost"} ${txid}`);
+      if (status !== "final") lost++;
+    }
+    return lost;
+  }
 }
 
 export const runTrial = (plan: TrialPlan, say: (line: string) => void): Promise<TrialReport> =>
   withNetwork(plan.network, (network) => new Trial(network, plan, say).run());
+
+/** The status of a transaction, or the node's error. */
+const statusOf = (node: LocalNode, txid: string): Promise<string> =>
+  node.rpc<{ status: string }>("gettransaction", [txid]).then(({ status }) => status, String);
 
 /** Waits for a block that a damaged store is fetching again. */
 const hashAt = (node: LocalNode, height: number): Promise<string> =>
