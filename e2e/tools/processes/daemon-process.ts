@@ -11,6 +11,8 @@ const MS_PER_TICK = 10;
 export class DaemonProcess {
   readonly #logFile: string;
   #process: NodeProcess | undefined;
+  /** The processes that were asked to end. */
+  readonly #told = new WeakSet<NodeProcess>();
 
   constructor(logFile: string) {
     this.#logFile = logFile;
@@ -32,8 +34,16 @@ export class DaemonProcess {
     return (await this.#process?.exited) ?? { code: null, signal: null };
   }
 
+  /** Waits for the exit of the current process. Undefined if `end` has asked for that exit. */
+  async endedByItself(): Promise<NodeExit | undefined> {
+    const current = this.#process;
+    const exit = await current?.exited;
+    return current === undefined || this.#told.has(current) ? undefined : exit;
+  }
+
   /** Sends a signal and waits for the exit. */
   async end(signal: NodeJS.Signals): Promise<NodeExit> {
+    if (this.#process !== undefined) this.#told.add(this.#process);
     this.signal(signal);
     return await this.ended();
   }

@@ -13,8 +13,6 @@ import { committedAtMs } from "../round-log.ts";
 import { type Fault, type Trial, WAIT_MS } from "./trial.ts";
 
 const MAX_DOWN_MS = 3_000;
-/** A node that refuses a damaged chain exits within this time. */
-const REFUSAL_MS = 10_000;
 const POLL_MS = 100;
 /** The default of consensus.doubleSignCheckHeight. */
 const HOLD_HEIGHTS = 10;
@@ -90,17 +88,10 @@ export const DISK_FAULTS: readonly Fault[] = [
     });
     trial.start(node, "--trust", trusted);
   }),
-  // If the node rejects its chain, or LevelDB aborts, it restarts without the chain, as the error advises.
   onOneNode("chain damaged", async (node, trial) => {
     await kill(node, trial);
     damage(node, trial);
     trial.damaged.add(node);
-    trial.start(node);
-    const end = await Promise.race([node.ended(), sleep(REFUSAL_MS, undefined, { ref: false })]);
-    if (end === undefined) return;
-    const isKnown = node.log().includes("STORE_CORRUPT") || end.signal === "SIGABRT";
-    trial.expect(isKnown, `${node.plan.name} ended with ${end.code ?? end.signal}`);
-    rmSync(join(node.dataDirectory, "chain"), { recursive: true });
     trial.start(node);
   }),
 ];

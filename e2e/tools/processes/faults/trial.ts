@@ -2,7 +2,10 @@
 // nodes have the same blocks and every payment that was reported as final, and that no validator is ejected. A fault
 // adds its own checks and timings. Unlike the chaos scenarios, it acts from outside: on processes, disks and TCP links.
 
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeExit } from "@timecoin/node/devnet/node-process";
 import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
 import { waitFor } from "../../wait-for.ts";
 import {
@@ -18,6 +21,7 @@ import { CuttableLinks } from "./cuttable-links.ts";
 
 export const WAIT_MS = 180_000;
 const RETRY_MS = 1_000;
+const LAST_LINES = 5;
 
 export interface Fault {
   readonly name: string;
@@ -104,6 +108,26 @@ export class Trial {
 
   start(node: LocalNode, ...options: readonly string[]): void {
     node.start(...options, ...(this.#plan.options ?? []));
+    const startedMs = performance.now();
+    void node.endedByItself().then((exit) => {
+      if (exit !== undefined) this.#afterExit(node, exit, performance.now() - startedMs);
+    });
+  }
+
+  /**
+   * Damage can end a node at any later time, when LevelDB reads or compacts that table. The remedies are those of
+   * docs/incidents/node-problems.md. Any other exit is a failure.
+   */
+  #afterExit(node: LocalNode, { code, signal }: NodeExit, livedMs: number): void {
+    const what = `${node.plan.name} ended with ${code ?? signal}, ${Math.round(livedMs / 1_000)} s after its start`;
+    const isAborted = signal === "SIGABRT";
+    if (!this.damaged.has(node) || !(isAborted || lastLinesOf(node).includes("STORE_CORRUPT"))) {
+      this.expect(false, `${what}: ${lastLinesOf(node)}`);
+      return;
+    }
+    this.say(what);
+    if (!isAborted) rmSync(join(node.dataDirectory, "chain"), { recursive: true });
+    this.start(node);
   }
 
   /** Counts the nodes as down during `work`. */
@@ -140,6 +164,10 @@ export class Trial {
       await this.payments?.stop();
       await this.#judge();
       return this.report;
+    } catch (error) {
+      // The network's directory, with the logs, is removed next.
+      for (const node of network.nodes) this.say(await stateOf(node));
+      throw error;
     } finally {
       await this.payments?.stop();
       await this.links?.close();
@@ -205,6 +233,16 @@ export class Trial {
 
 export const runTrial = (plan: TrialPlan, say: (line: string) => void): Promise<TrialReport> =>
   withNetwork(plan.network, (network) => new Trial(network, plan, say).run());
+
+const lastLinesOf = (node: LocalNode): string =>
+  node.log().trimEnd().split("\n").slice(-LAST_LINES).join("\n");
+
+async function stateOf(node: LocalNode): Promise<string> {
+  const status = await node.status();
+  if (status === undefined) return `${node.plan.name} does not respond`;
+  const { height, self } = status;
+  return `${node.plan.name} is at height ${height}, and ${self.notSigning ?? "signs"}:\n${lastLinesOf(node)}`;
+}
 
 /** The status of a transaction, or the node's error. */
 const statusOf = (node: LocalNode, txid: string): Promise<string> =>
