@@ -7381,7 +7381,7 @@ spec:
                         type: string
                         maxLength: 32
                       object:
-                        description: Name of the task, pod, PVC or Secret
+                        description: Name of the task, pod, PVC, Secret or worker
                         type: string
                         maxLength: 253
                       value:

@@ -233,6 +233,13 @@ export const NEXT_STEPS = {
     guide: "runbooks/disk-almost-full.md",
     text: (_, { member }) => `grow, move or prune the data of ${member}`,
   },
+  RecoverWorker: {
+    meaning:
+      "Bring back the worker `object`, which runs `member`. If the worker will never return, make sure that it is off, and move its members.",
+    guide: "incidents/worker-gone.md",
+    text: (_, { object }) =>
+      `bring back worker ${object}. If the worker will never return, make sure that it is off, and move its members`,
+  },
   RepairSigner: {
     meaning: "Repair the signer of `member`, or Vault.",
     guide: "runbooks/signer-failing.md",
@@ -402,7 +409,7 @@ export const NEXT_STEPS = {
   // A cause that the operator cannot see.
   Investigate: {
     meaning:
-      "Find the cause outside the operator, such as a worker that is down. `member` is set if one member fails.",
+      "Find the cause outside the operator, such as a blocked network. `member` is set if one member fails.",
     guide: "incidents/README.md",
     text: (network, { member }) =>
       member === undefined
@@ -443,7 +450,11 @@ export const NextStepsSchema = z
       // Not an enum, so that an operator can read the status that a later release wrote.
       action: z.string().max(64).describe("What to do. docs/reference/conditions.md lists all"),
       member: z.string().max(32).optional().describe("The member that the step applies to"),
-      object: z.string().max(253).optional().describe("Name of the task, pod, PVC or Secret"),
+      object: z
+        .string()
+        .max(253)
+        .optional()
+        .describe("Name of the task, pod, PVC, Secret or worker"),
       value: z.string().max(1024).optional().describe("The value to set"),
       message: z.string().max(2048).describe("The step as a sentence, with its guide"),
     }),

@@ -6,6 +6,7 @@ import { counted } from "../api/wording.ts";
 import { claimName } from "../desired/names.ts";
 import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { cannotStart } from "../plan/health/chain-copy.ts";
+import { stepForFailing } from "../plan/health/failing.ts";
 import { isKeyLost } from "../plan/keys/lost-keys.ts";
 import { awaitsRemoval } from "../plan/membership/keyless-removal.ts";
 import { lacksSigner } from "../plan/signers/signer-state.ts";
@@ -84,9 +85,9 @@ export function blockedScalingAdvice(facts: Facts, { conditions }: Assessment): 
   const { others = 0, othersSigning = 0 } = facts.chain ?? {};
   const silent = others - othersSigning;
   const external = `; ${counted(silent, "external validator does", "external validators do")} not sign`;
-  const member = unreadyNewcomer(facts)?.member.name;
+  const newcomer = unreadyNewcomer(facts);
   return advice(
     `${conditions.Progressing.message}${silent > 0 ? external : ""}`,
-    nextStep(facts.network, "Investigate", member === undefined ? {} : { member }),
+    newcomer ? stepForFailing(facts, newcomer) : nextStep(facts.network, "Investigate"),
   );
 }

@@ -66,6 +66,16 @@ it("stalls after ten minutes of a crash loop, until the member works", () => {
   expect(reportAt(12, DOWN)).toBe("None");
 });
 
+const ON_LOST_WORKER = { ready: false, nodeName: "w2", isWorkerDown: true } as const;
+
+it("names the worker that is down as the next step", () => {
+  const facts = changed(1, ON_LOST_WORKER);
+  expect(reportAt(0, facts)).toBe("None");
+  expect(statusAt(10, facts).nextSteps).toMatchObject([
+    { action: "RecoverWorker", member: "val-0", object: "w2" },
+  ]);
+});
+
 it.each([
   ["syncs blocks", (step: number) => ({ isCatchingUp: true, height: step })],
   ["downloads a snapshot", (step: number) => ({ height: 0, joining: `${step} of 99 chunks` })],
@@ -114,6 +124,7 @@ function joining(pod: Partial<PodFacts>, others = 0, mode?: "Manual"): Facts {
 it.each([
   ["a silent external validator", joining({}, 1), "NoProgress, Investigate"],
   ["a node that does not sync", joining({ ready: false }), "NoProgress, Investigate val-0"],
+  ["a worker that is down", joining(ON_LOST_WORKER), "NoProgress, RecoverWorker val-0"],
   ["a trusted block", joining({ ready: false, awaitsTrust: true }), "NoProgress, SetTrustedBlock"],
   ["a planned manual step", joining({}, 0, "Manual"), "None"],
 ])("reports a Ready network whose join waits for %s", (_, facts, report) => {

@@ -12,7 +12,13 @@ import { stateOfRun } from "../plan/backup/facts.ts";
 import { hasLeft } from "../plan/consortium/membership.ts";
 import { type Facts, isStopped, type MemberFacts } from "../plan/facts.ts";
 import { mayHaveBlocks } from "../plan/health/chain-copy.ts";
-import { hasFullDisk, repairOf, takesPart, whatFails } from "../plan/health/failing.ts";
+import {
+  hasFullDisk,
+  repairOf,
+  stepForFailing,
+  takesPart,
+  whatFails,
+} from "../plan/health/failing.ts";
 import { hasNoPeers } from "../plan/health/no-peers.ts";
 import { lostQuorumAdvice, noSnapshotAdvice } from "../plan/health/repairs.ts";
 import { provenOf } from "../plan/health/trusted-block.ts";
@@ -197,7 +203,7 @@ function otherCause(facts: Facts, assessment: Assessment): Advice {
   if (suspect !== undefined)
     return advice(
       [whatFails(facts, suspect), suspect.response?.joining ?? []].flat().join(": "),
-      nextStep(network, "Investigate", { member: suspect.member.name }),
+      stepForFailing(facts, suspect),
       ...stepsIfKeyIsLost(facts, suspect),
     );
   const needsPartners = othersOf(facts) > 0 && Quorate.status !== "True";

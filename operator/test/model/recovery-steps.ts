@@ -97,6 +97,7 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   RecreateService: nothingIsBroken,
   RepairStorage: nothingIsBroken,
   FreeDisk: nothingIsBroken,
+  RecoverWorker: nothingIsBroken,
   RepairSigner: nothingIsBroken,
   RepairBucket: nothingIsBroken,
   PutObjectBack: nothingIsBroken,

@@ -5,7 +5,7 @@
 
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isFenced } from "../../api/lifecycle-spec.ts";
-import { type Advice, advice, nextStep } from "../../api/next-steps.ts";
+import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
 import { retainBlocksOf } from "../../desired/storage/retention.ts";
 import type { Causes } from "../decision.ts";
@@ -194,6 +194,13 @@ export function repairOf(facts: Facts, subject: MemberFacts): Advice | undefined
   if (pod === undefined || response?.lowestPeerBlock === undefined) return undefined;
   const symptom = "needs blocks that its peers have pruned, and is connected to no archive";
   return restoreAdvice(facts, subject, symptom);
+}
+
+/** The step for a failing member that has no known repair. A worker that is down serves no logs to investigate. */
+export function stepForFailing({ network }: Facts, { member, pod }: MemberFacts): NextStep {
+  return pod?.isWorkerDown === true
+    ? nextStep(network, "RecoverWorker", { member: member.name, object: pod.nodeName })
+    : nextStep(network, "Investigate", { member: member.name });
 }
 
 function restoreAdvice(facts: Facts, subject: MemberFacts, symptom: string): Advice {
