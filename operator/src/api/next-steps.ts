@@ -409,7 +409,7 @@ export const NEXT_STEPS = {
   // A cause that the operator cannot see.
   Investigate: {
     meaning:
-      "Find the cause outside the operator, such as a blocked network. `member` is set if one member fails.",
+      "Find the cause outside the operator, such as a firewall rule. `member` is set if one member fails.",
     guide: "incidents/README.md",
     text: (network, { member }) =>
       member === undefined
