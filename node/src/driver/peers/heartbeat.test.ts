@@ -45,29 +45,53 @@ it("pings a validator at least once a minute, in any set", () => {
   expect([3, 15, 49, 255].map(pingIntervalMs)).toEqual([5_000, 15_000, 50_000, 60_000]);
 });
 
-it("leaves no link silent while the largest set makes its first links", () => {
+/** A validator of a healthy chain. Returns a function that counts the links which it pings up to a time. */
+function pingingValidator(validators: number, connected: number, isLinking: boolean) {
   const links = Array.from(
-    { length: 200 },
+    { length: connected },
     (_, index) => new PeerState({ id: `${index}`, connectedAtMs: 0 } as Peer, index + 1),
   );
+  for (const link of links) link.rttSamples = 1;
   let nowMs = 0;
   const pinged: string[] = [];
+  const ping = ({ id }: Peer): void => {
+    pinged.push(id);
+    for (const link of links) if (link.peer.id === id) link.rttSamples++;
+  };
   const heartbeat = new Heartbeat({
     clock: { nowMs: () => nowMs },
     store: { base: () => 1 },
     transport: { known: () => [] },
-    chain: { head: { height: 0 }, selfIndex: 0, validators: { length: 256 } },
+    chain: {
+      head: { height: 0 },
+      selfIndex: 0,
+      validators: { length: validators },
+      lastCommit: { round: 0 },
+    },
+    core: { round: 0 },
+    clocks: { isGood: true },
+    isHeadRecent: () => true,
     peers: { all: () => links, validators: () => links },
     outbound: { toEach: () => undefined },
-    roundTrips: { ping: ({ id }: Peer) => pinged.push(id) },
-    reach: { isLinking: true },
+    roundTrips: { ping },
+    reach: { isLinking },
   } as unknown as HeartbeatOptions);
-  const pingedUntil = (endMs: number): number => {
+  heartbeat.announceHeight(true);
+  return (endMs: number): number => {
     pinged.length = 0;
     for (; nowMs < endMs; nowMs += 500) heartbeat.onTick();
     return new Set(pinged).size;
   };
+}
+
+it("leaves no link silent while the largest set makes its first links", () => {
+  const pingedUntil = pingingValidator(256, 200, true);
   expect([50_000, 125_000, 200_000].map(pingedUntil)).toEqual([10, 200, 200]);
+});
+
+it("pings a quorum of a large set within 10 s of its first links, and then five at a time", () => {
+  const pingedUntil = pingingValidator(50, 49, false);
+  expect([10_000, 15_000, 20_000].map(pingedUntil)).toEqual([34, 5, 5]);
 });
 
 describe("eleven validators that relay their votes", () => {

@@ -3,9 +3,9 @@
 //
 // Validators get as little of this as they need, because every consensus message shows its sender's height too:
 // - After a block that was relayed to all, only those that lag get a status, and those of an older version.
-// - Each beat goes to a few of them in turn. While the chain is not healthy it goes to all, or to a third of a large
-//   set: timeouts and the clock guard need new samples then. While a large set makes its first links, it goes to one,
-//   and to those that have had none for a minute, because a node closes a link that stays silent.
+// - Each beat goes to a few of them in turn. While the chain is not healthy, or many links are new, it goes to all, or
+//   to a third of a large set: timeouts and the clock guard need new samples then. While a large set makes its first
+//   links, it goes to one, and to those that have had none for a minute, because a node closes a link that stays silent.
 // - In a large set, few new links carry addresses, and one link of each beat while a validator is not connected. Whoever
 //   receives them responds with its own, once for each link.
 // Every other peer gets each status and each beat.
@@ -43,6 +43,13 @@ const slowTurns = (links: number): number =>
   Math.min(MAX_TURNS, Math.ceil(links / VALIDATORS_PER_BEAT));
 const fastTurns = (links: number): number =>
   isLargeSet({ length: links + 1 }) ? LARGE_SET_TURNS : 1;
+
+/**
+ * Whether more than a third of the links have had only their first ping. A large set on shared cores sends that ping
+ * during the handshakes, when it takes seconds. Slow turns would keep the timeouts that long for most of a minute.
+ */
+const hasManyNew = (links: readonly PeerState[]): boolean =>
+  3 * links.filter(({ rttSamples }) => rttSamples <= 1).length > links.length;
 
 /** The longest time between two pings to a validator, for a node with this many links to validators. */
 export const pingIntervalMs = (links: number): number => BEAT_MS * slowTurns(links);
@@ -179,7 +186,8 @@ export class Heartbeat implements Feature<"peers"> {
     const links = peers.validators().toSorted((a, b) => distanceOf(a) - distanceOf(b));
     if (links.length === 0) return [];
     const isStarting = isLargeSet(chain.validators) && reach.isLinking;
-    const turns = this.#isHealthy() ? slowTurns(links.length) : fastTurns(links.length);
+    const isUrgent = !this.#isHealthy() || hasManyNew(links);
+    const turns = isUrgent ? fastTurns(links.length) : slowTurns(links.length);
     const first = this.#offset % links.length;
     this.#offset = first + (isStarting ? 1 : Math.ceil(links.length / turns));
     const inTurn = [...links, ...links].slice(first, this.#offset);
