@@ -67,8 +67,8 @@ const crashes: Series = (withNetwork, scale) =>
   withNetwork(fiftyAt(scale), async (run) => {
     const tolerated = { target: { size: "MaxTolerated" }, ...KILL } as const;
     await run("tolerated", crash({ for: lengthAt(scale, 20), faults: [tolerated] }));
-    // The next kill waits until the last victim is back, so the pace is measured.
-    const repeat = Math.max(2, Math.round(32 * scale));
+    // The next kill waits until the last victim is back, so the pace is measured. At 13 s each, 48 fill ten minutes.
+    const repeat = Math.max(2, Math.round(48 * scale));
     const { steps } = await run("rolling", {
       ...crash({ for: "6s", repeat, faults: [{ target: { count: 1 }, ...KILL }] }),
       // A restart would wait for the processor that the load takes.
@@ -142,10 +142,13 @@ type Behaviour = (typeof BEHAVIOURS)[number][number];
 /** Just above the simulator's longest view change on links without delay. */
 const VIEW_CHANGE_MS = 1_000;
 
-/** The proof is the evidence against every Byzantine validator. One that equivocates must lead for that, so its step is longer. */
+/**
+ * The proof is the evidence against every Byzantine validator. One that equivocates must lead for that. Each ejection
+ * shifts the order of leaders past some of them, so that step lasts four turns of the order.
+ */
 function misbehave(run: Run, validators: number, behaviour: Behaviour): Promise<Result> {
   const faults = [{ target: { size: "MaxTolerated" }, byzantine: { behaviour } } as const];
-  const lengthSeconds = behaviour === "Equivocate" ? 4 * validators : Math.min(30, 4 * validators);
+  const lengthSeconds = behaviour === "Equivocate" ? 8 * validators : Math.min(30, 4 * validators);
   return run(`${behaviour.toLowerCase()}-${validators}`, {
     baseline: "3s",
     steps: [{ name: "misbehave", for: `${lengthSeconds}s`, faults }],

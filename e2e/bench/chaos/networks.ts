@@ -39,7 +39,7 @@ export const chaosNetworks =
       await until(kube, `tcn/${network}`, "Ready", START_MS);
       return await use(async (name, spec) => {
         const result = await runExperiment(kube, name, { ...spec, networkRef: { name: network } });
-        say(`${name}: ${[result.outcome, ...result.reasons].join("; ")}`);
+        say(`${name}: ${[result.outcome, ...result.reasons, ...readingsOf(result)].join("; ")}`);
         return result;
       });
     } finally {
@@ -48,6 +48,12 @@ export const chaosNetworks =
       await volumes?.remove();
     }
   };
+
+/** What the first step's proofs measured. The reports themselves are removed with the namespace. */
+const readingsOf = ({ steps }: Result): readonly string[] =>
+  (steps[0]?.injections ?? []).map(
+    ({ metric, before, during }) => `${metric}: (${before}) before, (${during}) during`,
+  );
 
 function networkOf(
   name: string,
