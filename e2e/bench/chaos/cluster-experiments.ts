@@ -148,7 +148,7 @@ const VIEW_CHANGE_MS = 1_000;
  */
 function misbehave(run: Run, validators: number, behaviour: Behaviour): Promise<Result> {
   const faults = [{ target: { size: "MaxTolerated" }, byzantine: { behaviour } } as const];
-  const lengthSeconds = behaviour === "Equivocate" ? 8 * validators : Math.min(30, 4 * validators);
+  const lengthSeconds = behaviour === "Equivocate" ? 8 * validators : Math.min(60, 4 * validators);
   return run(`${behaviour.toLowerCase()}-${validators}`, {
     baseline: "3s",
     steps: [{ name: "misbehave", for: `${lengthSeconds}s`, faults }],
