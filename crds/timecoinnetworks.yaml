@@ -6837,7 +6837,7 @@ spec:
                           items:
                             type: string
                             maxLength: 40
-                          description: Fingerprints of the current validators' keys in it
+                          description: Fingerprints of the validator keys in it
                           x-kubernetes-list-type: atomic
                       required:
                         - bucket

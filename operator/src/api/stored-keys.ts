@@ -42,7 +42,7 @@ export const KeysUploadSchema = z.object({
   keyHashes: z
     .array(z.string().max(40))
     .max(MAX_STORED_KEYS)
-    .describe("Fingerprints of the current validators' keys in it")
+    .describe("Fingerprints of the validator keys in it")
     .meta(atomic),
 });
 

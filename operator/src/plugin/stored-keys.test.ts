@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import { BenchKubectl } from "../../test/bench-kubectl.ts";
 import { OWNED } from "../../test/operator-bench.ts";
 import { STATEMENT } from "../api/backup-spec.ts";
 import { parseNetwork } from "../api/network.ts";
+import { ROSTER_ANNOTATION } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { readIdentities } from "./keys/identity-file.ts";
@@ -111,6 +113,41 @@ it("stores what save-keys saves, only with recipients, and again after each chan
   bench.applyNetwork({ spec: { backup: HOURLY } });
   await world.turns(2);
   expect([bucket.keys.files.length, world.status().storedKeys]).toEqual([3, undefined]);
+});
+
+it("adds a validator with one upload to a healthy bucket", async () => {
+  apply([RECIPIENT]);
+  await nextUpload();
+  apply([RECIPIENT], { validators: { replicas: 5 } });
+  await world.until(() => world.status().storedKeys?.last?.keyHashes.length === 5);
+  expect(world.bucket.keys.files).toHaveLength(2);
+  await world.until(() => world.status().validators?.active === 5);
+});
+
+it("stores the keys again if the record of 0.3.0 lacks the key of a waiting validator", async () => {
+  const { bench, bucket } = world;
+  apply([RECIPIENT]);
+  await nextUpload();
+  const before = world.status().storedKeys;
+  bucket.slow.add("store-keys");
+  apply([RECIPIENT], { validators: { replicas: 5 } });
+  await world.reach("AwaitingKeyStorage", "ScaleRefused");
+  bucket.slow.clear();
+  bucket.turn();
+  bench.remove("Pod", "demo-store-keys");
+  const contents = (await newest()).items
+    .filter(({ metadata }) => metadata.name !== BUCKET.secretRef.name)
+    .map(({ metadata, data }) => [metadata.name, metadata.annotations?.[ROSTER_ANNOTATION], data]);
+  const destination = { bucket: before?.last?.bucket, recipients: [RECIPIENT] };
+  const digest = hash("sha256", JSON.stringify([destination, contents]));
+  const storedKeys = { ...before, last: { ...before?.last, digest } };
+  bench.change("TimeCoinNetwork", "demo", (live) => ({
+    ...live,
+    status: { ...live.status, storedKeys },
+  }));
+  bench.restart();
+  await world.until(() => world.status().validators?.active === 5);
+  expect(world.state("KeysSaved")).toMatch(/^Stor(ed|ing):/);
 });
 
 it("registers and rotates no key before the bucket has it", async () => {

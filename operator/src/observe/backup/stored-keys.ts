@@ -17,12 +17,14 @@ import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { type KeysPodFacts, keysDestinationOf } from "../../plan/backup/stored-keys.ts";
-import { type Facts, isValidator } from "../../plan/facts.ts";
+import type { Facts } from "../../plan/facts.ts";
 import { loadedFrom } from "../keys/key-custody.ts";
 import type { ObserveOptions } from "../observation.ts";
 import { bucketPodFactsOf } from "./bucket-pods.ts";
 
 const PARALLEL_READS = 8;
+/** A record of 0.3.0 may lack the hash of a new key. Its digest has no version, so the keys are stored once more. */
+const DIGEST_VERSION = 2;
 
 type Network = Facts["network"];
 
@@ -67,19 +69,16 @@ export function digestOf(network: Network, items: readonly KubeObject[]): string
   const contents = items
     .filter(({ kind, metadata }) => kind !== "Secret" || metadata.name !== credentials)
     .map(({ metadata, data }) => [metadata.name, metadata.annotations?.[ROSTER_ANNOTATION], data]);
-  return hash("sha256", JSON.stringify([keysDestinationOf(network), contents]));
+  return hash("sha256", JSON.stringify([DIGEST_VERSION, keysDestinationOf(network), contents]));
 }
 
-/** Of the validators' current and next keys among `items`, derived from the private keys. */
-export function keyHashesIn({ network, members }: Facts, items: readonly KubeObject[]): string[] {
-  const byName = new Map(items.map((item) => [item.metadata.name, item]));
-  return members
-    .filter(isValidator)
-    .flatMap(({ member }) => [member, withNextKey(member)])
-    .flatMap((member) => {
-      const secret = byName.get(keysName(network.name, member));
-      const loaded = secret && loadedFrom(secret, { network, member });
-      if (loaded?.ok !== true) return [];
+/** Of the validator keys among `items`. The members do not count: a Secret may be newer than the list of members. */
+export function keyHashesIn(network: Network, items: readonly KubeObject[]): string[] {
+  const member = validatorNamed(`${VALIDATOR_GROUP}-0`);
+  return items
+    .flatMap((item) => {
+      const loaded = loadedFrom(item, { network, member });
+      if (!loaded.ok) return [];
       loaded.keys[Symbol.dispose]();
       return loaded.identity.keyHash;
     })

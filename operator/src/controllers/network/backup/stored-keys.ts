@@ -145,7 +145,7 @@ async function upload(
     ...destination,
     storedAt,
     digest,
-    keyHashes: keyHashesIn(facts, items),
+    keyHashes: keyHashesIn(network, items),
   };
   const context = contextOf(options, view);
   try {
