@@ -7,7 +7,7 @@ import { createProgram, DEFAULT_RPC_URL } from "@timecoin/node/internal/cli/prog
 import { addRunCommands } from "@timecoin/node/internal/daemon/run-command";
 import { addFaucetCommand } from "@timecoin/node/internal/faucet/faucet-command";
 import { addSignerCommand } from "@timecoin/node/internal/signer/signer-command";
-import { kubectlOf } from "@timecoin/operator/internal/plugin/kubectl";
+import { createClusterAccess } from "@timecoin/operator/internal/plugin/kubectl";
 import { createPlugin } from "@timecoin/operator/internal/plugin/program";
 import { EXIT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
@@ -188,7 +188,8 @@ export function cliReference(): string {
 const PLUGIN_INTRO = `[The guide](../guides/kubernetes/plugin.md) explains how to install it. The exit code is 0 for success, 1 for an [error](errors.md#plugin), and 2 for an invalid command line. \`chaos run\` has [its own](verdicts.md#what-the-verdict-means), and \`chaos validate\` exits with 2 for an invalid experiment and 3 for an unreadable file.`;
 
 export function pluginReference(): string {
-  const program = createPlugin({ connect: kubectlOf, out: () => undefined, err: () => undefined });
+  const ignore = (): void => undefined;
+  const program = createPlugin({ ...createClusterAccess(ignore), out: ignore, err: ignore });
   const options = program.options.map(({ flags, description }) => [code(flags), description]);
   return [
     pageHead(program.name(), "operator/src/plugin/program.ts", PLUGIN_INTRO),

@@ -26,7 +26,7 @@ const MAX_FAILURES = 30;
 
 export interface ChaosRun {
   readonly kubectl: Kubectl;
-  /** The same cluster, with another namespace. */
+  /** The same cluster, with this namespace unless the user has passed one. */
   readonly kubectlIn: (namespace: string) => Kubectl;
   readonly progress: (line: string) => void;
   readonly seed?: number;
@@ -94,8 +94,9 @@ async function create(
     metadata: withoutHistory(metadata),
     spec: { ...written.spec, seed: run.seed ?? spec.seed },
   });
-  const send = () =>
-    run.kubectl.run(["create", "--filename=-", "--output=json", ...flags], { input });
+  const kubectl =
+    metadata.namespace === undefined ? run.kubectl : run.kubectlIn(metadata.namespace);
+  const send = () => kubectl.run(["create", "--filename=-", "--output=json", ...flags], { input });
   const response = await send().catch(async (error: unknown) => {
     if (!String(error).includes("(AlreadyExists)")) throw error;
     await deleteEarlier(run, metadata);

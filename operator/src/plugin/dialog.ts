@@ -7,8 +7,11 @@ export interface Dialog {
   progress(line: string): void;
   /** Prints what the user must read before a question. */
   show(lines: readonly string[]): void;
-  /** True only if the user answers "yes". */
-  confirm(question: string): Promise<boolean>;
+  /**
+   * Names the context and the namespace, and is true only if the user answers "yes".
+   * @param namespace set if a file has chosen the namespace.
+   */
+  confirm(question: string, namespace?: string): Promise<boolean>;
 }
 
 export interface Waiting {

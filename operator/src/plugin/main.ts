@@ -1,6 +1,6 @@
 /** The entry point of `kubectl timecoin`, started by operator/bin/kubectl-timecoin. */
 import { createInterface } from "node:readline";
-import { kubectlOf } from "./kubectl.ts";
+import { createClusterAccess } from "./kubectl.ts";
 import { runPlugin } from "./program.ts";
 
 async function readLine(): Promise<string> {
@@ -20,12 +20,8 @@ process.stdout.on("error", ({ code }: NodeJS.ErrnoException) =>
   process.exit(code === "EPIPE" ? process.exitCode : 1),
 );
 process.stderr.on("error", () => undefined);
+const err = (text: string): void => void process.stderr.write(text);
 process.exitCode = await runPlugin(
-  {
-    connect: kubectlOf,
-    readLine,
-    out: (text) => process.stdout.write(text),
-    err: (text) => process.stderr.write(text),
-  },
+  { ...createClusterAccess(err), readLine, out: (text) => process.stdout.write(text), err },
   process.argv.slice(2),
 );

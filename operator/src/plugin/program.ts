@@ -27,7 +27,7 @@ import { fund } from "./fund.ts";
 import { addIncidentCommands } from "./incident-commands.ts";
 import { importKeys } from "./keys/import-keys.ts";
 import { exportKey, showKeys } from "./keys/keys.ts";
-import type { Kubectl, Target } from "./kubectl.ts";
+import type { ClusterAccess, Target } from "./kubectl.ts";
 import { operatorOf } from "./log-level.ts";
 import { addLogLevel } from "./log-level-command.ts";
 import type { Output } from "./output.ts";
@@ -41,7 +41,9 @@ import { showTop } from "./top.ts";
 import { memberNamed, type View, viewOf } from "./view.ts";
 
 export interface PluginIo {
-  readonly connect: (target: Target) => Kubectl;
+  readonly connect: ClusterAccess["connect"];
+  /** Without it, questions name only what the user has passed. */
+  readonly resolve?: ClusterAccess["resolve"];
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
   /** Reads the answer to a question. Without it, the answer is no. */
@@ -231,7 +233,11 @@ function dialogOf(io: PluginIo, program: Command): Dialog {
       lastProgress = line;
     },
     show: (lines) => (given().json ? io.err : io.out)(textOf(lines)),
-    async confirm(question) {
+    async confirm(question, ofManifest) {
+      const target = { ...given(), ...(ofManifest && { namespace: ofManifest }) };
+      const { context, namespace } = (await io.resolve?.(target)) ?? target;
+      const place = [context && `context ${context}`, namespace && `namespace ${namespace}`];
+      if (place.some(Boolean)) io.err(textOf([`In ${place.filter(Boolean).join(", ")}:`]));
       io.err(`${question} Type yes to continue: `);
       return (await io.readLine?.())?.trim().toLowerCase() === "yes";
     },
@@ -281,7 +287,8 @@ function addVerdictAction(
     const run = {
       ...given,
       kubectl: io.connect(given),
-      kubectlIn: (namespace: string) => io.connect({ ...given, namespace }),
+      kubectlIn: (namespace: string) =>
+        io.connect({ ...given, namespace: given.namespace ?? namespace }),
       progress: (line: string) => io.err(textOf([`==> ${line}`])),
       application: applicationCommandOf(command),
     };
@@ -355,7 +362,7 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     .action(async (network: string, address: string, amount: string | undefined) =>
       print(await fund(io.connect(program.opts()), { network, address, amount })),
     );
-  addConsole(program, { connect: io.connect, print });
+  addConsole(program, { ...io, print });
   addLogLevel(program, { connect: io.connect, print });
   addConsortium(program, { connect: io.connect, print, dialog: dialogOf(io, program) });
   const chaos = program.command("chaos").description("run fault injection experiments");

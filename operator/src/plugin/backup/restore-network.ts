@@ -48,14 +48,18 @@ function checkRestorable(network: TimeCoinNetwork): string {
   return bucketUrlOf(bucket);
 }
 
-async function askForStatement(dialog: Dialog, lastBlock: string): Promise<typeof STATEMENT> {
+async function askForStatement(
+  dialog: Dialog,
+  lastBlock: string,
+  namespace: string,
+): Promise<typeof STATEMENT> {
   dialog.show([
     `The validators will sign again, after ${lastBlock}.`,
     "The operator cannot check these two facts:",
     "  1. No other node runs with these validator keys, and none ever will.",
     "  2. You give up all later blocks, although their payments were final.",
   ]);
-  if (await dialog.confirm("Are both true?")) return STATEMENT;
+  if (await dialog.confirm("Are both true?", namespace)) return STATEMENT;
   throw new PluginError(
     "PLUGIN_NOT_CONFIRMED",
     `nothing was changed. Pass --statement ${STATEMENT}, or --no-statement to restore the data without letting a validator sign`,
@@ -177,7 +181,8 @@ export async function restoreNetwork(
     untilHeight === undefined
       ? `the last block of ${backupId} in ${bucket}, or the last block that was shipped after that backup`
       : `block ${untilHeight} from ${bucket}`;
-  const statement = isNew && (flags.statement ?? (await askForStatement(dialog, lastBlock)));
+  const statement =
+    isNew && (flags.statement ?? (await askForStatement(dialog, lastBlock, network.namespace)));
   const file = saved ?? (await fetchKeys?.());
   if (file !== undefined) {
     // The operator takes the genesis from the backup, with the validators of the backup's time.

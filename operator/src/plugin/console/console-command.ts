@@ -4,7 +4,7 @@ import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import type { Command } from "commander";
 import { PluginError } from "../errors.ts";
-import type { Kubectl, Target } from "../kubectl.ts";
+import type { ClusterAccess, Target } from "../kubectl.ts";
 import type { Output } from "../output.ts";
 
 interface ConsoleOptions extends Target {
@@ -13,27 +13,18 @@ interface ConsoleOptions extends Target {
 }
 
 export interface ConsoleIo {
-  readonly connect: (target: Target) => Kubectl;
+  readonly connect: ClusterAccess["connect"];
+  readonly resolve?: ClusterAccess["resolve"];
   readonly print: (output: Output) => void;
 }
 
-/** The context and namespace that kubectl uses. Without a kubeconfig, as in a pod, it has neither. */
-async function defaultsOf(kubectl: Kubectl): Promise<readonly string[]> {
-  const path = '{.contexts[0].context.namespace}{"\\n"}{.contexts[0].name}';
-  const text = await kubectl
-    .run(["config", "view", "--minify", `--output=jsonpath=${path}`])
-    .catch(() => "");
-  return text.split("\n");
-}
-
 async function serve(
-  { connect, print }: ConsoleIo,
+  { connect, resolve, print }: ConsoleIo,
   network: string | undefined,
   options: ConsoleOptions,
 ): Promise<void> {
   const kubectl = connect(options);
-  const [usual, context] = await defaultsOf(kubectl);
-  const own = options.namespace ?? (usual || "default");
+  const { context, namespace: own = "default" } = (await resolve?.(options)) ?? options;
   const namespace = options.allNamespaces ? undefined : own;
   const title = [context, namespace ?? "all namespaces"].filter(Boolean).join(" / ");
   const [{ startConsole }, { KubernetesSource }, { READ_PATHS }] = await Promise.all([
