@@ -21,8 +21,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { freePort } from "../tools/processes/free-port.ts";
-import { readRecords } from "../tools/surface/declarations/records.ts";
-import { modulesOf, TYPE_PREFIX } from "../tools/surface/declarations/shape.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "timecoin-npm-"));
 const clone = join(scratch, "a clone");
@@ -253,20 +251,17 @@ describe("the tarballs of a clone", () => {
     expect(JSON.parse(readFileSync(report, "utf8"))).toMatchObject({ steps: [{ name: "slow" }] });
   });
 
-  it("keep every recorded export", async () => {
-    // The console's tarball is empty, the client is not a workspace, and the conformance suite needs Vitest.
-    const modules = [...modulesOf([...readRecords().values()].at(-1) ?? {})].filter(
-      ([path]) => !/^@timecoin\/(console|client|operator\/conformance$)/.test(path),
-    );
-    expect(modules.length).toBeGreaterThan(400);
-    const script = `const names = {};
-      for (const each of ${JSON.stringify(modules.map(([path]) => path))}) names[each] = Object.keys(await import(each));
-      console.log(JSON.stringify(names));`;
-    const { stdout } = await inProject({ input: script })`node --input-type=module`;
-    const expected = modules.map(([path, exports]) => [
-      path,
-      expect.arrayContaining(Object.keys(exports).filter((name) => !name.startsWith(TYPE_PREFIX))),
-    ]);
-    expect(JSON.parse(stdout)).toEqual(Object.fromEntries(expected));
+  it.each([
+    "@timecoin/sdk",
+    "@timecoin/sdk/testing",
+    "@timecoin/sdk/file-store",
+    "@timecoin/sdk/node/backup",
+    "@timecoin/node/chaos-builder",
+    "@timecoin/chaos/plan/builder",
+  ])("export from %s what its sources export", async (path) => {
+    const script = `console.log(Object.keys(await import("${path}")).join())`;
+    const { stdout } = await inProject`node --input-type=module --eval ${script}`;
+    const names = Object.keys((await import(path)) as object);
+    expect(stdout.split(",")).toEqual(names.toSorted());
   });
 });

@@ -62,10 +62,8 @@ export async function startNode(folder: string, validator?: string): Promise<Run
         : { nodeKeyFile: "follower.json" },
     p2p: { ...LISTENER, peers: validator === undefined ? [] : [validator] },
     rpc: LISTENER,
-    // The full node names its token by the deprecated key.
-    ...(validator === undefined
-      ? { ops: LISTENER, admin: { ...LISTENER, tokenFile: "admin-token" } }
-      : { ops: { ...LISTENER, adminTokenFile: "admin-token" }, admin: LISTENER }),
+    ops: LISTENER,
+    admin: { ...LISTENER, tokenFile: "admin-token" },
     log: { format: "json" },
   };
   writeFileSync(join(folder, `${name}.yaml`), stringify(config, { aliasDuplicateObjects: false }));

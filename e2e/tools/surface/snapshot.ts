@@ -6,20 +6,20 @@ import type { Entry, Surface } from "./surface.ts";
 
 const FOLDER = join(import.meta.dirname, "golden");
 
-export function readSnapshot(folder: string = FOLDER): Surface {
+export function readSnapshot(): Surface {
   return new Map(
-    readdirSync(folder).flatMap((file) =>
-      Object.entries(JSON.parse(readFileSync(join(folder, file), "utf8")) as Record<string, Entry>),
+    readdirSync(FOLDER).flatMap((file) =>
+      Object.entries(JSON.parse(readFileSync(join(FOLDER, file), "utf8")) as Record<string, Entry>),
     ),
   );
 }
 
-export function writeSnapshot(surface: Surface, folder: string = FOLDER): void {
+export function writeSnapshot(surface: Surface): void {
   const sorted = [...surface].toSorted(([a], [b]) => (a < b ? -1 : 1));
   for (const [area, entries] of Map.groupBy(sorted, ([name]) => name.split(" ")[0])) {
     const lines = entries.map(
       ([name, entry]) => `${JSON.stringify(name)}: ${JSON.stringify(entry)}`,
     );
-    writeFileSync(join(folder, `${area}.json`), `{\n${lines.join(",\n")}\n}\n`);
+    writeFileSync(join(FOLDER, `${area}.json`), `{\n${lines.join(",\n")}\n}\n`);
   }
 }

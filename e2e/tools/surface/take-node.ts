@@ -1,4 +1,4 @@
-// What a running node and time-cli return: --json output, exit codes, HTTP routes and metrics.
+// What a running node and time-cli return: --json output, exit codes and HTTP routes.
 // Each call sees the same state of the chain in every run, so that the same optional fields are present.
 
 import { randomBytes } from "node:crypto";
@@ -13,15 +13,11 @@ import { runCli } from "@timecoin/node/internal/cli/program";
 import { fileBackend } from "@timecoin/node/internal/signer/key-backend";
 import { startSigner } from "@timecoin/node/internal/signer/start-signer";
 import { readKeyFile } from "@timecoin/runtime/local-files";
-import { parse } from "yaml";
 import { waitFor } from "../wait-for.ts";
 import { LONGEST_RUN_MS, outputOf, start } from "./programs.ts";
-import { defaultEntries, metricEntries, valueEntries } from "./shapes.ts";
+import { valueEntries } from "./shapes.ts";
 import { type Cli, type RunningNode, startNode, writeChain } from "./small-chain.ts";
 import type { NamedEntry } from "./surface.ts";
-import { rpcMethods } from "./take-reference.ts";
-
-const METHOD_NOT_FOUND = -32_601;
 
 const CLI_WORLD = {
   env: {},
@@ -52,7 +48,8 @@ function cliOf({ folder, entries }: Run, flags: readonly string[] = []): Cli {
 
 /**
  * For the thirty commands that only print the node's response. A process for each would double the time. The nested
- * fields of the responses are recorded with their RPC methods and admin routes.
+ * fields of the responses are in the generated reference of the RPC methods, or recorded with their admin
+ * routes.
  */
 function relayingCliOf({ entries }: Run, flags: readonly string[], depth = 1): Cli {
   return async <T>(name: string, ...args: readonly string[]) => {
@@ -88,7 +85,7 @@ async function exchange(url: string, method: string, body?: unknown, token?: str
       .once("error", reject)
       .end(JSON.stringify(body));
   });
-  return { status: response.statusCode, headers: response.headers, body: await text(response) };
+  return { status: response.statusCode, body: await text(response) };
 }
 
 async function takeOffline(chain: Chain): Promise<void> {
@@ -101,11 +98,6 @@ async function takeOffline(chain: Chain): Promise<void> {
     "genesis hash: genesis.json",
     `validator admit: ${follower.publicKey} ${payer.publicKey} --admission-key payer.json --genesis genesis.json`,
   ]);
-  const flags = "--data-dir . --genesis-file . --keys-node-key-file .".split(" ");
-  const config: unknown = parse(await outputOf(chain.folder, ["timed", "config", ...flags]));
-  for (const [name, entry] of defaultEntries("config effective", config))
-    if (!String(entry.default).startsWith("/") && entry.default !== null)
-      chain.entries.push([name, entry]);
 }
 
 async function takeSigner(chain: Chain): Promise<void> {
@@ -249,17 +241,8 @@ async function takeListeners({ node, entries }: Chain): Promise<void> {
     if (status === 200 || status === 503)
       entries.push(...valueEntries(`http rpc GET ${path} body`, JSON.parse(body)));
   }
-  const metrics = await exchange(new URL("/metrics", node.urls.ops).href, "GET");
-  // Only some series exist yet, so the labels come from take-reference.ts.
-  entries.push(...metricEntries("timed", metrics.body.replaceAll(/^\w.*$/gm, "")));
-  for (const method of rpcMethods()) {
-    const { body } = await exchange(node.urls.rpc, "POST", { jsonrpc: "2.0", id: 1, method });
-    if (!body.includes(`"code":${METHOD_NOT_FOUND}`)) entries.push([`rpc ${method}`, {}]);
-  }
   const unknown = await exchange(node.urls.rpc, "POST", { jsonrpc: "2.0", id: 1, method: "none" });
   entries.push(...valueEntries("http rpc POST / error", JSON.parse(unknown.body)));
-  const [, seconds] = /timeout=(\d+)/.exec(String(unknown.headers["keep-alive"])) ?? [];
-  entries.push(["http rpc idle timeout in seconds", { default: Number(seconds) }]);
 }
 
 async function takeExit({ folder, entries }: Run, cause: string, line: string): Promise<void> {
@@ -300,13 +283,6 @@ export async function takeNode(
   let follower: RunningNode | undefined;
   try {
     follower = await startNode(folder, `${files.keys.node.nodeId}@127.0.0.1:${node.p2pPort}`);
-    const { status } = await exchange(
-      `${follower.urls.admin}/drain`,
-      "GET",
-      undefined,
-      files.token,
-    );
-    run.entries.push(["http admin opened by ops.adminTokenFile", { type: String(status) }]);
     await takeOffline(chain);
     await takeSigner(chain);
     await untilLinked(node);

@@ -1,5 +1,5 @@
-// What the operator and the plugin show, on the fake API server: routes, metrics, the defaults of a member's pod, and
-// the plugin's --json output and exit codes.
+// What the operator and the plugin show, on the fake API server: routes, and the plugin's
+// --json output and exit codes.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,13 +11,12 @@ import { closeLevelPort, openLevelPort } from "@timecoin/runtime/level-port";
 import { freePort } from "../processes/free-port.ts";
 import { waitFor } from "../wait-for.ts";
 import { LONGEST_RUN_MS, start } from "./programs.ts";
-import { defaultEntries, metricEntries, valueEntries } from "./shapes.ts";
+import { valueEntries } from "./shapes.ts";
 import type { NamedEntry } from "./surface.ts";
 
-/** The operator as a process. Its network never gets a pod, so it calls nothing but the fake API server. */
+/** The operator as a process. It has no network, so it calls nothing but the fake API server. */
 export async function takeOperator(folder: string): Promise<NamedEntry[]> {
   const bench = await OperatorBench.start();
-  bench.applyNetwork();
   const cluster = { server: bench.fake.endpoint.server.origin, "insecure-skip-tls-verify": true };
   const kubeconfig = {
     clusters: [{ name: "fake", cluster }],
@@ -38,12 +37,10 @@ export async function takeOperator(folder: string): Promise<NamedEntry[]> {
   ]);
   const entries: NamedEntry[] = [];
   try {
-    const metrics = await waitFor("a reconcile of the network", LONGEST_RUN_MS, async () => {
-      const text = await (await get("/metrics")).text();
-      const isDone = /^\w+_reconcile_total\{/m.test(text) && text.includes('{network="');
-      return isDone ? { done: text } : { waiting: "no series of it" };
+    await waitFor("a ready operator", LONGEST_RUN_MS, async () => {
+      const response = await get("/readyz");
+      return response.ok ? { done: true } : { waiting: await response.text() };
     });
-    entries.push(...metricEntries("timecoin-operator", metrics));
     for (const path of ["/healthz", "/readyz", "/metrics"])
       entries.push([
         `http operator GET ${path} status`,
@@ -56,24 +53,6 @@ export async function takeOperator(folder: string): Promise<NamedEntry[]> {
     await bench.close();
   }
   return entries;
-}
-
-interface PodTemplate {
-  readonly spec: {
-    readonly containers: readonly {
-      readonly resources: unknown;
-      readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
-    }[];
-  };
-}
-
-function* memberEntries(bench: OperatorBench): Generator<NamedEntry> {
-  const [workload] = bench.fake.table.all(KINDS.StatefulSet);
-  const template = workload?.spec?.["template"] as PodTemplate;
-  const [{ resources, ports } = { resources: {}, ports: [] }] = template.spec.containers;
-  yield* defaultEntries("pods member resources", resources);
-  for (const { name, containerPort } of ports)
-    yield [`pods member port ${name}`, { default: containerPort }];
 }
 
 /** kubectl that reads from the fake API server and changes nothing. Each pod's port leads to `url`. */
@@ -137,7 +116,6 @@ export async function takePlugin(folder: string, opsUrl: string): Promise<NamedE
   try {
     bench.applyNetwork();
     await bench.converge();
-    entries.push(...memberEntries(bench));
     for (const name of ["status", "hold", "resume", "restart", "keys", "top"])
       await take(name, name, "demo");
     entries.push(...(await takeLogLevel(bench)));

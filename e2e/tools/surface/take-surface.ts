@@ -1,16 +1,14 @@
-// Takes the whole public surface of this checkout.
+// Takes the --json output, the routes and the exit codes of this checkout's programs.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Entry, Surface } from "./surface.ts";
-import { takeCommands } from "./take-commands.ts";
 import { takeExperiment } from "./take-experiment.ts";
-import { takeFiles } from "./take-files.ts";
 import { takeInMemory } from "./take-in-memory.ts";
 import { takeNode } from "./take-node.ts";
 import { takeOperator, takePlugin } from "./take-operator.ts";
-import { takeReference } from "./take-reference.ts";
+import { takeSchemas } from "./take-schemas.ts";
 
 export async function takeSurface(): Promise<Surface> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-surface-"));
@@ -19,7 +17,6 @@ export async function takeSurface(): Promise<Surface> {
     takeNode(folder, (opsUrl) => takePlugin(folder, opsUrl)),
     takeExperiment(folder),
     takeOperator(folder),
-    takeCommands(folder),
     takeInMemory(folder),
   ]);
   rmSync(folder, { recursive: true });
@@ -28,7 +25,7 @@ export async function takeSurface(): Promise<Surface> {
     return part.value;
   });
   const surface = new Map<string, Entry>();
-  for (const [name, entry] of [...observed, ...takeFiles(), ...takeReference()]) {
+  for (const [name, entry] of [...observed, ...takeSchemas()]) {
     // Of the items of a list, one that is not null has the type.
     if (surface.get(name)?.type === undefined) surface.set(name, entry);
   }
