@@ -6827,6 +6827,10 @@ spec:
                           maxLength: 40
                           format: date-time
                           description: When it was encrypted
+                        file:
+                          description: Its name in the chain's folder keys/
+                          type: string
+                          maxLength: 160
                         digest:
                           type: string
                           maxLength: 64

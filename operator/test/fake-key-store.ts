@@ -1,10 +1,10 @@
 /** Plays `timed backup store-keys` and `fetch-keys` for the fake bucket. */
-import type { KeysFetched } from "@timecoin/sdk/internal/node/stored-keys";
+import type { KeysFetched, KeysStored } from "@timecoin/sdk/internal/node/stored-keys";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { KEYS_FILE } from "../src/desired/backup/keys-pod.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
-import { objectIn, textIn } from "../src/observe/object-facts.ts";
+import { listIn, nodeContainerIn, objectIn, textIn } from "../src/observe/object-facts.ts";
 import type { OperatorBench } from "./operator-bench.ts";
 
 /** So small that the plugin must ask for more. */
@@ -44,6 +44,11 @@ export class FakeKeyStore {
       .findLast(({ metadata }) => JSON.stringify(pod.spec).includes(`"${metadata.name}"`));
     const base64 = textIn(objectIn(mounted, "binaryData"), KEYS_FILE);
     if (base64 === "") throw new Error(`pod ${pod.metadata.name} has no file to store`);
-    return { name: this.add(series, Buffer.from(base64, "base64")) };
+    const bytes = Buffer.from(base64, "base64");
+    const replaced = listIn(nodeContainerIn(pod.spec), "env").find(
+      ({ name }) => name === "TIMED_REPLACES",
+    );
+    this.files = this.files.filter(({ name }) => name !== replaced?.["value"]);
+    return { name: this.add(series, bytes), sizeBytes: bytes.length } satisfies KeysStored;
   }
 }

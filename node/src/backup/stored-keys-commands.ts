@@ -3,7 +3,7 @@
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { readUpTo } from "@timecoin/runtime/internal/bounded-read";
 import { KEYS_FILE_NAME, MAX_KEYS_FILE_BYTES } from "@timecoin/sdk/internal/node/stored-keys";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { BucketFlags } from "./bucket-options.ts";
 import type { Outcome } from "./reporting.ts";
 import type { Repository } from "./repository.ts";
@@ -13,6 +13,7 @@ import { fetchKeys, storeKeys } from "./stored-keys.ts";
 interface Flags extends BucketFlags, SeriesFlags {
   readonly file: string;
   readonly after?: string;
+  readonly replaces?: string;
 }
 
 type Add = (
@@ -24,7 +25,12 @@ type Add = (
 export function addKeysCommands(add: Add): void {
   add("store-keys", "add a file of keys that age has encrypted, and read it back", store)
     .requiredOption("--file <file>", "the encrypted file, of up to 1 MiB")
-    .requiredOption("--series <name>", "the folder below keys/, which names the file's writer");
+    .requiredOption("--series <name>", "the folder below keys/, which names the file's writer")
+    .addOption(
+      new Option("--replaces <name>", "then delete this earlier file, which has the same keys").env(
+        "TIMED_REPLACES",
+      ),
+    );
   add(
     "fetch-keys",
     "list the encrypted files of keys; with --json, print their content too",
@@ -40,17 +46,25 @@ function bytesOf(path: string): Buffer {
   }
 }
 
+function nameIn(flag: string, typed: string | undefined): string | undefined {
+  const name = typed?.trim();
+  if (name === undefined || KEYS_FILE_NAME.test(name)) return name;
+  throw usage(`${flag} must be a name as \`timed backup fetch-keys\` prints it`);
+}
+
 async function store(repository: Repository, flags: Flags): Promise<Outcome> {
-  const upload = { series: seriesOf(flags) ?? "", nowMs: Date.now() };
+  const replaces = nameIn("--replaces", flags.replaces);
+  const upload = { series: seriesOf(flags) ?? "", nowMs: Date.now(), replaces };
   const result = await storeKeys(repository, bytesOf(flags.file), upload);
-  return { result, text: `stored ${result.name}\n` };
+  const { name, deletionFailure } = result;
+  const warning = deletionFailure
+    ? `warning: ${replaces} is not deleted: ${deletionFailure}\n`
+    : "";
+  return { result, text: `stored ${name}\n${warning}` };
 }
 
 async function fetchAll(repository: Repository, flags: Flags): Promise<Outcome> {
-  const after = flags.after?.trim();
-  if (after !== undefined && !KEYS_FILE_NAME.test(after))
-    throw usage("--after must be a name as `timed backup fetch-keys` prints it");
-  const result = await fetchKeys(repository, after);
+  const result = await fetchKeys(repository, nameIn("--after", flags.after));
   const { files, next } = result;
   const names = files.map(({ name }) => `${name}\n`).join("") || "no keys are stored\n";
   const more = next === undefined ? "" : `more files follow with --after ${next}\n`;

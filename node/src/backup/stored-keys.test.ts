@@ -1,6 +1,7 @@
 // e2e/process/backup-pods.test.ts stores and fetches keys in a real store.
 
 import { readFileSync } from "node:fs";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { expect, it } from "vitest";
 import type { Repository } from "./repository.ts";
 import { fetchKeys, storeKeys } from "./stored-keys.ts";
@@ -17,6 +18,7 @@ function placeWith(objects: Map<string, Buffer>, stores = (bytes: Buffer) => byt
     nameOf: (key: string) => key,
     get: async (key: string) => objects.get(key),
     put: async (key: string, bytes: Buffer) => void objects.set(key, stores(bytes)),
+    delete: async (key: string) => void objects.delete(key),
     async *list(prefix: string, after: string) {
       const keys = [...objects.keys()].filter((key) => key.startsWith(prefix) && key > after);
       yield keys.toSorted().map((key) => ({ key, sizeBytes: objects.get(key)?.length }));
@@ -40,6 +42,28 @@ it.each([
 it("fails if the store returns something else", async () => {
   const place = placeWith(new Map(), (bytes) => bytes.subarray(1));
   await expect(storeKeys(place, FILE, UPLOAD)).rejects.toMatchObject({ code: "BACKUP_DAMAGED" });
+});
+
+it("deletes the file that it replaces only after it has read the new one back", async () => {
+  const objects = new Map<string, Buffer>();
+  const place = placeWith(objects);
+  const { name: replaces } = await storeKeys(place, FILE, UPLOAD);
+  await storeKeys(place, FILE, { ...UPLOAD, replaces });
+  const damaging = placeWith(objects, (bytes) => bytes.subarray(1));
+  await expect(storeKeys(damaging, FILE, { ...UPLOAD, nowMs: 1_000, replaces })).rejects.toThrow(
+    "not what was written",
+  );
+  expect(objects.get(`chain/keys/${replaces}`)).toEqual(FILE);
+
+  const renewal = { ...UPLOAD, nowMs: 2_000, replaces };
+  const denying = placeWith(objects);
+  denying.bucket.delete = () => Promise.reject(new CodedError("BUCKET_DENIED", "no right"));
+  expect(await storeKeys(denying, FILE, renewal)).toHaveProperty(
+    "deletionFailure",
+    "BUCKET_DENIED",
+  );
+  const { name } = await storeKeys(place, FILE, renewal);
+  expect([name, replaces].map((each) => objects.has(`chain/keys/${each}`))).toEqual([true, false]);
 });
 
 it("replaces no file of the same second, and returns all of them in pages", async () => {

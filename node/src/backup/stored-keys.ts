@@ -32,11 +32,18 @@ function isAgeFile(bytes: Buffer): boolean {
   return header !== undefined && payload.length >= MIN_PAYLOAD_BYTES && !isUtf8(payload);
 }
 
+interface Upload {
+  readonly series: string;
+  readonly nowMs: number;
+  /** The name of an earlier file with the same content. It is deleted once the new file has been read back. */
+  readonly replaces?: string | undefined;
+}
+
 /** @throws CodedError CLI_USAGE, BACKUP_DAMAGED, and what the bucket does. */
 export async function storeKeys(
   { bucket, prefix }: Place,
   bytes: Buffer,
-  { series, nowMs }: { readonly series: string; readonly nowMs: number },
+  { series, nowMs, replaces }: Upload,
 ): Promise<KeysStored> {
   if (!isAgeFile(bytes))
     throw new CodedError(
@@ -50,7 +57,16 @@ export async function storeKeys(
   if ((await bucket.get(key, MAX_KEYS_FILE_BYTES)) === undefined) await bucket.put(key, bytes);
   if ((await bucket.get(key, MAX_KEYS_FILE_BYTES))?.equals(bytes) !== true)
     throw new CodedError("BACKUP_DAMAGED", `${bucket.nameOf(key)} is not what was written`);
-  return { name, sizeBytes: bytes.length };
+  const stored = { name, sizeBytes: bytes.length };
+  if (replaces === undefined || replaces === name) return stored;
+  try {
+    await bucket.delete(`${prefix}${FOLDER}${replaces}`);
+    return stored;
+  } catch (error) {
+    // Credentials that may not delete are enough to store keys.
+    if (!(error instanceof CodedError)) throw error;
+    return { ...stored, deletionFailure: error.code };
+  }
 }
 
 /** The files of all series whose names sort after `after`. @throws what the bucket does. */

@@ -305,7 +305,8 @@ export const NETWORK_CONDITIONS = {
       Saved:
         "Each validator's Secret was saved with `kubectl timecoin save-keys`, or was imported.",
       Stored: "The bucket has the current keys, encrypted for spec.backup.keys.recipients.",
-      Storing: "The keys or the recipients have changed, and the operator uploads the keys.",
+      Storing:
+        "The operator uploads the keys. It does so after a change of the keys or the recipients, after each full backup, and at least once a day.",
       StoreFailed: "The upload of spec.backup.keys has failed. The message has the cause.",
       NeverSaved: "The Secrets that the message names would be lost with the namespace.",
       NotApplicable: "No validator has a key, or the unsaved keys are those of a Devnet.",

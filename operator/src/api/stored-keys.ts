@@ -38,6 +38,7 @@ export const KeysUploadSchema = z.object({
   bucket: z.string().max(600).describe("URL of the bucket, with its prefix"),
   recipients: recipients.describe("Whose identities open it").meta(atomic),
   storedAt: dateTime.describe("When it was encrypted"),
+  file: z.string().max(160).optional().describe("Its name in the chain's folder keys/"),
   digest: z.string().max(64).describe("Hash of its Secrets, recipients and bucket"),
   keyHashes: z
     .array(z.string().max(40))

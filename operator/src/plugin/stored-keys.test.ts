@@ -5,7 +5,14 @@ import { join } from "node:path";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { Decrypter, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { BackupBench, BUCKET, CREDENTIALS, HOURLY, type Spec } from "../../test/backup-bench.ts";
+import {
+  BackupBench,
+  BUCKET,
+  CREDENTIALS,
+  HOUR_MS,
+  HOURLY,
+  type Spec,
+} from "../../test/backup-bench.ts";
 import { BenchKubectl } from "../../test/bench-kubectl.ts";
 import { OWNED } from "../../test/operator-bench.ts";
 import { STATEMENT } from "../api/backup-spec.ts";
@@ -113,6 +120,32 @@ it("stores what save-keys saves, only with recipients, and again after each chan
   bench.applyNetwork({ spec: { backup: HOURLY } });
   await world.turns(2);
   expect([bucket.keys.files.length, world.status().storedKeys]).toEqual([3, undefined]);
+});
+
+it("stores the keys again after each full backup and each day, in place of the same keys", async () => {
+  const { bench, bucket } = world;
+  const backup = { ...HOURLY, schedule: "0 11 1 * *", keys: { recipients: [RECIPIENT] } };
+  await world.reach("Verified");
+  bench.applyNetwork({ spec: { backup } });
+  await nextUpload();
+  const first = world.status().backup?.last?.id;
+  bucket.keys.files = [];
+  world.skip(HOUR_MS);
+  await world.until(() => world.status().backup?.last?.id !== first);
+  expect(world.state("KeysSaved")).toMatch(/^Storing:/);
+  await world.untilDying(() => world.state("KeysSaved").startsWith("Stored:"));
+  expect(await plugin("check-keys demo")).toMatch(/^0 [^]*4 of 4/);
+
+  const before = bucket.keys.files;
+  bucket.failing.set("store-keys", "BUCKET_DENIED");
+  world.skip(24 * HOUR_MS);
+  await world.reach("StoreFailed", "KeysSaved");
+  expect(bucket.keys.files).toEqual(before);
+  bucket.failing.clear();
+  await world.reach("Stored", "KeysSaved");
+  await world.turns(3);
+  expect(bucket.keys.files).not.toEqual(before);
+  expect([bucket.keys.files.length, bucket.pods()]).toEqual([1, []]);
 });
 
 it("adds a validator with one upload to a healthy bucket", async () => {

@@ -3,7 +3,7 @@
  * them, so they delay no rollout and no drain.
  */
 
-import type { Manifest } from "../../api/manifest.ts";
+import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { ownerOf } from "../../api/network.ts";
 import type { BuildContext, GenesisFacts } from "../context.ts";
 import { ATTEMPT_ANNOTATION, MEMBERS_ANNOTATION, NOT_BACKED_UP } from "../labels.ts";
@@ -65,7 +65,7 @@ export const tokenSecret = (
 export function bucketPod(
   context: BuildContext,
   { bucket }: BucketAccess,
-  parts: Omit<PodParts, "resources">,
+  { env = [], ...parts }: Omit<PodParts, "resources"> & { readonly env?: readonly JsonObject[] },
 ): Manifest {
   const { network } = context;
   const { labels, annotations } = bucketPodMetadata(network);
@@ -79,7 +79,9 @@ export function bucketPod(
       memoryLimit: MEMORY_LIMIT,
     }),
     mounts: [credentialsMount(bucket), ...(parts.mounts ?? [])],
-    container: { env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${HEAP_MIB}` }] },
+    container: {
+      env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${HEAP_MIB}` }, ...env],
+    },
     spec: {
       ...bucketAccount(bucket),
       // It runs where the members may run. It lacks their priority, so that they can preempt it.

@@ -28,6 +28,9 @@ export function keysPod(
   { genesisHash, upload }: { readonly genesisHash: string; readonly upload: KeysUpload },
 ): Manifest {
   const { network } = context;
+  const last = network.status.storedKeys?.last;
+  // Only a file with the same keys is replaced. An older image would refuse a flag, and ignores the variable.
+  const replaced = last?.digest === upload.digest ? last.file : undefined;
   const pod = bucketPod(context, access, {
     name: keysPodName(network.name),
     owner: ownerOf(network),
@@ -37,6 +40,7 @@ export function keysPod(
       `--file=${CONFIG_FOLDER}/${KEYS_FILE}`,
       `--series=${network.uid}`,
     ],
+    env: replaced === undefined ? [] : [{ name: "TIMED_REPLACES", value: replaced }],
     annotations: { [UPLOAD_ANNOTATION]: JSON.stringify(upload) },
     mounts: [configMount({ configMap: { name: keysConfigMapName(network.name, upload) } })],
   });

@@ -1,8 +1,9 @@
 /** Reads the objects that go into the encrypted file of keys, and the pod that uploads it. */
 import { hash } from "node:crypto";
 import { parseJson } from "@timecoin/sdk/http";
+import { KeysStored } from "@timecoin/sdk/internal/node/stored-keys";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
-import { KeysUploadSchema, MAX_STORED_KEYS } from "../../api/stored-keys.ts";
+import { type KeysUpload, KeysUploadSchema, MAX_STORED_KEYS } from "../../api/stored-keys.ts";
 import {
   keysConfigMapName,
   keysPodName,
@@ -19,6 +20,7 @@ import type { KubeObject } from "../../kube/types.ts";
 import { type KeysPodFacts, keysDestinationOf } from "../../plan/backup/stored-keys.ts";
 import type { Facts } from "../../plan/facts.ts";
 import { loadedFrom } from "../keys/key-custody.ts";
+import { nodeContainerOf, objectIn, textIn } from "../object-facts.ts";
 import type { ObserveOptions } from "../observation.ts";
 import { bucketPodFactsOf } from "./bucket-pods.ts";
 
@@ -85,6 +87,12 @@ export function keyHashesIn(network: Network, items: readonly KubeObject[]): str
     .slice(0, MAX_STORED_KEYS);
 }
 
+function fileStoredBy(pod: KubeObject): Pick<KeysUpload, "file"> {
+  const end = objectIn(objectIn(nodeContainerOf(pod), "state"), "terminated");
+  const report = KeysStored.safeParse(parseJson(textIn(end, "message")));
+  return report.success ? { file: report.data.name } : {};
+}
+
 export async function readKeysPod(
   { http, reflectors }: ObserveOptions,
   { name: network, namespace, uid }: Network,
@@ -95,7 +103,8 @@ export async function readKeysPod(
   const text = object.metadata.annotations?.[UPLOAD_ANNOTATION] ?? "";
   const upload =
     pod.ownerUid === uid ? KeysUploadSchema.safeParse(parseJson(text)).data : undefined;
-  if (upload === undefined || pod.hasStarted) return { ...pod, upload, lacksFile: false };
+  if (upload === undefined || pod.hasStarted)
+    return { ...pod, upload: upload && { ...upload, ...fileStoredBy(object) }, lacksFile: false };
   const name = keysConfigMapName(network, upload);
   const file = await readIfThere(http, { kind: KINDS.ConfigMap, namespace, name });
   return { ...pod, upload, lacksFile: file === undefined };

@@ -14,6 +14,7 @@ import type { Facts, IdentityFacts } from "../facts.ts";
 import { type BucketPodFacts, failureOfPod } from "./facts.ts";
 
 const RETRY_MS = 30_000;
+const RENEW_MS = 24 * 3_600_000;
 
 export type KeysDestination = Pick<KeysUpload, "bucket" | "recipients">;
 
@@ -86,6 +87,18 @@ function repairOf({ end }: BucketPodFacts, failure: string): NextAction {
     : "Investigate";
 }
 
+/**
+ * A file may vanish from the bucket, so it counts only until the next full backup, and for at most a day. A rule that
+ * expires old objects then takes the keys later than the newest backup.
+ */
+function isRecent({ network, nowMs }: Facts, { storedAt }: KeysUpload): boolean {
+  const storedMs = Date.parse(storedAt);
+  const backupMs = Date.parse(network.status.backup?.last?.verifiedAt ?? storedAt);
+  // No upload can follow a time that is ahead of the clock.
+  const hasLaterBackup = storedMs < backupMs && backupMs <= nowMs;
+  return network.spec.paused || (!hasLaterBackup && nowMs - storedMs < RENEW_MS);
+}
+
 /** @param digest that of an upload of the cluster's keys as they are now. */
 export function nextKeysStep(
   facts: Facts,
@@ -95,13 +108,17 @@ export function nextKeysStep(
   const { network, nowMs } = facts;
   const last = network.status.storedKeys?.last;
   const due = storing(facts, network.spec.paused ? "the network is paused" : "an upload starts");
-  const status = last?.digest === digest ? stored(facts, last) : due;
-  if (pod === undefined) return last?.digest === digest ? { status } : { status, act: "Upload" };
+  const statusWith = (upload: KeysUpload): StoredKeysStatus =>
+    upload.digest === digest && isRecent(facts, upload)
+      ? stored(facts, upload)
+      : { ...due, last: upload };
+  const status = last === undefined ? due : statusWith(last);
+  if (pod === undefined) return status.state === "Stored" ? { status } : { status, act: "Upload" };
   const { upload, end } = pod;
   if (pod.deleting) return { status };
-  if (upload === undefined || upload.digest === last?.digest) return { status, act: "RemovePod" };
-  if (end !== undefined && end.failure === undefined)
-    return { status: upload.digest === digest ? stored(facts, upload) : { ...due, last: upload } };
+  const isRecorded = upload?.digest === last?.digest && upload?.storedAt === last?.storedAt;
+  if (upload === undefined || isRecorded) return { status, act: "RemovePod" };
+  if (end !== undefined && end.failure === undefined) return { status: statusWith(upload) };
   if (upload.digest !== digest) return { status, act: "RemovePod" };
   const failure = failureOfPod(pod, nowMs);
   if (failure === undefined) {

@@ -9,7 +9,12 @@ export const KEYS_FILE_NAME = /^[a-z0-9][a-z0-9-]{0,62}\/\d{8}T\d{6}Z-[0-9a-f]{3
 
 const Name = z.string().regex(KEYS_FILE_NAME);
 
-export const KeysStored = z.object({ name: Name, sizeBytes: z.int() });
+export const KeysStored = z.object({
+  name: Name,
+  sizeBytes: z.int(),
+  /** The error's code, if the file of --replaces is still there. */
+  deletionFailure: z.string().optional(),
+});
 export type KeysStored = z.infer<typeof KeysStored>;
 
 /** Nothing in it is verified. */

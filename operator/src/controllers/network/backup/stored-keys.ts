@@ -4,6 +4,7 @@
  */
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { MAX_KEYS_FILE_BYTES } from "@timecoin/sdk/internal/node/stored-keys";
+import type { BackupStatus } from "../../../api/backup-spec.ts";
 import { advice, type NextAction, nextStep } from "../../../api/next-steps.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 import type { StoredKeysStatus } from "../../../api/stored-keys.ts";
@@ -36,13 +37,17 @@ import { AdvisedError, attempt } from "./attempt.ts";
 /** Secrets are not watched. Without a sign of a change, all are read once in 15 s for each member, within these bounds. */
 const READ_EVERY = { minMs: 60_000, msPerMember: 15_000, maxMs: 600_000 };
 
-/** It throws only for a broken invariant. */
+/**
+ * It throws only for a broken invariant.
+ * @param backup as this reconcile will report it, so that no status has a new backup beside keys that count as stored.
+ */
 export async function keepStoredKeys(
   options: ReconcileOptions,
   view: NetworkView,
+  backup: BackupStatus | undefined,
 ): Promise<StoredKeysStatus | undefined> {
-  const { facts } = view;
-  const { network, genesis, leftovers } = facts;
+  const { network, genesis, leftovers } = view.facts;
+  const facts = { ...view.facts, network: { ...network, status: { ...network.status, backup } } };
   const isWanted = keysDestinationOf(network) !== undefined;
   const isIdle = network.spec.paused || awaitsCrd(network) || leftovers.length > 0;
   let status = isWanted ? network.status.storedKeys : undefined;
