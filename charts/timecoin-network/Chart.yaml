@@ -2,6 +2,6 @@ apiVersion: v2
 name: timecoin-network
 description: One TimeCoinNetwork. Needs the charts timecoin-crds and timecoin-operator.
 type: application
-version: 0.3.0
-appVersion: 0.3.0
+version: 0.4.0
+appVersion: 0.4.0
 keywords: [timecoin, blockchain, bft, network]

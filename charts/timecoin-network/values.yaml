@@ -7,7 +7,7 @@ name: ""
 
 # The whole spec of the TimeCoinNetwork: docs/reference/crd.md lists every field. The API server validates it.
 spec:
-  image: {repository: timecoin/timed, tag: 0.3.0}
+  image: {repository: timecoin/timed, tag: 0.4.0}
   chain:
     id: timecoin-1
     profile: Testnet

@@ -9,7 +9,7 @@ spec:
   # Change: your node image. To pin it, write the tag as TAG@sha256:DIGEST.
   image:
     repository: registry.example/timecoin/timed
-    tag: 0.3.0
+    tag: 0.4.0
   # Nothing in `chain` can change once the genesis exists.
   chain:
     # Change: the name of your chain.

@@ -8,7 +8,7 @@ spec:
   # Change: your node image.
   image:
     repository: registry.example/timecoin/timed
-    tag: 0.3.0
+    tag: 0.4.0
   # Nothing in `chain` can change once the genesis exists.
   chain:
     id: testnet-1

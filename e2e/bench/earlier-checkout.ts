@@ -11,8 +11,10 @@ const TIMEOUT = { timeoutMs: 120_000 };
 export const RELEASE = "b1dcf56a";
 /** The last release whose first pods have `--init`. */
 export const RELEASE_WITH_INIT = "11f3838a";
-/** Version 0.2.0, from which most users upgrade. */
-export const PREVIOUS_RELEASE = "550f5675";
+/** Version 0.2.0: the last release without rules version 3, and the baseline of the performance targets. */
+export const RELEASE_0_2 = "550f5675";
+/** Version 0.3.0, from which most users upgrade. */
+export const PREVIOUS_RELEASE = "afea4ea2";
 
 const git = async (...args: readonly string[]): Promise<string> =>
   (await run("git", ["-C", fromRoot(), ...args], TIMEOUT)).stdout.trim();

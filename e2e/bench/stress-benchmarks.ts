@@ -1,9 +1,9 @@
 // stress.fifty: what `npm run stress` measures, with 50 validators, in three runs. `--validators 100`, or the name
 // stress.hundred, adds 50 full nodes and runs once. stress.hundred-validators: one run with 100 validators.
-// stress.beside-release: one run of stress.fifty, and the same run with the previous release.
+// stress.beside-release: one run of stress.fifty, and the same run with version 0.2.0.
 
 import type { Benchmark, Say, SmallRun } from "./benchmark.ts";
-import { PREVIOUS_RELEASE } from "./earlier-checkout.ts";
+import { RELEASE_0_2 } from "./earlier-checkout.ts";
 import { describeFigure, type Figure, worstOf } from "./figure.ts";
 import { besideRelease } from "./stress/beside-release.ts";
 import {
@@ -76,7 +76,7 @@ export const LARGE_STRESS_BENCHMARK: Benchmark = {
 async function pairOfRuns(request: StressRequest, say: Say): Promise<SmallRun> {
   const ours = await stress(request, say);
   say(`this checkout: ${ours.figures.map(describeFigure).join("; ")}; ${ours.detail}`);
-  const release = await stressRelease(PREVIOUS_RELEASE, request, say);
+  const release = await stressRelease(RELEASE_0_2, request, say);
   say(`version 0.2.0: ${release.figures.map(describeFigure).join("; ")}; ${release.detail}`);
   return { ...ours, figures: besideRelease(ours.figures, release.figures, HIGHER_IS_BETTER) };
 }

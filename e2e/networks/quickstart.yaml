@@ -5,7 +5,7 @@ kind: TimeCoinNetwork
 metadata:
   name: quickstart
 spec:
-  image: { repository: timecoin/timed, tag: 0.3.0 }
+  image: { repository: timecoin/timed, tag: 0.4.0 }
   upgrade: { observe: 5s }
   chain:
     id: quickstart-1

@@ -5,7 +5,7 @@ kind: TimeCoinNetwork
 metadata:
   name: stress
 spec:
-  image: { repository: timecoin/timed, tag: 0.3.0 }
+  image: { repository: timecoin/timed, tag: 0.4.0 }
   chain:
     id: stress-50
     # With this profile, the timeouts allow for validators that share two cores.

@@ -3,7 +3,7 @@
 
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
-import { PREVIOUS_RELEASE } from "../earlier-checkout.ts";
+import { RELEASE_0_2 } from "../earlier-checkout.ts";
 import { atMost, exactly, type Figure, figure, type Target, timed } from "../figure.ts";
 import { builtDaemon } from "./built-daemon.ts";
 import {
@@ -42,8 +42,8 @@ const steadiness = (run: SideBySide): Figure =>
   timed("CPU beside itself", ratioOf(run, "cpuUs"), STEADY);
 
 async function figuresOf(work: Work, say: Say): Promise<readonly Figure[]> {
-  const [entry, earlier] = [compiledDaemon(), await builtDaemon(PREVIOUS_RELEASE)];
-  if (earlier === undefined) throw new Error(`this clone lacks the commit ${PREVIOUS_RELEASE}`);
+  const [entry, earlier] = [compiledDaemon(), await builtDaemon(RELEASE_0_2)];
+  if (earlier === undefined) throw new Error(`this clone lacks the commit ${RELEASE_0_2}`);
   const beside = (what: string, baseline: Build, workers?: number): Promise<SideBySide> => {
     say(`${work.validators} validators: ${what}`);
     return sideBySide({ ...work, candidate: { entry, workers }, baseline });

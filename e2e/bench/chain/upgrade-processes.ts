@@ -21,7 +21,7 @@ import { waitFor } from "../../tools/wait-for.ts";
 import type { Say, SmallRun } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
-import { checkOut, linkDependencies, PREVIOUS_RELEASE } from "../earlier-checkout.ts";
+import { checkOut, linkDependencies, RELEASE_0_2 } from "../earlier-checkout.ts";
 import { atLeast, check, exactly, figure } from "../figure.ts";
 import { OldClients, timeCli, WAIT_MS } from "./previous-release.ts";
 
@@ -259,7 +259,7 @@ async function underLoad(network: LocalNetwork, size: Size, steps: () => Promise
 export async function upgradeProcesses(say: Say, isSmall: boolean): Promise<SmallRun> {
   const size = isSmall ? SMALL : WHOLE;
   using checkout = mkdtempDisposableSync(join(tmpdir(), "timecoin-older-"));
-  await checkOut(checkout.path, PREVIOUS_RELEASE);
+  await checkOut(checkout.path, RELEASE_0_2);
   linkDependencies(checkout.path);
   return await withNetwork(PLAN, async (network) => {
     await using upgrade = new Upgrade(network, checkout.path, size, say);

@@ -24,6 +24,7 @@ import {
   linkDependencies,
   PREVIOUS_RELEASE,
   RELEASE,
+  RELEASE_0_2,
   RELEASE_WITH_INIT,
 } from "../earlier-checkout.ts";
 import { atLeast, exactly, figure } from "../figure.ts";
@@ -39,11 +40,12 @@ type Size = typeof WHOLE;
 interface OlderBuild {
   readonly commit: string;
   /** Of the chain that both kinds of daemon run. */
-  readonly rulesVersion: 1 | 2;
+  readonly rulesVersion: 1 | 2 | 3;
 }
 
 const OLDER_BUILDS: readonly OlderBuild[] = [
-  { commit: PREVIOUS_RELEASE, rulesVersion: 2 },
+  { commit: PREVIOUS_RELEASE, rulesVersion: 3 },
+  { commit: RELEASE_0_2, rulesVersion: 2 },
   { commit: RELEASE_WITH_INIT, rulesVersion: 2 },
   { commit: RELEASE, rulesVersion: 1 },
 ];

@@ -1,4 +1,4 @@
-// Compares a run of this checkout with a run of the previous release. Pure.
+// Compares a run of this checkout with a run of an earlier release. Pure.
 
 import { atLeast, atMost, type Figure, quantityOf, timed } from "../figure.ts";
 
