@@ -20,14 +20,14 @@ const SHARED = {
 };
 const ALONE = { fileParallelism: false, maxWorkers: 1 };
 
-/** The runner sets it; without it, both tiers run. A node would refuse a variable that begins with TIMECOIN_. */
-const TIER = TIERS.find((tier) => tier === process.env["TEST_TIER"]) ?? "both";
+/** The runner sets it; without it, every tier runs. A node would refuse a variable that begins with TIMECOIN_. */
+const TIER = TIERS.find((tier) => tier === process.env["TEST_TIER"]);
 
 const project = (name: Project, testTimeout: number, options: object) => ({
   extends: true as const,
   test: {
     name,
-    ...(TIER === "both" ? PROJECTS[name] : { include: testFiles(name, TIER) }),
+    ...(TIER === undefined ? PROJECTS[name] : { include: testFiles(name, TIER) }),
     testTimeout,
     hookTimeout: testTimeout,
     ...options,

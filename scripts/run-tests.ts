@@ -1,5 +1,5 @@
-// `npm run check`, `npm test`, `npm run test:slow` and `npm run test:long` (docs/development/testing.md). Later steps
-// still run when an earlier one fails, so one run shows everything that is wrong.
+// `npm run check`, `npm test`, and `npm run` with `test:slow`, `test:release` or `test:long`
+// (docs/development/testing.md). Later steps still run when an earlier one fails, so one run shows all that is wrong.
 
 import { Argument, Command, InvalidArgumentError } from "commander";
 import {
@@ -15,6 +15,8 @@ import { runPlan } from "./test-runner/run-plan.ts";
 import { runStep, stopBackground } from "./test-runner/run-step.ts";
 import { seedNotice, testSeed } from "./test-runner/seed.ts";
 
+const PLANS = ["first", "second", "release", "check", "long"] as const;
+
 function parseLevels(text: string): readonly Level[] {
   return text.split(",").map((name) => {
     const level = LEVELS.find((known) => known === name.trim().toLowerCase());
@@ -26,24 +28,30 @@ function parseLevels(text: string): readonly Level[] {
 function readPlan(): Plan {
   const program = new Command("npm test --")
     .addArgument(
-      new Argument(
-        "[plan]",
-        "the tier, or the script of that name; for files, use `npx vitest run PATH`",
-      )
-        .choices(["first", "second", "check", "long"])
+      new Argument("[plan]", "the tier, or the script of that name")
+        .choices(PLANS)
         .default("first"),
     )
-    .option("--all", "run both tiers")
+    .argument("[filters...]", "only the test files whose path contains one of these texts")
+    .option("--all", "run the first and the second tier")
     .option("--levels <names>", `only these of ${LEVELS.join(",")}`, parseLevels)
     .showHelpAfterError()
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
     .parse();
-  const [name] = program.processedArgs as ["first" | "second" | "check" | "long"];
+  const [name, filters] = program.processedArgs as [(typeof PLANS)[number], string[]];
   const { all = false, levels } = program.opts<{ all?: boolean; levels?: readonly Level[] }>();
   if (name === "long" && (all || levels)) program.error("error: test:long takes no options");
+  if ((name === "long" || name === "check") && filters.length > 0)
+    program.error("error: this command takes no files; use `npx vitest run PATH`");
+  if (name === "release" && all) program.error("error: test:release does not take --all");
   if (name === "long") return LONG_PLAN;
   if (name === "check") return checkPlan(levels ?? ["tools", "unit"]);
-  const chosen = testPlan(all ? "both" : name, levels ?? LEVELS);
+  const planOf = (only: readonly string[]): Plan =>
+    testPlan(all ? "both" : name, levels ?? LEVELS, { filters: only });
+  const unmatched = filters.find((text) => planOf([text]).foreground.length === 0);
+  if (unmatched !== undefined)
+    program.error(`error: no test file of this tier and these levels matches "${unmatched}"`);
+  const chosen = planOf(filters);
   if (chosen.foreground.length === 0)
     program.error("error: this tier has no tests of these levels");
   return chosen;

@@ -29,6 +29,8 @@ jobs:
               levels: "image,cluster",
               installs: true,
             }
+          - { name: release-tier-process, script: "test:release", levels: process, installs: true }
+          - { name: release-tier-cluster, script: "test:release", levels: cluster, installs: true }
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -41,7 +43,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      # The next three steps serve the second tier. The first tier needs only npm and Docker.
+      # The next three steps serve the later tiers. The first tier needs only npm and Docker.
       # Go builds the program that runs the health checks for Argo CD.
       - uses: actions/setup-go@v6
         if: matrix.installs

@@ -65,7 +65,7 @@ const TOOLS = [
 
 /** It installs dependencies of its own, so it is in the second tier. */
 const SITE = tool("site", "npm run -s docs:check");
-const TOOLS_OF = { first: TOOLS, second: [SITE], both: [...TOOLS, SITE] };
+const TOOLS_OF = { first: TOOLS, second: [SITE], both: [...TOOLS, SITE], release: [] };
 
 /** Each commit has its own seeds. The runs take about 20 s of one core. */
 const NEW_SEEDS = tool(
@@ -73,23 +73,42 @@ const NEW_SEEDS = tool(
   "node node/sim/main.ts --seed commit --runs 12 --nodes 4,7,10 --idle",
 );
 
-/** The steps of these levels in a tier. */
-export function testPlan(tier: Tier, levels: readonly Level[], toolSteps = TOOLS_OF[tier]): Plan {
+const PROJECTS_OF: Readonly<Record<Level, readonly Project[]>> = {
+  tools: [],
+  unit: ["unit"],
+  integration: ["integration-simulated", "integration"],
+  process: ["process-alone", "process"],
+  image: ["image"],
+  cluster: ["cluster", "api-server"],
+};
+
+export interface PlanOptions {
+  /** Only the test files whose path contains one of these texts run, and no tool. */
+  readonly filters?: readonly string[];
+  readonly toolSteps?: readonly Step[];
+}
+
+/** The steps of these levels in a tier. A level without files needs no engine, cluster or browser. */
+export function testPlan(
+  tier: Tier,
+  chosen: readonly Level[],
+  { filters = [], toolSteps = filters.length > 0 ? [] : TOOLS_OF[tier] }: PlanOptions = {},
+): Plan {
+  const hasFiles = (project: Project): boolean =>
+    testFiles(project, tier).some(
+      (file) => filters.length === 0 || filters.some((text) => file.includes(text)),
+    );
+  const levels = chosen.filter((level) => level === "tools" || PROJECTS_OF[level].some(hasFiles));
   const at = (level: Level, ...steps: Step[]): Step[] => (levels.includes(level) ? steps : []);
   const tests = (level: Level, ...projects: Project[]): Step[] =>
     at(
       level,
-      ...projects
-        .filter((project) => testFiles(project, tier).length > 0)
-        .map((project) => ({
-          name: `${project} tests`,
-          command: ["vitest", "run", "--project", project] as const,
-          env: {
-            TEST_TIER: tier,
-            ...(level === "image" || level === "cluster" ? CLUSTER_ENV : {}),
-          },
-          project,
-        })),
+      ...projects.filter(hasFiles).map((project) => ({
+        name: `${project} tests`,
+        command: ["vitest", "run", "--project", project, ...filters] as const,
+        env: { TEST_TIER: tier, ...(level === "image" || level === "cluster" ? CLUSTER_ENV : {}) },
+        project,
+      })),
     );
   const tools = at("tools", ...toolSteps);
   const simulated = tests("integration", "integration-simulated");
@@ -123,7 +142,8 @@ export function testPlan(tier: Tier, levels: readonly Level[], toolSteps = TOOLS
 }
 
 /** `npm run check` runs before every commit, so it leaves out the site. */
-export const checkPlan = (levels: readonly Level[]): Plan => testPlan("both", levels, TOOLS);
+export const checkPlan = (levels: readonly Level[]): Plan =>
+  testPlan("both", levels, { toolSteps: TOOLS });
 
 export const LONG_PLAN: Plan = {
   foreground: [

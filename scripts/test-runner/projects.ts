@@ -1,7 +1,8 @@
 // Which test files belong to which Vitest project and tier (docs/development/testing.md). A project is one level, or
 // the part of a level that needs other settings.
 
-export const TIERS = ["first", "second", "both"] as const;
+/** "both" is the first and the second tier, which CI runs. */
+export const TIERS = ["first", "second", "both", "release"] as const;
 export type Tier = (typeof TIERS)[number];
 
 export interface Files {
@@ -55,11 +56,20 @@ export const PROJECTS = {
 
 export type Project = keyof typeof PROJECTS;
 
-/** Files of e2e/{process,image,cluster} are in the second tier, except for these. So a new one adds no time to the first. */
+/** Files of e2e/{process,image,cluster} are in the second tier unless they are listed. So a new one adds no time to the first. */
 export const FIRST_TIER_E2E = [
   "e2e/process/{bad-input,devnet,faucet,four-daemons,rpc-methods,sdk,stored-devnet,surface}.test.ts",
   "e2e/image/four-containers.test.ts",
   "e2e/cluster/{kube-conformance,network-life,scaling}.test.ts",
+];
+
+/** They run before a release, and not in `.ci/run`. */
+export const RELEASE_TIER = [
+  // The logic of each has tests on the fake API server.
+  "e2e/cluster/{deletion,drift,groups,invalid-specs,keys,recovery}.test.ts",
+  // They follow the pages of the manual, or check files that rarely change.
+  "e2e/process/*-guide.test.ts",
+  "e2e/process/{argocd-health,npm-install,systemd-unit,vault-failover}.test.ts",
 ];
 
 /** All other files are in the first tier, except for these, which take about ten seconds or more. */

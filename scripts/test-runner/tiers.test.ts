@@ -3,7 +3,14 @@ import { globSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { LEVELS, type Level, type Plan, testPlan } from "./plans.ts";
-import { FIRST_TIER_E2E, LONGEST_E2E, SECOND_TIER_OTHERS, TIERS, type Tier } from "./projects.ts";
+import {
+  FIRST_TIER_E2E,
+  LONGEST_E2E,
+  RELEASE_TIER,
+  SECOND_TIER_OTHERS,
+  TIERS,
+  type Tier,
+} from "./projects.ts";
 import { oneTest, summary } from "./results.ts";
 import { runPlan } from "./run-plan.ts";
 import { startRank, testFiles } from "./tiers.ts";
@@ -26,17 +33,29 @@ const filesOf = (tier: Tier, levels: readonly Level[] = LEVELS) =>
     project ? testFiles(project, tier) : [],
   );
 
-it("runs each test file once, in CI and across the two tiers", () => {
-  expect(filesOf("both").sort()).toEqual(TEST_FILES);
-  expect([...filesOf("first"), ...filesOf("second")].sort()).toEqual(TEST_FILES);
+it("runs each test file in one tier, and the first two tiers in CI", () => {
+  expect([...filesOf("first"), ...filesOf("second")].sort()).toEqual(filesOf("both").sort());
+  expect([...filesOf("both"), ...filesOf("release")].sort()).toEqual(TEST_FILES);
+});
+
+it("prepares only what the chosen files need", () => {
+  const stepsFor = (...filters: string[]) => stepsOf(testPlan("release", LEVELS, { filters }));
+  expect(stepsFor("wallet-guide")).toMatchObject([
+    { name: "browser" },
+    { command: ["vitest", "run", "--project", "process", "wallet-guide"] },
+  ]);
+  const names = stepsFor("drift").map(({ name }) => name);
+  expect(names).toEqual(expect.arrayContaining(["cluster up", "cluster tests", "cluster down"]));
+  expect(names).not.toContain("process tests");
+  expect(stepsFor("four-daemons")).toEqual([]);
 });
 
 it("runs each test file once across the jobs of the workflow, and the tools", () => {
   const { include } = parse(readFileSync(".github/workflows/test.yaml", "utf8")).jobs.test.strategy
     .matrix;
-  const jobs = (include as { script: string; levels: string }[]).map(
-    ({ script, levels }) =>
-      [script === "test" ? "first" : "second", levels.split(",") as Level[]] as const,
+  const tiers = { test: "first", "test:slow": "second", "test:release": "release" } as const;
+  const jobs = (include as { script: keyof typeof tiers; levels: string }[]).map(
+    ({ script, levels }) => [tiers[script], levels.split(",") as Level[]] as const,
   );
   expect(jobs.flatMap((job) => filesOf(...job)).sort()).toEqual(TEST_FILES);
   expect(jobs.flatMap((job) => stepsOf(testPlan(...job))).map(({ name }) => name)).toEqual(
@@ -71,9 +90,12 @@ it("starts the background only after the steps that need all cores", async () =>
   expect(before("integration-simulated tests")).toBe("cluster up");
 });
 
-it.each(["browser", "site"])("has the step %s only in the second tier", (step) => {
+it.each([
+  ["browser", ["second", "both", "release"]],
+  ["site", ["second", "both"]],
+])("has the step %s only in the tiers %j", (step, tiers) => {
   const hasStep = (tier: Tier) => stepsOf(testPlan(tier, LEVELS)).some(({ name }) => name === step);
-  expect(TIERS.filter(hasStep)).toEqual(["second", "both"]);
+  expect(TIERS.filter(hasStep)).toEqual(tiers);
 });
 
 it("starts long files before the others", () => {
@@ -91,7 +113,9 @@ it("assigns no file to a tier that does not exist", () => {
     const [, before, names, after] = /^(.*)\{(.*)\}(.*)$/.exec(pattern) ?? [];
     return names?.split(",").map((name) => `${before}${name}${after}`) ?? [pattern];
   };
-  const named = [...FIRST_TIER_E2E, ...SECOND_TIER_OTHERS, ...LONGEST_E2E].flatMap(expand);
+  const named = [...FIRST_TIER_E2E, ...RELEASE_TIER, ...SECOND_TIER_OTHERS, ...LONGEST_E2E].flatMap(
+    expand,
+  );
   expect(named.filter((file) => globSync(file).length === 0)).toEqual([]);
 });
 

@@ -7,6 +7,7 @@ import {
   LONGEST_E2E,
   PROJECTS,
   type Project,
+  RELEASE_TIER,
   SECOND_TIER_OTHERS,
   type Tier,
 } from "./projects.ts";
@@ -21,6 +22,7 @@ function matching(patterns: readonly string[]): ReadonlySet<string> {
 }
 
 function tierOf(file: string): Tier {
+  if (matching(RELEASE_TIER).has(file)) return "release";
   const isFirst = /^e2e\/(process|image|cluster)\//.test(file)
     ? matching(FIRST_TIER_E2E).has(file)
     : !matching(SECOND_TIER_OTHERS).has(file);
@@ -36,7 +38,8 @@ export function startRank(file: string): number {
 /** Paths from the project's root. */
 export function testFiles(project: Project, tier: Tier): string[] {
   const { include, exclude } = PROJECTS[project];
+  const tiers = tier === "both" ? ["first", "second"] : [tier];
   return [...matching(include)].filter(
-    (file) => !matching(exclude).has(file) && (tier === "both" || tierOf(file) === tier),
+    (file) => !matching(exclude).has(file) && tiers.includes(tierOf(file)),
   );
 }

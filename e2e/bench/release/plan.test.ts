@@ -8,7 +8,8 @@ import { blocksRelease, RELEASE_CHECKS } from "./plan.ts";
 
 it("names only benchmarks, and every benchmark that has no whole run on record", () => {
   const recorded = readRecord().flatMap(({ benchmark, isWhole }) => (isWhole ? benchmark : []));
-  expect(new Set([...recorded, ...RELEASE_CHECKS.map(({ name }) => name)])).toEqual(
+  const benchmarks = RELEASE_CHECKS.filter(({ program }) => program === undefined);
+  expect(new Set([...recorded, ...benchmarks.map(({ name }) => name)])).toEqual(
     new Set(ALL_BENCHMARKS.map(({ name }) => name)),
   );
 });

@@ -1,4 +1,4 @@
-// The benchmarks that a release requires, in the order in which they run (docs/development/releasing.md).
+// The tests and benchmarks that a release requires, in the order in which they run (docs/development/releasing.md).
 
 import { globSync } from "node:fs";
 import { fromRoot } from "../../tools/network/product-images.ts";
@@ -7,6 +7,8 @@ import type { Figure } from "../figure.ts";
 export interface ReleaseCheck {
   /** The benchmark's name. */
   readonly name: string;
+  /** Only for a check that is no benchmark: the program that runs it. */
+  readonly program?: string;
   /** A test must meet its targets. A measurement may miss the targets that depend on the machine. */
   readonly kind: "test" | "measurement";
   /** A rough estimate for two cores. The duration of the last pass replaces it. */
@@ -18,6 +20,14 @@ export interface ReleaseCheck {
 }
 
 const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
+  {
+    name: "tests.release",
+    program: fromRoot("e2e/bench/release/release-tier.ts"),
+    minutes: 20,
+    guides: globSync("{examples,guides,incidents,start}/**/*.md", {
+      cwd: fromRoot("docs"),
+    }).toSorted(),
+  },
   { name: "net.versions", minutes: 15 },
   { name: "chain.migration", minutes: 15 },
   { name: "cluster.upgrade", minutes: 25 },

@@ -65,8 +65,8 @@ function requireCommit(commit: string, root: string): void {
 }
 
 async function runCheck(check: CheckStatus, commit: string, options: ChecksOptions): Promise<void> {
-  const { name, key } = check;
-  const { root, program, env } = options;
+  const { name, key, program = options.program } = check;
+  const { root, env } = options;
   const started = { key, minutes: readResult(name)?.minutes, notes: [] };
   writeResult(name, { ...started, state: "running", runner: processIdentity(process.pid) });
   const logFile = logOf(name);
