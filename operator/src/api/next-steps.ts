@@ -3,11 +3,13 @@
  * its sentence is written from that data. The model in test/model performs each step as a user would.
  */
 import { z } from "zod";
-import { type BackupSpec, STATEMENT } from "./backup-spec.ts";
+import { STATEMENT } from "./backup-spec.ts";
+import type { NetworkSpec } from "./network-spec.ts";
 
 interface Network {
   readonly name: string;
   readonly namespace: string;
+  readonly spec: Partial<NetworkSpec>;
 }
 
 /** What a step applies to. The catalogue says which of these fields an action has. */
@@ -33,9 +35,7 @@ const restoreWords = ({ name }: Network, { member, value, object }: StepTarget):
   `restore ${name} --member ${member} --source ${value}${object === undefined ? "" : ` --claim ${object}`}`;
 
 /** A sentence for each Event that announces a new key. */
-export const howToSaveKeys = (
-  network: Network & { readonly spec: { readonly backup?: BackupSpec | undefined } },
-): string =>
+export const howToSaveKeys = (network: Network): string =>
   network.spec.backup?.keys === undefined
     ? `Save the keys now: ${plugin(network, `save-keys ${network.name} --file FILE`)}`
     : "The condition KeysSaved shows whether the keys are in the bucket";
@@ -72,10 +72,13 @@ export const NEXT_STEPS = {
 
   // Keys and the genesis.
   RestoreKeys: {
-    meaning: "Create the missing Secrets and the genesis from your saved keys.",
+    meaning:
+      "Create the missing Secrets and the genesis from your saved keys, or from the bucket if `spec.backup.keys` is set.",
     guide: "incidents/restore-key.md",
     text: (network) =>
-      `restore your saved keys with ${plugin(network, `restore-keys ${network.name} --file FILE`)}`,
+      network.spec.backup?.keys === undefined
+        ? `restore your saved keys with ${plugin(network, `restore-keys ${network.name} --file FILE`)}`
+        : `restore the keys from the bucket with ${plugin(network, `restore-keys ${network.name} --identity FILE`)}, where FILE has your age identity`,
   },
   DeclareKeyLost: {
     meaning: "Set `keyLost: true` for `member` in `spec.validators.members`.",

@@ -212,6 +212,24 @@ it("registers and rotates no key before the bucket has it", async () => {
   );
 });
 
+it("leads from a lost Secret to the key in the bucket", async () => {
+  const { bench } = world;
+  apply([RECIPIENT]);
+  await nextUpload();
+  const before = dataOf("demo-val-3-keys");
+  bench.remove("Secret", "demo-val-3-keys");
+  bench.remove("Pod", "demo-val-3-0");
+  bench.restart();
+  await nextUpload();
+  const command = "kubectl timecoin restore-keys demo --identity FILE";
+  expect(world.status().nextSteps?.[0]?.message).toContain(command);
+  expect(await kubectl.plugin("declare-lost demo val-3")).toContain(command);
+  expect(await plugin("restore-keys demo")).toMatch(/^0 [^]*created Secret demo-val-3-keys/);
+  expect(dataOf("demo-val-3-keys")).toEqual(before);
+  await world.reach("Valid", "Accepted");
+  await world.reach("Ready", "Ready");
+});
+
 it("refuses an identity as a recipient without repeating it, and reports a mistyped recipient", async () => {
   const network = world.bench.object("TimeCoinNetwork", "demo");
   const backup = { bucket: BUCKET, keys: { recipients: [IDENTITY] } };

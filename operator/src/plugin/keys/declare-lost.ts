@@ -1,4 +1,5 @@
 /** `declare-lost`: sets `keyLost` for a validator, so that the operator removes and replaces it. */
+import { nextStep } from "../../api/next-steps.ts";
 import { newerKeyText } from "../../plan/keys/lost-keys.ts";
 import { setMembers, storedMembers } from "../changes.ts";
 import type { Dialog } from "../dialog.ts";
@@ -13,6 +14,26 @@ function hasReplacedKey({ network, members }: View, name: string): boolean {
   return [conditionIn(subject, "Signing"), conditionIn(network.status, "Stalled")].some((each) =>
     each?.message.includes(newerKeyText(name)),
   );
+}
+
+/** Where the key may still be. The bucket has only the name of a key in Vault. */
+function otherCopies({ network }: View, name: string, isInVault: boolean): string[] {
+  const inPod = network.status.nextSteps?.find(
+    ({ action, member }) => action === "CopyKey" && member === name,
+  );
+  const warnings = [];
+  if (network.spec.backup?.keys !== undefined && !isInVault)
+    warnings.push(
+      `warning: the bucket may still have the key. First try to ${nextStep(network, "RestoreKeys").message}.`,
+    );
+  if (inPod !== undefined)
+    warnings.push(
+      `warning: the key is not lost yet, and the operator waits while a pod has it. You can ${inPod.message}.`,
+    );
+  if (warnings.length > 0) return warnings;
+  return [
+    "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/restore-key.md).",
+  ];
 }
 
 export async function declareLost(
@@ -37,14 +58,9 @@ export async function declareLost(
   const entry = { ...listed.find((each) => each.name === name), name, keyLost: true };
   const members = [...listed.filter((each) => each.name !== name), entry];
   if (print) return printed(networkPatch(network.name, { validators: { members } }));
-  const copy = network.status.nextSteps?.find(
-    ({ action, member }) => action === "CopyKey" && member === name,
-  );
   dialog.show([
     `The operator will remove ${name} from the chain permanently, and add a new validator.`,
-    copy === undefined
-      ? "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/restore-key.md)."
-      : `warning: the key is not lost yet, and the operator waits while a pod has it. You can ${copy.message}.`,
+    ...otherCopies(view, name, key?.state === "InVault"),
   ]);
   if (!(yes ?? (await dialog.confirm(`Declare the key of ${name} lost?`))))
     throw new PluginError("PLUGIN_NOT_CONFIRMED", `the key of ${name} is not declared lost`);
