@@ -4,9 +4,9 @@
 import { existsSync } from "node:fs";
 import { openRepository } from "@timecoin/node/internal/backup/bucket-options";
 import { createBackup } from "@timecoin/node/internal/backup/create";
+import { serveChain } from "@timecoin/node/test/served-chain";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import { serveChain } from "../tools/processes/served-chain.ts";
 import { Progress } from "../tools/progress.ts";
 import { packBucket } from "./bucket-archive.ts";
 

@@ -4,9 +4,9 @@
 import { existsSync } from "node:fs";
 import { openRepository } from "@timecoin/node/internal/backup/bucket-options";
 import { Shipper } from "@timecoin/node/internal/backup/shipped/shipper";
+import { serveChain, serveGrowing } from "@timecoin/node/test/served-chain";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import { serveChain, serveGrowing } from "../tools/processes/served-chain.ts";
 import { Progress } from "../tools/progress.ts";
 import { packBucket } from "./bucket-archive.ts";
 

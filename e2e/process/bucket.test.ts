@@ -35,6 +35,7 @@ import {
 } from "@timecoin/node/internal/daemon/backup/chain-stream";
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
+import { type ServedChain, serveChain } from "@timecoin/node/test/served-chain";
 import { bucketArgs } from "@timecoin/operator/internal/desired/backup/bucket";
 import { decodeCertifiedBlock, encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -58,7 +59,6 @@ import { Payments } from "../tools/processes/payments.ts";
 import { Reader } from "../tools/processes/reader.ts";
 import { type S3Handler, S3Proxy, type S3Request, s3Error } from "../tools/processes/s3-proxy.ts";
 import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import { type ServedChain, serveChain } from "../tools/processes/served-chain.ts";
 import { ROLE_ARN, TokenIssuer } from "../tools/processes/token-issuer.ts";
 import { Progress } from "../tools/progress.ts";
 import { run } from "../tools/run-command.ts";

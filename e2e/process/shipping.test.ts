@@ -19,6 +19,12 @@ import {
 } from "@timecoin/node/internal/backup/shipped/shipped-object";
 import { Shipper } from "@timecoin/node/internal/backup/shipped/shipper";
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
+import {
+  type GrowingChain,
+  type ServedChain,
+  serveChain,
+  serveGrowing,
+} from "@timecoin/node/test/served-chain";
 import { intactHeightIn } from "@timecoin/operator/internal/plan/backup/facts";
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -44,12 +50,6 @@ import { freePort } from "../tools/processes/free-port.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { S3Proxy, s3Error } from "../tools/processes/s3-proxy.ts";
 import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import {
-  type GrowingChain,
-  type ServedChain,
-  serveChain,
-  serveGrowing,
-} from "../tools/processes/served-chain.ts";
 import { Progress } from "../tools/progress.ts";
 import { run } from "../tools/run-command.ts";
 

@@ -34,7 +34,7 @@ import {
   toTheSecond,
   VERIFIED,
 } from "./layout.ts";
-import { ShippedBlocks } from "./shipped/shipped-blocks.ts";
+import { lastAfter, ShippedBlocks } from "./shipped/shipped-blocks.ts";
 import { lastBlockOf } from "./shipped/shipped-object.ts";
 
 /** An hourly backup for ten years. */
@@ -122,9 +122,10 @@ export class Repository {
   /** The newest first. It reads no part. */
   async list(): Promise<ListedBackup[]> {
     const backups: ListedBackup[] = [];
+    const ends = await this.shipped.ends();
     for (const folder of await this.folders()) {
       const backup = await this.inspect(folder);
-      const last = backup.state === "Verified" ? await this.shipped.lastAfter(backup) : undefined;
+      const last = backup.state === "Verified" ? lastAfter(ends, backup) : undefined;
       backups.push(last === undefined ? backup : { ...backup, shipped: lastBlockOf(last) });
     }
     return backups;
@@ -134,7 +135,7 @@ export class Repository {
   async newestBlocks(folders: readonly Folder[]): Promise<NewestBlock[]> {
     const all = [
       ...folders.map((folder) => ({ ...folder, where: `backup ${folder.id}` })),
-      ...(await this.shipped.lastOfEachSeries()).map(({ timeline, key, blockTime }) => ({
+      ...(await this.shipped.ends()).map(({ timeline, key, blockTime }) => ({
         series: timeline.series,
         blockTime: toTheSecond(blockTime),
         where: this.bucket.nameOf(key),

@@ -5,7 +5,7 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import type { Backup, LastBlock } from "@timecoin/sdk/node/backup";
 import { backupOf, type Manifest } from "../layout.ts";
-import type { ShippedBlocks, ShippedObject } from "./shipped-blocks.ts";
+import { lastAfter, type ShippedBlocks, type ShippedObject } from "./shipped-blocks.ts";
 import { blockNamedBy, lastBlockOf } from "./shipped-object.ts";
 
 export interface EndChoice {
@@ -31,7 +31,7 @@ export async function restorePointOf(
   { untilHeight, lastHash }: EndChoice,
 ): Promise<RestorePoint> {
   const full = backupOf(manifest);
-  const last = await shippedBlocks.lastAfter(full);
+  const last = lastAfter(await shippedBlocks.ends(full), full);
   const newest = last ?? full;
   const height =
     untilHeight ?? (await heightOf(lastHash, shippedBlocks, full, last)) ?? newest.height;

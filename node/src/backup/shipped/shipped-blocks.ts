@@ -1,7 +1,8 @@
 // The shipped blocks of one chain in a bucket (docs/design/backups.md#continuous-backup).
 // - Blocks are shipped into a timeline: a folder that is named after the full backup where its blocks begin. A gap or
 //   another branch of the chain starts a new timeline, so the blocks in a timeline follow each other.
-// - A backup is continued by the newest timeline of its series that began no later than the backup.
+// - Of the timelines of its series that began no later than a backup, the one with the latest block continues it. Their
+//   names do not decide, because a full backup that fails leaves its timeline behind.
 // - Everything in the bucket is untrusted, and a block that should be there but is not is an error.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -48,6 +49,27 @@ export function brokenAfter(intact: Height, code: ErrorCode, reason: string): Co
 const isTooLarge = (error: unknown): error is CodedError =>
   error instanceof CodedError && error.code === "BACKUP_DAMAGED";
 
+const latestFirst = (a: LastBlock, b: LastBlock): number =>
+  Date.parse(b.blockTime) - Date.parse(a.blockTime);
+
+/**
+ * Undefined if no shipped block follows the backup.
+ * @param ends as ShippedBlocks.ends() returns them.
+ */
+export function lastAfter(
+  ends: readonly ShippedObject[],
+  backup: FullBackup,
+): ShippedObject | undefined {
+  const last = ends.find(({ timeline }) => mayContinue(timeline, backup));
+  // Blocks that are higher but older belong to a branch that a restore has given up.
+  const isLater =
+    last !== undefined && last.height > backup.height && last.blockTime > backup.blockTime;
+  return isLater ? last : undefined;
+}
+
+const mayContinue = (timeline: Timeline, { id, series }: FullBackup): boolean =>
+  timeline.series === series && timeline.id <= id;
+
 /** Every method throws what the bucket does. */
 export class ShippedBlocks {
   readonly #bucket: Bucket;
@@ -58,23 +80,14 @@ export class ShippedBlocks {
     this.#prefix = prefix;
   }
 
-  /** Undefined if no shipped block follows the backup. */
-  async lastAfter(backup: FullBackup): Promise<ShippedObject | undefined> {
-    const [timeline] = await this.#timelinesUpTo(backup);
-    const last = timeline && (await this.#lastIn(timeline));
-    // Blocks that are higher but older belong to a branch that a restore has given up.
-    const isLater =
-      last !== undefined && last.height > backup.height && last.blockTime > backup.blockTime;
-    return isLater ? last : undefined;
-  }
-
-  async lastOfEachSeries(): Promise<ShippedObject[]> {
-    const found = new Map<string | undefined, ShippedObject>();
-    for (const timeline of await this.#timelines()) {
-      const last = found.has(timeline.series) ? undefined : await this.#lastIn(timeline);
-      if (last !== undefined) found.set(timeline.series, last);
+  /** The last object of each timeline, the latest first. With `backup`, only of those that may continue it. */
+  async ends(backup?: FullBackup): Promise<ShippedObject[]> {
+    const ends: ShippedObject[] = [];
+    for (const timeline of await this.#timelines(backup)) {
+      const last = await this.#lastIn(timeline);
+      if (last !== undefined) ends.push(last);
     }
-    return [...found.values()];
+    return ends.toSorted(latestFirst);
   }
 
   /**
@@ -161,25 +174,29 @@ export class ShippedBlocks {
     await this.#bucket.put(folder + NEWEST, Buffer.from(`${name}\n`));
   }
 
-  /** Deletes the blocks of its series that neither `backup` nor a later backup needs. */
+  /**
+   * Deletes the blocks of its series that neither `backup` nor a later backup needs. A later block stays in every
+   * timeline, because a running command may still write to any of them.
+   */
   async deleteUpTo(backup: FullBackup): Promise<void> {
-    const [current, ...earlier] = await this.#timelinesUpTo(backup);
-    for (const timeline of earlier) {
-      await this.#delete(timeline, Number.POSITIVE_INFINITY);
-      await this.#bucket.delete(this.#folderOf(timeline) + NEWEST);
+    const isNeeded = ({ blockTime }: LastBlock): boolean => blockTime > backup.blockTime;
+    for (const timeline of await this.#timelines(backup)) {
+      await this.#deleteBefore(timeline, isNeeded);
+      const last = await this.#lastIn(timeline);
+      if (last === undefined || !isNeeded(last))
+        await this.#bucket.delete(this.#folderOf(timeline) + NEWEST);
     }
-    if (current !== undefined) await this.#delete(current, backup.height);
   }
 
   urlOf({ key }: ShippedObject): string {
     return this.#bucket.nameOf(key);
   }
 
-  async #delete(timeline: Timeline, upTo: Height): Promise<void> {
+  async #deleteBefore(timeline: Timeline, isNeeded: (last: LastBlock) => boolean): Promise<void> {
     const folder = this.#folderOf(timeline);
     for await (const page of this.#bucket.list(folder)) {
       const objects = page.flatMap((listed) => this.#objectAt(timeline, listed.key) ?? []);
-      const keys = objects.filter(({ height }) => height <= upTo).map(({ key }) => key);
+      const keys = objects.filter((object) => !isNeeded(object)).map(({ key }) => key);
       await deleteAll(keys, (key) => this.#bucket.delete(key));
       if (keys.length < objects.length) return;
     }
@@ -206,17 +223,14 @@ export class ShippedBlocks {
     yield* queue;
   }
 
-  /** The newest first. */
-  async #timelines(): Promise<Timeline[]> {
+  /** The newest first. With `backup`, only those that may continue it. */
+  async #timelines(backup: FullBackup | undefined): Promise<Timeline[]> {
     const names = await this.#bucket.folderNames(this.#prefix);
     return names
       .toSorted()
       .toReversed()
-      .flatMap((name) => parseId(name) ?? []);
-  }
-
-  async #timelinesUpTo({ id, series }: Timeline): Promise<Timeline[]> {
-    return (await this.#timelines()).filter((each) => each.series === series && each.id <= id);
+      .flatMap((name) => parseId(name) ?? [])
+      .filter((timeline) => backup === undefined || mayContinue(timeline, backup));
   }
 
   /** NEWEST is only a lower limit, because a crash may come before its write. The object that it names may be missing. */

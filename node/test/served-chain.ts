@@ -5,19 +5,18 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { type HttpListener, listenHttp } from "@timecoin/node/internal/adapters/http/http-server";
-import type { LevelStore } from "@timecoin/node/internal/adapters/level-store/level-store";
-import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
-import { openNodeIdentity } from "@timecoin/node/internal/adapters/ws-transport/handshake/node-identity";
-import { appendBlocks } from "@timecoin/node/internal/backup/shipped/append-blocks";
-import { backupRoute } from "@timecoin/node/internal/daemon/backup/backup-route";
-import { readGenesis } from "@timecoin/node/internal/daemon/genesis-file";
-import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { backupToken } from "@timecoin/sdk/node/backup";
-import { fromRoot } from "../network/product-images.ts";
+import { type HttpListener, listenHttp } from "../src/adapters/http/http-server.ts";
+import type { LevelStore } from "../src/adapters/level-store/level-store.ts";
+import { openLevelStore } from "../src/adapters/level-store/open.ts";
+import { openNodeIdentity } from "../src/adapters/ws-transport/handshake/node-identity.ts";
+import { appendBlocks } from "../src/backup/shipped/append-blocks.ts";
+import { backupRoute } from "../src/daemon/backup/backup-route.ts";
+import { readGenesis } from "../src/daemon/genesis-file.ts";
+import { finished } from "../src/daemon/open-chain.ts";
 
 const nodeSeed = (): Uint8Array => new Uint8Array(32).fill(7);
 
@@ -33,7 +32,7 @@ export interface ServedChain extends AsyncDisposable {
 /** @param fixture the path of an archive that is a backup, or has one in the folder `backup`. */
 export async function serveChain(fixture: string): Promise<ServedChain> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-served-"));
-  execFileSync("tar", ["-xzf", fromRoot(fixture), "-C", folder]);
+  execFileSync("tar", ["-xzf", join(import.meta.dirname, "../..", fixture), "-C", folder]);
   const backup = existsSync(join(folder, "backup")) ? join(folder, "backup") : folder;
   const store = await openLevelStore({ directory: join(backup, "chain") });
   return await serve(store, join(backup, "genesis.json"), folder);
