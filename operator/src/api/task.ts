@@ -207,7 +207,7 @@ export const TaskStatusSchema = z
   .object({
     observedGeneration: z.int().min(0).describe("Generation of the spec that this status reflects"),
     plan: PlanSchema.describe("What the task will do. It does not change after startTime"),
-    planHash: z.string().max(64).describe("Hash of this task's UID and its plan"),
+    planHash: z.string().max(64).describe("Hash of this task's UID and of what its plan does"),
     startTime: dateTime.describe("When the task started. Nothing was changed before"),
     step: z
       .enum(["Rotating", "Preparing", "Stopping", "Working", "Starting"])

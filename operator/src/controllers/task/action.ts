@@ -21,8 +21,16 @@ export interface PlanInput<Findings = object> {
   readonly findings: Findings;
 }
 
+export interface ProposedPlan extends Omit<TaskPlan, "genesisHash"> {
+  /**
+   * The facts that decide which steps and risks the plan lists, unless a field of the plan or the spec has them. An
+   * approval covers these facts instead of the sentences, which a release may reword.
+   */
+  readonly assumes?: Readonly<Record<string, boolean | string>>;
+}
+
 /** A plan, or the reason why there is none. */
-export type Proposal = Omit<TaskPlan, "genesisHash"> | TaskState;
+export type Proposal = ProposedPlan | TaskState;
 
 export interface TaskInput<Findings = object> {
   readonly facts: Facts;

@@ -1,6 +1,6 @@
 // Both controllers on the fake API server. The fake cluster lets every worker pass, unless a test ends it first.
 
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { genesisOf, networkOf } from "../../../test/facts-fixture.ts";
 import { isFirstStart } from "../../../test/key-holder.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
@@ -9,6 +9,7 @@ import { BACKUP_LABEL } from "../../desired/labels.ts";
 import { podTemplate } from "../../desired/member/pod-template.ts";
 import { validatorNamed } from "../../desired/names.ts";
 import { isStray } from "../../observe/drift/drift.ts";
+import { RESTORE as RESTORE_ACTION } from "./restore/restore.ts";
 import { taskReconcile } from "./task.ts";
 
 const backup = { claimName: "saved" };
@@ -226,6 +227,29 @@ describe("a restore", () => {
     await tasks.turns(8);
     expect(tasks.state()).toContain("AwaitingApproval: spec.approvedPlan is not this plan");
     expect([tasks.permit(), bench.cluster.evicted]).toEqual([undefined, []]);
+  });
+
+  it("keeps its hash when the plan is reworded", async () => {
+    tasks.apply(RESTORE);
+    await tasks.reach("AwaitingApproval");
+    const before = tasks.status();
+    const { plan } = RESTORE_ACTION;
+    const reworded = vi.spyOn(RESTORE_ACTION, "plan");
+    onTestFinished(() => reworded.mockRestore());
+    reworded.mockImplementation((input) => ({ ...plan(input), steps: ["A."], risks: ["B."] }));
+    await tasks.turns(2);
+    expect(tasks.status()).toMatchObject({ planHash: before.planHash, plan: { steps: ["A."] } });
+  });
+
+  it("needs another approval if it would create a claim instead of replacing a chain", async () => {
+    tasks.apply(RESTORE);
+    await tasks.reach("AwaitingApproval");
+    const { planHash } = tasks.status();
+    bench.remove("PersistentVolumeClaim", "demo-val-2-data");
+    bench.cluster.halt("demo-val-2-0");
+    await tasks.turns(4);
+    expect(tasks.status().plan?.steps.join()).toContain("Make claim demo-val-2-data");
+    expect(tasks.status().planHash).not.toBe(planHash);
   });
 
   it("by snapshot gives the member a block to trust, and restarts nobody for that", async () => {

@@ -193,9 +193,10 @@ function stateBeforeStart(
 ): TaskState {
   const proposal = module.plan({ facts, spec: task.spec, findings });
   if ("reason" in proposal) return proposal;
-  const plan = { genesisHash, ...proposal };
+  const { steps, risks, assumes, ...effects } = proposal;
+  const plan = { genesisHash, ...effects, steps, risks };
   // The UID is included, so that an approval copied to another task is invalid.
-  const planHash = intentHash([task.uid, plan]);
+  const planHash = intentHash([task.uid, genesisHash, effects, assumes]);
   const fields = { plan, planHash };
   if (!isApproved(task.spec, planHash)) {
     const other =

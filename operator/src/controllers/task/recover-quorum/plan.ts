@@ -5,7 +5,6 @@
  * does without that validator's vote. Pure.
  */
 
-import type { TaskPlan } from "../../../api/task.ts";
 import { counted, named, shareOf } from "../../../api/wording.ts";
 import {
   cannotSync,
@@ -20,7 +19,7 @@ import { provenOf } from "../../../plan/health/trusted-block.ts";
 import { hasAcceptedGenesis } from "../../../plan/keys/founding.ts";
 import { lacksKey, podWithLastCopy } from "../../../plan/keys/lost-keys.ts";
 import { lacksSigner, signerTrouble, usesSigner } from "../../../plan/signers/signer-state.ts";
-import type { Proposal } from "../action.ts";
+import type { Proposal, ProposedPlan } from "../action.ts";
 import { refused, type TaskState, unsafe, waiting } from "../states.ts";
 
 /** Three probe rounds of a large network. */
@@ -140,7 +139,7 @@ function planFor(
   members: string[],
   { top, absent, voters, lost }: Census,
   total: number,
-): Omit<TaskPlan, "genesisHash"> {
+): ProposedPlan {
   const names = members.join(", ");
   const next = top + 1;
   const rewound = namesOf(lost.filter(usesSigner)).join(", ");
@@ -158,6 +157,12 @@ function planFor(
     members,
     signedUpTo: top,
     ...(reads.length > 0 && { reads }),
+    assumes: {
+      isTolerated,
+      rewound,
+      absent: namesOf(absent).join(),
+      isAllLost: lost.length === voters.length,
+    },
     steps: [
       `${shareOf(lost.length, total, "validator", ["has lost its sign state", "have lost their sign states"])}. ${who}, and the newest block is ${top}.`,
       ...(reads.length === 0

@@ -18,7 +18,7 @@ import { toleratedFaults } from "../../../plan/health/quorum.ts";
 import { trustedBlocksOf } from "../../../plan/health/trusted-block.ts";
 import { isReportedHalted, mayHaveBlocks } from "../../../plan/permits/tasks.ts";
 import { guardsOldBlocks, keepsAllBlocks } from "../../../plan/storage/copies.ts";
-import type { Proposal } from "../action.ts";
+import type { Proposal, ProposedPlan } from "../action.ts";
 import { backupFault, type ClaimFindings } from "../backup-claim.ts";
 import type { MemberInput } from "../member-plan.ts";
 import { refused, unsafe, waiting } from "../states.ts";
@@ -90,7 +90,7 @@ function claimsToCreate({ members }: Facts, subject: MemberFacts): string[] {
 function restoreText(
   { facts, spec, subject, findings }: MemberInput<RestoreFindings>,
   { deletesClaim, isEmpty, keepsOldChain, emptyClaims }: Partial<TaskPlan>,
-): Pick<TaskPlan, "steps" | "risks"> {
+): Pick<ProposedPlan, "steps" | "risks" | "assumes"> {
   const { member, claim } = subject;
   const { name } = member;
   const { source = "Peers", backup } = spec;
@@ -115,6 +115,12 @@ function restoreText(
         ]
       : [`The blocks that ${name} has now are deleted for good.`];
   return {
+    assumes: {
+      keepsClaim,
+      mayTakeOlderBackup: source === "Bucket" && older !== "",
+      hasLastHash: findings.lastHash !== undefined,
+      hasPeersOutside: hasPeersOutside(facts),
+    },
     steps: [
       ...(source === "Backup" ? [`Check the backup in claim ${backup?.claimName}.`] : []),
       ...(source === "Bucket" ? [`Check ${describeChoice(spec)}.${older}`] : []),
@@ -162,6 +168,7 @@ export function restoreOfAll(facts: Facts, spec: TaskSpec): Proposal {
   return {
     members,
     keepsOldChain: true,
+    assumes: { hasPeersOutside: hasPeersOutside(facts) },
     steps: [
       `Check ${describeChoice(spec)}.`,
       `Stop all ${counted(members.length, "member")}, and create the claims that are missing.`,
