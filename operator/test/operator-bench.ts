@@ -332,10 +332,9 @@ export class OperatorBench {
       const objects = this.fake.table.all(KINDS[kind]);
       const cache = this.#reflectors[kind];
       if (kind !== "Node" && this.#cached.get(cache) === objects) continue;
-      const isWatched = ({ metadata, spec }: KubeObject): boolean =>
-        kind === "Node"
-          ? spec?.["unschedulable"] === true
-          : !isWatchedByLabel(kind) || metadata.labels?.[MANAGED_BY] === "timecoin-operator";
+      const isWatched = (object: KubeObject): boolean =>
+        cache.scope.keeps?.(object) ??
+        (!isWatchedByLabel(kind) || object.metadata.labels?.[MANAGED_BY] === "timecoin-operator");
       const wanted = versionsOf(objects.filter(isWatched));
       const deadlineMs = performance.now() + CATCH_UP_MS;
       const isThere = () => versionsOf(cache.store.all()) === wanted;

@@ -72,11 +72,12 @@ export class KubeHttp {
 
   /** The whole list. If a continue token expires, the list is read again without paging. */
   async list(scope: Scope, options?: ListOptions): Promise<KubeList> {
+    const { keeps = () => true } = scope;
     try {
       const items: KubeObject[] = [];
       let resourceVersion = "";
       for await (const page of this.#pages(scope, options)) {
-        items.push(...page.items);
+        items.push(...page.items.filter(keeps));
         resourceVersion = page.resourceVersion;
         if (items.length > MAX_LIST_ITEMS) throw tooLong(scope);
       }
@@ -85,7 +86,7 @@ export class KubeHttp {
       if (!isGone(error)) throw error;
       const { list } = await this.#page(scope, {}, options);
       if (list.items.length > MAX_LIST_ITEMS) throw tooLong(scope);
-      return list;
+      return { ...list, items: list.items.filter(keeps) };
     }
   }
 
@@ -188,7 +189,6 @@ export class KubeHttp {
       resourceVersion: options.resourceVersion,
       timeoutSeconds: options.timeoutSeconds,
       labelSelector: scope.labelSelector,
-      fieldSelector: scope.fieldSelector,
     });
     const call: Call = {
       verb: "watch",
@@ -215,7 +215,6 @@ export class KubeHttp {
     const path = withQuery(collectionPath(scope), {
       ...paging,
       labelSelector: scope.labelSelector,
-      fieldSelector: scope.fieldSelector,
     });
     const call = { verb: "list", resource: scope.kind.plural, method: "GET" } as const;
     const body = await this.#caller.call({ ...call, path, idempotent: true }, options);

@@ -23,7 +23,8 @@ export interface Scope {
   readonly kind: ResourceKind;
   readonly namespace?: string;
   readonly labelSelector?: string;
-  readonly fieldSelector?: string;
+  /** Selects by what the API server cannot. Each page of a list is filtered as it arrives. */
+  readonly keeps?: (object: KubeObject) => boolean;
 }
 
 /** One page, or a whole list once its pages are joined. */

@@ -27,6 +27,7 @@ import { ObjectStore } from "../kube/controller/store.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
+import { isCordoned } from "./drain/drain-taints.ts";
 import { objectIn, textIn } from "./object-facts.ts";
 import { isRestored } from "./task/run-record.ts";
 
@@ -84,7 +85,7 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
       kind: KINDS[name],
       ...(namespace === undefined || KINDS[name].clusterScoped ? {} : { namespace }),
       ...(isWatchedByLabel(name) ? { labelSelector: `${MANAGED_BY_LABEL}=${MANAGED_BY}` } : {}),
-      ...(name === "Node" ? { fieldSelector: "spec.unschedulable=true" } : {}),
+      ...(name === "Node" ? { keeps: isCordoned } : {}),
     };
     const keepsOwners = isChildKind(name) || name === "TimeCoinChaos";
     const store = new ObjectStore({

@@ -1,5 +1,5 @@
 /**
- * Label selectors and the field selector of cordoned nodes, as lists and watches take them.
+ * Label selectors, as lists and watches take them.
  */
 import type { KubeObject } from "../../src/kube/types.ts";
 import { badRequest } from "./failure.ts";
@@ -10,8 +10,6 @@ export type Predicate = (object: KubeObject) => boolean;
 export function selectorOf(query: URLSearchParams, namespace: string | undefined): Predicate {
   const terms: Predicate[] = split(query.get("labelSelector")).map(labelTerm);
   if (namespace !== undefined) terms.push((object) => object.metadata.namespace === namespace);
-  if (query.get("fieldSelector") === "spec.unschedulable=true")
-    terms.push((object) => object.spec?.["unschedulable"] === true);
   return (object) => terms.every((term) => term(object));
 }
 

@@ -161,8 +161,10 @@ export class Reflector {
 
   #take(event: WatchEvent): void {
     const { type, object } = event;
-    if (type === "DELETED") this.#notify(this.store.delete(object));
-    else if (type !== "BOOKMARK") this.#notify(this.store.set(object));
+    if (type !== "BOOKMARK") {
+      const isKept = type !== "DELETED" && this.scope.keeps?.(object) !== false;
+      this.#notify(isKept ? this.store.set(object) : this.store.delete(object));
+    }
     // Opaque: never compared for order.
     this.#resourceVersion = object.metadata.resourceVersion ?? this.#resourceVersion;
     this.#alive();

@@ -16,6 +16,7 @@ import { lacksNode } from "../../plan/drain/drain.ts";
 import { type Cordon, type Facts, isValidator, type MemberFacts } from "../../plan/facts.ts";
 import { listIn, objectIn, textIn } from "../object-facts.ts";
 import type { Observation, ObserveOptions } from "../observation.ts";
+import { toleratesCordon } from "./drain-taints.ts";
 
 /** Until Nodes have been listed once, a replacement would look like a surplus validator. */
 export const awaitsCordons = ({ reflectors }: ObserveOptions, { spec }: TimeCoinNetwork) =>
@@ -49,7 +50,7 @@ async function cordonOf(
   const isReplacing = observation.facts.network.spec.disruption.onDrain === "Replace";
   if (own === undefined) return isReplacing ? strandedOf(options, observation, subject) : undefined;
   const place = { member: member.name, worker: nameOf(own) };
-  if (!isReplacing || toleratesCordon(observation.live.pods.get(pod?.name ?? "")))
+  if (!isReplacing || toleratesCordon(observation.live.pods.get(pod?.name ?? ""), own))
     return { ...place, way: "Stay" };
   const volume = await volumeOf(options, observation, subject);
   // A host path without an affinity would be an empty folder on the next worker.
@@ -104,16 +105,6 @@ function isPinnedTo(volume: KubeObject | undefined, worker: KubeObject): boolean
   const terms = termsOf(volume);
   return terms.length > 0 && terms.every((term) => term.some(isOnlyThere));
 }
-
-const CORDON_TAINT = "node.kubernetes.io/unschedulable";
-
-/** The scheduler may put such a pod back, and each of its successors, too. */
-export const toleratesCordon = (pod: KubeObject | undefined): boolean =>
-  listIn(pod?.spec, "tolerations").some(
-    (each) =>
-      ["", CORDON_TAINT].includes(textIn(each, "key")) &&
-      ["", "NoSchedule"].includes(textIn(each, "effect")),
-  );
 
 /** The volume fits a worker that meets all requirements of one term. */
 export function termsOf(volume: KubeObject | undefined): readonly (readonly JsonObject[])[] {

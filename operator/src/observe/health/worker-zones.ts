@@ -1,7 +1,7 @@
 /**
- * The zones of the workers that run validators. The Node store has only cordoned workers, and a watch of all would get
- * every heartbeat of a large cluster. So each worker is read by name, and remembered. A failed read fails no reconcile:
- * the last known zone stays. Bound: 5,000 workers.
+ * The zones of the workers that run validators. The Node store has only cordoned workers, so that it stays small in a
+ * large cluster. So each worker is read by name, and remembered. A failed read fails no reconcile: the last known zone
+ * stays. Bound: 5,000 workers.
  */
 import type { Clock } from "../../kube/clock.ts";
 import { eachLimited } from "../../kube/each-limited.ts";

@@ -7,7 +7,7 @@ import { MEMBER_LABEL, TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
 import { type Member, signerName } from "../../desired/names.ts";
 import { eachLimited } from "../../kube/each-limited.ts";
 import type { SignerFacts, SignerPodFacts } from "../../plan/facts.ts";
-import { toleratesCordon } from "../drain/cordons.ts";
+import { toleratesCordon } from "../drain/drain-taints.ts";
 import { hasEditedImage, isStray } from "../drift/drift.ts";
 import { YOUNG_KEY_MS } from "../keys/key-age.ts";
 import {
@@ -60,9 +60,9 @@ export async function readSigners(
             vaultProblem: await signers.vaultProblemOf({ network, member: name, pod }),
           }
         : {};
+    const worker = reflectors.Node.store.get(pod?.nodeName ?? "");
     const isCordoned =
-      reflectors.Node.store.get(pod?.nodeName ?? "") !== undefined &&
-      !toleratesCordon(live.signers.get(`Pod ${pod?.name}`));
+      worker !== undefined && !toleratesCordon(live.signers.get(`Pod ${pod?.name}`), worker);
     found.set(name, { ...signer, problem: signers.problemOf(pod), ...known, isCordoned });
   });
   return found;

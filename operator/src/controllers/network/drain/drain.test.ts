@@ -116,17 +116,21 @@ describe("Wait", () => {
       [0, 1, 2, 3],
     ]);
   });
-
-  it("watches only the nodes that are cordoned", async () => {
-    cordon();
-    await bench.reconcile();
-    const urls = bench.fake.seen.map(({ url }) => url).filter((url) => url.includes("/v1/nodes"));
-    expect(urls).not.toEqual([]);
-    for (const url of urls) expect(url).toContain("fieldSelector=spec.unschedulable%3Dtrue");
-  });
 });
 
 describe("Replace", () => {
+  it.each([
+    ["karpenter.sh/disrupted", ON_OLD],
+    ["ToBeDeletedByClusterAutoscaler", ON_OLD],
+    ["DeletionCandidateOfClusterAutoscaler", []],
+  ])("takes the taint %s for a drain of %j", async (key, moved) => {
+    await start(ZONAL);
+    put("Node", "old", { taints: [{ key, effect: "NoSchedule" }] });
+    for (let i = 0; i < 20; i++) await drainOnce();
+    expect(bench.cluster.evicted.toSorted()).toEqual(moved);
+    expect(bench.cluster.stalls).toEqual([]);
+  });
+
   it("moves validators whose volumes can follow, one at a time, past a closed budget", async () => {
     await start(ZONAL);
     expect(evictable()).toEqual([]);
