@@ -18,11 +18,9 @@ export const UpgradeSchema = z.object({
     .max(100)
     .default(1)
     .describe(
-      "Number of validators that get the image first. Finality is measured after each of them",
+      "Number of validators that get the image first. Finality is measured after each of them, and again once every quorum includes the image. 0 measures nothing",
     ),
-  observe: duration("1s", "1h")
-    .default("30s")
-    .describe("How long finality is measured, before the first canary and after each"),
+  observe: duration("1s", "1h").default("30s").describe("Length of each measurement of finality"),
   hold: z.boolean().default(false).describe("Stop the rollout after the canaries"),
   onDegraded: z
     .enum(["Hold", "Rollback"])

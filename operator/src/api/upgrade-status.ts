@@ -65,7 +65,7 @@ export const UpgradeStatusSchema = z.object({
   slowPeriods: whole.optional().describe("Consecutive periods that were slower than the baseline"),
   canariesPassed: whole
     .optional()
-    .describe("Number of canaries with which the chain kept its pace"),
+    .describe("Number of updated validators with which the chain kept its pace"),
 });
 
 export type UpgradeStatus = z.output<typeof UpgradeStatusSchema>;

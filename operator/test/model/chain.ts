@@ -65,7 +65,10 @@ export class Chain {
     }
     this.height += 1;
     this.blockAtMs = this.#cluster.nowMs;
-    this.#waitedMs += signing.some(({ pod }) => pod?.template.includes(":slow")) ? 2_000 : 1_000;
+    const without = (tag: string) => signing.filter(({ pod }) => !pod?.template.includes(tag));
+    const isSlowed =
+      without(":slow").length < signing.length || without(":late").length < quorumIn(voters.length);
+    this.#waitedMs += isSlowed ? 2_000 : 1_000;
     for (const seat of signing) seat.signedHeight = this.height;
     this.#takeRequest();
     if (this.height % EPOCH === 0) this.changes = 0;

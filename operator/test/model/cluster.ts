@@ -1,6 +1,6 @@
 /**
  * The model's Kubernetes: StatefulSets, pods, and the eviction API with its budget. An image's tag determines its
- * behaviour: good, missing, crash, mute or slow.
+ * behaviour: good, missing, crash, mute, slow, or late, which slows the chain only if a quorum needs its vote.
  */
 import type { ChainState, MemberFacts, ResponseFacts } from "../../src/plan/facts.ts";
 import { NOW_MS } from "../facts-fixture.ts";

@@ -97,6 +97,18 @@ describe.each([
 });
 
 it.each([
+  [4, 2],
+  [10, 4],
+])("an image that votes late among %i validators is rolled back at %i", (validators, reached) => {
+  const world = new World(validators);
+  world.setTag("late");
+  world.run(400);
+  expect(world.operator.stops.filter((each) => each.includes("late"))).toHaveLength(reached);
+  expect(world.condition("Progressing")?.reason).toBe("RolledBack");
+  expect(new Set(world.tags)).toEqual(new Set([OLD]));
+});
+
+it.each([
   ["the load has ended", { intervalMs: 1_000 }, false],
   ["a few milliseconds more", { intervalMs: 50, finalityMs: 50 }, false],
   ["half as many empty blocks", { intervalMs: 2_000 }, true],

@@ -20,7 +20,7 @@ import {
 } from "../facts.ts";
 import { isFailing, takesPart } from "../health/failing.ts";
 import { type Health, isChainHalted } from "../health/health.ts";
-import { canEverStopOne } from "../health/quorum.ts";
+import { canEverStopOne, quorumOf } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
 import { heldDown } from "../permits/experiments.ts";
@@ -154,9 +154,7 @@ function rolling(input: UpgradeInput): UpgradeDecision {
       !isKeyLost(facts, each),
   );
   if (fenced !== undefined) return continues(input, `it waits until ${nameOf(fenced)} is fenced`);
-  const isUnmeasured =
-    state.baseline === undefined || (state.canariesPassed ?? 0) < Math.min(canary, canaries);
-  if (reachesVoters && canary > 0 && state.promoted !== true && isUnmeasured)
+  if (reachesVoters && canary > 0 && state.promoted !== true && isUnmeasured(input, canaries))
     return measuring(input, canaries);
   const [next] = rest;
   if (next === undefined) {
@@ -166,6 +164,21 @@ function rolling(input: UpgradeInput): UpgradeDecision {
   if (mayGive) return gives(input, next);
   const message = `${countOf(input)}; spec.upgrade.hold keeps it from the others. Promote it, or set the image back`;
   return waitsForUser(state, "Held", message);
+}
+
+/**
+ * The pace is measured before the first canary and after each. A quorum does not wait for a few slow validators, so it
+ * is measured once more when every quorum includes the image, or when all of this network's validators have it.
+ */
+function isUnmeasured({ facts, health, state, rest }: UpgradeInput, updated: number): boolean {
+  const { baseline, canariesPassed = 0 } = state;
+  const inEveryQuorum = health.total - quorumOf(health.total) + 1;
+  const decisive = Math.min(inEveryQuorum, updated + rest.filter(isVoter).length);
+  const due = Math.max(
+    Math.min(facts.network.spec.upgrade.canary, updated),
+    updated >= decisive ? decisive : 0,
+  );
+  return baseline === undefined || canariesPassed < due;
 }
 
 /** No validator can be spared, or the chain is halted for a reason other than the image. */
