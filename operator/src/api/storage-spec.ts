@@ -18,7 +18,11 @@ export const STORAGE_FIELDS = {
     ),
   grow: z
     .object({
-      max: listedQuantity().describe("Size beyond which no claim grows"),
+      max: listedQuantity()
+        .optional()
+        .describe(
+          "Size beyond which no claim grows. Unset means no limit. Set it to size to turn growth off",
+        ),
       atPercent: z
         .int()
         .min(10)
@@ -33,7 +37,9 @@ export const STORAGE_FIELDS = {
         .describe(`By how much of its size it grows. Defaults to ${GROW_DEFAULTS.byPercent}`),
     })
     .optional()
-    .describe("Lets the operator expand a claim that fills. The StorageClass must allow expansion"),
+    .describe(
+      "How the operator expands a claim that fills. Claims grow by default if their StorageClass allows expansion",
+    ),
 };
 
 export const DiscardSchema = z

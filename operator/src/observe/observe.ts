@@ -69,6 +69,7 @@ import {
 import type { LiveObjects, Observation, ObserveOptions } from "./observation.ts";
 import { readSigners } from "./signers/signer-facts.ts";
 import { predatesGrowth, sizedClaimFactsOf, transferFactsOf } from "./storage/claim-facts.ts";
+import { readFixedClasses } from "./storage/fixed-classes.ts";
 import {
   CHILD_KINDS,
   childrenOf,
@@ -102,8 +103,9 @@ export async function observeForPlan(
   const provenBlock = options.collector.proveBlocks(key, proofTaskOf(options, facts));
   const copy = await copyFactsOf(options, facts);
   const bondOwners = await bondOwnersOf(options, facts);
+  const fixedClasses = await readFixedClasses(options.http, facts);
   const more = { reservations, sourceFault, copy, bondOwners, zones, provenBlock, ...cordons };
-  return { ...observation, facts: { ...facts, ...more } };
+  return { ...observation, facts: { ...facts, ...more, fixedClasses } };
 }
 
 function proofTaskOf({ genesisReader }: ObserveOptions, facts: Facts): ProofTask | undefined {

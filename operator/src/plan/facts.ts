@@ -45,6 +45,7 @@ export interface ClaimFacts {
   readonly firstStart?: string;
   /** Its phase is Lost: its PersistentVolume is gone, or is bound to another claim. No new pod can mount it. */
   readonly isLost?: true;
+  readonly className?: string;
   /** What it requests. */
   readonly sizeBytes?: number | undefined;
   /** What its volume has; undefined until it is bound. */
@@ -434,6 +435,8 @@ export interface Facts {
   readonly cordons?: readonly Cordon[];
   /** The zones of the validators' workers, by worker. Absent in the plugin and the task controller. */
   readonly zones?: ReadonlyMap<string, string>;
+  /** StorageClasses that do not allow expansion. Read only for members that need space, and only for the plan. */
+  readonly fixedClasses?: readonly string[];
   /** Why the cordons are not known. */
   readonly cordonFault?: string;
   /** The address of the treasury, then that of an earlier one. Read only for a withdrawal; absent if the treasury is missing. */

@@ -41,8 +41,10 @@ export function sizedClaimFactsOf(claim: KubeObject): ClaimFacts {
   const grownAtMs = Date.parse(claim.metadata.annotations?.[GROWN_AT_ANNOTATION] ?? "");
   const awaitsRestart = trueCondition(claim, "FileSystemResizePending") !== undefined;
   const resizeError = resizeErrorOf(claim, awaitsRestart);
+  const className = textIn(claim.spec, "storageClassName");
   return {
     ...claimFactsOf(claim),
+    ...(className === "" ? {} : { className }),
     sizeBytes: bytesIn(requestOf(claim)),
     capacityBytes: bytesIn(objectIn(claim.status, "capacity")),
     ...(Number.isNaN(grownAtMs) ? {} : { grownAtMs }),

@@ -1,10 +1,9 @@
 /** The size of a claim that a backup is restored to. The lost claims may have grown beyond the size in the spec. */
 import type { StoredBackup } from "../../api/backup-spec.ts";
 import { largerOf, quantityBytes, quantityText } from "../../api/quantity.ts";
-import { templateOf } from "../../desired/member/member-template.ts";
 import { retainBlocksOf } from "../../desired/storage/retention.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
-import { newClaimSize } from "../storage/growth.ts";
+import { maxClaimBytes, newClaimSize } from "../storage/growth.ts";
 
 /** A backup is compressed and has no indexes. Once the member runs, its claim grows as usual. */
 const DISK_BYTES_PER_BYTE = 3;
@@ -16,12 +15,11 @@ export function claimSizeFor(
 ): string {
   const { spec } = facts.network;
   const size = newClaimSize(facts, subject);
-  const { grow } = templateOf(spec, subject.member).storage;
-  if (backup === undefined || grow === undefined) return size;
+  if (backup === undefined) return size;
   const blocks = backup.height - backup.firstHeight + 1;
   // The size is that of the full backup. Shipped blocks count as much as its own.
   const measured = (backup.fullHeight ?? backup.height) - backup.firstHeight + 1;
   const share = Math.min(blocks, retainBlocksOf(spec, subject.member) || blocks) / measured;
   const neededBytes = quantityBytes(quantityText(DISK_BYTES_PER_BYTE * share * backup.sizeBytes));
-  return largerOf(size, Math.min(neededBytes, quantityBytes(grow.max)));
+  return largerOf(size, Math.min(neededBytes, maxClaimBytes(facts, subject)));
 }

@@ -24,6 +24,11 @@ export const isResizing = ({ sizeBytes = 0, capacityBytes = sizeBytes }: ClaimFa
 const growOf = ({ network }: Facts, { member }: MemberFacts) =>
   templateOf(network.spec, member).storage.grow;
 
+export function maxClaimBytes(facts: Facts, subject: MemberFacts): number {
+  const max = growOf(facts, subject)?.max;
+  return max === undefined ? Number.POSITIVE_INFINITY : quantityBytes(max);
+}
+
 /** A local volume often is a folder of the worker's disk, which no larger claim makes any larger. */
 const sharesFileSystem = (claim: ClaimFacts, totalBytes: number): boolean =>
   totalBytes > 2 * sizeBytesOf(claim);
@@ -51,13 +56,16 @@ export function whyNoGrowth(facts: Facts, subject: MemberFacts): string | undefi
   const grow = growOf(facts, subject);
   const failure = expansionFailure(facts, subject);
   if (failure !== undefined) return failure;
-  if (claim === undefined || grow === undefined) return "storage.grow is not set";
+  if (claim === undefined) return "it has no claim";
+  // If the spec asks for growth, the attempt is made, so that its refusal is reported.
+  if (grow === undefined && facts.fixedClasses?.includes(claim.className ?? ""))
+    return `StorageClass ${claim.className} does not allow expansion`;
   if (claim.awaitsRestart === true) return "its file system grows when its pod restarts";
   // Older clusters report a driver's error only as an Event.
   if (isResizing(claim))
     return "its volume has not grown yet; if that lasts, read the Events of its PVC";
-  if (sizeBytesOf(claim) >= quantityBytes(grow.max))
-    return `its claim has reached storage.grow.max, ${grow.max}`;
+  if (sizeBytesOf(claim) >= maxClaimBytes(facts, subject))
+    return `its claim has reached storage.grow.max, ${grow?.max}`;
   const { totalBytes = 0 } = response?.disk ?? node?.status.disk ?? {};
   return sharesFileSystem(claim, totalBytes) ? "its volume shares a larger file system" : undefined;
 }
@@ -75,23 +83,24 @@ function isDue(facts: Facts, subject: MemberFacts, claim: ClaimFacts, atPercent:
 
 export function growthOf(facts: Facts, subject: MemberFacts): Growth | undefined {
   const { member, claim, transfer } = subject;
-  const grow = growOf(facts, subject);
-  if (grow === undefined || claim?.capacityBytes === undefined) return undefined;
+  const grow = growOf(facts, subject) ?? {};
+  if (claim?.capacityBytes === undefined) return undefined;
   if (claim.deleting || claim.isLost === true || transfer !== undefined) return undefined;
   const { atPercent = GROW_DEFAULTS.atPercent, byPercent = GROW_DEFAULTS.byPercent } = grow;
   if (whyNoGrowth(facts, subject) !== undefined || !isDue(facts, subject, claim, atPercent))
     return undefined;
   const next = quantityText((sizeBytesOf(claim) * (100 + byPercent)) / 100);
-  const size = quantityBytes(next) < quantityBytes(grow.max) ? next : grow.max;
+  const size = quantityBytes(next) < maxClaimBytes(facts, subject) ? next : (grow.max ?? next);
   return { member: member.name, size };
 }
 
 /** The size of a new claim. Members of a group hold the same data, so it starts as large as theirs have grown. */
 export function newClaimSize(facts: Facts, subject: MemberFacts): string {
   const { size, grow } = templateOf(facts.network.spec, subject.member).storage;
-  if (grow === undefined) return size;
   const grown = facts.members
     .filter(({ member }) => member.group === subject.member.group)
+    // Without `grow`, a claim that the operator has not expanded only shows an earlier `size`.
+    .filter(({ claim }) => grow !== undefined || claim?.grownAtMs !== undefined)
     .map(({ claim }) => claim?.sizeBytes ?? 0);
-  return largerOf(size, Math.min(Math.max(...grown), quantityBytes(grow.max)));
+  return largerOf(size, Math.min(Math.max(0, ...grown), maxClaimBytes(facts, subject)));
 }

@@ -56,7 +56,7 @@ function growthFault({ template, validators, fullNodes }: NetworkSpec): string |
       ...fullNodes.map((each, i) => [`spec.fullNodes[${i}]`, each.template] as const),
     ].find(([, own]) => {
       const { grow, size = template.storage.size } = own?.storage ?? {};
-      return grow !== undefined && quantityBytes(grow.max) < quantityBytes(size);
+      return grow?.max !== undefined && quantityBytes(grow.max) < quantityBytes(size);
     }) ?? [];
   return path && `${path}.template.storage.grow.max must not be below the size`;
 }

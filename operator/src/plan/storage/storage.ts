@@ -127,6 +127,10 @@ const LOW_DAYS = 7;
 /** A member that syncs fills its disk quickly for a while, so the forecast counts only below this share. */
 const FORECAST_SHARE = 0.5;
 
+/** Whether it matters now that the member's claim can be expanded. */
+export const needsSpace = (facts: Facts, subject: MemberFacts): boolean =>
+  growthOf(facts, subject) !== undefined || isLow(subject) || hasFullDisk(facts, subject);
+
 /** By the figures in the member's status, which change seldom. So the condition does not flap with compactions. */
 function isLow({ node }: MemberFacts): boolean {
   if (node?.status.disk === undefined) return false;

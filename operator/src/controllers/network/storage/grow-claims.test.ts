@@ -3,6 +3,7 @@ import { FakeDisks } from "../../../../test/fake-disks.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import { TaskBench } from "../../../../test/task-bench.ts";
 import { parseNode } from "../../../api/node.ts";
+import { KINDS } from "../../../kube/kinds.ts";
 import { objectIn } from "../../../observe/object-facts.ts";
 
 let bench: OperatorBench;
@@ -55,6 +56,34 @@ it("a claim grows by one step at a time, up to the maximum, and restarts nobody"
   ]);
   expect(bench.cluster.evicted).toEqual([]);
 });
+
+it.each([
+  [true, "15Gi", /^no disk/],
+  [false, "10Gi", /StorageClass fast does not allow expansion/],
+])(
+  "without grow, a class with expansion %s leads to %s",
+  async (allowVolumeExpansion, size, risk) => {
+    const metadata = { name: "fast", uid: "fast" };
+    const object = {
+      apiVersion: "storage.k8s.io/v1",
+      kind: "StorageClass",
+      metadata,
+      allowVolumeExpansion,
+    };
+    bench.fake.table.put({ kind: KINDS.StorageClass, object, ownership: new Map() });
+    bench.applyNetwork();
+    bench.change("PersistentVolumeClaim", "demo-val-1-data", (claim) => ({
+      ...claim,
+      spec: { ...claim.spec, storageClassName: "fast" },
+    }));
+    disks.fill("val-1", 0.95);
+    await turns();
+    aheadMs += 61_000;
+    await turns(2);
+    expect([sizeOf("val-0"), sizeOf("val-1")]).toEqual(["10Gi", size]);
+    expect(bench.condition("StorageAtRisk").message).toMatch(risk);
+  },
+);
 
 it("full claims grow once, without a quorum or a running pod", async () => {
   const members = ["val-0", "val-1", "val-2", "val-3"];
