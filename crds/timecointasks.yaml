@@ -380,7 +380,7 @@ spec:
                 planHash:
                   type: string
                   maxLength: 64
-                  description: Hash of this task's UID and its plan
+                  description: Hash of this task's UID and of what its plan does
                 startTime:
                   type: string
                   maxLength: 40

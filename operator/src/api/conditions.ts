@@ -20,10 +20,8 @@ const SPEC_FAULTS = {
     "The API server, a quota or a missing object blocks the spec, or a request has been failing for 30 seconds. The message quotes the server. Or a peer address is invalid, and the message names it.",
 } as const;
 
-/** Reasons why the members do not get the spec's image. */
-export const UPGRADE_FAULTS = {
-  PreparationFailed:
-    "The new image cannot be pulled, rejects the configuration, lacks the chain's rules, or differs between workers; or the old image cannot stop at spec.upgrade.atHeight. No member gets the new image.",
+/** The upgrade faults that make a network not Ready. */
+export const UNREADY_UPGRADES = {
   HeightPassed:
     "The chain reached spec.upgrade.atHeight before all members were set to stop there. They keep the old image.",
   ImageWithheld:
@@ -33,6 +31,13 @@ export const UPGRADE_FAULTS = {
   Degraded: "A member failed with the new image, or finality degraded. No further member gets it.",
   RollingBack: "The new image failed. The members are returning to the previous one.",
   RolledBack: "The new image failed. All members run the previous one.",
+} as const;
+
+/** Reasons why the members do not get the spec's image. */
+export const UPGRADE_FAULTS = {
+  PreparationFailed:
+    "The new image cannot be pulled, rejects the configuration, lacks the chain's rules, or differs between workers; or the old image cannot stop at spec.upgrade.atHeight. No member gets the new image.",
+  ...UNREADY_UPGRADES,
 } as const;
 
 const SUSPENSION = {
@@ -92,7 +97,7 @@ export const NETWORK_CONDITIONS = {
         "No member that spec.expose.rpc.servedBy selects is ready, so clients get no response. The chain continues.",
       LatencyNotSet:
         "Applying spec.latency to a validator has been failing for a minute. The message says why.",
-      ...UPGRADE_FAULTS,
+      ...UNREADY_UPGRADES,
     },
   },
   Accepted: {

@@ -286,6 +286,8 @@ export type ChainState =
 export interface ChainValidator {
   readonly publicKey: string;
   readonly nodeId: string;
+  /** The height from which it votes; 0 or absent for a validator of the genesis. */
+  readonly joinHeight?: number | undefined;
   /** The address that gets its rewards. */
   readonly owner: string;
   /** Its name in this network; undefined for an external one. */

@@ -8,7 +8,7 @@
  */
 import type { RouteStatus } from "../api/access-status.ts";
 import type { ConditionState } from "../api/condition.ts";
-import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
+import { type ConditionType, UNREADY_UPGRADES } from "../api/conditions.ts";
 import type { FaucetStatus } from "../api/faucet-spec.ts";
 import type { StoredKeysStatus } from "../api/stored-keys.ts";
 import type { Decision, Findings } from "../plan/decision.ts";
@@ -62,9 +62,9 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ quorate }) => quorate.status !== "True" && quorate,
     // Creating: a member has not been ready yet.
     ({ change }) => change.reason === "Creating" && asFalse(change),
-    // One of UPGRADE_FAULTS: plan/upgrade/.
+    // One of UNREADY_UPGRADES: plan/upgrade/.
     ({ upgrade, pause }) => upgrade?.reason === "RollingBack" && pause?.failedUpgrade,
-    ({ upgrade }) => upgrade !== undefined && upgrade.reason in UPGRADE_FAULTS && asFalse(upgrade),
+    ({ upgrade }) => upgrade !== undefined && upgrade.reason in UNREADY_UPGRADES && asFalse(upgrade),
     // ImageTooOld: plan/rules/rules.ts.
     ({ imageTooOld }) => imageTooOld,
     // MemberFailing: plan/health/failing.ts.

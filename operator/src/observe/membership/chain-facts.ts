@@ -100,8 +100,9 @@ export function chainFactsOf(
     return (publicKey) => reported.filter((keys) => keys.has(publicKey)).length >= believed;
   };
   const [signs, signsNow] = [signsWithin(RECENT_MS), signsWithin(FRESH_MS)];
-  const validators = votersIn(list).map(({ publicKey, nodeId, rewardsTo }) => ({
+  const validators = votersIn(list).map(({ publicKey, nodeId, rewardsTo, from }) => ({
     publicKey,
+    joinHeight: from,
     nodeId: nodeId ?? "",
     owner: rewardsTo ?? "",
     member: names.get(publicKey),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
   assessed,
+  CHAIN,
   GENESIS_HASH,
   HEIGHT,
   healthyFacts,
@@ -116,6 +117,15 @@ describe("a network with a member that fails", () => {
     expect(Quorate.status).toBe("True");
     expect(Ready).toEqual({ status: "False", reason: "MemberFailing", message: text });
     expect(assessed(withVal2(change)).conditions.Progressing.message).toContain(text);
+  });
+
+  it.each([
+    [2, "Ready"],
+    [15, "MemberFailing"],
+  ])("that joined %i blocks ago and does not sign is %s", (blocks, reason) => {
+    const joined = { publicKey: "", nodeId: "", owner: "", member: "val-2", isSigning: false };
+    const chain = { ...CHAIN, validators: [{ ...joined, joinHeight: HEIGHT - blocks }] };
+    expect(assessed({ ...withVal2(idle), chain }).conditions.Ready.reason).toBe(reason);
   });
 
   it("is not Ready again because the member has a new pod that fails, too", () => {

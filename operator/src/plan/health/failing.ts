@@ -23,7 +23,7 @@ import { isAtRisk } from "../keys/at-risk.ts";
 import { hasNewerKey, newerKeyText } from "../keys/lost-keys.ts";
 import { reportsSignerFailure, signerTrouble } from "../signers/signer-state.ts";
 import { unfinishedMove } from "../storage/transfer.ts";
-import { type Health, validResponse } from "./health.ts";
+import { type Health, isChainHalted, validResponse } from "./health.ts";
 import { hasLostVolume, lostVolumeRepair } from "./lost-volume.ts";
 import { hasNoPeers, noPeersText } from "./no-peers.ts";
 import { restoreStep } from "./repairs.ts";
@@ -115,8 +115,18 @@ export function isIdle(facts: Facts, health: Health, subject: MemberFacts): bool
   return facts.nowMs - failingSinceMs(facts, health, subject) >= GRACE_MS;
 }
 
+/** Enough for a new validator's first signatures to appear in the blocks. */
+const JOIN_BLOCKS = 15;
+
+/** Its pod may have been ready long before it could vote, so its grace period is counted in blocks. */
+function hasJustJoined(facts: Facts, health: Health, { member }: MemberFacts): boolean {
+  const { joinHeight = 0 } = facts.chain?.validators?.find((each) => each.member === member.name) ?? {};
+  const isNew = joinHeight > 0 && (health.height ?? 0) < joinHeight + JOIN_BLOCKS;
+  return isNew && !isChainHalted(facts, health);
+}
+
 /** Since when the member has been failing; Infinity if it is not, or if that is unknown. */
-function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts): number {
+function failingSinceMs(facts: Facts, health: Health, subject: MemberFacts): number {
   const { nowMs } = facts;
   const { member, pod, node } = subject;
   if (pod?.ready === true && reportsSignerFailure(subject)) {
@@ -127,8 +137,10 @@ function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts)
   if (pod?.ready === true) {
     // A validator that does not respond to the operator may still be signing.
     const hasResponded = validResponse(facts, subject, STALE_MS) !== undefined;
-    const isIdle = isValidator(subject) && hasResponded && !signing.has(member.name);
-    return isIdle ? (pod.readyTurnedAtMs ?? nowMs) : Number.POSITIVE_INFINITY;
+    const isIdle = isValidator(subject) && hasResponded && !health.signing.has(member.name);
+    return isIdle && !hasJustJoined(facts, health, subject)
+      ? (pod.readyTurnedAtMs ?? nowMs)
+      : Number.POSITIVE_INFINITY;
   }
   // Prefer the pod's own timestamp. If the pod is gone or terminating, use that of the TimeCoinNode.
   const turnedAtMs = pod?.deleting === false ? pod.readyTurnedAtMs : undefined;

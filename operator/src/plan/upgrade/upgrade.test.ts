@@ -57,10 +57,11 @@ describe("a good image", () => {
   });
 });
 
-it("a missing image stops nobody", () => {
+it("a missing image stops nobody, and leaves the network Ready", () => {
   const world = upgraded("missing");
   expect(world.operator.stops).toEqual([]);
-  expect(world.condition("Ready")).toMatchObject({ status: "False", reason: "PreparationFailed" });
+  expect(world.condition("Progressing")?.reason).toBe("PreparationFailed");
+  expect(world.condition("Ready")?.status).toBe("True");
 });
 
 describe.each([

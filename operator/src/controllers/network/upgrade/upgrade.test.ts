@@ -234,8 +234,8 @@ describe("what the check pods resolve", () => {
   it.each([`${REPOSITORY}@`, ""])("stops nobody if two workers differ: %ssha256", async (name) => {
     bench.cluster.imageIdOn = (worker) => `${name}${worker === "node-2" ? OTHER : ONE}`;
     await upgradeTo("1.4.1");
-    expect(bench.condition("Ready").reason).toBe("PreparationFailed");
-    expect(bench.condition("Ready").message).toContain(`${OTHER} on node-2`);
+    expect(bench.condition("Progressing").reason).toBe("PreparationFailed");
+    expect(bench.condition("Progressing").message).toContain(`${OTHER} on node-2`);
     expect(bench.cluster.evicted).toEqual([]);
   });
 });
