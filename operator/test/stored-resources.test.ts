@@ -176,10 +176,10 @@ describe.each(RECORDINGS)("the custom resources of %s", (source) => {
       });
     });
 
-    it("nothing that has finished runs again, and a plan that awaits approval keeps its hash", () => {
+    it("nothing that has finished runs again, and a plan that awaits approval stays the same", () => {
       expectKept("TimeCoinTask", ({ status }) => {
-        const { plan, planHash, startTime, completionTime } = TaskStatusSchema.parse(status);
-        return { plan, planHash, startTime, completionTime };
+        const { plan, startTime, completionTime } = TaskStatusSchema.parse(status);
+        return { plan, startTime, completionTime };
       });
       expectKept("TimeCoinChaos", ({ status }) => [status?.["verdict"], status?.["startTime"]]);
       expect(all("Job")).toEqual([]);

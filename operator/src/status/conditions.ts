@@ -64,7 +64,8 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ change }) => change.reason === "Creating" && asFalse(change),
     // One of UNREADY_UPGRADES: plan/upgrade/.
     ({ upgrade, pause }) => upgrade?.reason === "RollingBack" && pause?.failedUpgrade,
-    ({ upgrade }) => upgrade !== undefined && upgrade.reason in UNREADY_UPGRADES && asFalse(upgrade),
+    ({ upgrade }) =>
+      upgrade !== undefined && upgrade.reason in UNREADY_UPGRADES && asFalse(upgrade),
     // ImageTooOld: plan/rules/rules.ts.
     ({ imageTooOld }) => imageTooOld,
     // MemberFailing: plan/health/failing.ts.

@@ -233,7 +233,7 @@ describe("a restore", () => {
     tasks.apply(RESTORE);
     await tasks.reach("AwaitingApproval");
     const before = tasks.status();
-    const { plan } = RESTORE_ACTION;
+    const plan = RESTORE_ACTION.plan.bind(RESTORE_ACTION);
     const reworded = vi.spyOn(RESTORE_ACTION, "plan");
     onTestFinished(() => reworded.mockRestore());
     reworded.mockImplementation((input) => ({ ...plan(input), steps: ["A."], risks: ["B."] }));

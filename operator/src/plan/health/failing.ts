@@ -120,7 +120,8 @@ const JOIN_BLOCKS = 15;
 
 /** Its pod may have been ready long before it could vote, so its grace period is counted in blocks. */
 function hasJustJoined(facts: Facts, health: Health, { member }: MemberFacts): boolean {
-  const { joinHeight = 0 } = facts.chain?.validators?.find((each) => each.member === member.name) ?? {};
+  const { joinHeight = 0 } =
+    facts.chain?.validators?.find((each) => each.member === member.name) ?? {};
   const isNew = joinHeight > 0 && (health.height ?? 0) < joinHeight + JOIN_BLOCKS;
   return isNew && !isChainHalted(facts, health);
 }
