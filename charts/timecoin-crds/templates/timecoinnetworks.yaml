@@ -189,13 +189,14 @@ spec:
                       type: boolean
                     canary:
                       default: 1
-                      description: Number of validators that get the image first. Finality is measured after each of them
+                      description: Number of validators that get the image first. Finality is measured after each of them,
+                        and again once every quorum includes the image. 0 measures nothing
                       type: integer
                       minimum: 0
                       maximum: 100
                     observe:
                       default: 30s
-                      description: How long finality is measured, before the first canary and after each
+                      description: Length of each measurement of finality
                       type: string
                       maxLength: 24
                       x-kubernetes-validations:
@@ -1797,15 +1798,17 @@ spec:
                                     type: integer
                                     minimum: 0
                                   grow:
-                                    description: Lets the operator expand a claim that fills. The StorageClass must allow expansion
+                                    description: How the operator expands a claim that fills. Claims grow by default if their
+                                      StorageClass allows expansion
                                     type: object
                                     properties:
                                       max:
+                                        description: Size beyond which no claim grows. Unset means no limit. Set it to size to turn growth
+                                          off
                                         x-kubernetes-int-or-string: true
                                         maxLength: 24
                                         pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                         minimum: 0
-                                        description: Size beyond which no claim grows
                                       atPercent:
                                         description: A claim grows once it is this full. Defaults to 80
                                         type: integer
@@ -1816,8 +1819,6 @@ spec:
                                         type: integer
                                         minimum: 10
                                         maximum: 400
-                                    required:
-                                      - max
                               settings:
                                 description: Keys of the node's configuration file, such as mempool.maxTxs. A group's are merged
                                   over those of spec.template. Keys that endanger signing, or that
@@ -3109,15 +3110,17 @@ spec:
                                 type: integer
                                 minimum: 0
                               grow:
-                                description: Lets the operator expand a claim that fills. The StorageClass must allow expansion
+                                description: How the operator expands a claim that fills. Claims grow by default if their
+                                  StorageClass allows expansion
                                 type: object
                                 properties:
                                   max:
+                                    description: Size beyond which no claim grows. Unset means no limit. Set it to size to turn growth
+                                      off
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
                                     pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                     minimum: 0
-                                    description: Size beyond which no claim grows
                                   atPercent:
                                     description: A claim grows once it is this full. Defaults to 80
                                     type: integer
@@ -3128,8 +3131,6 @@ spec:
                                     type: integer
                                     minimum: 10
                                     maximum: 400
-                                required:
-                                  - max
                           settings:
                             description: Keys of the node's configuration file, such as mempool.maxTxs. A group's are merged
                               over those of spec.template. Keys that endanger signing, or that
@@ -4144,15 +4145,17 @@ spec:
                           type: integer
                           minimum: 0
                         grow:
-                          description: Lets the operator expand a claim that fills. The StorageClass must allow expansion
+                          description: How the operator expands a claim that fills. Claims grow by default if their
+                            StorageClass allows expansion
                           type: object
                           properties:
                             max:
+                              description: Size beyond which no claim grows. Unset means no limit. Set it to size to turn growth
+                                off
                               x-kubernetes-int-or-string: true
                               maxLength: 24
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                               minimum: 0
-                              description: Size beyond which no claim grows
                             atPercent:
                               description: A claim grows once it is this full. Defaults to 80
                               type: integer
@@ -4163,8 +4166,6 @@ spec:
                               type: integer
                               minimum: 10
                               maximum: 400
-                          required:
-                            - max
                         deletionPolicy:
                           default: Retain
                           description: What happens to the claims and the genesis when the network is deleted, and to the
@@ -7143,7 +7144,7 @@ spec:
                       type: integer
                       minimum: 0
                     canariesPassed:
-                      description: Number of canaries with which the chain kept its pace
+                      description: Number of updated validators with which the chain kept its pace
                       type: integer
                       minimum: 0
                   required:

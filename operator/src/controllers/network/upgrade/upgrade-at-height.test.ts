@@ -102,7 +102,7 @@ it("takes a full node that has stopped at the height out of its budget", async (
 it("restarts nobody if the old image cannot stop at a height", async () => {
   bench.cluster.tagsWithoutStop.add("1.4.0");
   expect(await upgrade("2.0.0", height() + 60)).toBe("PreparationFailed");
-  expect(bench.condition("Ready").message).toContain("First roll out a version that knows");
+  expect(bench.condition("Progressing").message).toContain("First roll out a version that knows");
   expect(bench.cluster.evicted).toEqual([]);
 });
 

@@ -25,7 +25,7 @@ const status = () => bench.object("TimeCoinNetwork", "demo")?.status;
 it("checks an image on every worker, without keys or data, and removes the checks after a fix", async () => {
   await upgradeTo("missing");
   expect(bench.cluster.evicted).toEqual([]);
-  expect(bench.condition("Ready").message).toContain("ImagePullBackOff (not found)");
+  expect(bench.condition("Progressing").message).toContain("ImagePullBackOff (not found)");
   expect(status()).toMatchObject({ validators: { updated: 0 } });
   const specs = checks().map((name) => bench.object("Pod", name)?.spec);
   expect(new Set(specs.map((spec) => spec?.["nodeName"])).size).toBe(4);
@@ -72,7 +72,7 @@ describe("an image of one validator", () => {
   it("is checked first, reaches nobody else, and outlasts an upgrade", async () => {
     await give("missing");
     expect([bench.cluster.evicted, checks().length]).toEqual([[], 1]);
-    expect(bench.condition("Ready").message).toContain("val-0 does not get");
+    expect(bench.condition("Progressing").message).toContain("val-0 does not get");
     await give("debug");
     expect([bench.cluster.evicted, checks()]).toEqual([["demo-val-0-0"], []]);
     await give("debug", "1.4.1");
