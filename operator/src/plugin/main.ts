@@ -1,5 +1,6 @@
 /** The entry point of `kubectl timecoin`, started by operator/bin/kubectl-timecoin. */
 import { createInterface } from "node:readline";
+import { onOutputLost } from "@timecoin/runtime/standard-output";
 import { createClusterAccess } from "./kubectl.ts";
 import { runPlugin } from "./program.ts";
 
@@ -15,10 +16,12 @@ async function readLine(): Promise<string> {
   return line;
 }
 
+onOutputLost((reason) => {
+  process.stderr.write(`error PLUGIN_FILE: ${reason}\n`);
+  process.exit(1);
+});
 // A reader such as `head` may exit first. That must not change the exit code of a verdict.
-process.stdout.on("error", ({ code }: NodeJS.ErrnoException) =>
-  process.exit(code === "EPIPE" ? process.exitCode : 1),
-);
+process.stdout.on("error", () => process.exit(process.exitCode));
 process.stderr.on("error", () => undefined);
 const err = (text: string): void => void process.stderr.write(text);
 process.exitCode = await runPlugin(

@@ -1,5 +1,5 @@
 /** A command's output: a value for --json, lines of text, and files that only their owner can read. */
-import { writeFileSync } from "node:fs";
+import { writeNewFile } from "@timecoin/runtime/local-files";
 import { stringify } from "yaml";
 import { API_VERSION, NETWORK_KIND } from "../api/network.ts";
 import { PluginError } from "./errors.ts";
@@ -46,7 +46,7 @@ export function columns(rows: readonly (readonly (string | number | undefined)[]
 
 export function writePrivate(file: string, content: string | Uint8Array): Output {
   try {
-    writeFileSync(file, content, { flag: "wx", mode: 0o600 });
+    writeNewFile(file, content, 0o600);
   } catch (error) {
     throw new PluginError("PLUGIN_FILE", (error as Error).message);
   }

@@ -1,7 +1,7 @@
 // File access for command-line tools: bounded reads of text files, and new files that never
 // overwrite an existing one. Failures are CLI_FILE or CLI_FILE_EXISTS, with the path and reason.
 
-import { closeSync, fsyncSync, openSync, statSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
@@ -22,8 +22,8 @@ export function readText(path: string): string {
   }
 }
 
-/** Writes a new file, durably; an existing one is refused, whatever it is. */
-export function writeNewFile(path: string, text: string, mode: number): void {
+/** Writes a whole new file durably, or leaves none. An existing one is refused, whatever it is. */
+export function writeNewFile(path: string, content: string | Uint8Array, mode: number): void {
   let file: number;
   try {
     file = openSync(path, "wx", mode);
@@ -34,9 +34,10 @@ export function writeNewFile(path: string, text: string, mode: number): void {
     throw fileError(path, cause);
   }
   try {
-    writeSync(file, text);
+    writeFileSync(file, content);
     fsyncSync(file);
   } catch (cause) {
+    rmSync(path, { force: true });
     throw fileError(path, cause);
   } finally {
     closeSync(file);

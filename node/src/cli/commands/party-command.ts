@@ -1,7 +1,7 @@
 // `time-cli genesis party`: the files of a party that founds a chain with one validator, and runs it by hand
 // (docs/design/parties.md#founding). No file is overwritten, and nothing is written unless the entry is valid.
 
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -163,7 +163,13 @@ async function writeParty(io: CliIo, command: Command, options: PartyOptions): P
   );
   for (const { path, newText } of made) writeNewFile(path, newText, KEY_FILE_MODE);
   writeNewFile(files.config, configOf(entry, keys, dir), PUBLIC_FILE_MODE);
-  writeNewFile(files.entry, formatPartyEntry(entry), PUBLIC_FILE_MODE);
+  try {
+    writeNewFile(files.entry, formatPartyEntry(entry), PUBLIC_FILE_MODE);
+  } catch (error) {
+    // A second attempt uses the keys again, but would refuse this file.
+    rmSync(files.config);
+    throw error;
+  }
   if (entry.peers.length === 0)
     warn(io, command, "without --address, the other parties cannot dial this node");
   if (keys.treasury.newText !== undefined)
