@@ -25,7 +25,7 @@ Each member creates its keys and its entry, and sends only the entry, so whoever
 \`\`\`sh
 time-cli keys generate validator-key.json
 time-cli keys generate node-key.json
-time-cli genesis member --name eu-1 --chain-id demo-1 \\
+time-cli genesis member --name eu-1 --chain-id demo-1 --owner TIME0… \\
   --validator-key validator-key.json --node-key node-key.json --out eu-1.json
 time-cli genesis create --from genesis.yaml --out genesis.json
 \`\`\`
@@ -37,10 +37,12 @@ profile: Testnet
 members: [eu-1.json, eu-2.json, us-1.json, us-2.json]
 parameters:
   emptyBlockIntervalMs: 5s   # or 5000
-  admissionKey: vote         # or a public key; without it anyone may join
+  admissionKey: vote         # the default; or a public key, or anyone
 allocations:
 - {address: TIME0…, amount: "1000000"}
 \`\`\`
+
+A source with \`nonce\` and \`timeMs\` always gives the same genesis. Except on a Devnet, a source with a \`nonce\` or with rules version 1 or 2 must name its \`admissionKey\`.
 `;
 
 const BY_HAND = `## Running a validator by hand

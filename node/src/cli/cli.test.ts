@@ -248,13 +248,56 @@ describe("genesis", () => {
       allocations: [{ address: RICH_ADDRESS, amount: "12.5" }],
     });
     const nonce = (JSON.parse(readFileSync(path("g.json"), "utf8")) as { nonce: string }).nonce;
-    const source = `chainId: c-1\nprofile: Testnet\nnonce: "${nonce}"\nmembers: [a.json, b.json]\nallocations:\n- {address: ${RICH_ADDRESS}, amount: "12.5"}\n`;
+    const source = `chainId: c-1\nprofile: Testnet\nnonce: "${nonce}"\nmembers: [a.json, b.json]\nparameters: {admissionKey: vote}\nallocations:\n- {address: ${RICH_ADDRESS}, amount: "12.5"}\n`;
     writeFileSync(path("g.yaml"), source);
     const again = await json(`genesis create --from ${path("g.yaml")} --out ${path("g2.json")}`);
     expect(again.genesisHash).toBe(made.genesisHash);
     expect(
       await failure(`genesis create --from ${path("g.yaml")} --out ${path("g.json")}`),
     ).toEqual([3, "CLI_FILE_EXISTS"]);
+  });
+
+  describe("of a Mainnet or Testnet", () => {
+    const OWNER = addressOf(OTHER.publicKey, "mainnet");
+
+    /** The summary of the genesis, or the error. */
+    async function create(flags: string): Promise<unknown> {
+      rmSync(path("g.json"), { force: true });
+      const { code, err } = await run(`genesis create ${flags} --out ${path("g.json")}`);
+      return code === 0 ? await json(`genesis inspect ${path("g.json")}`) : err;
+    }
+
+    it("admits by vote, and is open only on request", async () => {
+      const flags = `--chain-id c-1 --member ${await member("a")}`;
+      const open = { parameters: { admissionKey: null } };
+      expect(await create(flags)).toMatchObject({ admitsByVote: true });
+      expect(await create(`${flags} --rules-version 2`)).toMatch(/by vote. Pass --admission-key/);
+      expect(await create(`${flags} --admission-key Anyone`)).toMatchObject(open);
+      expect(await create(`${flags} --profile Devnet`)).toMatchObject(open);
+    });
+
+    it("needs an owner for each member on Mainnet", async () => {
+      const flags = `--chain-id c-1 --profile Mainnet --member ${await member("a")}`;
+      expect(await create(flags)).toMatch(/GENESIS_INVALID.*--owner for: a\n/);
+      const entry = JSON.parse(readFileSync(path("a.json"), "utf8")) as object;
+      writeFileSync(path("a.json"), JSON.stringify({ ...entry, owner: OWNER }));
+      expect(await create(flags)).toMatchObject({
+        admitsByVote: true,
+        validators: [{ bondOf: OWNER }],
+      });
+    });
+
+    it("never gives a source with a nonce another hash than 0.3.0 did", async () => {
+      await member("a");
+      const fixed = `nonce: "${"ab".repeat(32)}"\ntimeMs: 1700000000000`;
+      writeFileSync(path("g.yaml"), `chainId: c-1\nprofile: Mainnet\nmembers: [a.json]\n${fixed}`);
+      const from = `--from ${path("g.yaml")}`;
+      expect(await create(from)).toMatch(/has no admission key, pass --admission-key anyone/);
+      expect(await create(`${from} --admission-key anyone`)).toMatchObject({
+        genesisHash: "1a3299a4bed415904ea2fe34abae9d01c42dd05a70f9643424fcde5a513d2741",
+      });
+      expect(await create(`${from} --profile Testnet`)).toContain("cannot be used with");
+    });
   });
 
   it("takes durations in its source, and asks for quotes around an amount", async () => {

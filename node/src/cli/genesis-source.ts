@@ -19,13 +19,14 @@ import {
 import { inheritedParametersOf } from "@timecoin/protocol/internal/genesis/inherited-state";
 import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
-import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
+import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
 import { settingInMs } from "@timecoin/runtime/pure/duration";
 import { yamlValueOf } from "@timecoin/runtime/pure/user-yaml";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
 import * as z from "zod";
 import { openWholeState } from "../daemon/state/state-directory.ts";
 import type { CliIo } from "./cli-io.ts";
@@ -66,9 +67,10 @@ export function allocationOf(text: string): { address: string; amount: string } 
   throw new CodedError("CLI_USAGE", `--allocation ${text}: expected ADDRESS=AMOUNT`);
 }
 
-/** An admission key as a user types it, or the word "vote", as hex. The result is not checked. */
+/** An admission key as a user types it, as hex: a key, "vote", or "anyone" or "none" for no key. It is not checked. */
 export function admissionKeyIn(typed: string): string {
   const text = plainHex(typed);
+  if (text === "anyone" || text === "none") return NO_ADMISSION_KEY;
   return text === "vote" ? ADMISSION_BY_VOTE : text;
 }
 
@@ -102,6 +104,35 @@ export function checkMember(genesis: Genesis, path: string): void {
   if (difference !== undefined) throw new CodedError("GENESIS_INVALID", difference);
 }
 
+/**
+ * The admission key if the source names none. Whoever can join freely can halt a small chain, so only a Devnet is open.
+ * @throws CodedError GENESIS_INVALID if admission by vote cannot be assumed.
+ */
+function defaultAdmissionKey({ profile, nonce }: GenesisSource, rulesVersion: unknown): string {
+  if (profile === "Devnet") return NO_ADMISSION_KEY;
+  if (nonce !== undefined)
+    throw new CodedError(
+      "GENESIS_INVALID",
+      "a source with a nonce must say who admits validators, because that changes its hash. Pass --admission-key with vote or a public key. To reproduce a genesis that has no admission key, pass --admission-key anyone",
+    );
+  if (typeof rulesVersion === "number" && rulesVersion < MEMBER_VOTES_RULES)
+    throw new CodedError(
+      "GENESIS_INVALID",
+      `rules version ${rulesVersion} cannot admit validators by vote. Pass --admission-key with a public key, or with anyone to let anyone join who locks a bond`,
+    );
+  return ADMISSION_BY_VOTE;
+}
+
+/** Without an owner, a validator earns for the key on its node. */
+function requireOwners({ validators }: Genesis): void {
+  const names = validators.filter(({ owner }) => owner === undefined).map(({ name }) => name);
+  if (names.length > 0)
+    throw new CodedError(
+      "GENESIS_INVALID",
+      `each member of a Mainnet needs an owner, or its rewards go to the key on its node. Run time-cli genesis member with --owner for: ${names.join(", ")}`,
+    );
+}
+
 /** The genesis.json text of a source, checked in full. */
 export function createGenesis(
   source: GenesisSource,
@@ -110,23 +141,31 @@ export function createGenesis(
   const { members, state, ...fields } = source;
   const inherited = state === undefined ? undefined : openWholeState(state).summary;
   // genesis.json itself has only numbers, keys and exact addresses: nodes of every version must read it.
-  const parameters = Object.fromEntries(
+  const named = Object.fromEntries(
     Object.entries(source.parameters).map(([name, value]) => [name, parameterIn(name, value)]),
   );
-  const genesis = parseGenesis({
-    ...fields,
-    parameters: {
-      ...parametersFor(members.length),
-      ...(inherited && inheritedParametersOf(inherited)),
-      ...parameters,
-    },
-    state: inherited?.state,
-    allocations: source.allocations.map((one) => ({ ...one, address: one.address.trim() })),
-    nonce: source.nonce ?? toHex(nonce),
-    timeMs: source.timeMs ?? timeMs,
-    validators: members.map(readMember),
-  });
-  return formatGenesis(orThrow(genesis));
+  const parameters: Readonly<Record<string, unknown>> = {
+    ...parametersFor(members.length),
+    ...(inherited && inheritedParametersOf(inherited)),
+    ...named,
+  };
+  const { admissionKey = defaultAdmissionKey(source, parameters["rulesVersion"]), ...others } =
+    parameters;
+  const genesis = orThrow(
+    parseGenesis({
+      ...fields,
+      parameters: admissionKey === NO_ADMISSION_KEY ? others : { ...others, admissionKey },
+      state: inherited?.state,
+      allocations: source.allocations.map((one) => ({ ...one, address: one.address.trim() })),
+      nonce: source.nonce ?? toHex(nonce),
+      timeMs: source.timeMs ?? timeMs,
+      validators: members.map(readMember),
+    }),
+  );
+  // Such a source reproduces one genesis, whose hash an owner would change.
+  const isReproduced = source.nonce !== undefined && source.timeMs !== undefined;
+  if (genesis.profile === "Mainnet" && !isReproduced) requireOwners(genesis);
+  return formatGenesis(genesis);
 }
 
 /** The genesis of a genesis.json file. Prints a note if the file may be meant as format 0. */

@@ -251,7 +251,7 @@ describe("adopting admission by vote", () => {
     expect(await failure("genesis create --from @yaml --rules-version 2 --out @c")).toContain(
       "admission by vote needs rulesVersion 3",
     );
-    await done(`${create} --rules-version 2 --out @c`);
+    await done(`${create} --rules-version 2 --admission-key anyone --out @c`);
     expect(JSON.parse(readFileSync(path("c"), "utf8"))).toMatchObject({
       type: "timecoin/genesis/2",
       parameters: { rulesVersion: 2 },

@@ -52,7 +52,7 @@ export const ExternalValidatorsSchema = z
         .max(38)
         .optional()
         .describe(
-          "Address that receives its bond and rewards. Defaults to the address of its validator key, which under rules version 1 stays the first one; a Bronze validator on a Devnet then has no bond",
+          "Address that receives its bond and rewards. A new Mainnet requires it. Elsewhere it defaults to the address of its validator key, which under rules version 1 stays the first one; a Bronze validator on a Devnet then has no bond",
         ),
       tier: z.enum(TIERS).optional().describe("Determines the size of its bond and rewards"),
     }),

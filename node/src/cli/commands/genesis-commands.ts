@@ -67,7 +67,7 @@ function addMember(genesis: Command, io: CliIo): void {
     .requiredOption("--node-key <file>", "key file of the peer links")
     .option(
       "--owner <address>",
-      "lock a bond for it from the start; bond and rewards belong to this address",
+      "lock a bond for it from the start; bond and rewards belong to this address. A Mainnet requires it",
     )
     .addOption(
       new Option("--tier <tier>", "with --owner: 1, 10 or 100 bonds, and rewards to match").choices(
@@ -120,7 +120,12 @@ function addCreate(genesis: Command, io: CliIo): void {
   genesis
     .command("create")
     .description("write genesis.json from members and allocations; a fresh nonce each time")
-    .option("--from <file>", "YAML with chainId, profile, parameters, members and allocations")
+    .addOption(
+      new Option(
+        "--from <file>",
+        "YAML with chainId, profile, parameters, members and allocations",
+      ).conflicts(["chainId", "profile", "member", "allocation"]),
+    )
     .option("--chain-id <id>", "name of the chain")
     .option("--profile <profile>", "Mainnet, Testnet or Devnet", "Testnet")
     .option("--member <file>", "a member's entry (repeatable)", collect, [])
@@ -136,7 +141,7 @@ function addCreate(genesis: Command, io: CliIo): void {
     )
     .option(
       "--admission-key <hex>",
-      "the public key that admits new validators, or vote (a quorum admits them)",
+      "who admits new validators: vote (a quorum of the validators), a public key, or anyone. The default is vote, and anyone on a Devnet",
     )
     .requiredOption("--out <file>", "where to write")
     .action((options: CreateOptions, command: Command) => {

@@ -1,6 +1,7 @@
 // `time-cli governance …`: the validators' vote on the rules (docs/guides/standalone/rules.md). A proposal is the first
 // approval of a change, so both commands send the same kind of request.
 
+import { isZero } from "@timecoin/protocol/codec/bytes";
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
@@ -85,13 +86,12 @@ function parameterOf(text: string): [ParameterName, bigint] {
 const inTime = (satoshi: bigint): string => `${formatTime(satoshi)} TIME`;
 
 function admissionKeyOf(text: string): Uint8Array {
-  if (text.trim().toLowerCase() === "none") return hexOption(NO_ADMISSION_KEY, 32, "none");
   const key = hexOption(
     admissionKeyIn(text),
     32,
-    "--admission-key takes vote, none or a public key",
+    "--admission-key takes vote, anyone or a public key",
   );
-  if (!isTorsionFree(key)) throw usage("--admission-key: is not a valid public key");
+  if (!isZero(key) && !isTorsionFree(key)) throw usage("--admission-key: is not a valid public key");
   return key;
 }
 
@@ -298,7 +298,7 @@ export function addGovernanceCommands(program: Command, io: CliIo): void {
       )
       .option(
         "--admission-key <hex>",
-        "the public key that admits new validators, or vote (a quorum admits them), or none",
+        "the public key that admits new validators, or vote (a quorum admits them), or anyone (also written none)",
       )
       .option(
         "--at-height <height>",

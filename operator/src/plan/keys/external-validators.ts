@@ -58,6 +58,11 @@ export function externalsFault({ network, members }: Facts): string | undefined 
     if (twin !== undefined)
       return `externalValidators: ${twin.name} has the name or the key of member ${member.name}`;
   }
+  const { chain, restore } = network.spec;
+  const ownerless = chain.genesis.create.externalValidators?.find(({ owner }) => !owner);
+  // A restore takes the genesis of its backup.
+  if (ownerless !== undefined && chain.profile === "Mainnet" && restore === undefined)
+    return `externalValidators: ${ownerless.name} needs an owner on a Mainnet, or its bond and rewards go to the key on its node. Ask for the output of time-cli genesis member --owner ADDRESS`;
   const parsed = parseGenesis({ ...genesisPlanOf(network), validators });
   return parsed.ok ? undefined : parsed.reason.replaceAll("validators[", "externalValidators[");
 }

@@ -97,6 +97,13 @@ it.each(["Devnet", "Testnet"] as const)(
   },
 );
 
+it("creates no Mainnet with an external validator that has no owner", async () => {
+  apply({ externalValidators: [entryOf(0)] }, {}, "Mainnet");
+  await bench.converge();
+  expect(bench.condition("Accepted").message).toContain("outside0 needs an owner on a Mainnet");
+  expect(bench.names("ConfigMap")).not.toContain("demo-genesis");
+});
+
 it("takes anybody only if the spec says so, and passes on the limit of silence", async () => {
   apply({ openToAll: true, maxSilentBlocks: 500 });
   await bench.converge();
@@ -140,7 +147,9 @@ it.each([
     { name: "a", weight: 3 },
     { name: "b", tier: "Silver" },
   ];
-  apply({ externalValidators: [outsider] }, { groups, membership: BANK }, profile);
+  const owner = profile === "Mainnet" && addressOf(fromHex(outsider.publicKey, 32), "mainnet");
+  const externalValidators = [{ ...outsider, ...(owner && { owner }) }];
+  apply({ externalValidators }, { groups, membership: BANK }, profile);
   await bench.converge();
   const members = chain()?.head.validatorState.members ?? [];
   const bondsOf = (key: Uint8Array) =>
