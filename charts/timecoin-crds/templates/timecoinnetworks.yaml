@@ -598,9 +598,10 @@ spec:
                                         message: must be 128 lowercase hex digits
                                     description: Proof of possession of the node key
                                   owner:
-                                    description: Address that receives its bond and rewards. Defaults to the address of its validator
-                                      key, which under rules version 1 stays the first one; a Bronze
-                                      validator on a Devnet then has no bond
+                                    description: Address that receives its bond and rewards. A new Mainnet requires it. Elsewhere it
+                                      defaults to the address of its validator key, which under
+                                      rules version 1 stays the first one; a Bronze validator on a
+                                      Devnet then has no bond
                                     type: string
                                     maxLength: 38
                                   tier:

@@ -26,7 +26,7 @@ const COMMANDS: readonly (readonly [name: string, args: string])[] = [
   ["send-many --preview", `${TO} 1 ${TO} 2 --key @payer`],
   ["merge-utxos", "--key @payer"],
   ["governance status", ""],
-  ["governance propose --dry-run", "--set minFee=0.001 --key @payer --validator-key @validator"],
+  ["governance propose --sign-only", "--set minFee=0.001 --key @payer --validator-key @validator"],
   ...PARTIES.map(
     (party) =>
       [

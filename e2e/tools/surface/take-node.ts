@@ -132,7 +132,7 @@ async function takeWallet({ folder }: Chain, cli: Cli, address: string): Promise
     "wallet addresses: my.wallet",
     "wallet balance: my.wallet",
     "sign-payment: draft.json --key payer.json --genesis genesis.json --out signed.hex",
-    `send-many --dry-run: ${address} 1 ${address} 2 --key payer.json`,
+    `send-many --sign-only: ${address} 1 ${address} 2 --key payer.json`,
   ]);
 }
 
@@ -143,13 +143,13 @@ async function takePayments(chain: Chain): Promise<void> {
   const payment = [address, "1", "--key", "payer.json"];
   const { txid } = await cli<{ txid: string }>("send", ...payment);
   await cli("send --idempotency-key", "surface", ...payment);
-  const { hex } = await cli<{ hex: string }>("send --dry-run", ...payment);
+  const { hex } = await cli<{ hex: string }>("send --sign-only", ...payment);
   const request = "--key payer.json --validator-key validator.json";
   await runLines(cli, [
-    `validator register --dry-run: ${request} --node-key node.json --admission ${"0".repeat(128)}`,
-    `validator ready --dry-run: ${request}`,
-    `validator rotate --dry-run: ${request} --new-key follower.json --skip-node-check`,
-    `validator exit --dry-run: ${request}`,
+    `validator register --sign-only: ${request} --node-key node.json --admission ${"0".repeat(128)}`,
+    `validator ready --sign-only: ${request}`,
+    `validator rotate --sign-only: ${request} --new-key follower.json --skip-node-check`,
+    `validator exit --sign-only: ${request}`,
     `resume-payment: ${txid}`,
     "validator status",
     "status",

@@ -129,7 +129,7 @@ const SIGNED_WARNING = /^\{"warning":.*Anyone who has it can submit it.*\}\n$/;
 async function json(line: string): Promise<Record<string, unknown>> {
   const { code, out, err } = await run(`--json ${line}`);
   // A payment names its txid there before it waits.
-  const expected = line.includes("--dry-run") ? SIGNED_WARNING : /^(\{"sent":.*\}\n)?$/;
+  const expected = line.includes("--sign-only") ? SIGNED_WARNING : /^(\{"sent":.*\}\n)?$/;
   expect(err).toMatch(expected);
   expect(code).toBe(0);
   return JSON.parse(out) as Record<string, unknown>;
@@ -370,8 +370,10 @@ describe("send", () => {
     expect(witness && verifyPure(witness.signature, message, RICH.publicKey)).toBe(true);
   });
 
-  it("returns at once with --no-wait, and submits nothing with --dry-run", async () => {
-    const dry = await json(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --dry-run --fee 2`);
+  it("returns at once with --no-wait, and submits nothing with --sign-only", async () => {
+    const dry = await json(
+      `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --sign-only --fee 2`,
+    );
     expect(node.pending.size).toBe(0);
     expect(dry).toMatchObject({ fee: "2", submitted: false });
     expect(toHex(txidOf(decodeTransaction(fromHex(dry.hex as string)).body))).toBe(dry.txid);
@@ -773,7 +775,7 @@ describe("validator", () => {
   /** What a request sends: its payload's request, and what its inputs hold above outputs and fee. */
   async function sent(command: string) {
     const keys = `--key ${path("rich.json")} --validator-key ${path("v.json")}`;
-    const made = await json(`validator ${command} ${keys} --dry-run`);
+    const made = await json(`validator ${command} ${keys} --sign-only`);
     const tx = decodeTransaction(fromHex(String(made["hex"])));
     const request = requestIn(tx.body.payload);
     const [firstInput] = tx.body.inputs;
@@ -906,7 +908,7 @@ describe("validator", () => {
     expect(await failure(`validator ready ${founder()}`)).toEqual([5, code]);
     expect(node.pending.size).toBe(0);
     node.signer = signer;
-    await json(`validator ready ${founder()} --dry-run`);
+    await json(`validator ready ${founder()} --sign-only`);
   });
 
   it.each([
@@ -926,7 +928,7 @@ describe("validator", () => {
     const { code, err } = await run(`validator exit ${founder()} --preview`);
     const refusal = expect.stringMatching(/VALIDATOR_NEEDED.*6 validators.*need 5.*4 have signed/);
     expect([code, err]).toEqual(isRefused ? [5, refusal] : [0, ""]);
-    await json(`validator exit ${founder()} --dry-run --force`);
+    await json(`validator exit ${founder()} --sign-only --force`);
   });
 
   it("warns before a rotation that leaves the rewards with the old key", async () => {

@@ -275,7 +275,7 @@ describe("an idempotency key", () => {
     await run(`send ${addressOf(RICH.publicKey, "testnet")} all --key @key`, makingBlocks);
     const restore = node.backUp();
     const other = `send ${addressOf(VALIDATOR.publicKey, "testnet")} 1 --key @key`;
-    const { hex } = await run(`${other} --dry-run`);
+    const { hex } = await run(`${other} --sign-only`);
     for (const line of [`resume-payment ${hex}`, other, `${SEND} --idempotency-key a`])
       await run(line, makingBlocks);
     restore();
@@ -372,7 +372,7 @@ describe("a cancellation", () => {
 
 describe("two equal payments from one coin", () => {
   it("differ in their change if the fee is fixed", async () => {
-    const line = `${SEND} --fee 0.05 --max-fee 0.05 --dry-run`;
+    const line = `${SEND} --fee 0.05 --max-fee 0.05 --sign-only`;
     const [first, second] = [await run(line), await run(line)];
     expect(first).toMatchObject({ amount: "1", fee: "0.05", change: "3.95" });
     expect(second.txid).not.toBe(first.txid);

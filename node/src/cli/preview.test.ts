@@ -1,4 +1,4 @@
-// --preview and --dry-run of the commands that send a transaction.
+// --preview, --dry-run and --sign-only of the commands that send a transaction.
 
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -41,20 +41,23 @@ it.each([
   "merge-utxos --key @key",
   `validator exit --force ${REQUEST}`,
   `governance propose --set minFee=0.001 ${REQUEST}`,
-])("previews without a signature, and warns that a dry run has one: %s", async (line) => {
-  const [preview, dry] = [
+])("signs only with --sign-only, and warns of that: %s", async (line) => {
+  const [preview, dry, signed] = [
     await run(`--json ${line} --preview`),
     await run(`--json ${line} --dry-run`),
+    await run(`--json ${line} --sign-only`),
   ];
-  const { txid: _txid, hex, fee, change: _change, ...same } = JSON.parse(dry.out);
+  const { txid: _txid, hex, fee, change: _change, ...same } = JSON.parse(signed.out);
   const shown = JSON.parse(preview.out);
   expect(shown).toEqual({ ...same, fee: expect.any(String), change: expect.any(String) });
   expect(Math.abs(fee - shown.fee)).toBeLessThan(0.0001);
   expect(hex).toMatch(/^[0-9a-f]{400,}$/);
-  expect(dry.err).toMatch(/^\{"warning":.*Anyone who has it can submit it.*--preview/m);
-  const forPeople = await run(`${line} --preview`);
+  expect(signed.err).toMatch(/^\{"warning":.*Anyone who has it can submit it/m);
+  expect([dry.out, dry.err]).toEqual([preview.out, expect.stringContaining("use --sign-only")]);
+  const forPeople = await run(`${line} --dry-run`);
   expect(forPeople.out + forPeople.err + preview.err).not.toMatch(/[0-9a-f]{128}|can submit/);
-  expect([preview.code, dry.code, forPeople.code, node.pending.size]).toEqual([0, 0, 0, 0]);
+  for (const { code } of [preview, dry, signed, forPeople]) expect(code).toBe(0);
+  expect(node.pending.size).toBe(0);
 });
 
 it("leaves an idempotency key free for the corrected payment, and reports a used one", async () => {
@@ -66,7 +69,10 @@ it("leaves an idempotency key free for the corrected payment, and reports a used
   expect(node.pending.size).toBe(1);
 });
 
-it("refuses --preview together with --dry-run", async () => {
-  const both = await run(`send ${TO} 1 --key @key --preview --dry-run`);
-  expect(both).toMatchObject({ code: 2, out: "" });
-});
+it.each(["--preview", "--dry-run", "--idempotency-key a"])(
+  "refuses --sign-only together with %s",
+  async (other) => {
+    const both = await run(`send ${TO} 1 --key @key --sign-only ${other}`);
+    expect(both).toMatchObject({ code: 2, out: "" });
+  },
+);

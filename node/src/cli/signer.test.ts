@@ -205,7 +205,7 @@ describe("a key reference", () => {
       );
   });
 
-  const PAID = "--key ./rich --max-fee 5 --dry-run";
+  const PAID = "--key ./rich --max-fee 5 --sign-only";
   const REQUEST = `--validator-key ./validator.ref ${PAID}`;
   const SEND = `send ${RECEIVER} 1 --key ./validator.ref --max-fee 5`;
 
@@ -217,7 +217,7 @@ describe("a key reference", () => {
     `validator rotate --new-key ./next.ref --skip-node-check --validator-key ./admin ${PAID}`,
     `governance propose --rules-version 2 ${REQUEST}`,
     "genesis member --name v --chain-id c --validator-key ./validator.ref --node-key ./node",
-    `${SEND} --dry-run`,
+    `${SEND} --sign-only`,
   ])("gives an administrator the same bytes as its key file: %s", async (line) => {
     expect(await json(`${line} ${AS_ADMIN}`)).toEqual(await json(line.replaceAll(".ref", "")));
     expect(await failure(line)).toEqual([2, "KEY_IN_SIGNER"]);
@@ -228,7 +228,7 @@ describe("a key reference", () => {
     `validator approve ./next ./admin ${REQUEST}`,
     `validator vote-out ./node --revoke ${REQUEST}`,
     `validator withdraw ./node --force --owner-key ./validator.ref ${PAID}`,
-    "validator withdraw ./node --force --key ./validator.ref --max-fee 5 --dry-run",
+    "validator withdraw ./node --force --key ./validator.ref --max-fee 5 --sign-only",
   ])("does so under rules version 3: %s", async (line) => {
     const { genesis } = node;
     const head = node.api.head();

@@ -248,6 +248,7 @@ describe("a payment from a wallet", () => {
     expect(await failure(`send-to-address ${TO} 1 --dry-run`)).toMatch(
       /^2 .*--dry-run needs --key/,
     );
+    expect(await failure(`send-to-address ${TO} 1 --sign-only`)).toMatch(/^2 .*needs --key/);
     expect(await failure(`send ${TO} 1 ${PAY} --token-file a`)).toMatch(/^2 .*--token-file/);
     expect(await failure(`send-many ${TO} 1 ${TO} ${PAY}`)).toMatch(/^2 CLI_USAGE/);
   });

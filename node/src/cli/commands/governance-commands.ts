@@ -1,8 +1,8 @@
 // `time-cli governance …`: the validators' vote on the rules (docs/guides/standalone/rules.md). A proposal is the first
 // approval of a change, so both commands send the same kind of request.
 
-import { isZero } from "@timecoin/protocol/codec/bytes";
 import { formatTime } from "@timecoin/protocol/codec/amount";
+import { isZero } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -91,7 +91,8 @@ function admissionKeyOf(text: string): Uint8Array {
     32,
     "--admission-key takes vote, anyone or a public key",
   );
-  if (!isZero(key) && !isTorsionFree(key)) throw usage("--admission-key: is not a valid public key");
+  if (!isZero(key) && !isTorsionFree(key))
+    throw usage("--admission-key: is not a valid public key");
   return key;
 }
 

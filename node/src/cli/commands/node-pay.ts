@@ -24,6 +24,7 @@ const ONLY_WITH_KEY = [
   "trustNode",
   "dryRun",
   "preview",
+  "signOnly",
   "passphraseFile",
   "paymentsDir",
   "signerIdentity",

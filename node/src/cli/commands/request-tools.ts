@@ -64,8 +64,8 @@ export async function sendValidatorRequest(
 }
 
 /** Whether a request that was sent with these options, without an error, is in a block. */
-export const isMadeFinal = ({ wait, dryRun, preview }: SendOptions): boolean =>
-  wait && !dryRun && preview !== true;
+export const isMadeFinal = ({ wait, signOnly, preview }: SendOptions): boolean =>
+  wait && !signOnly && !preview;
 
 /** The chain's refusal of a vote as VOTE_REFUSED, whose message begins with `subject`. Any other error as it is. */
 export function voteRefusal(error: unknown, subject: string): unknown {

@@ -50,8 +50,9 @@ export interface KeyOptions extends TermOptions, PassphraseOptions, IdentityOpti
 
 export interface SendOptions extends KeyOptions {
   readonly wait: boolean;
-  readonly dryRun: boolean;
-  readonly preview?: boolean;
+  readonly preview?: true;
+  readonly dryRun?: true;
+  readonly signOnly?: true;
 }
 
 /** @throws CodedError CLI_USAGE */
@@ -187,7 +188,7 @@ const payingAmong = <T>(keys: readonly T[], { onlyKey }: Order): readonly T[] =>
   keys.filter((_, index) => index === (onlyKey ?? index));
 
 const SIGNED_OUTPUT =
-  "the hex of --dry-run is a signed transaction. Anyone who has it can submit it, and it never expires. To sign nothing, use --preview";
+  "the hex of --sign-only is a signed transaction. Anyone who has it can submit it, and it never expires";
 
 export async function pay(
   io: CliIo,
@@ -202,7 +203,7 @@ export async function pay(
   const sign = async () => {
     const terms = await payer.termsOf(session);
     const keys = payingAmong(terms.keys, order);
-    const claim = options.dryRun ? undefined : stored?.claim.bind(stored);
+    const claim = stored?.claim.bind(stored);
     const request = validatorRequest && {
       ...validatorRequest,
       payloadFor: (context: RequestContext) => validatorRequest.payloadFor(context, keys),
@@ -212,12 +213,16 @@ export async function pay(
   };
   const journal =
     stored?.journal(session.genesisHash, spending) ?? memoryJournal<PreparedTransfer>();
-  if (options.dryRun || options.preview === true) {
+  if (options.preview) {
     const earlier = (await journal.load())?.transfer.txid;
-    const advice = options.dryRun ? "Do not send the hex below" : "A run with this key resumes it";
     if (earlier !== undefined)
-      warn(io, command, `this key has payment ${earlier} already. ${advice}`);
-    if (!options.dryRun) return showUnsent(io, command, await payer.preview(session, order), order);
+      warn(io, command, `this key has payment ${earlier} already. A run with this key resumes it`);
+    const facts = await payer.preview(session, order);
+    if (options.dryRun)
+      warn(io, command, "--dry-run signs nothing. For a txid and hex, use --sign-only");
+    return showUnsent(io, command, facts, order);
+  }
+  if (options.signOnly) {
     const { transfer } = await sign();
     warn(io, command, SIGNED_OUTPUT);
     return showUnsent(io, command, transfer, order);
@@ -303,14 +308,13 @@ export function addPayOptions(command: Command, needsKey = true): Command {
     .addOption(identityOption())
     .option("--no-wait", "return once the node has accepted the payment")
     .addOption(timeoutOption())
+    .option("--preview", "show the amounts and the fee; signs and sends nothing")
+    .addOption(new Option("--dry-run", "the same as --preview").implies({ preview: true }))
     .addOption(
-      new Option("--preview", "show the amounts and the fee; signs and sends nothing").conflicts(
-        "dryRun",
-      ),
-    )
-    .option(
-      "--dry-run",
-      "sign, but do not send; prints the transaction as hex, which anyone can submit",
-      false,
+      new Option(
+        "--sign-only",
+        "sign, but do not send; prints the transaction as hex, which anyone can submit",
+        // Nothing records the hex, so an idempotency key could not prevent a second payment.
+      ).conflicts(["dryRun", "preview", "idempotencyKey", "requestId"]),
     );
 }
