@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encodeCertificate } from "@timecoin/protocol/codec/chain";
@@ -139,6 +139,7 @@ describe("timed halt", () => {
     const directory = newDirectory();
     const chain = join(directory, "chain");
     mkdirSync(chain);
+    writeFileSync(join(chain, "CURRENT"), "");
     const certified = { block: BLOCK, certificate: theirs };
     const diverged = divergenceMarkerOf({ certified, reason: "state root", validators }, about);
     writeHaltMarker(directory, diverged);
@@ -147,7 +148,7 @@ describe("timed halt", () => {
     const clear = async () =>
       JSON.parse(await halt("clear", "--data-dir", directory, "--json")) as { chain?: string };
     const { chain: aside } = await clear();
-    expect([existsSync(chain), existsSync(aside ?? "")]).toEqual([false, true]);
+    expect([readdirSync(chain), readdirSync(aside ?? "")]).toEqual([[], ["CURRENT"]]);
     writeHaltMarker(directory, diverged);
     expect(await clear()).toMatchObject({ halted: false });
     expect(refusalOf(directory)).toBeUndefined();

@@ -1,6 +1,6 @@
 // `timed halt show|clear`: shows why a stopped node halted, and lets it start again.
 
-import { existsSync, renameSync } from "node:fs";
+import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { lockDataDir, requireDataDir } from "../adapters/data-dir-lock.ts";
 import {
@@ -10,6 +10,8 @@ import {
   readHaltMarker,
   summaryOf,
 } from "../adapters/halt-marker.ts";
+import { moveTo, realDirectory } from "../adapters/level-store/rebuild.ts";
+import { emptyDatabase, finishSwap } from "../adapters/level-store/restored-database.ts";
 import { checkDataFormats } from "./data-formats.ts";
 import { chainDirectory } from "./open-chain.ts";
 
@@ -73,11 +75,12 @@ export function addHaltCommands(program: Command, out: (text: string) => void): 
  */
 function setAside(dataDir: string, marker: HaltMarker | "damaged"): string | undefined {
   if (marker === "damaged" || marker.kind !== "diverged") return undefined;
-  const chain = chainDirectory(dataDir);
-  if (!existsSync(chain)) return undefined;
+  const chain = realDirectory(chainDirectory(dataDir));
+  finishSwap(chain);
   const aside = `${chain}.diverged-${marker.at.replaceAll(":", "")}`;
-  renameSync(chain, aside);
-  return aside;
+  if (existsSync(chain) && !existsSync(aside)) moveTo(chain, aside);
+  if (!existsSync(chain)) emptyDatabase(chain);
+  return existsSync(aside) ? aside : undefined;
 }
 
 interface Outcome {

@@ -2,8 +2,7 @@
 // nodes have the same blocks and every payment that was reported as final, and that no validator is ejected. A fault
 // adds its own checks and timings. Unlike the chaos scenarios, it acts from outside: on processes, disks and TCP links.
 
-import { rmSync } from "node:fs";
-import { join } from "node:path";
+import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeExit } from "@timecoin/node/devnet/node-process";
 import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
@@ -13,6 +12,7 @@ import {
   type LocalNetwork,
   type LocalNode,
   type NetworkPlan,
+  TIMED,
   topHeight,
   withNetwork,
 } from "../local-network.ts";
@@ -89,6 +89,11 @@ export class Trial {
   payments: Payments | undefined;
   links: CuttableLinks | undefined;
   readonly #plan: TrialPlan;
+  /** Nodes that have exited by themselves, and have not signed since. */
+  readonly #exited = new Set<LocalNode>();
+  #hasLostNode = false;
+  /** The faults in progress, and the recoveries of exited nodes. Each counts as one of the f. */
+  readonly #open = new Set<Promise<unknown>>();
 
   constructor(network: LocalNetwork, plan: TrialPlan, say: (line: string) => void) {
     this.network = network;
@@ -98,7 +103,7 @@ export class Trial {
   }
 
   get running(): readonly LocalNode[] {
-    return this.network.nodes.filter((node) => !this.down.has(node));
+    return this.network.nodes.filter((node) => !this.down.has(node) && !this.#exited.has(node));
   }
 
   /** f. Three validators tolerate no fault, so their chain waits while one is down. */
@@ -116,18 +121,41 @@ export class Trial {
 
   /**
    * Damage can end a node at any later time, when LevelDB reads or compacts that table. The remedies are those of
-   * docs/incidents/node-problems.md. Any other exit is a failure.
+   * docs/incidents/node-problems.md. Any other exit is a failure, and the node stays down.
    */
   #afterExit(node: LocalNode, { code, signal }: NodeExit, livedMs: number): void {
     const what = `${node.plan.name} ended with ${code ?? signal}, ${Math.round(livedMs / 1_000)} s after its start`;
     const isAborted = signal === "SIGABRT";
+    const isRepeated = this.#exited.has(node);
+    this.#exited.add(node);
     if (!this.damaged.has(node) || !(isAborted || lastLinesOf(node).includes("STORE_CORRUPT"))) {
       this.expect(false, `${what}: ${lastLinesOf(node)}`);
+      this.#hasLostNode = true;
       return;
     }
     this.say(what);
-    if (!isAborted) rmSync(join(node.dataDirectory, "chain"), { recursive: true });
+    if (isRepeated && !isAborted) {
+      const drop = ["chain", "drop", "--keep-old", "-d", node.dataDirectory];
+      execFileSync(process.execPath, [this.#plan.network.entry ?? TIMED, ...drop]);
+    }
     this.start(node);
+    if (!isRepeated) this.#track(what, this.#awaitRecovery(node));
+  }
+
+  async #awaitRecovery(node: LocalNode): Promise<void> {
+    await node.waitForSignature((await topHeight(this.network.nodes)) + 1, WAIT_MS);
+    this.#exited.delete(node);
+  }
+
+  #track(name: string, recovery: Promise<void>): void {
+    const done: Promise<unknown> = recovery.then(() => this.#open.delete(done));
+    this.#open.add(done);
+    // One that throws stays in the set, so the next wait for it throws too.
+    done.catch(() => this.say(`${name}: no recovery`));
+  }
+
+  async #awaitFewerThan(count: number): Promise<void> {
+    while (this.#open.size >= count) await Promise.race(this.#open);
   }
 
   /** Counts the nodes as down during `work`. */
@@ -163,6 +191,7 @@ export class Trial {
       await this.#injectAll();
       await this.payments?.stop();
       await this.#judge();
+      await this.#awaitFewerThan(1);
       return this.report;
     } catch (error) {
       // The network's directory, with the logs, is removed next.
@@ -175,19 +204,20 @@ export class Trial {
   }
 
   async #injectAll(): Promise<void> {
-    const open = new Set<Promise<unknown>>();
     for (const { name, mayOverlap = false, inject } of this.#plan.faults(this)) {
-      while (open.size >= (mayOverlap ? this.tolerated : 1)) await Promise.race(open);
+      const limit = mayOverlap ? this.tolerated : 1;
+      await this.#awaitFewerThan(limit);
       await sleep(this.rng.int(this.#plan.maxQuietMs ?? 0));
+      // A node may have exited during the pause.
+      await this.#awaitFewerThan(limit);
+      // With a node that stays down, further faults could exceed f. The trial has failed already.
+      if (this.#hasLostNode) break;
       this.say(`${this.network.nodes.length} validators: ${name}`);
       this.report.faults++;
-      const done: Promise<unknown> = inject(this).then(() => open.delete(done));
-      open.add(done);
-      // A fault that throws stays in the set, so the next wait for it throws too.
-      done.catch(() => this.say(`${name}: no recovery`));
-      if (!mayOverlap) await done;
+      this.#track(name, inject(this));
+      if (!mayOverlap) await this.#awaitFewerThan(1);
     }
-    await Promise.all(open);
+    await this.#awaitFewerThan(1);
   }
 
   async #judge(): Promise<void> {

@@ -5,6 +5,7 @@ import {
   closeSync,
   cpSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   openSync,
   readdirSync,
@@ -27,10 +28,11 @@ import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { close, commit, initialise, nextCommit, utxosOf } from "../../../test/store-commits.ts";
 import { type LevelStore } from "./level-store.ts";
+import { preventMerges } from "./merge-trial.ts";
 import { openLevelStore } from "./open.ts";
 import { damagedName, markName, rebuildingName } from "./rebuild.ts";
 import { addressRange, KEYS } from "./records.ts";
-import { emptyDatabase, restoringName, swapInRestored } from "./restored-database.ts";
+import { emptyDatabase, finishSwap, restoringName, swapInRestored } from "./restored-database.ts";
 
 const BLOCKS = 90;
 const REOPENED_EVERY = 20;
@@ -91,7 +93,7 @@ afterAll(() => rmSync(base, { recursive: true, force: true }));
 /** A copy of the sound store, and whatever an earlier test left beside it is gone. */
 function fresh(): string {
   const directory = join(base, "copy");
-  for (const name of [directory, damagedName(directory), markName(directory)])
+  for (const name of [directory, damagedName(directory)])
     rmSync(name, { recursive: true, force: true });
   cpSync(sound, directory, { recursive: true });
   return directory;
@@ -178,6 +180,19 @@ async function firstListed(db: Raw): Promise<Uint8Array> {
   return key;
 }
 
+/** Commits a block in each of two runs, so that LevelDB writes a table. Returns the damage that each start found. */
+async function commitAndRestart(directory: string): Promise<(string | undefined)[]> {
+  const found: (string | undefined)[] = [];
+  for (let run = 0; run < 2; run++) {
+    const store = await openLevelStore({ directory });
+    if (store.head() === undefined) await initialise(store);
+    await commit(store, nextCommit(store));
+    await close(store);
+    found.push(store.damage);
+  }
+  return found;
+}
+
 describe("LevelStore that is rebuilt", () => {
   it("leaves a marker for the next start if a write reveals damage", async () => {
     const directory = fresh();
@@ -195,17 +210,64 @@ describe("LevelStore that is rebuilt", () => {
     await close(third);
   });
 
-  it.each([
-    ["dropped", emptyDatabase],
-    ["restored", swapInRestored],
-  ])("does not rebuild the successor of a marked database that is %s", async (_, replace) => {
+  const removals = {
+    deleted: (directory: string) => rmSync(directory, { recursive: true }),
+    dropped: (directory: string) => {
+      finishSwap(directory);
+      emptyDatabase(directory);
+    },
+    restored: (directory: string) => {
+      finishSwap(directory);
+      cpSync(sound, restoringName(directory), { recursive: true });
+      swapInRestored(directory);
+    },
+  };
+  const oldMarkName = (directory: string): string => `${directory}.rebuild`;
+
+  describe.each([
+    ["inside", markName],
+    ["beside it, as 0.3.0 wrote it", oldMarkName],
+  ])("with a marker %s", (_, nameOf) => {
+    it.each(Object.entries(removals))("has a sound successor if it is %s", async (_, remove) => {
+      const directory = fresh();
+      writeFileSync(nameOf(directory), "");
+      remove(directory);
+      expect(await commitAndRestart(directory)).toEqual([undefined, undefined]);
+    });
+
+    it("is rebuilt once, even after an attempt that blocked its compactions", async () => {
+      const directory = fresh();
+      writeFileSync(nameOf(directory), "");
+      await preventMerges(directory);
+      expect(await commitAndRestart(directory)).toEqual([
+        expect.stringContaining("rebuilt"),
+        undefined,
+      ]);
+    });
+
+    it("begins again if it has no chain", async () => {
+      const directory = fresh();
+      emptyDatabase(directory);
+      await close(await openLevelStore({ directory }));
+      writeFileSync(nameOf(directory), "");
+      expect(await commitAndRestart(directory)).toEqual([undefined, undefined]);
+    });
+  });
+
+  it("keeps the blocks that 0.3.0 wrote while a stale marker blocked its compactions", async () => {
     const directory = fresh();
-    writeFileSync(markName(directory), "");
-    cpSync(sound, restoringName(directory), { recursive: true });
-    replace(directory);
+    emptyDatabase(directory);
     const store = await openLevelStore({ directory });
+    await initialise(store);
+    await commit(store, nextCommit(store));
     await close(store);
-    expect([store.damage, existsSync(markName(directory))]).toEqual([undefined, false]);
+    writeFileSync(oldMarkName(directory), "");
+    for (let number = 1; number <= 100; number++)
+      mkdirSync(join(directory, `${String(number).padStart(6, "0")}.ldb`));
+    await commitAndRestart(directory);
+    const again = await openLevelStore({ directory });
+    expect([again.damage, headOf(again).height]).toEqual([undefined, 3]);
+    await close(again);
   });
 
   it("recovers from a crash between the two renames, and from an unfinished copy", async () => {

@@ -13,6 +13,7 @@ import {
   openSync,
   readdirSync,
   readSync,
+  rmSync,
 } from "node:fs";
 import { extname, join } from "node:path";
 
@@ -47,10 +48,13 @@ function endOf(path: string): string {
 }
 
 /** Whether the pending compaction aborts the process that runs it. The database must be closed. */
-export function mergeEndsProcess(directory: string): Promise<boolean> {
+export const mergeEndsProcess = (directory: string): Promise<boolean> =>
+  abortsChild(directory, "merge");
+
+function abortsChild(directory: string, task: "merge" | "open"): Promise<boolean> {
   return new Promise((resolve) => {
     const options = { timeout: TRIAL_MS, killSignal: "SIGKILL" } as const;
-    execFile(process.execPath, [PROGRAM, directory], options, (error) =>
+    execFile(process.execPath, [PROGRAM, directory, task], options, (error) =>
       // Any other error recurs, and is reported, when this process opens the database.
       resolve(error?.signal === "SIGABRT"),
     );
@@ -60,13 +64,22 @@ export function mergeEndsProcess(directory: string): Promise<boolean> {
 /**
  * Makes compactions fail with an error while reads continue. LevelDB has no setting for this, but
  * it names each new table with the next free number, so directories take those names. The database
- * must be closed, and about to be replaced.
+ * must be closed, and then either replaced or passed to allowMerges().
  */
-export function preventMerges(directory: string): void {
+export async function preventMerges(directory: string): Promise<void> {
+  // Opening turns LevelDB's log into a table, which must happen while names are available.
+  await abortsChild(directory, "open");
   const files = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isFile());
   const last = Math.max(...files.map(({ name }) => Number(/\d+/.exec(name)?.[0] ?? 0)));
   for (let number = last + 1; number <= last + NAMES_TAKEN; number++) {
     const name = `${String(number).padStart(6, "0")}.ldb`;
     mkdirSync(join(directory, name), { recursive: true });
   }
+}
+
+/** Undoes preventMerges(). The database must be closed. */
+export function allowMerges(directory: string): void {
+  for (const entry of readdirSync(directory, { withFileTypes: true }))
+    if (entry.isDirectory() && entry.name.endsWith(".ldb"))
+      rmSync(join(directory, entry.name), { recursive: true });
 }

@@ -20,7 +20,7 @@ import {
 } from "./audit.ts";
 import { storeError } from "./errors.ts";
 import { LevelStore, type StoredState } from "./level-store.ts";
-import { endedWithinMerge, mergeEndsProcess, preventMerges } from "./merge-trial.ts";
+import { allowMerges, endedWithinMerge, mergeEndsProcess, preventMerges } from "./merge-trial.ts";
 import { readHeaderBase } from "./pruning.ts";
 import { type LevelDatabase, openDatabase, readRecord } from "./reads.ts";
 import {
@@ -126,16 +126,20 @@ export async function openLevelStore(options: OpenStoreOptions): Promise<LevelSt
 /** Opens a database that is already registered in `openHere`. */
 async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelStore> {
   if (endedWithinMerge(path) && (await mergeEndsProcess(path))) markForRebuild(path);
-  if (existsSync(markName(path))) {
-    // First let LevelDB turn its log into a table, while table names are still available.
-    await mergeEndsProcess(path);
-    preventMerges(path);
-  }
+  const isMarked = existsSync(markName(path));
+  if (isMarked) await preventMerges(path);
   let db = await openDatabase(path);
   try {
     const state = await readState(db, options);
     // Before the audit, whose reads can start a compaction. A rebuild leaves no split key.
-    if (!existsSync(markName(path))) await rewriteSplitKeys(db);
+    if (!isMarked) await rewriteSplitKeys(db);
+    else if (state === undefined) {
+      // There is nothing to rebuild, and a database whose compactions are blocked must not be used.
+      await db.close();
+      allowMerges(path);
+      rmSync(markName(path));
+      return await openHeld(path, options);
+    }
     const base = baseOf(db);
     const found = state && { ...state, base };
     const { holes, summary, isStateUnread } = await findDamage(db, found, options);

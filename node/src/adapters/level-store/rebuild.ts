@@ -4,7 +4,7 @@
 // point leaves a complete old or new directory, and finishRebuild() completes the swap.
 
 import { existsSync, lstatSync, readlinkSync, realpathSync, renameSync, rmSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type { Height, Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -36,8 +36,16 @@ const BATCH_BYTES = 1024 * 1024;
 
 export const rebuildingName = (directory: string): string => `${directory}.rebuilding`;
 export const damagedName = (directory: string): string => `${directory}.damaged`;
-/** The marker file that makes the next start rebuild the database. */
-export const markName = (directory: string): string => `${directory}.rebuild`;
+/** The marker file that makes the next start rebuild the database. It is inside, so it cannot outlive the database. */
+export const markName = (directory: string): string => join(directory, "REBUILD");
+
+/** Releases up to 0.3.0 kept the marker beside the database, where it stayed if the database was deleted. */
+export function adoptOldMarker(directory: string): void {
+  const old = `${directory}.rebuild`;
+  if (!existsSync(old)) return;
+  if (existsSync(join(directory, "CURRENT"))) renameSync(old, markName(directory));
+  else rmSync(old);
+}
 
 /** The original during the swap of a migration (migration.ts). */
 export const originalName = (directory: string): string => `${directory}.format-2`;
@@ -170,9 +178,7 @@ export function swapInRebuilt(directory: string): void {
 export function finishRebuild(directory: string): void {
   const copy = rebuildingName(directory);
   const isBetween = !existsSync(directory) && existsSync(damagedName(directory));
-  if (!isBetween || !existsSync(copy)) return;
-  moveTo(copy, directory);
-  rmSync(markName(directory), { force: true });
+  if (isBetween && existsSync(copy)) moveTo(copy, directory);
 }
 
 /** Durable when it returns. */

@@ -7,11 +7,12 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import { storeError } from "./errors.ts";
+import { allowMerges } from "./merge-trial.ts";
 import { type BULK_SIZES, type LevelDatabase, openDatabase } from "./reads.ts";
 import {
+  adoptOldMarker,
   BatchWriter,
   finishRebuild,
-  markName,
   moveTo,
   realDirectory,
   writeBalances,
@@ -125,10 +126,8 @@ export class RestoredDatabase {
   }
 }
 
-/** Its marker goes too: with it, a start would block the compactions of the next database, and rebuild that. */
 function moveAway(directory: string): void {
   if (existsSync(directory)) moveTo(directory, emptyName(directory));
-  rmSync(markName(directory), { force: true });
 }
 
 /**
@@ -169,14 +168,17 @@ export function swapInRestored(directory: string, aside?: string): void {
 }
 
 /**
- * Completes a restore or a rebuild that was interrupted between its two renames.
+ * Completes a restore or a rebuild that was interrupted between its two renames. If a rebuild ended earlier, only its
+ * marker stays.
  * @throws CodedError STORE_*.
  */
 export function finishSwap(directory: string): void {
   try {
     const target = realDirectory(directory);
+    adoptOldMarker(target);
     finishRebuild(target);
-    if (existsSync(target) || !existsSync(emptyName(target))) return;
+    if (existsSync(target)) return allowMerges(target);
+    if (!existsSync(emptyName(target))) return;
     if (existsSync(restoringName(target))) swapInRestored(target);
     // An interrupted emptyDatabase(). Its leftover would make a later, partial copy look complete.
     else emptyDatabase(target);
