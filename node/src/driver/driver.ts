@@ -20,7 +20,7 @@ import type { CoreView } from "../consensus/core-view.ts";
 import type { Peer, Timer } from "../ports.ts";
 import type { DecidedBlock } from "./chain/block-run.ts";
 import { CommitMeter } from "./chain/measure-commit.ts";
-import { replayLog } from "./core/replay.ts";
+import { buildsOn, replayLog } from "./core/replay.ts";
 import type { FiredTimeout } from "./core/timers.ts";
 import type { DriverOptions } from "./driver-options.ts";
 import type { Feature } from "./feature.ts";
@@ -42,6 +42,8 @@ export class Driver implements DriverCallbacks {
   readonly #meter: CommitMeter;
   readonly #onFatal: DriverOptions["onFatal"];
   #tickTimer: Timer | undefined;
+  /** The height of a log that is ahead of the store, and is replayed when catch-up reaches it. */
+  #keptLogHeight: Height | undefined;
   #committing = false;
   #whenIdle: (() => void) | undefined;
   #stopped = false;
@@ -88,7 +90,7 @@ export class Driver implements DriverCallbacks {
   /** Replays the current height, then opens the links. */
   start(): void {
     this.guard(() => {
-      this.#replay();
+      this.#resume();
       this.#parts.transport.start({
         connected: (peer) => this.guard(() => this.#onConnect(peer)),
         disconnected: (peer) => this.guard(() => this.#onDisconnect(peer.id)),
@@ -280,7 +282,7 @@ export class Driver implements DriverCallbacks {
     const { chain, wal, metrics, safety, gossip, sync, heartbeat } = this.#parts;
     const { height } = chain.head;
     metrics.gauge("consensus_height", height + 1);
-    wal.reset(height + 1);
+    if (wal.height <= height) wal.reset(height + 1);
     gossip.evidence.committed();
     heartbeat.announceHeight(gossip.relay.wasRelayed(height));
     safety.reviewHold();
@@ -290,15 +292,21 @@ export class Driver implements DriverCallbacks {
     sync.catchUp.advance();
   }
 
-  #replay(): void {
-    const { wal, log, clock, loop, safety, signer } = this.#parts;
-    const context = this.#nextContext();
+  #resume(): void {
+    const { wal, safety } = this.#parts;
+    if (safety.ownSignatures.keepsLog(wal.height)) this.#keptLogHeight = wal.height;
+    else if (this.#replay(this.#nextContext())) return;
+    this.#enterHeight();
+  }
+
+  /** Enters the height by replaying its log. If the log is of another height or chain, it is reset, and the result is false. */
+  #replay(context: HeightContext): boolean {
+    const { chain, wal, log, clock, loop, safety, signer } = this.#parts;
     const records = wal.replay(context.height);
-    if (records.length === 0) {
+    if (records.length === 0 || !buildsOn(chain.head.blockHash, records)) {
       safety.ownSignatures.replayed(undefined);
       wal.reset(context.height);
-      this.#enterHeight();
-      return;
+      return false;
     }
     log.info(
       { height: context.height, records: records.length },
@@ -308,13 +316,17 @@ export class Driver implements DriverCallbacks {
     const replayed = replayLog(loop, { nowMs: clock.nowMs(), input: begin }, records);
     safety.ownSignatures.replayed(replayed);
     for (const effect of replayed.effects(signer?.last)) this.perform(effect);
+    return true;
   }
 
   #enterHeight(): void {
     const { hold, flow, pace, loop, sync } = this.#parts;
     const context = this.#nextContext();
     pace.entering(context);
-    loop.feed({ type: "enterHeight", context, startInMs: pace.delayMs(flow.expectsTransactions) });
+    if (context.height !== this.#keptLogHeight || !this.#replay(context)) {
+      const startInMs = pace.delayMs(flow.expectsTransactions);
+      loop.feed({ type: "enterHeight", context, startInMs });
+    }
     this.#parts.gossip.uncounted.entered();
     if (hold.mayBegin(context.height)) this.#takeFuture();
     sync.catchUp.deliver();

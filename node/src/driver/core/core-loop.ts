@@ -3,7 +3,8 @@
 // prove themselves, so they do not wait for the log. There is no await, so inputs never interleave.
 //
 // Only inputs that changed the state are logged, so the log of a stalled height stays bounded (logged-inputs.ts). If
-// it fills up anyway, nothing more is signed at that height (height-log.ts).
+// it fills up anyway, nothing more is signed at that height (height-log.ts). Nothing is logged or signed below the
+// height of a log that is ahead of the store (safety/own-signatures.ts).
 //
 // Bound: the queue holds this node's own messages, plus what arrives while a block is being written. Only messages of
 // the current height are fed in, so reaching MAX_QUEUED is a broken invariant, not back-pressure.
@@ -134,7 +135,7 @@ export class CoreLoop {
   #log(timed: TimedInput): void {
     const { input } = timed;
     if (input.type === "vote") this.#voteBudget.logged(input.vote.validatorIndex);
-    this.#heightLog.append(timed);
+    if (this.#wal.height <= this.#state.context.height) this.#heightLog.append(timed);
   }
 
   #sync(): void {

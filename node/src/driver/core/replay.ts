@@ -1,10 +1,13 @@
-// Replays the current height at startup. The core is fed what it saw before the crash. Effects are collected instead
+// Replays the log of a height after a start. The core is fed what it saw before the crash. Effects are collected instead
 // of performed, and those that the log shows as done are dropped. The rest are performed once: running timers, a vote
 // not yet signed (the signer returns the stored signature if there is one), a block to build.
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Block } from "@timecoin/protocol/types/chain";
 import type { Effect, Input, TimedInput } from "../../consensus/api.ts";
 import { comparePositions, type SignPosition } from "../../ports.ts";
 import { signPositionOf } from "./sign-position.ts";
+import { decodeWalRecord } from "./wal-record.ts";
 
 /** The effects that are still due after the inputs replayed so far. */
 export class Outstanding {
@@ -89,6 +92,21 @@ export function replayLog(
     outstanding.note(timed, core.replay(timed));
   }
   return outstanding;
+}
+
+/** False if the log was written on another parent. That is possible only after a fork, if the chain was then replaced. */
+export function buildsOn(parentHash: Uint8Array, records: readonly Uint8Array[]): boolean {
+  for (const record of records) {
+    const block = validBlockIn(decodeWalRecord(record).input);
+    if (block !== undefined) return equalBytes(block.header.parentHash, parentHash);
+  }
+  return true;
+}
+
+function validBlockIn(input: Input): Block | undefined {
+  if (input.type === "blockBuilt") return input.block;
+  if (input.type === "certifiedBlock") return input.certified.block;
+  return input.type === "proposal" && input.valid ? input.message.block : undefined;
 }
 
 const positionKey = ({ height, round, step }: SignPosition): string => `${height}/${round}/${step}`;

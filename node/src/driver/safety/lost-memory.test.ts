@@ -108,7 +108,7 @@ function restart(world: World, store: Condition, log: Condition, state: StateCon
 /** The table: a code, or the first height that may be signed, given the height that was learned. */
 function expected(store: Condition, log: Condition, state: StateCondition) {
   if (state === "damaged") return "SIGN_STATE_DAMAGED";
-  if (state === "kept") return store === "kept" && log === "kept" ? "at once" : "above the last";
+  if (state === "kept") return log === "kept" ? "at once" : "above the last";
   if (state === "older" && (store === "kept" || log === "kept")) return "SIGN_STATE_OLD";
   if (state === "new" && !(store === "lost" && log === "lost")) return "SIGN_STATE_OLD";
   if (state === "lost" && !(store === "lost" && log === "lost")) return "SIGN_STATE_MISSING";
@@ -212,6 +212,55 @@ describe("a validator that has forgotten its lock", () => {
     network.untilHeight(height + 3);
     network.checkSafety();
     expect(node.log.some(({ message }) => message.includes("signed above"))).toBe(false);
+  });
+});
+
+describe("a validator that has lost its chain, but not its log", () => {
+  /** Node 2 is down, so the chain waits for node 3, which has signed this step of the current height. */
+  function needed(step: number, parameters = {}) {
+    const network = new DriverNetwork({ parameters });
+    network.start();
+    network.untilHeight(4);
+    network.at(2).crash();
+    network.until("it signs", () => network.signed.includes(`v3/6/0/${step}`));
+    const node = network.at(3);
+    node.crash();
+    return { network, node, disks: node.copyDisks() };
+  }
+
+  it.each([
+    ["deleted", 0, 2],
+    ["deleted", 0, 3],
+    ["restored", 3, 2],
+  ])("continues its height if the chain is %s to %i blocks after step %i", (_, count, step) => {
+    const { network, node, disks } = needed(step);
+    node.putDisks({ blocks: disks.blocks.slice(0, count), log: disks.log });
+    node.start();
+    expect(node.node.driver.signing.refusal).toContain("is catching up");
+    network.untilHeight(9);
+    network.checkSafety();
+    expect(node.log.filter(({ level }) => level === "error")).toEqual([]);
+  });
+
+  it("keeps the log through a crash at any point of the catch-up", () => {
+    for (let point = 0; point < 80; point += 4) {
+      const { network, node, disks } = needed(2);
+      node.putDisks({ log: disks.log });
+      node.dieAt(point);
+      node.start();
+      network.until("it dies", () => !node.isRunning);
+      node.start();
+      network.untilHeight(8);
+      network.checkSafety();
+    }
+  });
+
+  it("skips the height if the log was written on another parent", () => {
+    const { network, node } = needed(2);
+    node.putDisks({ log: needed(2, { emptyBlockIntervalMs: 300 }).disks.log });
+    node.start();
+    network.untilHeight(5);
+    expect(node.node.driver.signing.refusal).toContain("forgotten a lock");
   });
 });
 

@@ -90,6 +90,22 @@ it("warns if the log ends before the last signature", () => {
   expect(warnings).toEqual([{ height: 4, lastSigned: 5, signsFrom: 6 }]);
 });
 
+it.each([
+  { last: 9, minHeight: 0, kept: [9, 10] },
+  { last: undefined, minHeight: 9, kept: [9, 10] },
+  { last: 5, minHeight: 0, kept: [6] },
+  { last: undefined, minHeight: 0, kept: [] },
+])("keeps a log ahead of the store only at the key's last or next height: %o", (state) => {
+  const held: number[] = [];
+  const past = new OwnSignatures({
+    chain: { head: { height: 4 } },
+    signer: { ...state, last: state.last && { height: state.last } },
+    hold: { resumesAt: (height: number) => held.push(height) },
+  } as unknown as OwnSignaturesOptions);
+  expect([5, 6, 8, 9, 10, 11].filter((height) => past.keepsLog(height))).toEqual(state.kept);
+  expect(held).toEqual(state.kept);
+});
+
 it("looks for nothing on a node without a key", () => {
   const past = new OwnSignatures({ signer: undefined } as OwnSignaturesOptions);
   const certified = { block: BLOCK, certificate: CERTIFICATE };

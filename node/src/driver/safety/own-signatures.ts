@@ -1,4 +1,5 @@
-// Looks for this node's past signatures, and reports two findings to SignHold:
+// Looks for this node's past signatures, and reports three findings to SignHold:
+// - a log of the last signed height that is ahead of the store;
 // - a log that ends before the last signature;
 // - a block with a signature of this node that the sign state does not know.
 
@@ -22,6 +23,20 @@ export class OwnSignatures {
 
   constructor(options: OwnSignaturesOptions) {
     this.#options = options;
+  }
+
+  /**
+   * Whether a log of `logHeight` must be kept until catch-up reaches it, because the store was lost or replaced. Without
+   * the log the key could not sign that height, and the chain may be waiting for it. The key could sign no lower height anyway.
+   */
+  keepsLog(logHeight: Height): boolean {
+    const { chain, signer, hold } = this.#options;
+    if (signer === undefined || logHeight <= chain.head.height + 1) return false;
+    // A signer may have signed one height more than the sign state knows.
+    const signed = Math.max(signer.last?.height ?? 0, signer.minHeight);
+    if (logHeight < signed || logHeight > signed + 1) return false;
+    hold.resumesAt(logHeight);
+    return true;
   }
 
   /** Undefined if the log had nothing of the current height. */

@@ -127,6 +127,13 @@ describe("SignHold", () => {
     expect(hold.maySign(9)).toBe(true);
   });
 
+  it("signs from the height of a log that is ahead of the store", () => {
+    const hold = new SignHold({ ...lost, isLost: false });
+    hold.resumesAt(8);
+    expect(hold.refusal(7)).toContain("is catching up");
+    expect(hold.maySign(8)).toBe(true);
+  });
+
   it("holds a node whose key signed what it does not know of, again and again", () => {
     const hold = new SignHold({ ...lost, isLost: false, head: 7 });
     expect(hold.signedElsewhere(20)).toBe(true);

@@ -6,6 +6,7 @@
 //   old votes can be replayed, even from its own log. A key that has never had a vote has lost nothing (new-key.ts);
 // - before f + 1 others have reported that they are not ahead, because all local disks may be old copies;
 // - at a height whose log lacks the last signature, because the node may have forgotten a lock;
+// - below the height of a log that is ahead of the store;
 // - while its signatures appear above its sign state: an older copy, or a second process with the key;
 // - while its clock is off (clock-guard.ts);
 // - above `consensus.stopHeight`, from which another version continues (docs/design/rollouts.md#at-a-height).
@@ -42,6 +43,7 @@ export class SignHold {
   #isCompared: boolean;
   #learnedHeight: Height;
   #forgottenHeight: Height = 0;
+  #logHeight: Height = 0;
   #elsewhereHeight: Height = 0;
   #caughtUp = false;
   #pause: string | undefined;
@@ -91,6 +93,11 @@ export class SignHold {
   /** The log does not hold what was signed last, at `height`: it is not signed again. */
   forgot(height: Height): void {
     this.#forgottenHeight = Math.max(this.#forgottenHeight, height);
+  }
+
+  /** The log is of `height`, which the store has not reached. Nothing below it is logged, so nothing is signed there. */
+  resumesAt(height: Height): void {
+    this.#logHeight = height;
   }
 
   /**
@@ -148,7 +155,7 @@ export class SignHold {
 
   /** The first height that may be signed, as far as heights hold it. */
   get signsFrom(): Height {
-    return Math.max(this.#pastFrom, this.#forgottenHeight + 1, this.#floor + 1);
+    return Math.max(this.#pastFrom, this.#forgottenHeight + 1, this.#floor + 1, this.#logHeight);
   }
 
   /** Whether `height` is not signed because the sign state was lost, rather than for lack of links. */
@@ -165,6 +172,7 @@ export class SignHold {
     if (from === this.#forgottenHeight + 1) {
       return `the log that holds its last signature, of height ${this.#forgottenHeight}, is not there: it may have forgotten a lock`;
     }
+    if (from === this.#logHeight) return "it had reached that height before, and is catching up";
     if (from === this.#floor + 1) return "that is the floor that its operator gave";
     return this.#elsewhereHeight > 0
       ? `its key signed height ${this.#elsewhereHeight}, of which its sign state knows nothing: an older copy, or a second process with the key`
