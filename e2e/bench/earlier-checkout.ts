@@ -1,4 +1,4 @@
-// An earlier commit of this repository, for benchmarks that run two versions side by side.
+// An earlier commit of this repository, for tests and benchmarks that run two versions side by side.
 
 import { existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -25,6 +25,8 @@ export const commitOf = (name: string): Promise<string | undefined> =>
 
 /** Extracts the files of a commit into `folder`. */
 export async function checkOut(folder: string, commit: string): Promise<void> {
+  if ((await commitOf(commit)) === undefined)
+    throw new Error(`this clone lacks the commit ${commit}: run \`git fetch --unshallow\``);
   const archive = join(folder, "checkout.tar");
   await git("archive", "--output", archive, commit);
   await run("tar", ["-xf", archive, "-C", folder], TIMEOUT);

@@ -105,7 +105,14 @@ export const LONGEST_E2E = [
   // One that waits, and one that computes, in turn.
   ...filesIn("process", "snapshot", "npm-install", "damaged-store", "exactly-once"),
   ...filesIn("process", "withheld-blocks", "bucket", "shipping", "pruned-chain", "console"),
-  ...filesIn("process", "validators-guide", "sdk-guide", "four-daemons", "surface"),
+  ...filesIn(
+    "process",
+    "rolling-upgrade",
+    "validators-guide",
+    "sdk-guide",
+    "four-daemons",
+    "surface",
+  ),
   ...filesIn("process", "signer-guide", "alerts", "migrating-guide", "wallet-guide"),
   ...filesIn("process", "rules-guide", "backup", "key-overlap", "stored-devnet", "first-start"),
   // network-life requests the most CPU, so it runs beside the consortium, which requests the least.

@@ -1,4 +1,4 @@
-// The programs of 0.2.0 as clients of a local network: its time-cli with a wallet, and its SDK.
+// The programs of an earlier release as clients of a local network: its time-cli with a wallet, and its SDK.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

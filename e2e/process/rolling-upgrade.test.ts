@@ -1,0 +1,121 @@
+// Four daemons of the previous release are replaced by this checkout's, one at a time, while the SDKs of both releases
+// pay. The previous release comes from the git history of this checkout.
+
+import { mkdtempDisposableSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import * as currentSdk from "@timecoin/sdk";
+import { expect, it } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
+import { OldClients, WAIT_MS } from "../bench/chain/previous-release.ts";
+import { checkOut, linkDependencies, PREVIOUS_RELEASE } from "../bench/earlier-checkout.ts";
+import { importFrom } from "../compatibility/other-checkout.ts";
+import { Faucet } from "../tools/network/faucet.ts";
+import { allReach, LocalNetwork, LocalNode, topHeight } from "../tools/processes/local-network.ts";
+import { waitWhileProgressing } from "../tools/wait-for.ts";
+
+type Sdk = typeof currentSdk;
+
+/** `OldClients` uses the first three accounts. */
+const PAYERS = ["account-4", "account-5", "account-6", "account-7", "account-8", "account-9"];
+const PAYMENTS_PER_STAGE = 3;
+
+/** Pays 1 TIME after another through any node. No payment may fail. */
+class Payer {
+  readonly txids: string[] = [];
+  readonly #ended: Promise<void>;
+  #failure: Error | undefined;
+  #isStopped = false;
+
+  constructor(sdk: Sdk, network: LocalNetwork, account: string, to: string) {
+    const from = sdk.parseKey(readFileSync(network.paths.accountKey(account), "utf8"));
+    const pay = async (): Promise<void> => {
+      const options = { genesis: network.genesisText, timeoutMs: WAIT_MS };
+      const chain = await sdk.connect(network.rpcUrls, options);
+      while (!this.#isStopped) this.txids.push((await chain.send({ from, to, amount: "1" })).txid);
+    };
+    this.#ended = pay().catch((error: Error) => void (this.#failure = error));
+  }
+
+  async waitForPayments(): Promise<void> {
+    const wanted = this.txids.length + PAYMENTS_PER_STAGE;
+    await waitWhileProgressing("further payments", WAIT_MS, async () =>
+      this.txids.length >= wanted || this.#failure !== undefined
+        ? { done: undefined }
+        : { waiting: `${this.txids.length} are final` },
+    );
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#ended;
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+}
+
+/** Waits until every node signs a new block and every payer pays again. Returns the nodes' versions. */
+async function waitForProgress(network: LocalNetwork, payers: readonly Payer[]): Promise<string[]> {
+  const height = await topHeight(network.nodes);
+  await Promise.all([
+    ...network.nodes.map((node) => node.waitForSignature(height, WAIT_MS)),
+    ...payers.map((payer) => payer.waitForPayments()),
+  ]);
+  return await Promise.all(network.nodes.map(async (node) => (await node.answer()).version));
+}
+
+/** The daemons write their data directories themselves. */
+async function startOldNodes(network: LocalNetwork, checkout: string, held: AsyncDisposableStack) {
+  const entry = join(checkout, "node/src/timed.ts");
+  const nodes = network.nodes.map(({ plan }) => new LocalNode(plan, network.directory, { entry }));
+  for (const node of nodes) {
+    rmSync(node.dataDirectory, { recursive: true });
+    node.start("--init");
+    held.defer(async () => void (await node.end("SIGKILL")));
+  }
+  await allReach(nodes, 1, WAIT_MS);
+  return nodes;
+}
+
+it("upgrades a network of the previous release under load, and its clients still pay", async () => {
+  await using held = new AsyncDisposableStack();
+  const checkout = held.use(mkdtempDisposableSync(join(tmpdir(), "timecoin-older-"))).path;
+  await checkOut(checkout, PREVIOUS_RELEASE);
+  linkDependencies(checkout);
+  const oldSdk = await importFrom<Sdk>(checkout, "packages/sdk/src/index.ts");
+  const parameters = { rulesVersion: 3, emptyBlockIntervalMs: 500, minBlockMs: 200 } as const;
+  const network = await LocalNetwork.create(4, parameters, { accounts: 9 });
+  held.defer(() => network.remove());
+  const oldNodes = await startOldNodes(network, checkout, held);
+  const oldClients = new OldClients(network, checkout);
+  await oldClients.prepare("key.json");
+
+  const shop = Faucet.newAddress();
+  const payers = PAYERS.map(
+    (account, i) => new Payer(i % 2 === 0 ? oldSdk : currentSdk, network, account, shop),
+  );
+  const stopPayers = async (): Promise<void> => {
+    await Promise.all(payers.map((payer) => payer.stop()));
+  };
+  held.defer(stopPayers);
+  const versions = await waitForProgress(network, payers);
+  expect(versions).not.toContain(manifest.version);
+  for (const [index, old] of oldNodes.entries()) {
+    await old.end("SIGTERM");
+    network.node(index).start();
+    versions[index] = manifest.version;
+    expect(await waitForProgress(network, payers)).toEqual(versions);
+  }
+  await stopPayers();
+
+  // The first payment of each payer is in a block that only old daemons signed.
+  const firstTxids = payers.slice(0, 2).flatMap(({ txids }) => txids.slice(0, 1));
+  expect(await oldClients.paysByWallet(firstTxids)).toBe(true);
+  expect(await network.forks(await network.settle(WAIT_MS))).toEqual([]);
+  const paid = payers.flatMap(({ txids }) => txids).length;
+  for (const node of network.nodes) {
+    expect(await node.rpc("getbalance", [shop])).toMatchObject({ amount: `${paid}` });
+    expect((await node.answer()).self.signState).toBe("kept");
+    expect(node.log()).not.toMatch(/"level":"(error|fatal)"|PEER_BANNED|broke the protocol/);
+  }
+});
