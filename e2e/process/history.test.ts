@@ -71,7 +71,12 @@ it("reports the same payments by page, by subscription and on every node, also a
   expect(payments.reduce((sum, one) => sum + BigInt(one.satoshi), 0n)).toBe(BigInt(satoshi));
   while (seen.length < payments.length) seen.push((await events.next()).value);
   await events.return();
-  expect(seen).toEqual(payments.map((one) => ({ ...one, networkCursor: one.blockCursor })));
+  const reported = payments.map((one) => ({
+    ...one,
+    cursor: one.blockCursor,
+    networkCursor: one.blockCursor,
+  }));
+  expect(seen).toEqual(reported);
 
   const upTo = async (node: LocalNode, address: string) =>
     (await list(node, address)).payments.filter(({ height }) => height <= completeTo);
@@ -95,9 +100,9 @@ it("reports the same payments by page, by subscription and on every node, also a
   expect(beyond).toMatchObject({ payments: [], next: null });
 
   const newest = await cli<Page>(`list-payments ${payer} 2 --order desc`);
-  expect(newest.payments).toEqual(payments.slice(-2).toReversed());
+  expect(newest.payments).toEqual(reported.slice(-2).toReversed());
   const text = await reader.type(`time-cli list-payments ${payer} 1 --after 0:0 2>&1`);
-  expect(text).toMatch(/^0:1 .* genesis .*\nnote: .* --after 0:1@\w{16}$/m);
+  expect(text).toMatch(/^0 .* genesis .*\nnote: .* --after 0:1@\w{16}$/m);
 });
 
 it("follows a growing list of addresses with one cursor, across a crash and within a transaction", async () => {

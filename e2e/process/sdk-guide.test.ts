@@ -116,7 +116,7 @@ it("runs a shop that records each payment once, also across its restart", async 
   const sales = readFileSync(file, "utf8");
   writeFileSync(file, sales.replaceAll(/@\w{16}/g, `@${"0".repeat(16)}`));
   await expect(type(shop + start.replace("&", ""))).rejects.toThrow("CURSOR_NETWORK");
-  writeFileSync(file, sales.replaceAll(/"networkCursor":".*?",/g, ""));
+  writeFileSync(file, sales.replaceAll(/@[\w.]+/g, ""));
   const second = open();
   await expect.poll(() => second.sold).toEqual(["0.5"]);
   await second.stop();

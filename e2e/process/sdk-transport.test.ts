@@ -215,19 +215,19 @@ describe("behind a URL that changes its node", () => {
     const address = devnet.accounts[0]?.address ?? "";
     await devnet.network.send({ from: payer(), to: newAddress(), amount: "1" });
     const [first, second] = (await devnet.network.call("listpayments", { address })).payments;
-    const { cursor = "", networkCursor = "" } = first ?? {};
-    for (const after of [cursor, networkCursor]) {
+    const { cursor = "" } = first ?? {};
+    for (const after of [cursor.replace(/@.*/, ""), cursor]) {
       const [one, list] = [
         devnet.network.payments(address, { after }),
         devnet.network.payments([address], { after }),
       ];
-      expect((await one.next()).value).toEqual({ ...second, networkCursor: second?.blockCursor });
+      expect((await one.next()).value).toEqual(second);
       expect((await list.next()).value).toMatchObject({ txid: second?.txid, address });
       await Promise.all([one.return(), list.return()]);
       const page = await devnet.network.call("listpayments", { address, after });
       expect(page.payments[0]).toEqual(second);
     }
-    const [after, foreign] = [networkCursor, { code: "CURSOR_NETWORK" }];
+    const [after, foreign] = [cursor, { code: "CURSOR_NETWORK" }];
     expect(() => other.network.payments(address, { after })).toThrow(
       expect.objectContaining(foreign),
     );
@@ -238,15 +238,6 @@ describe("behind a URL that changes its node", () => {
       foreign,
     );
 
-    // An older node refuses the form of the cursor.
-    const data = { code: "RPC_INVALID_PARAMS", action: "" };
-    const refusal = JSON.stringify({
-      jsonrpc: "2.0",
-      id: 1,
-      error: { code: -32602, message: "", data },
-    });
-    proxy.faultOf = (method) => (response) =>
-      method === "listpayments" && !response.startsWith("[") ? refusal : response;
     const list = () => cli({}, "list-payments", address, "1", "--after", after);
     expect(JSON.parse((await list()).stdout).payments).toEqual([second]);
     proxy.target = urlOf(other);

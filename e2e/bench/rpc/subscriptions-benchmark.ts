@@ -74,7 +74,7 @@ async function acrossRestarts(network: LocalNetwork, scale: number): Promise<boo
   const query = [address, 1_000, null, "asc", options.fromHeight];
   const page = await other.rpc<{ payments: typeof paid }>("listpayments", query);
   const cursorsOf = (all: typeof paid) =>
-    all.filter(({ height }) => height <= last).map(({ cursor }) => cursor);
+    all.filter(({ height }) => height <= last).map(({ cursor }) => cursor.replace(/@.*/, ""));
   const wanted = cursorsOf(page.payments);
   const isBehind = (): boolean =>
     (heights.at(-1) ?? 0) < last || cursorsOf(paid).length < wanted.length;

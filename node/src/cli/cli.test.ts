@@ -1014,6 +1014,8 @@ it("verify leaves change out of what an address was paid, whoever the node says 
   show(paid);
   expect(await json(verify(VALIDATOR))).toMatchObject({ received: "3", receivedFromOthers: "3" });
   expect(await json(verify(RICH))).toMatchObject({ received: "1.5", receivedFromOthers: "0" });
+  const swept = `${verify(VALIDATOR)} --own-address ${addressOf(RICH.publicKey, "testnet")}`;
+  expect(await json(swept)).toMatchObject({ received: "3", receivedFromOthers: "0" });
   show({ ...paid, witnesses: TRANSACTION.witnesses });
   expect(await failure(verify(RICH))).toEqual([5, "CHAIN_UNPROVEN"]);
   expect(await failure(verify(RICH).replace(/ \w{64}/, ""))).toEqual([2, "CLI_USAGE"]);

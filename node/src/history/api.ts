@@ -25,6 +25,8 @@ export interface AddressPayment extends ChainPosition {
   readonly timeMs: UnixMs;
   /** Of the address's balance. */
   readonly change: bigint;
+  /** Whether it spends a coin of the address. */
+  readonly isSender: boolean;
   readonly fee: Satoshi;
   /** The first MAX_PARTIES addresses whose coins it spends, and the first others that it pays. */
   readonly from: readonly Uint8Array[];
@@ -32,7 +34,9 @@ export interface AddressPayment extends ChainPosition {
 }
 
 /** A payment as all its addresses see it. */
-export interface SharedPayment extends Omit<AddressPayment, "change"> {
+export interface SharedPayment extends Omit<AddressPayment, "change" | "isSender"> {
+  /** The names of all addresses whose coins it spends. */
+  readonly senders: readonly string[];
   /** By name. The order is that of the inputs and then the outputs, and so the same at every node. */
   readonly changes: ReadonlyMap<string, bigint>;
 }

@@ -32,7 +32,10 @@ function partiesOf(coins: readonly TxOutput[], seen: Set<string>): Uint8Array[] 
   return parties;
 }
 
-function commonOf(at: ChainPosition, entry: StoredEntry): Omit<AddressPayment, "change"> {
+function commonOf(
+  at: ChainPosition,
+  entry: StoredEntry,
+): Omit<AddressPayment, "change" | "isSender"> {
   const { kind, txid, timeMs, fee, inputs, outputs } = entry;
   const seen = new Set<string>();
   const from = kind === "transaction" ? partiesOf(inputs, seen) : [];
@@ -42,7 +45,8 @@ function commonOf(at: ChainPosition, entry: StoredEntry): Omit<AddressPayment, "
 function paymentOf(address: Uint8Array, at: ChainPosition, entry: StoredEntry): AddressPayment {
   const own = (coins: readonly TxOutput[]): bigint =>
     coins.reduce((sum, coin) => (equalBytes(coin.address, address) ? sum + coin.value : sum), 0n);
-  return { ...commonOf(at, entry), change: own(entry.outputs) - own(entry.inputs) };
+  const isSender = entry.inputs.some((coin) => equalBytes(coin.address, address));
+  return { ...commonOf(at, entry), change: own(entry.outputs) - own(entry.inputs), isSender };
 }
 
 /** @throws CodedError STORE_CORRUPT. */
@@ -55,8 +59,9 @@ export function readPayment(db: HistoryDatabase, at: ChainPosition): SharedPayme
     changes.set(name, (changes.get(name) ?? 0n) + change);
   };
   for (const { address, value } of entry.inputs) count(address, -value);
+  const senders = [...changes.keys()];
   for (const { address, value } of entry.outputs) count(address, value);
-  return { ...commonOf(at, entry), changes };
+  return { ...commonOf(at, entry), changes, senders };
 }
 
 /**

@@ -5,11 +5,11 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import {
   blockCursorOf,
-  cursorOn,
   markOf,
   networkCursorOf,
   type Payment,
   partsOf,
+  refuseOtherNetwork,
   refuseUndone,
 } from "@timecoin/sdk/node/payment-schema";
 import type { AddressPayment, ChainPosition, PaymentHistory } from "../history/api.ts";
@@ -22,7 +22,7 @@ export const networkOf = (api: NodeApi): string => toHex(api.genesisHash);
 const hashAt = (api: NodeApi, height: Height): string | undefined =>
   height === 0 ? networkOf(api) : api.blockHashAt?.(height);
 
-/** The longer forms of a cursor. Clients of 0.2.0 refuse a `networkCursor` with a block, so that has its own field. */
+/** The longer forms of a cursor. Clients of 0.3.0 refuse a longer `cursor` or `networkCursor`, so each has its own field. */
 export function cursorsOf(
   api: NodeApi,
   cursor: string,
@@ -31,6 +31,20 @@ export function cursorsOf(
   const [networkCursor, hash] = [networkCursorOf(cursor, networkOf(api)), hashAt(api, height)];
   if (hash === undefined) return { networkCursor };
   return { networkCursor, blockCursor: blockCursorOf(networkCursor, { height, hash, timeMs }) };
+}
+
+/** What a payment means to one address. */
+export function amountsOf({
+  kind,
+  change,
+  isSender,
+}: Pick<AddressPayment, "kind" | "change" | "isSender">): Pick<
+  Payment,
+  "amount" | "satoshi" | "receivedFromOthers"
+> {
+  const { amount, satoshi } = amounts(change);
+  const isFromOthers = kind === "transaction" && !isSender;
+  return { amount, satoshi, receivedFromOthers: isFromOthers ? amount : "0" };
 }
 
 export function paymentView(api: NodeApi, payment: AddressPayment): Payment {
@@ -43,7 +57,7 @@ export function paymentView(api: NodeApi, payment: AddressPayment): Payment {
     txid: toHex(payment.txid),
     height,
     timeMs,
-    ...amounts(payment.change),
+    ...amountsOf(payment),
     from: payment.from.map((address) => addressText(api, address)),
     to: payment.to.map((address) => addressText(api, address)),
     fee: amounts(payment.fee),
@@ -65,6 +79,8 @@ export interface HistoryQuery {
   readonly address: Uint8Array;
   /** Undefined if the parameters name none. */
   readonly start: ChainPosition | undefined;
+  /** The cursor, if it names no block. requireOwnPayment() checks it. */
+  readonly looseCursor: string | undefined;
 }
 
 /** @throws CodedError HISTORY_OFF. */
@@ -94,7 +110,36 @@ export function historyQueryOf(
   const start = startOf(api, params, isDescending);
   const history = historyOf(api);
   requireOnChain(api, params);
-  return { history, address, start };
+  const after = params.after ?? "0:0";
+  const { height, hash } = markOf(after);
+  return { history, address, start, looseCursor: height > 0 && hash === "" ? after : undefined };
+}
+
+/**
+ * A cursor without a block fits every chain that is long enough, and would skip the payments of a successor or of a
+ * restored chain. So it counts only if the address has a payment there.
+ * @returns false if the history has not reached the cursor's block.
+ * @throws CodedError CURSOR_NETWORK or CURSOR_UNDONE, and as PaymentHistory.read().
+ */
+export async function requireOwnPayment(
+  api: NodeApi,
+  { history, address, looseCursor }: HistoryQuery,
+): Promise<boolean> {
+  if (looseCursor === undefined) return true;
+  const start = partsOf(looseCursor);
+  const { to, payments } = await history.read({ address, start, isDescending: false, limit: 1 });
+  if (to < start.height) return false;
+  if (payments[0]?.height === start.height && payments[0].position === start.position) return true;
+  const reason = `the address has no payment at the cursor ${looseCursor}`;
+  throw api.genesis.state === undefined || looseCursor.includes("@")
+    ? new CodedError(
+        "CURSOR_UNDONE",
+        `${reason}. The chain was restored or reset, or the cursor is of another address`,
+      )
+    : new CodedError(
+        "CURSOR_NETWORK",
+        `${reason}. It may be of the chain whose coins this one has inherited`,
+      );
 }
 
 /** The first position that is wanted. @throws CodedError RPC_INVALID_PARAMS or CURSOR_NETWORK. */
@@ -109,7 +154,8 @@ export function startOf(
     return { height: fromHeight, position: isDescending ? Infinity : 0, party: 0 };
   }
   if (typeof after !== "string") return undefined;
-  const { height, position, party } = partsOf(cursorOn(after, networkOf(api)));
+  refuseOtherNetwork(after, networkOf(api));
+  const { height, position, party } = partsOf(after);
   if (party !== undefined) return { height, position, party: party + 1 };
   return { height, position: position + (isDescending ? -1 : 1), party: 0 };
 }

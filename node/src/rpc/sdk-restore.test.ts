@@ -224,7 +224,7 @@ const paymentsOfChain = (): readonly Payment[] =>
   node.blocks.flatMap(({ block: { header, transactions } }) =>
     transactions.slice(0, 1).map(({ body }) => {
       const place = { height: header.height, position: 0, timeMs: header.timestampMs };
-      const facts = { txid: txidOf(body), change: 1n, fee: 0n, from: [], to: [] };
+      const facts = { txid: txidOf(body), change: 1n, isSender: false, fee: 0n, from: [], to: [] };
       return paymentView(node.api, { kind: "transaction", ...place, ...facts });
     }),
   );
@@ -247,24 +247,22 @@ it("lets a node refuse a cursor whose block is undone, below and above its heigh
   expect(check(kept?.blockCursor)).not.toThrow();
 });
 
-describe.each([
-  ["of 0.2.0, which knows no block in a cursor", false],
-  ["that refuses a cursor above its head", true],
-])("at a node %s", (_what, refusesLater) => {
+describe("at a node that names no block in its events", () => {
   /** Each connection gets the payments that the chain has after its start, and no later ones. */
   async function serve(): Promise<WebSocketServer> {
     const server = new WebSocketServer({ host: "127.0.0.1", port: 0 });
     server.on("connection", (socket) =>
       socket.on("message", (text: Buffer) => {
-        const { after = "0:0", fromHeight = Number(/^(\d+):0$/.exec(after)?.[1]) + 1 } = JSON.parse(
+        const { after = "0:0", fromHeight = Number(/^(\d+):0/.exec(after)?.[1]) + 1 } = JSON.parse(
           text.toString(),
         ).params;
         const send = (message: object): void => socket.send(JSON.stringify(message));
-        if (refusesLater && Number.parseInt(after, 10) > node.api.head().height)
-          return send({
-            id: 1,
-            error: { code: -1, message: "", data: { code: "NODE_BEHIND", action: "" } },
-          });
+        try {
+          requireOnChain(node.api, { after });
+        } catch (error) {
+          const data = { code: codeOf(error), action: "" };
+          return send({ id: 1, error: { code: -1, message: "", data } });
+        }
         send({ id: 1, result: { subscription: 1, genesisHash: network.genesisHash } });
         for (const { blockCursor: _, ...data } of paymentsOfChain())
           if (data.height >= fromHeight)
@@ -296,16 +294,6 @@ describe.each([
       await expect(iterator.next()).rejects.toMatchObject(undone);
     expect([await network.isUndone(kept), await network.isUndone(lost)]).toEqual([false, true]);
     await expect(network.isUndone("1:0")).rejects.toMatchObject({ code: "SDK_USAGE" });
-
-    intercept = (method, { after }) => {
-      if (method !== "listpayments") return undefined;
-      return after === "1:0"
-        ? "a page"
-        : Promise.reject({ code: "RPC_INVALID_PARAMS", message: "" });
-    };
-    const pageAfter = (after: string) => network.call("listpayments", { address: TO, after });
-    expect(await pageAfter(kept)).toBe("a page");
-    await expect(pageAfter(lost)).rejects.toMatchObject(undone);
 
     const { txid } = await job(2);
     const resumed = network.payments(TO, { after: kept });

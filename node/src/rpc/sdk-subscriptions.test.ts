@@ -5,11 +5,6 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { connect } from "@timecoin/sdk";
-import { EventStream } from "@timecoin/sdk/event-stream";
-import type { Payment } from "@timecoin/sdk/node/payment-schema";
-import { NodePool } from "@timecoin/sdk/node-pool";
-import { retryFor } from "@timecoin/sdk/retry-busy";
-import { paymentsFrom, subscribe } from "@timecoin/sdk/subscribe";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocketServer } from "ws";
 
@@ -134,24 +129,4 @@ it("subscribes again for a reader that has fallen far behind, instead of bufferi
   }
   expect(heights).toEqual(Array.from({ length: 1_500 }, (_, i) => i + 1));
   expect(starts).toHaveLength(2);
-});
-
-it("takes the deprecated parameters of EventStream, subscribe and paymentsFrom", async () => {
-  const url = await serve(honest(2));
-  const params = { topic: "blocks", fromHeight: 1 } as const;
-  const stream = await new EventStream(url, params, undefined).opened();
-  expect(await stream.next()).toMatchObject({ event: { height: 1 } });
-  stream.close();
-
-  const pool = new NodePool({ urls: [url], genesisHash: undefined, requestTimeoutMs: 60_000 });
-  const blocks = subscribe<"blocks">(
-    { params: () => params, advance: ({ height }) => height === 1 },
-    { pool, newBudget: () => ({ ...retryFor(0), signal: undefined }) },
-  );
-  expect((await blocks.next()).value).toMatchObject({ height: 1 });
-  await blocks.return();
-
-  const payment = { cursor: "1:0", height: 1 } as Payment;
-  const position = paymentsFrom("address", { fromHeight: 1 });
-  expect([position.advance(payment), position.advance(payment)]).toEqual([payment, undefined]);
 });

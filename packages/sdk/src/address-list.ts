@@ -3,12 +3,14 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { EventStream } from "./event-stream.ts";
+import type { ListedPayment } from "./node/payment-schema.ts";
 import {
   ADDRESSES_PER_MESSAGE,
   type EventOf,
   MAX_ADDRESSES,
   type SubscribeParams,
 } from "./node/subscription-schema.ts";
+import { classifyPayment } from "./report-payment.ts";
 import { RemoteError } from "./rpc-client.ts";
 import { isBeyond, type PaymentsStart, type Position } from "./subscribe.ts";
 
@@ -22,7 +24,7 @@ interface Upload {
   last: Promise<void>;
 }
 
-export class AddressList implements Position<"addresses"> {
+export class AddressList implements Position<"addresses", ListedPayment> {
   readonly #addresses: string[] = [];
   readonly #known = new Set<string>();
   #start: PaymentsStart = { fromHeight: 0 };
@@ -69,10 +71,10 @@ export class AddressList implements Position<"addresses"> {
     await upload.last;
   }
 
-  advance(event: EventOf<"addresses">): EventOf<"addresses"> | undefined {
+  advance(event: EventOf<"addresses">): ListedPayment | undefined {
     if (!isBeyond(event, this.#start) || !this.#known.has(event.address)) return undefined;
     this.#start = { after: event.cursor };
-    return event;
+    return classifyPayment(event, event.address, this.#known);
   }
 
   #append(addresses: readonly string[]): void {

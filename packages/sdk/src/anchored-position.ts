@@ -1,5 +1,5 @@
 // Keeps an iterator on one chain. It remembers the last block that the reader has passed, and each new connection must
-// have that block. The client checks this itself, so it holds for nodes of every version.
+// have that block. The client checks this itself, because a reader may have passed blocks without an event.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
@@ -8,6 +8,7 @@ import { chainAt, checkMark } from "./check-block.ts";
 import { lightBlockAt } from "./follow-chain.ts";
 import { type BlockMark, blockCursorOf, markOf, type Payment } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
+import { withCursor } from "./report-payment.ts";
 import type { RpcClient } from "./rpc-client.ts";
 import type { Position } from "./subscribe.ts";
 
@@ -64,7 +65,7 @@ async function blockOf(
   throw new CodedError("NODE_BEHIND", `${client.url} has shown two blocks of height ${height}`);
 }
 
-/** Programs store `networkCursor`, so the reader gets the block in that field too. */
+/** The position and the reader get each event with its block in every cursor. */
 export function anchoredPayments<
   T extends Extract<Topic, "address" | "addresses">,
   Event extends Payment,
@@ -79,17 +80,15 @@ export function anchoredPayments<
     async prepare(event, client) {
       const { blockCursor, height, timeMs } = event;
       if (blockCursor !== undefined) block = markOf(blockCursor);
-      // A node of 0.2.0 does not name the block.
+      // A node that cannot read the block does not name it.
       else if (block.height !== height || block.timeMs !== timeMs)
         block = await blockOf(client, event);
     },
     advance(event) {
-      const payment = position.advance(event);
-      if (payment === undefined) return undefined;
-      anchor.move(block);
-      const bound = blockCursorOf(payment.networkCursor, block);
-      const cursor = payment.cursor === payment.networkCursor ? bound : payment.cursor;
-      return { ...payment, cursor, networkCursor: bound, blockCursor: bound };
+      const blockCursor = blockCursorOf(event.networkCursor, block);
+      const payment = position.advance(withCursor({ ...event, blockCursor }, blockCursor));
+      if (payment !== undefined) anchor.move(block);
+      return payment;
     },
   };
 }

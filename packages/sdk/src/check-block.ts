@@ -8,13 +8,7 @@ import * as z from "zod";
 import { codeOf } from "./error-code.ts";
 import { lightBlockAt } from "./follow-chain.ts";
 import { type Chain, chainIn } from "./network-client.ts";
-import {
-  AddressCursor,
-  type BlockMark,
-  cursorOn,
-  markOf,
-  refuseUndone,
-} from "./node/payment-schema.ts";
+import { type BlockMark, refuseUndone } from "./node/payment-schema.ts";
 import { ask, type RpcClient } from "./rpc-client.ts";
 
 const Hash = z.string().regex(/^[0-9a-f]{64}$/);
@@ -51,30 +45,4 @@ export async function checkMark(client: RpcClient, mark: BlockMark): Promise<Blo
   const reason = `${client.url} does not show block ${height}, so it cannot show that no restore has undone that block`;
   // A load balancer may have asked another node for the hash.
   throw new CodedError(height < baseHeight ? "RPC_NOT_FOUND" : "NODE_BEHIND", reason);
-}
-
-/** An older node refuses the longer forms of a cursor. This checks one for it, and returns the form that it takes. */
-export async function plainCursorAt(client: RpcClient, cursor: string): Promise<string> {
-  const plain = cursorOn(cursor, (await chainAt(client)).genesisHash);
-  await checkMark(client, markOf(cursor));
-  return plain;
-}
-
-/** Calls listpayments at a node of any version. */
-export async function listPayments(
-  client: RpcClient,
-  params: Readonly<Record<string, unknown>>,
-): Promise<unknown> {
-  try {
-    return await client.call("listpayments", params);
-  } catch (error) {
-    const { after } = params;
-    const isLong =
-      typeof after === "string" && AddressCursor.safeParse(after).success && after.includes("@");
-    if (codeOf(error) !== "RPC_INVALID_PARAMS" || !isLong) throw error;
-    return await client.call("listpayments", {
-      ...params,
-      after: await plainCursorAt(client, after),
-    });
-  }
 }

@@ -17,7 +17,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { codeOf } from "./error-code.ts";
 import { blockAt, decodeShown } from "./follow-chain.ts";
-import { cursorOn, MAX_PARTIES } from "./node/payment-schema.ts";
+import { MAX_PARTIES, refuseOtherNetwork } from "./node/payment-schema.ts";
 import { anchorOfGenesis, proveFinality } from "./prove-finality.ts";
 import { ask, boundedArray, type RpcClient } from "./rpc-client.ts";
 import { isSignedFor, lineageOf, type SignedPayment } from "./signed-payment.ts";
@@ -206,7 +206,7 @@ export class ConflictSearch {
   #believed({ txid, height, networkCursor }: Entry): Conflict {
     const { client, genesis, genesisHash, isNodeTrusted } = this.#source;
     // Without batches, a load balancer may pass on the history of another network, whose rewards can have the same ids.
-    cursorOn(networkCursor, genesisHash);
+    refuseOtherNetwork(networkCursor, genesisHash);
     if (genesis === undefined || isNodeTrusted)
       return { conflictTxid: txid, conflictHeight: height };
     const reason = `${client.url} reports that the reward ${txid} has replaced a coin of this payment, which no signature proves. Resume it without the genesis if you trust that node`;

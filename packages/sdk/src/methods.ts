@@ -11,6 +11,8 @@ export interface Methods {
       profile: "Mainnet" | "Testnet" | "Devnet";
       /** Identity of the network */
       genesisHash: string;
+      /** True for a successor or a copy of another chain */
+      inheritsState: boolean;
       /** Height of the newest block */
       blocks: number;
       /** Lowest height whose block this node keeps; 1 if it keeps all */
@@ -377,7 +379,7 @@ export interface Methods {
       address: string;
       /** Maximum payments to return */
       limit?: number;
-      /** Continue behind this `blockCursor`, `networkCursor` or `cursor`, or the last page's `next` */
+      /** Continue behind this `blockCursor`, or the last page's `next`. A cursor without a block must be that of a payment of this address */
       after?: string | null;
       /** asc lists the oldest first */
       order?: "asc" | "desc";
@@ -386,14 +388,14 @@ export interface Methods {
     };
     result: {
       payments: {
-        /** Its position in the chain; pass it as `after` to continue */
+        /** Its position in the chain. The SDK and time-cli put `blockCursor` here */
         cursor: string;
-        /** The same with the network. Another network refuses it */
+        /** The same with the network. The SDK and time-cli put `blockCursor` here too */
         networkCursor: string;
-        /** The same with its block. Store this one: a chain that has lost the block refuses it. Absent if the node cannot read the block */
+        /** The same with its block. Store this one, and pass it as `after` to continue: a chain that has lost the block refuses it. Absent if the node cannot read the block */
         blockCursor?: string;
-        /** A payout is a reward or a returned bond. A genesis payment is an allocation or an inherited coin */
-        kind: "transaction" | "payout" | "genesis";
+        /** A payout is a reward or a returned bond. A genesis payment is an allocation or an inherited coin. The SDK and time-cli report a transaction as a transfer if `amount` is positive and `receivedFromOthers` is 0 */
+        kind: "transaction" | "transfer" | "payout" | "genesis";
         /** Transaction id; the id of a payout; for an allocation, the genesis hash */
         txid: string;
         /** Its block; 0 is genesis */
@@ -404,6 +406,8 @@ export interface Methods {
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
         satoshi: string;
+        /** What a shop credits, in TIME: `amount` of a transaction that spends no coin of the address, and otherwise 0 */
+        receivedFromOthers: string;
         /** The first 16 addresses whose coins it spends */
         from: string[];
         /** The first 16 other addresses that it pays */

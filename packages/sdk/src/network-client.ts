@@ -31,6 +31,7 @@ const ChainSchema = z.object({
   bestblockhash: z.string().optional(),
   timeMs: z.int().optional(),
   baseHeight: z.int().optional(),
+  inheritsState: z.boolean().optional(),
   caughtUp: z.boolean(),
 });
 export type Chain = z.output<typeof ChainSchema>;

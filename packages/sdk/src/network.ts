@@ -25,7 +25,7 @@ import {
   UrlArgument,
   WAIT_FIELDS,
 } from "./arguments.ts";
-import { checkMark, listPayments } from "./check-block.ts";
+import { checkMark } from "./check-block.ts";
 import { type Access, checkedHeaders } from "./endpoint.ts";
 import { codeOf } from "./error-code.ts";
 import { type Funding, requestFunds } from "./faucet-client.ts";
@@ -34,11 +34,11 @@ import type { Methods } from "./methods.ts";
 import {
   AddressCursor,
   type BlockMark,
-  cursorOn,
   ListCursor,
   type ListedPayment,
   markOf,
   type Payment,
+  refuseOtherNetwork,
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
 import { type Budget, type Chain, isOperatingError, NodePool } from "./node-pool.ts";
@@ -64,6 +64,7 @@ import {
   proveFinality,
   type TrustedBlock,
 } from "./prove-finality.ts";
+import { listPayments, refuseAmbiguous } from "./report-payment.ts";
 import { retryFor } from "./retry-busy.ts";
 import type { PreparedTransfer } from "./send-transfer.ts";
 import type { PayingKey } from "./signer.ts";
@@ -100,7 +101,7 @@ export interface BlocksOptions extends Wait {
 }
 
 export interface PaymentsOptions extends BlocksOptions {
-  /** Continue after the payment with this `networkCursor`, `blockCursor` or `cursor`. */
+  /** Continue after the payment with this cursor. */
   readonly after?: string | undefined;
 }
 
@@ -115,6 +116,8 @@ export interface VerifyOptions extends Wait {
   readonly txid?: string | undefined;
   /** Also proves what the transaction pays to this address. */
   readonly address?: string | undefined;
+  /** Your other addresses. If the transaction spends a coin of one, `receivedFromOthers` is 0. */
+  readonly ownAddresses?: readonly string[] | undefined;
   /** Without a txid, proves this block. Default: the newest. */
   readonly height?: number | undefined;
   /** A block, or its HEIGHT:HASH. Default: the genesis that connect() got. */
@@ -170,6 +173,7 @@ function blockIn(value: unknown): unknown {
 const Verify = Waiting.extend({
   txid: HashArgument.optional(),
   address: z.string().optional(),
+  ownAddresses: z.array(z.string()).default([]),
   height: z.int().min(1).optional(),
   trust: z
     .preprocess(
@@ -252,6 +256,12 @@ export class Network {
     this.profile = parts.chain.profile;
   }
 
+  /** A node before version 0.4.0 does not report it. */
+  get #inheritsState(): boolean {
+    const { chain, genesis } = this.#parts;
+    return chain.inheritsState ?? genesis?.state !== undefined;
+  }
+
   #budget({ timeoutMs = this.#parts.timeoutMs, signal }: Wait): Budget {
     return budgetOf(timeoutMs, signal);
   }
@@ -282,13 +292,14 @@ export class Network {
     );
   }
 
-  /** Calls a method of the RPC, with parameters by name. The result is what the node returned. */
+  /** Calls a method of the RPC, with parameters by name. The result is what the node returned, but listpayments reports payments as payments() does. */
   async call<M extends keyof Methods>(
     method: M,
     ...[params, wait = {}]: CallArguments<M>
   ): Promise<Methods[M]["result"]> {
     const client = this.#parts.pool.client(this.#budget(checked("the options", Waiting, wait)));
-    const given = params ?? {};
+    const given: Readonly<Record<string, unknown>> = params ?? {};
+    if (method === "listpayments") refuseAmbiguous(given["after"], this.#inheritsState);
     const result =
       method === "listpayments" ? listPayments(client, given) : client.call(method, given);
     return (await result) as Methods[M]["result"];
@@ -411,7 +422,7 @@ export class Network {
 
   /**
    * Every final payment to or from an address, in order. It ends and fails as blocks() does.
-   * @throws CodedError CURSOR_NETWORK if `after` is of another network.
+   * @throws CodedError CURSOR_NETWORK if `after` is of another network, or may be.
    */
   payments(address: string, options?: PaymentsOptions): AsyncGenerator<Payment, void>;
   /** The same for a list, on one connection. A payment comes once for each address of the list that it touches. */
@@ -423,7 +434,7 @@ export class Network {
     if (!Array.isArray(addresses)) {
       const given = checked("the options", Payments, options);
       const own = this.#address(addresses as string);
-      return this.#followPayments(given, (start) => paymentsFrom(own, start, this.genesisHash));
+      return this.#followPayments(given, (start) => paymentsFrom(own, start));
     }
     const given = checked("the options", PaymentsOfList, options);
     const normal = (texts: string | readonly string[]): string[] =>
@@ -447,22 +458,23 @@ export class Network {
         (fromHeight, origin) => anchoredPayments(from({ fromHeight }), origin),
         seen,
       );
-    const start = { after: cursorOn(after, this.genesisHash) };
+    refuseOtherNetwork(after, this.genesisHash);
+    refuseAmbiguous(after, this.#inheritsState);
     return this.#follow(
       { ...options, fromHeight: 0 },
-      () => anchoredPayments(from(start), markOf(after)),
+      () => anchoredPayments(from({ after }), markOf(after)),
       seen,
     );
   }
 
   /**
-   * Whether a restore has undone the block of a payment, by the `networkCursor` that payments() gave it.
+   * Whether a restore has undone the block of a payment, by the cursor that payments() gave it.
    * @throws CodedError SDK_USAGE if the cursor names no block; CURSOR_NETWORK; RPC_NOT_FOUND if all nodes have pruned it.
    */
   async isUndone(cursor: string, wait: Wait = {}): Promise<boolean> {
     const { pool } = this.#parts;
     const budget = this.#budget(checked("the options", Waiting, wait));
-    cursorOn(checked("the cursor", ListCursor, cursor), this.genesisHash);
+    refuseOtherNetwork(checked("the cursor", ListCursor, cursor), this.genesisHash);
     const mark = markOf(cursor);
     if (mark.hash === "" && mark.height > 0) {
       const action = "Look for the payment's txid in listpayments.";
@@ -492,15 +504,16 @@ export class Network {
    * @throws CodedError CHAIN_UNPROVEN, TRUST_MISMATCH, TRUST_OLD or PAYMENT_PENDING.
    */
   async verify(options: VerifyOptions = {}): Promise<FinalityProof> {
-    const { txid, address, height, trust, trustPeriodMs, ...wait } = checked(
+    const { txid, address, ownAddresses, height, trust, trustPeriodMs, ...wait } = checked(
       "the options",
       Verify,
       options,
     );
     const receiver = address === undefined ? undefined : this.#keyHashOf(address);
+    const own = ownAddresses.map((text) => this.#keyHashOf(text));
     const request = { anchor: this.#anchor(trust, trustPeriodMs), txid, height, oldTrust: false };
     const client = this.#parts.pool.client(this.#budget(wait));
-    return await proveFinality(client, { ...request, receiver, nowMs: Date.now() }).catch(
+    return await proveFinality(client, { ...request, receiver, own, nowMs: Date.now() }).catch(
       rethrowAdvised,
     );
   }

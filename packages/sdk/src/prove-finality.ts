@@ -57,6 +57,8 @@ export interface ProofRequest {
   readonly txid: string | undefined;
   /** Also proves what the transaction pays to this key hash. */
   readonly receiver?: Uint8Array | undefined;
+  /** The key hashes of the receiver's other addresses. */
+  readonly own?: readonly Uint8Array[] | undefined;
   /** Without a txid, proves this block. Default: the newest. */
   readonly height?: Height | undefined;
   /** Accepts an anchor whose period is over. */
@@ -68,7 +70,7 @@ export interface FinalityProof {
   readonly txid?: string;
   /** The sum of its outputs to the given address, in TIME. It includes that address's own change. */
   readonly received?: string;
-  /** The same without change: 0 if the transaction spends a coin of that address, or pays out inherited coins. A shop compares it with the price. */
+  /** The same without change: 0 if the transaction spends a coin of that address or of another own one, or pays out inherited coins. A shop compares it with the price. */
   readonly receivedFromOthers?: string;
   readonly final: true;
   readonly height: Height;
@@ -153,11 +155,13 @@ async function findIn(client: RpcClient, header: BlockHeader, txid: string): Pro
  */
 function paidTo(
   receiver: Uint8Array,
+  own: readonly Uint8Array[],
   { body, witnesses }: Transaction,
 ): Pick<FinalityProof, "received" | "receivedFromOthers"> {
-  const own = body.outputs.filter(({ address }) => equalBytes(address, receiver));
-  const received = formatTime(own.reduce((sum, { value }) => sum + value, 0n));
-  const isPayer = witnesses.some(({ publicKey }) => equalBytes(keyHashOf(publicKey), receiver));
+  const paid = body.outputs.filter(({ address }) => equalBytes(address, receiver));
+  const received = formatTime(paid.reduce((sum, { value }) => sum + value, 0n));
+  const payers = new Set(witnesses.map(({ publicKey }) => toHex(keyHashOf(publicKey))));
+  const isPayer = [receiver, ...own].some((keyHash) => payers.has(toHex(keyHash)));
   // Nobody signs the payout of an inherited state, in which the receiver only keeps its old coins.
   const isInherited = witnesses.length === 0;
   return { received, receivedFromOthers: isPayer || isInherited ? "0" : received };
@@ -202,7 +206,7 @@ export async function proveFinality(
   client: RpcClient,
   request: ProofRequest,
 ): Promise<FinalityProof> {
-  const { anchor, txid, receiver, nowMs } = request;
+  const { anchor, txid, receiver, own = [], nowMs } = request;
   const trust = "hash" in anchor.start ? anchor.start : undefined;
   const height = await targetOf(client, request);
   const { header, signedBy, blocksChecked } =
@@ -212,7 +216,7 @@ export async function proveFinality(
   const found = txid === undefined ? undefined : await findIn(client, header, txid);
   return {
     ...(txid === undefined ? {} : { txid }),
-    ...(found === undefined || receiver === undefined ? {} : paidTo(receiver, found)),
+    ...(found === undefined || receiver === undefined ? {} : paidTo(receiver, own, found)),
     final: true,
     height,
     hash: toHex(blockHashOf(header)),

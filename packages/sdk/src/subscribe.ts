@@ -2,9 +2,8 @@
 // event that the reader got. So blocks and payments come in order, each once, and none is missed.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { codeOf } from "./error-code.ts";
 import { EventStream } from "./event-stream.ts";
-import { compareCursors, networkCursorOf, type Payment } from "./node/payment-schema.ts";
+import { compareCursors, type Payment } from "./node/payment-schema.ts";
 import type { EventOf, SubscribeParams, Topic } from "./node/subscription-schema.ts";
 import {
   type Budget,
@@ -14,6 +13,7 @@ import {
   type PoolNode,
 } from "./node-pool.ts";
 import { pause } from "./pause.ts";
+import { classifyPayment } from "./report-payment.ts";
 import type { RpcClient } from "./rpc-client.ts";
 
 /** The position of a reader in a topic. */
@@ -52,27 +52,14 @@ export const isBeyond = (
 ): boolean =>
   "after" in start ? compareCursors(cursor, start.after) > 0 : height >= start.fromHeight;
 
-/** @deprecated Pass the genesis hash, so that every payment has a `networkCursor`. */
-export function paymentsFrom(address: string, first: PaymentsStart): Position<"address">;
-/** The stream has shown its network, so cursors go to the node without it, and come to the reader with it. */
-export function paymentsFrom(
-  address: string,
-  first: PaymentsStart,
-  genesisHash: string,
-): Position<"address", Payment>;
-export function paymentsFrom(
-  address: string,
-  first: PaymentsStart,
-  genesisHash?: string,
-): Position<"address"> {
+export function paymentsFrom(address: string, first: PaymentsStart): Position<"address", Payment> {
   let start = first;
   return {
     params: () => ({ topic: "address", address, ...start }),
     advance(payment) {
       if (!isBeyond(payment, start)) return undefined;
       start = { after: payment.cursor };
-      if (genesisHash === undefined) return payment;
-      return { ...payment, networkCursor: networkCursorOf(payment.cursor, genesisHash) };
+      return classifyPayment(payment, address);
     },
   };
 }
@@ -119,20 +106,11 @@ export function interruptible<T>(
   return events;
 }
 
-/** @deprecated Let `advance` return the event or undefined, in place of true or false. */
-export function subscribe<T extends Topic>(
-  position: Position<T, boolean>,
-  options: SubscribeOptions,
-): AsyncGenerator<EventOf<T>, void>;
 /** Ends when the budget's signal is aborted. @throws if no node serves the subscription within a budget. */
-export function subscribe<T extends Topic, Event = EventOf<T>>(
-  position: Position<T, Event>,
-  options: SubscribeOptions,
-): AsyncGenerator<Event, void>;
-export async function* subscribe<T extends Topic, Event>(
+export async function* subscribe<T extends Topic, Event = EventOf<T>>(
   position: Position<T, Event>,
   { pool, newBudget }: SubscribeOptions,
-): AsyncGenerator<Event | EventOf<T>, void> {
+): AsyncGenerator<Event, void> {
   let budget = newBudget();
   const { signal } = budget;
   const open = async ({ url, chain }: PoolNode) => {
@@ -142,16 +120,12 @@ export async function* subscribe<T extends Topic, Event>(
       url,
       call: (method, params) => pool.clientOf(url, signal, newBudget()).call(method, params),
     };
-    let isOpen = false;
     try {
       await (position.begin?.(stream, url) ?? stream.opened());
-      isOpen = true;
       // Only now: a restore after this check also closes the stream.
       await position.check?.(client);
     } catch (error) {
       stream.close();
-      // The node gets the cursor without its block, so it cannot know whether it lags or was restored.
-      if (!isOpen && codeOf(error) === "NODE_BEHIND") await position.check?.(client);
       throw error;
     }
     return { client, stream };
@@ -178,10 +152,7 @@ async function* eventsOf<T extends Topic, Event>(
   stream: EventStream<T>,
   position: Position<T, Event>,
   { client, isAborted }: { readonly client: RpcClient; readonly isAborted: () => boolean },
-): AsyncGenerator<
-  Event | EventOf<T>,
-  { readonly error: Error | undefined; readonly hasWorked: boolean }
-> {
+): AsyncGenerator<Event, { readonly error: Error | undefined; readonly hasWorked: boolean }> {
   const broken = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${client.url}: ${reason}`);
   try {
     for (let hasWorked = false; ; hasWorked = true) {
@@ -194,9 +165,8 @@ async function* eventsOf<T extends Topic, Event>(
       if (failure !== undefined) return { error: failure, hasWorked };
       if ("event" in next) {
         const event = position.advance(next.event);
-        if (event === undefined || event === false)
-          return { error: broken("an event is out of order"), hasWorked };
-        yield event === true ? next.event : event;
+        if (event === undefined) return { error: broken("an event is out of order"), hasWorked };
+        yield event;
       } else if (next.end === "overflow") return { error: undefined, hasWorked };
       else if (next.end === "complete")
         return { error: broken("the subscription ended"), hasWorked };

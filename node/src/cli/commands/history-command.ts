@@ -3,37 +3,21 @@
 
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { plainCursorAt } from "@timecoin/sdk/internal/check-block";
-import { NetworkGuard } from "@timecoin/sdk/network-client";
-import {
-  AddressCursor,
-  AnyNodesPayment,
-  Cursor,
-  type Payment,
-} from "@timecoin/sdk/node/payment-schema";
-import { ask, RemoteError } from "@timecoin/sdk/rpc-client";
+import { listPayments, type PaymentPage } from "@timecoin/sdk/internal/report-payment";
+import { AddressCursor, type Payment } from "@timecoin/sdk/node/payment-schema";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { clientOf, isJson, oneOf, show } from "./command-tools.ts";
-
-const Page = z.looseObject({
-  payments: z.array(AnyNodesPayment.loose()),
-  next: Cursor.nullable(),
-  completeFrom: z.int(),
-  completeTo: z.int(),
-  height: z.int(),
-});
 
 function cursor(text: string): string {
   if (AddressCursor.safeParse(text.trim()).success) return text.trim();
   throw new InvalidArgumentError("expected a cursor such as 120:3 or 120:3@0123456789abcdef.");
 }
 
-function rowOf(payment: Omit<Payment, "networkCursor">) {
+function rowOf(payment: Payment) {
   const [first, ...others] = payment.satoshi.startsWith("-") ? payment.to : payment.from;
   return {
-    cursor: payment.cursor,
+    height: payment.height,
     time: new Date(payment.timeMs).toJSON(),
     kind: payment.kind,
     amount: payment.amount,
@@ -43,10 +27,7 @@ function rowOf(payment: Omit<Payment, "networkCursor">) {
   };
 }
 
-function notesOf(page: z.output<typeof Page>): string[] {
-  const { completeFrom, completeTo, height } = page;
-  const last = page.payments.at(-1);
-  const next = page.next && (last?.blockCursor ?? last?.networkCursor ?? page.next);
+function notesOf({ next, completeFrom, completeTo, height }: PaymentPage): string[] {
   return [
     ...(next === null ? [] : [`there are more payments: continue with --after ${next}`]),
     ...(completeFrom === 0 ? [] : [`this node's history begins at height ${completeFrom}`]),
@@ -56,23 +37,6 @@ function notesOf(page: z.output<typeof Page>): string[] {
           `this node's history is still being built: it has reached block ${completeTo} of ${height}`,
         ]),
   ];
-}
-
-/** For an older node, the client checks the cursor. That takes several calls, which must all reach one network. */
-async function pageOf(io: CliIo, command: Command, params: { readonly after?: string }) {
-  try {
-    return await ask(clientOf(io, command), "listpayments", params, Page);
-  } catch (error) {
-    const isRefused = error instanceof RemoteError && error.code === "RPC_INVALID_PARAMS";
-    if (!isRefused || params.after?.includes("@") !== true) throw error;
-    const client = clientOf(io, command, undefined, new NetworkGuard());
-    return await ask(
-      client,
-      "listpayments",
-      { ...params, after: await plainCursorAt(client, params.after) },
-      Page,
-    );
-  }
 }
 
 export function addHistoryCommand(program: Command, io: CliIo): void {
@@ -87,11 +51,7 @@ export function addHistoryCommand(program: Command, io: CliIo): void {
       oneOf(["asc", "desc"]),
       "asc",
     )
-    .option(
-      "--after <cursor>",
-      "continue behind the payment with this blockCursor, networkCursor or cursor",
-      cursor,
-    )
+    .option("--after <cursor>", "continue behind the payment with this cursor", cursor)
     .addOption(
       new Option("--from-height <height>", "begin with this block")
         .argParser(wholeNumber(0, Number.MAX_SAFE_INTEGER))
@@ -99,7 +59,7 @@ export function addHistoryCommand(program: Command, io: CliIo): void {
     )
     .action(async (address: string, limit: number | undefined, options: { after?: string }) => {
       const params = { address: address.trim(), limit, ...options };
-      const page = await pageOf(io, command, params);
+      const page = await listPayments(clientOf(io, command), params);
       show(io, command, page, formatForPeople(page.payments.map(rowOf)));
       for (const note of notesOf(page))
         io.err(isJson(command) ? `${JSON.stringify({ note })}\n` : `note: ${note}\n`);

@@ -18,6 +18,7 @@ interface VerifyOptions {
   readonly genesis: string;
   readonly trust?: string;
   readonly address?: string;
+  readonly ownAddress?: readonly string[];
   readonly oldTrust: boolean;
 }
 
@@ -51,16 +52,16 @@ async function verify(
   const client = clientOf(io, command);
   const genesis = readGenesisFile(options.genesis, io);
   const trust = options.trust === undefined ? undefined : trustOf(options.trust);
-  const { address, oldTrust } = options;
+  const { address, ownAddress = [], oldTrust } = options;
   if (address !== undefined && txid === undefined)
     throw new CodedError("CLI_USAGE", "--address needs the txid of a payment");
-  const receiver =
-    address === undefined
-      ? undefined
-      : orThrow(decodeAddress(address.trim(), addressNetworkOf(genesis.profile)), "--address ");
+  const keyHashOf = (text: string, flag: string): Uint8Array =>
+    orThrow(decodeAddress(text.trim(), addressNetworkOf(genesis.profile)), `${flag} `);
+  const receiver = address === undefined ? undefined : keyHashOf(address, "--address");
+  const own = ownAddress.map((text) => keyHashOf(text, "--own-address"));
   await refuseOtherChain(client, genesis);
   const anchor = anchorOfGenesis(genesis, trust);
-  const request = { anchor, txid, receiver, oldTrust, nowMs: io.nowMs() };
+  const request = { anchor, txid, receiver, own, oldTrust, nowMs: io.nowMs() };
   show(io, command, await proveFinality(client, request));
 }
 
@@ -78,6 +79,11 @@ export function addVerifyCommand(program: Command, io: CliIo): void {
     .option(
       "--address <address>",
       "also prove what the transaction pays to this address; receivedFromOthers leaves out change",
+    )
+    .option(
+      "--own-address <address>",
+      "another address of the receiver, whose coins do not count in receivedFromOthers; repeatable",
+      (address: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), address],
     )
     .option(
       "--old-trust",

@@ -32,6 +32,7 @@ const getBlockchainInfo = defineMethod({
     chainId: z.string(),
     profile: Profile,
     genesisHash: hash("Identity of the network"),
+    inheritsState: z.boolean().describe("True for a successor or a copy of another chain"),
     blocks: height("Height of the newest block"),
     baseHeight: height("Lowest height whose block this node keeps; 1 if it keeps all"),
     headerBaseHeight: height(
@@ -56,6 +57,7 @@ const getBlockchainInfo = defineMethod({
       chainId,
       profile,
       genesisHash: toHex(api.genesisHash),
+      inheritsState: api.genesis.state !== undefined,
       blocks: head.height,
       baseHeight: api.store.base(),
       headerBaseHeight: api.store.headerBase(),

@@ -5,7 +5,7 @@ import { AddressCursor, Cursor, PaymentSchema } from "@timecoin/sdk/node/payment
 import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
 import { addressParam, defineMethod, height } from "../method.ts";
-import { historyQueryOf, paymentView } from "../payment-view.ts";
+import { historyQueryOf, paymentView, requireOwnPayment } from "../payment-view.ts";
 
 const MAX_PAYMENTS = 1_000;
 
@@ -16,7 +16,7 @@ const listPayments = defineMethod({
     address: addressParam.describe("TIME0… on testnets, TIME1… on mainnet"),
     limit: z.int().min(1).max(MAX_PAYMENTS).default(100).describe("Maximum payments to return"),
     after: AddressCursor.nullish().describe(
-      "Continue behind this `blockCursor`, `networkCursor` or `cursor`, or the last page's `next`",
+      "Continue behind this `blockCursor`, or the last page's `next`. A cursor without a block must be that of a payment of this address",
     ),
     order: z.enum(["asc", "desc"]).default("asc").describe("asc lists the oldest first"),
     fromHeight: z
@@ -34,10 +34,12 @@ const listPayments = defineMethod({
   }),
   async handle(api, params) {
     const isDescending = params.order === "desc";
-    const { history, address, start } = historyQueryOf(api, params, isDescending);
+    const query = historyQueryOf(api, params, isDescending);
+    const { history, address, start } = query;
     const newest = api.head().height;
     await history.settled();
     const page = await history.read({ address, start, isDescending, limit: params.limit });
+    await requireOwnPayment(api, query);
     // The cursor is from a node that is further, so this page would skip payments.
     if (isDescending && typeof params.after === "string" && (start?.height ?? 0) > page.to)
       throw new CodedError("NODE_BEHIND", `this node's history ends at height ${page.to}`);

@@ -3,7 +3,7 @@
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { type AddressPayment, type ChainPosition, requireKept } from "../../history/api.ts";
 import type { NodeApi } from "../node-api.ts";
-import { type HistoryQuery, paymentView } from "../payment-view.ts";
+import { type HistoryQuery, paymentView, requireOwnPayment } from "../payment-view.ts";
 import type { Feed, Pulled } from "./feed.ts";
 
 const LOAD_PAYMENTS = 16;
@@ -15,11 +15,13 @@ export class AddressFeed implements Feed {
   #loaded: string[] = [];
   /** Behind the loaded events. */
   #start: ChainPosition;
+  #isStartChecked: boolean;
 
   /** @throws CodedError HISTORY_INCOMPLETE. */
   constructor(api: NodeApi, query: HistoryQuery) {
     this.#api = api;
     this.#query = query;
+    this.#isStartChecked = query.looseCursor === undefined;
     this.#start = query.start ?? { height: api.head().height + 1, position: 0 };
     requireKept(query.history.range, this.#start);
   }
@@ -31,21 +33,27 @@ export class AddressFeed implements Feed {
     requireKept(history.range, this.#start);
     const to = history.range?.to ?? -1;
     if (this.#start.height > to) return "wait";
-    if (!history.isQuiet(address, this.#start.height)) return "load";
+    if (!this.#isStartChecked || !history.isQuiet(address, this.#start.height)) return "load";
     this.#start = { height: to + 1, position: 0 };
     return "wait";
   }
 
   async load(): Promise<void> {
+    try {
+      this.#isStartChecked ||= await requireOwnPayment(this.#api, this.#query);
+      if (this.#isStartChecked) await this.#loadPage();
+    } catch (error) {
+      // The history reports a change when it is back.
+      if (!(error instanceof CodedError && error.code === "RPC_BUSY")) throw error;
+    }
+  }
+
+  async #loadPage(): Promise<void> {
     const { history, address } = this.#query;
     const request = { address, start: this.#start, isDescending: false, limit: LOAD_PAYMENTS };
-    const page = await history.read(request).catch((error: unknown) => {
-      // The history reports a change when it is back.
-      if (error instanceof CodedError && error.code === "RPC_BUSY") return undefined;
-      throw error;
-    });
+    const page = await history.read(request);
     // It may have been emptied since pull().
-    if (page === undefined || page.to < this.#start.height) return;
+    if (page.to < this.#start.height) return;
     const textOf = (one: AddressPayment): string => JSON.stringify(paymentView(this.#api, one));
     this.#loaded = page.payments.map(textOf);
     const last = page.hasMore ? page.payments.at(-1) : undefined;

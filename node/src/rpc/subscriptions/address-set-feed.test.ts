@@ -70,6 +70,8 @@ it("gives each address its payments in one order, live, from any cursor and acro
     expect(own).toMatchObject(
       alone.map(({ blockCursor: _blockCursor, ...one }) => ({
         ...one,
+        // The list has every sender.
+        receivedFromOthers: "0",
         cursor: within(one),
         networkCursor: within(one),
       })),
@@ -81,7 +83,10 @@ it("gives each address its payments in one order, live, from any cursor and acro
   for (const list of [some, [...some, ...idleAddresses(60)]])
     for (const [index, after] of cursors.entries())
       expect(await drain(follow(history, list, after), history, height())).toEqual(
-        all.slice(index + 1).filter(({ address }) => texts.includes(address)),
+        all
+          .slice(index + 1)
+          .filter(({ address }) => texts.includes(address))
+          .map((one) => ({ ...one, receivedFromOthers: expect.any(String) })),
       );
 
   await history.close();

@@ -14,8 +14,8 @@ import {
   requireKept,
 } from "../../history/api.ts";
 import type { NodeApi } from "../node-api.ts";
-import { cursorsOf, paymentView, type StreamPosition } from "../payment-view.ts";
-import { addressText, amounts, keyHashIn } from "../views.ts";
+import { amountsOf, cursorsOf, paymentView, type StreamPosition } from "../payment-view.ts";
+import { addressText, keyHashIn } from "../views.ts";
 import type { AddressWatch, Owner, Watcher } from "./address-watch.ts";
 import type { Feed, Pulled } from "./feed.ts";
 import { PositionMerge } from "./position-merge.ts";
@@ -38,7 +38,7 @@ interface Loaded {
   readonly view: Payment;
   readonly name: string;
   readonly party: number;
-  readonly change: bigint;
+  readonly amounts: ReturnType<typeof amountsOf>;
 }
 
 const startOfBlock = (height: number): StreamPosition => ({ height, position: 0, party: 0 });
@@ -135,20 +135,23 @@ export class AddressSetFeed implements Feed, Watcher {
     const { api, history } = this.#options;
     const order = at.height - this.#start.height || at.position - this.#start.position;
     if (order < 0) return 0;
-    const { changes, ...payment } = history.paymentAt(at);
-    const view = paymentView(api, { ...payment, change: 0n });
+    const { changes, senders, ...payment } = history.paymentAt(at);
+    const isSender = senders.some((name) => this.#names.has(name));
+    const view = paymentView(api, { ...payment, change: 0n, isSender });
     const first = order === 0 ? this.#start.party : 0;
     [...changes].forEach(([name, change], party) => {
-      if (party >= first && this.#names.has(name)) this.#loaded.push({ view, name, party, change });
+      if (party < first || !this.#names.has(name)) return;
+      const amounts = amountsOf({ kind: payment.kind, change, isSender });
+      this.#loaded.push({ view, name, party, amounts });
     });
     this.#start = { height: at.height, position: at.position + 1, party: 0 };
     return changes.size;
   }
 
-  #eventOf({ view, name, party, change }: Loaded): EventOf<"addresses"> {
+  #eventOf({ view, name, party, amounts }: Loaded): EventOf<"addresses"> {
     const { api } = this.#options;
     const cursors = cursorsOf(api, `${view.cursor}:${party}`, view);
     const address = addressText(api, addressNamed(name));
-    return { address, ...view, cursor: cursors.networkCursor, ...cursors, ...amounts(change) };
+    return { address, ...view, cursor: cursors.networkCursor, ...cursors, ...amounts };
   }
 }

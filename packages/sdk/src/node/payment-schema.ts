@@ -81,10 +81,10 @@ export function refuseUndone(mark: BlockMark, head: Head, hash: string | undefin
   throw new CodedError("NODE_BEHIND", reason);
 }
 
-/** The cursor without its network, as nodes of every version take it. @throws CodedError CURSOR_NETWORK. */
-export function cursorOn(cursor: string, genesisHash: string): string {
-  const [place = "", network = ""] = cursor.split(/[@.]/);
-  if (genesisHash.startsWith(network)) return place;
+/** @throws CodedError CURSOR_NETWORK if the cursor names another network. */
+export function refuseOtherNetwork(cursor: string, genesisHash: string): void {
+  const [, network = ""] = cursor.split(/[@.]/);
+  if (genesisHash.startsWith(network)) return;
   const own = genesisHash.slice(0, NETWORK_DIGITS);
   throw new CodedError("CURSOR_NETWORK", `the cursor ${cursor} is not of this network, ${own}`);
 }
@@ -107,19 +107,19 @@ export function compareCursors(first: string, second: string): number {
 }
 
 export const PaymentSchema = z.object({
-  cursor: Cursor.describe("Its position in the chain; pass it as `after` to continue"),
+  cursor: Cursor.describe("Its position in the chain. The SDK and time-cli put `blockCursor` here"),
   networkCursor: cursorLike(PLACE + NETWORK).describe(
-    "The same with the network. Another network refuses it",
+    "The same with the network. The SDK and time-cli put `blockCursor` here too",
   ),
   blockCursor: cursorLike(PLACE + CHAIN)
     .optional()
     .describe(
-      "The same with its block. Store this one: a chain that has lost the block refuses it. Absent if the node cannot read the block",
+      "The same with its block. Store this one, and pass it as `after` to continue: a chain that has lost the block refuses it. Absent if the node cannot read the block",
     ),
   kind: z
-    .enum(["transaction", "payout", "genesis"])
+    .enum(["transaction", "transfer", "payout", "genesis"])
     .describe(
-      "A payout is a reward or a returned bond. A genesis payment is an allocation or an inherited coin",
+      "A payout is a reward or a returned bond. A genesis payment is an allocation or an inherited coin. The SDK and time-cli report a transaction as a transfer if `amount` is positive and `receivedFromOthers` is 0",
     ),
   txid: z
     .string()
@@ -134,6 +134,11 @@ export const PaymentSchema = z.object({
     .string()
     .regex(/^-?\d{1,20}$/)
     .describe("The same in satoshi (1 TIME = 100000000)"),
+  receivedFromOthers: z
+    .string()
+    .describe(
+      "What a shop credits, in TIME: `amount` of a transaction that spends no coin of the address, and otherwise 0",
+    ),
   from: z
     .array(z.string())
     .max(MAX_PARTIES)
@@ -149,12 +154,12 @@ export const PaymentSchema = z.object({
 
 export type Payment = z.output<typeof PaymentSchema>;
 
-/** A node before version 0.2.0 has no `networkCursor`. */
-export const AnyNodesPayment = PaymentSchema.partial({ networkCursor: true });
+/** A node before version 0.4.0 sends no `receivedFromOthers`. */
+export const AnyNodesPayment = PaymentSchema.partial({ receivedFromOthers: true });
 
 const PartyCursor = cursorLike(PLACE + PARTY + NETWORK);
 
-/** A payment as one address of a list sees it. Both cursors are the same. */
+/** A payment as one address of a list sees it. No address of the list counts among the others. */
 export const ListedPaymentSchema = PaymentSchema.extend({
   address: z.string(),
   cursor: PartyCursor,

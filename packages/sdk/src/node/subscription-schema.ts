@@ -75,7 +75,7 @@ export const EVENTS = {
     validatorsHash: hash.describe("Changes with the validator set"),
   }),
   address: AnyNodesPayment,
-  addresses: ListedPaymentSchema,
+  addresses: ListedPaymentSchema.partial({ receivedFromOthers: true }),
   transaction: z.object({ txid: hash, height, blockhash: hash }),
   rounds: z.object({ height, round: z.int(), step: z.string(), leader: hash }),
 } as const;

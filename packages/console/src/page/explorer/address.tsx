@@ -42,11 +42,12 @@ function ToItself({ open, txid }: InNetwork & { readonly txid: string }): JSX.El
 
 function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.Element {
   const { kind, txid, height, timeMs, amount, from, to, fee } = payment;
+  const isTransaction = kind === "transaction" || kind === "transfer";
   const isOut = amount.startsWith("-");
   return (
     <tr>
       <th scope="row">
-        {kind === "transaction" ? <TransactionLink open={open} txid={txid} /> : KINDS[kind]}
+        {isTransaction ? <TransactionLink open={open} txid={txid} /> : KINDS[kind]}
       </th>
       <td data-label={height === 0 ? undefined : "block"}>
         <BlockLink open={open} height={height} />
@@ -56,9 +57,9 @@ function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.
         {isOut && to.length === 0 ? (
           <ToItself open={open} txid={txid} />
         ) : (
-          kind === "transaction" && (
+          isTransaction && (
             <>
-              <span class="soft">{isOut ? "to " : "from "}</span>
+              <span class="soft">{isOut ? "to " : kind === "transfer" ? "own transfer from " : "from "}</span>
               <Addresses open={open} addresses={isOut ? to : from} />
             </>
           )

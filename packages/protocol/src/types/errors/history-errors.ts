@@ -12,11 +12,11 @@ export const HISTORY_ERRORS = {
     "Start at the height that the message names, or use a node that keeps all blocks.",
   ),
   CURSOR_NETWORK: entry(
-    "The cursor is from another network, such as a devnet before its reset.",
+    "The cursor is from another network, such as a devnet before its reset. On a successor or a copy, so may be a cursor that names no network.",
     "Check which network the node serves. For a new network, discard the cursor, and start at height 0. A successor chain has the old balances, so the sales up to its starting block stay paid (docs/incidents/applications.md#on-a-successor).",
   ),
   CURSOR_UNDONE: entry(
-    "The block of a cursor, or the last block that an iterator has read, is not on the chain. The chain was restored from a backup that ends below that block.",
+    "The block of a cursor, or the last block that an iterator has read, is not on the chain. The chain was restored from a backup that ends below that block. A cursor that names no block gets this error if the address has no payment at its position.",
     "Take back the recorded payments whose cursors are undone, and continue after the newest cursor that is not (docs/incidents/applications.md).",
   ),
   SUBSCRIPTION_LIMIT: entry(
