@@ -97,6 +97,13 @@ export const RestoreSpecSchema = z
       .describe(
         "Needed if the bucket has later blocks than backupId or untilHeight: the time of the newest, as the status shows it",
       ),
+    replacesImage: z
+      .string()
+      .max(512)
+      .optional()
+      .describe(
+        "Needed if spec.image may be older than the image that the chain last ran: that image, as the status shows it",
+      ),
     bucket: BucketSchema.optional().describe("Where the backup is. Defaults to spec.backup.bucket"),
   })
   .optional()
@@ -199,6 +206,7 @@ export const RestoreStatusSchema = z
     state: z.enum(RESTORE_STATES).describe("How far the restore is"),
     message: backupMessage("Its state for people, and the next step"),
     backup: StoredBackupSchema.optional().describe("The backup that is restored"),
+    image: z.string().max(512).optional().describe("The image that the chain ran at that time"),
     choice: z.string().max(64).optional().describe("Hash of the fields that selected that backup"),
     candidate: z
       .object({

@@ -355,6 +355,24 @@ export const NEXT_STEPS = {
     text: (_, { value }) =>
       `set spec.restore.giveUpBlocksUntil to "${value}", which undoes the payments in those blocks`,
   },
+  KeepValidators: {
+    meaning:
+      "Set `spec.validators.replicas` to `value`, and give any groups their last weights. A validator that is meant to leave needs the state `Leave` in `spec.validators.members`.",
+    guide: "incidents/restore-from-bucket.md#if-the-manifest-is-outdated",
+    text: (_, { value }) =>
+      `set spec.validators.replicas to ${value}, give any groups their last weights, and apply the manifest`,
+  },
+  KeepImage: {
+    meaning: "Set `spec.image` to the image `value`.",
+    guide: "incidents/restore-from-bucket.md#if-the-manifest-is-outdated",
+    text: (_, { value }) => `set spec.image to ${value}, and apply the manifest`,
+  },
+  ReplaceImage: {
+    meaning: "Set `spec.restore.replacesImage` to `value`. The members then run `spec.image`.",
+    guide: "incidents/restore-from-bucket.md#if-the-manifest-is-outdated",
+    text: (_, { value }) =>
+      `set spec.restore.replacesImage to ${value}, or repeat the plugin's restore with --replaces-image ${value}`,
+  },
   SetLastHash: {
     meaning:
       "Set `spec.restore.lastHash` to the hash of the backup's last block, from a source that you trust.",

@@ -88,6 +88,7 @@ const OF_NETWORK = [
   "file",
   "statement",
   "giveUpBlocksUntil",
+  "replacesImage",
   ...FROM_BUCKET.map((option) => option.attributeName()),
 ];
 
@@ -252,6 +253,10 @@ const COMMANDS: readonly Row[] = [
       new Option(
         "--give-up-blocks-until <time>",
         "the time of the bucket's newest block, if --backup-id or --until-height is older",
+      ),
+      new Option(
+        "--replaces-image <image>",
+        "the image that the chain last ran, if the manifest's image may be older",
       ),
       new Option(
         "--source <source>",

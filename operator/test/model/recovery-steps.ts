@@ -209,6 +209,13 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
     changeRestore(run, { backupId: undefined, lastHash: undefined, untilHeight: undefined }),
   SetUntilHeight: (run, { value }) => changeRestore(run, { untilHeight: Number(value) }),
   GiveUpBlocks: (run, { value }) => changeRestore(run, { giveUpBlocksUntil: value }),
+  KeepValidators: (run, { value }) =>
+    commit(run, { validators: { ...run.world.spec.validators, replicas: Number(value) } }),
+  KeepImage(run, { value = "" }) {
+    const [repository = "", tag = ""] = value.split(":");
+    return commit(run, { image: { repository, tag } });
+  },
+  ReplaceImage: (run, { value }) => changeRestore(run, { replacesImage: value }),
   SetLastHash: (run) => changeRestore(run, { lastHash: newestOwnBackup(run)?.blockHash }),
   RestoreFromPartners: (run) =>
     run.features.others !== "none" && commit(run, { restore: undefined }),

@@ -128,7 +128,7 @@ export function backupPod(context: BuildContext, upload: Upload): Manifest {
     ],
     annotations: {
       [ATTEMPT_ANNOTATION]: `${attempt}`,
-      [MEMBERS_ANNOTATION]: formatSavedMembers(genesis),
+      [MEMBERS_ANNOTATION]: formatSavedMembers(genesis, network),
     },
     mounts: [
       configMount(

@@ -1,10 +1,13 @@
 /**
  * The network's validators, as a backup in a bucket carries them. The genesis alone does not say who has joined, left
- * or changed its key since. It has only public keys. Nobody signs it, so a validator starts only if its Secret agrees.
+ * or changed its key since. Since 0.4.0 it also names the members' image, a field that earlier readers ignore.
+ * It has only public keys. Nobody signs it, so a validator starts only if its Secret agrees.
  */
 import { z } from "zod";
+import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { GenesisFacts } from "../context.ts";
 import { firstRoster, formatRoster, parseRoster } from "../membership/roster.ts";
+import { imageOf } from "../upgrade/member-image.ts";
 
 const TYPE = "timecoin/members/1";
 
@@ -12,14 +15,25 @@ const SavedSchema = z.object({
   type: z.literal(TYPE),
   roster: z.unknown(),
   firstMembers: z.unknown().optional(),
+  image: z.string().max(512).optional().catch(undefined),
 });
 
-export const formatSavedMembers = ({ roster, firstMembers }: GenesisFacts): string =>
-  JSON.stringify({ type: TYPE, roster, firstMembers: firstMembers && firstRoster(firstMembers) });
+/** Without a network, it names no image. During an upgrade, it names the old image. */
+export const formatSavedMembers = (
+  { roster, firstMembers }: GenesisFacts,
+  network?: Pick<TimeCoinNetwork, "spec" | "status">,
+): string =>
+  JSON.stringify({
+    type: TYPE,
+    roster,
+    firstMembers: firstMembers && firstRoster(firstMembers),
+    image: network && imageOf(network, "backup"),
+  });
 
 export interface SavedMembers {
   readonly rosterText: string;
   readonly firstMembers: GenesisFacts["firstMembers"];
+  readonly image: string | undefined;
 }
 
 /** Undefined if the text is damaged, or has a later format. */
@@ -35,5 +49,5 @@ export function parseSavedMembers(text: string): SavedMembers | undefined {
   );
   if (roster === undefined || (saved.firstMembers !== undefined && first === undefined))
     return undefined;
-  return { rosterText: formatRoster(roster), firstMembers: first?.validators };
+  return { rosterText: formatRoster(roster), firstMembers: first?.validators, image: saved.image };
 }

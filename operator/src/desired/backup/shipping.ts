@@ -71,6 +71,8 @@ export interface ShippingInput {
   readonly genesis: GenesisFacts;
   /** The pod asks the first until that one fails. */
   readonly sources: readonly ShippingSource[];
+  /** The list of members names no image. */
+  readonly omitsImage?: boolean;
 }
 
 /** Without --keep: only a Backup task knows whether an older backup is still needed. */
@@ -109,7 +111,7 @@ export function shippingPod(context: BuildContext, input: ShippingInput): Manife
     image: pinned(network, imageOf(network, "shipping")),
     args: argsOf(context, input),
     annotations: {
-      [MEMBERS_ANNOTATION]: formatSavedMembers(genesis),
+      [MEMBERS_ANNOTATION]: formatSavedMembers(genesis, input.omitsImage ? undefined : network),
       [DESTINATION_ANNOTATION]: destinationOf(network, access.bucket),
       [SOURCES_ANNOTATION]: formatSources(sources),
     },

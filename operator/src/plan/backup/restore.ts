@@ -9,7 +9,8 @@
  * statement counts once in all clusters.
  * 4. Validators that get blocks from outside sign by themselves after ten. So then the Restore needs the same,
  * and a spec that adds such peers afterwards is refused without the statement.
- * 5. A fault of the restore has next steps. If the restore only waits for the network, the network reports the cause.
+ * 5. It retires no validator, and returns to no older image, unless the spec names that (outdated-spec.ts).
+ * 6. A fault of the restore has next steps. If the restore only waits for the network, the network reports the cause.
  */
 import {
   isRestoreOpen,
@@ -41,6 +42,7 @@ import {
   stateOfRun,
   type TaskRun,
 } from "./facts.ts";
+import { whySpecIsOutdated } from "./outdated-spec.ts";
 import {
   adviceOf,
   podFault,
@@ -116,19 +118,30 @@ export function nextRestoreStep(input: RestoreInput): RestoreStep {
     return { status: { state: "NotNeeded", message } };
   }
   if (backup === undefined) return choosing(input);
-  if (hasContinued(input, backup) || network.lastBlock !== undefined)
-    return restored(facts, backup);
-  if (before?.hasData === true) return continuing(input, backup);
-  const started = input.runs.find(
-    (run) => isOwn(run, "Restore") && run.status.startTime !== undefined && !isFinished(run),
-  );
-  if (started !== undefined) return awaitingVolume(facts, started) ?? followed(facts, started);
+  const started = startedTask(input, "Restore");
   const isChosen = before?.choice === choiceOf(facts, request) && facts.genesis.state !== "Missing";
   const isFilled = input.runs.some((run) => run.name === restoreTaskName(facts) && isDone(run));
-  return isChosen || isFilled || hasBlocks(facts, backup)
-    ? filling(input, backup)
-    : choosing(input);
+  const isOver = hasContinued(input, backup) || network.lastBlock !== undefined;
+  const hasBegun = before?.hasData === true || started !== undefined || isFilled;
+  if (!isChosen && !isOver && !hasBegun && !hasBlocks(facts, backup)) return choosing(input);
+  const outdated = whySpecIsOutdated(facts);
+  if (outdated !== undefined) {
+    // The bucket's mark may name this task already.
+    const task = input.runs.find(isUnstarted)?.name;
+    return { ...failed(facts, outdated), ...(task !== undefined && { task }) };
+  }
+  if (isOver) return restored(facts, backup);
+  if (before?.hasData === true) return continuing(input, backup);
+  if (started !== undefined) return awaitingVolume(facts, started) ?? followed(facts, started);
+  return filling(input, backup);
 }
+
+/** A task of the restore that has changed nothing. It goes with the request that it was created for. */
+export const isUnstarted = (run: TaskRun): boolean =>
+  run.isOwned && run.spec.action !== "Backup" && !isFinished(run) && !run.status.startTime;
+
+const startedTask = ({ runs }: Pick<RestoreInput, "runs">, action: TaskSpec["action"]) =>
+  runs.find((run) => isOwn(run, action) && run.status.startTime !== undefined && !isFinished(run));
 
 /**
  * The members' own reports suffice. A small party cannot prove a height without a trusted block, and its last trusted
@@ -292,8 +305,12 @@ export const hasPeersOutside = ({ network }: Facts): boolean =>
   (network.spec.externalPeers ?? []).length > 0 ||
   network.spec.expose.p2p !== undefined;
 
+/** Why nothing may be done for this spec during a restore; undefined if the spec is safe. */
+export const restoreSpecFault = (facts: Facts): string | undefined =>
+  whySpecIsOutdated(facts)?.message ?? whyNotConnect(facts);
+
 /** Why the spec must not connect restored validators to external nodes; undefined if it may. */
-export function restoreSpecFault(facts: Facts): string | undefined {
+function whyNotConnect(facts: Facts): string | undefined {
   const { spec, status } = facts.network;
   if (spec.restore === undefined || spec.restore.statement === STATEMENT) return undefined;
   const mayHaveData =

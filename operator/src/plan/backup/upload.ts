@@ -146,7 +146,10 @@ function following({ facts, task }: UploadInput, pod: BucketPodFacts): UploadSte
   if (end !== undefined) return giveUp(`pod ${pod.name} has reported no backup`);
   if (pod.hasStarted) return running(`pod ${pod.name} writes the backup, and reads it back`);
   // It would store an earlier list of validators with later blocks.
-  if (genesis.state === "Present" && pod.members !== formatSavedMembers(genesis.genesis))
+  if (
+    genesis.state === "Present" &&
+    pod.members !== formatSavedMembers(genesis.genesis, facts.network)
+  )
     return again("the validators have changed");
   return running(`pod ${pod.name} ${pod.waiting === "" ? "starts" : `waits: ${pod.waiting}`}`);
 }

@@ -18,7 +18,13 @@ import { conditionIn, NETWORKS, networkBy } from "../view.ts";
 import { type IdentityFlags, prepareFetch } from "./fetch-keys.ts";
 import { bucketChainOf } from "./read-bucket.ts";
 
-const CHOICES = ["backupId", "lastHash", "untilHeight", "giveUpBlocksUntil"] as const;
+const CHOICES = [
+  "backupId",
+  "lastHash",
+  "untilHeight",
+  "giveUpBlocksUntil",
+  "replacesImage",
+] as const;
 
 export interface RestoreFlags
   extends Waiting,

@@ -95,6 +95,7 @@ export async function genesisFromBucket(
     state: "Restoring",
     message,
     backup,
+    ...(genesis.image !== undefined && { image: genesis.image }),
     choice,
     ...(otherSeries.length > 0 && { otherSeries }),
   };

@@ -7,6 +7,7 @@ import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
+import { nodeContainerIn, textIn } from "../../../observe/object-facts.ts";
 
 let world: BackupBench;
 let keys: readonly KubeObject[];
@@ -107,6 +108,59 @@ it("fills the claims without any key, and continues the chain and its backups on
   await world.reach("Verified");
   await world.until(() => world.status().task === undefined);
   expect([isRestored(), world.nextActions()]).toEqual([true, ["RestoreKeys", "DeclareKeyLost"]]);
+});
+
+it("retires no validator for an outdated manifest, unless the manifest names it", async () => {
+  const { bench } = world;
+  await backUp({ validators: { replicas: 6 } });
+  const withValidators = (validators: NonNullable<Spec["validators"]>) => ({
+    ...request(),
+    validators,
+  });
+  await applyInNewCluster(withValidators({ replicas: 4 }));
+  await world.reach("RestoreFailed", "Ready");
+  await world.turns(5);
+  expect(world.state("Ready")).toContain("has 6 validators, and with this spec 2 of them would");
+  expect([world.nextActions(), created()]).toEqual([["KeepValidators"], [[], []]]);
+
+  const manifest = withValidators({ replicas: 5, members: [{ name: "val-2", state: "Leave" }] });
+  bench.applyNetwork({ spec: manifest });
+  await world.until(() => world.overrides().length > 0);
+  // The outdated manifest returns when the chain is about to continue.
+  bench.applyNetwork({ spec: { ...manifest, validators: { replicas: 4 } } });
+  await world.turns(30);
+  const leavers = () => bench.events.filter(({ reason }) => reason === "ValidatorLeaves");
+  expect([world.nextActions(), leavers()]).toEqual([["KeepValidators"], []]);
+
+  bench.applyNetwork({ spec: manifest });
+  await world.until(() => isRestored() && world.status().doing === "Complete");
+  expect(leavers().map(({ note }) => note)).toEqual([expect.stringContaining("val-2")]);
+});
+
+it.each([
+  ["KeepImage", "1.4.0"],
+  ["ReplaceImage", "1.3.0"],
+])("starts no member with an older image before the step %s", async (action, tag) => {
+  const { bench } = world;
+  await backUp();
+  const repository = "registry.example/timed";
+  await applyInNewCluster({ ...request(), image: { repository, tag: "1.3.0" } });
+  await world.reach("RestoreFailed", "Ready");
+  await world.turns(5);
+  expect([world.nextActions(), created()]).toEqual([
+    ["KeepImage", "ReplaceImage"],
+    [[], []],
+  ]);
+
+  const named = action === "ReplaceImage" ? { replacesImage: `${repository}:1.4.0` } : {};
+  bench.applyNetwork({ spec: { ...request(named), image: { repository, tag } } });
+  const images = new Set<string>();
+  await world.until(() => {
+    for (const { spec } of bench.fake.table.all(KINDS.Pod))
+      images.add(textIn(nodeContainerIn(spec), "image"));
+    return isRestored();
+  });
+  expect([...images]).toEqual([`${repository}:${tag}`]);
 });
 
 it("starts each signer after its node, so that the signer can follow the restored volume", async () => {

@@ -13,8 +13,8 @@ import { KINDS } from "../../../kube/kinds.ts";
 import { bucketPodsOf } from "../../../observe/backup/bucket-pods.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
 import { runsOf } from "../../../observe/task/task-runs.ts";
-import { isFinished, type TaskRun } from "../../../plan/backup/facts.ts";
-import { nextRestoreStep, type RestoreStep } from "../../../plan/backup/restore.ts";
+import type { TaskRun } from "../../../plan/backup/facts.ts";
+import { isUnstarted, nextRestoreStep, type RestoreStep } from "../../../plan/backup/restore.ts";
 import {
   adviceOf,
   type RestoreReport,
@@ -65,10 +65,6 @@ export async function keepRestore(
   if (fault === undefined || step === undefined || step.act === undefined) return status;
   return restoreReport(facts, "RestoreFailed", fault);
 }
-
-/** A task of the restore that has changed nothing. It goes with the request that it was created for. */
-const isUnstarted = (run: TaskRun): boolean =>
-  run.isOwned && run.spec.action !== "Backup" && !isFinished(run) && !run.status.startTime;
 
 async function perform(
   options: ReconcileOptions,

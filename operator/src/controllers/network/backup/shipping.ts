@@ -11,8 +11,13 @@ import {
   shippingName,
   shippingObjects,
 } from "../../../desired/backup/shipping.ts";
-import { DESTINATION_ANNOTATION, SOURCES_ANNOTATION } from "../../../desired/labels.ts";
+import {
+  DESTINATION_ANNOTATION,
+  MEMBERS_ANNOTATION,
+  SOURCES_ANNOTATION,
+} from "../../../desired/labels.ts";
 import { keysName } from "../../../desired/names.ts";
+import { imageOf, pinned } from "../../../desired/upgrade/member-image.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
@@ -21,6 +26,7 @@ import { accessTo } from "../../../observe/backup/bucket-secret.ts";
 import { askShipper, shippingPodOf } from "../../../observe/backup/shipping-pod.ts";
 import {
   listIn,
+  nodeContainerIn,
   objectIn,
   podAddressOf,
   podFactsOf,
@@ -97,7 +103,7 @@ export async function keepShipping(
   const wait = isRunning ? undefined : whyNotShipYet(facts, work.spec, work.status);
   const inputs = JSON.stringify([
     [network.generation, work.isIdle, wait],
-    genesis.state === "Present" && formatSavedMembers(genesis.genesis),
+    genesis.state === "Present" && formatSavedMembers(genesis.genesis, network),
     [deployment, pod].map((each) => each?.metadata.resourceVersion),
   ]);
   const known = options.shippingChecks.get(network.uid);
@@ -145,7 +151,8 @@ async function applyShipping(
   { spec, continuous, object, isSilent }: ShippingWork & { readonly isSilent: boolean },
 ): Promise<void> {
   const { network, genesis } = view.facts;
-  const current = parseSources(annotationOf(deploymentOf(options, view), SOURCES_ANNOTATION));
+  const deployment = deploymentOf(options, view);
+  const current = parseSources(annotationOf(deployment, SOURCES_ANNOTATION));
   const sources = shippingSourcesOf(view.facts, current);
   if (genesis.state !== "Present" || sources.length === 0) return;
   const access = await accessTo(options.http, network.namespace, spec.bucket);
@@ -153,7 +160,12 @@ async function applyShipping(
   // A pod does not start without its tokens.
   if (isSilent || sources !== current)
     for (const source of sources) await keepToken(options, view, source);
-  const input = { continuous, access, genesis: genesis.genesis, sources };
+  // A pod of operator 0.3.0 is not restarted only to name its image.
+  const omitsImage =
+    annotationOf(deployment, MEMBERS_ANNOTATION) === formatSavedMembers(genesis.genesis) &&
+    nodeContainerIn(objectIn(objectIn(deployment?.spec, "template"), "spec"))?.["image"] ===
+      pinned(network, imageOf(network, "shipping"));
+  const input = { continuous, access, genesis: genesis.genesis, sources, omitsImage };
   for (const manifest of shippingObjects(contextOf(options, view), input))
     await applyOne(options, object, manifest);
 }
