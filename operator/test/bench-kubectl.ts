@@ -7,6 +7,8 @@ import { NAMESPACE } from "./kube-harness.ts";
 
 type Kind = keyof typeof KINDS;
 
+const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+
 const kindsOf = (plurals: string): Kind[] =>
   (Object.keys(KINDS) as Kind[]).filter((kind) => plurals.split(",").includes(KINDS[kind].plural));
 
@@ -46,18 +48,34 @@ export class BenchKubectl {
       });
     if (verb === "logs") return JSON.stringify(bench.fake.logs.get(plurals) ?? {});
     if (verb === "delete") bench.remove(kind, name);
-    if (verb === "apply") bench.applyNetwork({ spec: sent.spec as Spec });
     if (verb === "patch") await this.#patch(kind, name, args.at(-1) ?? "");
     if (verb === "annotate") {
       const annotations = Object.fromEntries([names.pop()?.split("=") ?? []]) as JsonObject;
       for (const each of names) await bench.patchForeign(kind, each, { metadata: { annotations } });
     }
-    for (const item of verb === "create" ? (sent.items ?? [sent]) : [])
-      await bench.createForeign(item.kind as Kind, {
-        ...item,
-        metadata: { ...item.metadata, namespace: NAMESPACE },
-      });
+    for (const item of verb === "create" ? (sent.items ?? [sent]) : []) await this.#create(item);
     return "";
+  }
+
+  /** As `kubectl apply` does at the top of the spec, it removes only the fields of the last applied manifest. */
+  apply(spec: Spec): void {
+    const { bench } = this.#world;
+    const live = bench.object("TimeCoinNetwork", "demo");
+    const last = JSON.parse(live?.metadata.annotations?.[LAST_APPLIED] ?? "{}") as KubeObject;
+    const kept = Object.entries(live?.spec ?? {}).filter(([name]) => !(name in (last.spec ?? {})));
+    bench.applyNetwork({ spec: { ...Object.fromEntries(kept), ...spec } });
+  }
+
+  async #create(item: KubeObject): Promise<void> {
+    const { bench } = this.#world;
+    const metadata = { ...item.metadata, namespace: NAMESPACE };
+    if (item.kind !== "TimeCoinNetwork")
+      return await bench.createForeign(item.kind as Kind, { ...item, metadata });
+    bench.applyNetwork({ spec: item.spec as Spec });
+    bench.change("TimeCoinNetwork", "demo", (live) => ({
+      ...live,
+      metadata: { ...metadata, ...live.metadata },
+    }));
   }
 
   async #patch(kind: Kind, name: string, flag: string): Promise<void> {

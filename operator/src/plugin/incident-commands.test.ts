@@ -159,26 +159,57 @@ it("shows the next steps for a missing key, and declares it lost only on request
   });
 });
 
-it("restores a lost namespace, and takes the statement only from the user", async () => {
+/** Returns the arguments of a restore. The manifest is the network's, with these fields. */
+async function loseNamespace(fields: object = {}): Promise<string> {
   const { bench, bucket } = world;
   await world.createSecret();
   bench.applyNetwork({ spec: { backup: HOURLY } });
   await world.reach("Verified");
   await plugin("save-keys demo FILE");
-  const { id, height = 0 } = bucket.stored[0]?.backup ?? {};
   const network = bench.object("TimeCoinNetwork", "demo");
-  const restore = { requestedAt: "2020-01-01T00:00:00Z", statement: STATEMENT };
   const manifest = join(folder, "network.yaml");
-  writeFileSync(manifest, stringify({ ...network, spec: { ...network?.spec, restore } }));
+  writeFileSync(manifest, stringify({ ...network, spec: { ...network?.spec, ...fields } }));
   for (const pod of bench.names("Pod").filter((name) => name.includes("-val-"))) {
     bench.cluster.lostStates.add(pod);
-    bench.cluster.behind.set(pod, height);
+    bench.cluster.behind.set(pod, bucket.stored[0]?.backup.height ?? 0);
   }
   for (const kind of [...OWNED, "Pod", "TimeCoinTask", "TimeCoinNetwork"] as const)
     for (const name of bench.names(kind)) bench.remove(kind, name);
   bench.restart();
+  return `demo FILE --manifest=${manifest}`;
+}
 
-  const lost = `demo FILE --manifest=${manifest}`;
+const isFilling = () => world.bench.names("PersistentVolumeClaim").length > 0;
+
+it("continues a restore if the manifest is applied meanwhile", async () => {
+  await plugin(`restore ${await loseNamespace()} --statement=${STATEMENT} --no-wait`);
+  await world.until(isFilling);
+  kubectl.apply({ backup: HOURLY });
+  await world.reach("Ready", "Ready");
+  expect(world.status().restore?.state).toBe("Restored");
+});
+
+it.each([
+  ["has chosen its backup", () => world.status().restore?.backup !== undefined],
+  ["fills the PVCs", isFilling],
+  ["has filled the PVCs", () => world.status().restore?.hasData === true],
+])("pauses a restore that loses its request when it %s, and resumes it", async (_, isDue) => {
+  const restore = `restore ${await loseNamespace()} --statement=${STATEMENT}`;
+  await plugin(`${restore} --no-wait`);
+  await world.until(isDue);
+  world.bench.applyNetwork({ spec: { backup: HOURLY } });
+  await world.reach("RestoreFailed", "Ready");
+  await world.turns(5);
+  expect([world.nextActions(), world.overrides()]).toEqual([["RequestRestore"], []]);
+  expect(await plugin(restore)).toMatch(/^0 [^]*the chain is restored/);
+  expect(world.bucket.marks.size).toBe(2);
+});
+
+it("restores a lost namespace, and takes the statement only from the user", async () => {
+  const { bench, bucket } = world;
+  const restore = { requestedAt: "2020-01-01T00:00:00Z", statement: STATEMENT };
+  const lost = await loseNamespace({ restore });
+  const { id, height = 0 } = bucket.stored[0]?.backup ?? {};
   expect(await plugin(`restore ${lost} --print`)).toMatch(/^0 (?![^]*statement)[^]*requestedAt/);
   expect(await plugin(`restore ${lost} --yes`)).toContain("PLUGIN_NOT_CONFIRMED");
   expect([...bench.names("Secret"), ...bench.names("TimeCoinNetwork")]).toEqual([]);

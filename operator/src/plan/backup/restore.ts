@@ -10,7 +10,8 @@
  * 4. Validators that get blocks from outside sign by themselves after ten. So then the Restore needs the same,
  * and a spec that adds such peers afterwards is refused without the statement.
  * 5. It retires no validator, and returns to no older image, unless the spec names that (outdated-spec.ts).
- * 6. A fault of the restore has next steps. If the restore only waits for the network, the network reports the cause.
+ * 6. Once a backup is chosen, the removal of the request only withdraws its statement. The restore then waits.
+ * 7. A fault of the restore has next steps. If the restore only waits for the network, the network reports the cause.
  */
 import {
   isRestoreOpen,
@@ -136,6 +137,32 @@ export function nextRestoreStep(input: RestoreInput): RestoreStep {
   return filling(input, backup);
 }
 
+/**
+ * The step if spec.restore is gone; undefined if that ends the restore. A manifest that lacks the field removes it as
+ * well as a user who has second thoughts, so the restore neither ends nor continues.
+ */
+export function stepWithoutRequest(input: Omit<RestoreInput, "request">): RestoreStep | undefined {
+  const { facts } = input;
+  const { backup, hasData } = facts.network.status.restore ?? {};
+  if (backup === undefined || !isUnderWay(facts)) return undefined;
+  const outdated = whySpecIsOutdated(facts);
+  if (outdated !== undefined) return failed(facts, outdated);
+  if (hasContinued(input, backup) || facts.network.lastBlock !== undefined)
+    return restored(facts, backup);
+  const started = startedTask(input, "Restore") ?? startedTask(input, "RecoverQuorum");
+  if (started !== undefined) return awaitingVolume(facts, started) ?? followed(facts, started);
+  if (hasData === true && hasQuorumOfSignStates(facts) && !hasPeersOutside(facts))
+    return awaitingNetwork(facts, `the members have block ${backup.height}`);
+  const cause = `spec.restore was removed before the restore of backup ${backup.id} had ended`;
+  return failed(facts, adviceOf(facts, cause, "RequestRestore"));
+}
+
+/** A backup is chosen, and the user was not advised to give the restore up. */
+function isUnderWay({ network: { status } }: Facts): boolean {
+  const mayEnd = status.nextSteps?.some(({ action }) => action === "RestoreFromPartners") === true;
+  return isRestoreOpen(status.restore) && status.restore.backup !== undefined && !mayEnd;
+}
+
 /** A task of the restore that has changed nothing. It goes with the request that it was created for. */
 export const isUnstarted = (run: TaskRun): boolean =>
   run.isOwned && run.spec.action !== "Backup" && !isFinished(run) && !run.status.startTime;
@@ -147,7 +174,10 @@ const startedTask = ({ runs }: Pick<RestoreInput, "runs">, action: TaskSpec["act
  * The members' own reports suffice. A small party cannot prove a height without a trusted block, and its last trusted
  * block was lost with its status. If the chain has removed all its validators, any member's height counts.
  */
-function hasContinued({ facts, findings }: RestoreInput, backup: StoredBackup): boolean {
+function hasContinued(
+  { facts, findings }: Omit<RestoreInput, "request">,
+  backup: StoredBackup,
+): boolean {
   const height = facts.members.some(isVoter) ? credibleHeight(facts) : healthOf(facts).height;
   return findings.quorate.status === "True" && (height ?? 0) > backup.height;
 }
@@ -311,11 +341,9 @@ export const restoreSpecFault = (facts: Facts): string | undefined =>
 
 /** Why the spec must not connect restored validators to external nodes; undefined if it may. */
 function whyNotConnect(facts: Facts): string | undefined {
-  const { spec, status } = facts.network;
-  if (spec.restore === undefined || spec.restore.statement === STATEMENT) return undefined;
-  const mayHaveData =
-    status.restore?.backup !== undefined && facts.members.some(({ claim }) => claim !== undefined);
-  if (!isRestoreOpen(status.restore) || !mayHaveData || !hasPeersOutside(facts)) return undefined;
+  if (facts.network.spec.restore?.statement === STATEMENT) return undefined;
+  const mayHaveData = isUnderWay(facts) && facts.members.some(({ claim }) => claim !== undefined);
+  if (!mayHaveData || !hasPeersOutside(facts)) return undefined;
   return `the restored validators would get blocks from external nodes and then sign. Remove spec.externalPeers, spec.consortium and spec.expose.p2p, or add spec.restore.statement if no other node runs with their keys (${GUIDE})`;
 }
 

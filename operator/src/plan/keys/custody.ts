@@ -9,6 +9,7 @@
  * 4. Beside any trace of an earlier chain, a new one begins only on request, or for a Devnet without a backup.
  */
 
+import { isRestoreOpen } from "../../api/backup-spec.ts";
 import type { GenesisDecision } from "../decision.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
@@ -216,6 +217,6 @@ export const awaitsRestoredGenesis = (facts: Facts): boolean =>
 
 /** Whether spec.restore has yet to fill the claims. */
 export function awaitsRestoredData({ network: { spec, status } }: Facts): boolean {
-  const { state, hasData = false } = status.restore ?? {};
-  return spec.restore !== undefined && !hasData && state !== "Restored" && state !== "NotNeeded";
+  if (status.restore === undefined) return spec.restore !== undefined;
+  return isRestoreOpen(status.restore) && status.restore.hasData !== true;
 }

@@ -90,7 +90,7 @@ function holdText(facts: Facts): string {
 function copyRisk(facts: Facts, keepsRemoved: boolean): ConditionState | undefined {
   const { spec, status, holdsPruning = false } = facts.network;
   // The bucket has the old blocks, so nobody must be advised to give them up.
-  if (spec.restore !== undefined && (status.restore === undefined || isRestoreOpen(status.restore)))
+  if (status.restore === undefined ? spec.restore !== undefined : isRestoreOpen(status.restore))
     return undefined;
   const { removedFullNodes = [] } = facts;
   const kept = keepsRemoved ? removedFullNodes : [];

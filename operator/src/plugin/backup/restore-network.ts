@@ -6,6 +6,7 @@ import { isRestoreOpen, type RestoreSpec, STATEMENT } from "../../api/backup-spe
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { bucketUrlOf, restoreBucketOf } from "../../desired/backup/bucket.ts";
+import type { KubeObject } from "../../kube/types.ts";
 import { patchArgs } from "../changes.ts";
 import { type Dialog, poll, type Waiting } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
@@ -107,6 +108,17 @@ const manifestOf = ({ network, unapplied }: NetworkSource, fields: RestoreFields
     ? { ...unapplied, spec: { ...unapplied.spec, ...fields } }
     : networkPatch(network.name, fields);
 
+const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+
+/** `kubectl apply` removes the fields that the last applied manifest had, so that record must lack the restore's. */
+function withRecordOf(manifest: KubeObject, fields: RestoreFields): object {
+  const { [LAST_APPLIED]: _, ...own } = manifest.metadata.annotations ?? {};
+  const record = { ...manifest, metadata: { ...manifest.metadata, annotations: own } };
+  const annotations = { ...own, [LAST_APPLIED]: JSON.stringify(record) };
+  const spec = { ...manifest.spec, ...fields };
+  return { ...manifest, metadata: { ...manifest.metadata, annotations }, spec };
+}
+
 function submit(
   source: NetworkSource,
   fields: RestoreFields,
@@ -114,8 +126,8 @@ function submit(
 ): Promise<string> {
   const { kubectl, network, unapplied } = source;
   if (unapplied !== undefined)
-    return kubectl.run(["apply", "--filename=-", ...flags], {
-      input: JSON.stringify(manifestOf(source, fields)),
+    return kubectl.run(["create", "--filename=-", ...flags], {
+      input: JSON.stringify(withRecordOf(unapplied, fields)),
     });
   // In a merge patch, null removes the statement of an earlier request.
   const restore = { ...fields.restore, statement: fields.restore.statement ?? null };

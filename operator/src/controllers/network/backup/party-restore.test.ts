@@ -59,7 +59,7 @@ it("ignores a partner's later backup, ends without a trusted block, and backs up
   expect(world.nextActions()[0]).toBe("ChangeImage");
 
   bucket.isOldImage = false;
-  bench.applyNetwork({ spec: { ...manifest, image: { repository: "timed", tag: "newer" } } });
+  bench.applyNetwork({ spec: { ...manifest, image: { repository: "timed", tag: "1.5.0" } } });
   await world.until(() => bench.names("Pod").includes("demo-val-0-0"));
   expect(world.status().restore).toMatchObject({
     backup: { id: own.backup.id },

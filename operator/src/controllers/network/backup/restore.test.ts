@@ -289,6 +289,9 @@ it("gives restored validators no external peers without a statement", async () =
   await world.until(() => world.state("Accepted").includes("add spec.restore.statement"));
   await world.turns(3);
   expect(specs()).toEqual(before);
+  bench.applyNetwork({ spec: { ...inGit, externalPeers: [PEER] } });
+  await world.turns(5);
+  expect(specs()).toEqual(before);
 
   bench.applyNetwork({ spec: { ...joined, ...request() } });
   await world.until(isRestored);

@@ -14,7 +14,12 @@ import { bucketPodsOf } from "../../../observe/backup/bucket-pods.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
 import { runsOf } from "../../../observe/task/task-runs.ts";
 import type { TaskRun } from "../../../plan/backup/facts.ts";
-import { isUnstarted, nextRestoreStep, type RestoreStep } from "../../../plan/backup/restore.ts";
+import {
+  isUnstarted,
+  nextRestoreStep,
+  type RestoreStep,
+  stepWithoutRequest,
+} from "../../../plan/backup/restore.ts";
 import {
   adviceOf,
   type RestoreReport,
@@ -51,7 +56,8 @@ export async function keepRestore(
     ),
   ];
   const { findings } = work.decision;
-  const step = request && nextRestoreStep({ facts, findings, request, runs, pods });
+  const input = { facts, findings, runs, pods };
+  const step = request ? nextRestoreStep({ ...input, request }) : stepWithoutRequest(input);
   // The restore ends only once the rotations are checked, because its last message is final.
   let status = step?.act?.kind === "CheckRotations" ? storedReport(facts) : step?.status;
   const fault = await attempt(options, view, `restore (${step?.act?.kind ?? "wait"})`, async () => {
