@@ -5480,6 +5480,11 @@ spec:
                       type: string
                       maxLength: 40
                       format: date-time
+                    replacesImage:
+                      description: "Needed if spec.image may be older than the image that the chain last ran: that image,
+                        as the status shows it"
+                      type: string
+                      maxLength: 512
                     bucket:
                       description: Where the backup is. Defaults to spec.backup.bucket
                       type: object
@@ -6761,6 +6766,10 @@ spec:
                         - blockTime
                         - firstHeight
                         - sizeBytes
+                    image:
+                      description: The image that the chain ran at that time
+                      type: string
+                      maxLength: 512
                     choice:
                       description: Hash of the fields that selected that backup
                       type: string

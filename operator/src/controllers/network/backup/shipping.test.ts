@@ -4,6 +4,8 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { BackupBench, BUCKET, HOURLY, type Spec } from "../../../../test/backup-bench.ts";
 import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
+import { parseSavedMembers } from "../../../desired/backup/saved-members.ts";
+import { MEMBERS_ANNOTATION } from "../../../desired/labels.ts";
 import { objectIn } from "../../../observe/object-facts.ts";
 import { backupLines } from "../../../plugin/backup/backup.ts";
 
@@ -63,6 +65,22 @@ it("ships after the first backup, restarts no member, and keeps its pod during a
   for (const pod of bucket.shipper.sources.slice(0, 2)) bench.cluster.mute.add(pod);
   bench.elapse(60_000);
   await world.until(() => bucket.shipper.sources.includes("demo-val-3-0"));
+});
+
+it("keeps a pod of operator 0.3.0, and names the image when the pod next changes", async () => {
+  const { bench, bucket } = world;
+  await beginShipping();
+  const deployment = () => JSON.stringify(bench.object("Deployment", "demo-shipping")?.spec);
+  const older = deployment().replace(/,\\"image\\":\\"[^\\]+\\"/, "");
+  expect(older).not.toBe(deployment());
+  bench.change("Deployment", "demo-shipping", (live) => ({ ...live, spec: JSON.parse(older) }));
+  bench.restart();
+  await afterMinutes(1);
+  expect(deployment()).toBe(older);
+
+  apply({ validators: { replicas: 5 } });
+  const note = () => bucket.shipper.pod?.metadata.annotations?.[MEMBERS_ANNOTATION] ?? "";
+  await world.until(() => parseSavedMembers(note())?.image === "registry.example/timed:1.4.0");
 });
 
 it("reports a growing lag while the bucket fails, the pod restarts, or it has no pod", async () => {
