@@ -157,7 +157,11 @@ it("rebuilds the indexes of a backup, because no signature covers them", async (
     { type: "put", key: KEYS.balance(thief), value: stolen },
   ]);
   await db.close();
-  expect(chain("restore", forged)).toContain("restored blocks");
+  // The node has later blocks, which would be set aside.
+  vi.stubEnv("TIMED_DELETE_OLD", "true");
+  const printed = chain("restore", forged);
+  vi.unstubAllEnvs();
+  expect(printed).toContain("restored blocks");
   const store = await openLevelStore({ directory: join(data, "chain") });
   const found = [store.transaction(id), store.heightOf(id), store.balanceOf(thief)];
   const robbed = store.balanceOf(key.subarray(1));

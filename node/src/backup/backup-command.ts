@@ -13,6 +13,7 @@ import {
 } from "@timecoin/sdk/node/backup";
 import { type Command, Option } from "commander";
 import { signStateWarning } from "../daemon/backup/chain-copy.ts";
+import { addOldChainOptions, type OldChainOptions } from "../daemon/backup/old-chain.ts";
 import { addBucketOptions, type BucketFlags, hexOf, openRepository } from "./bucket-options.ts";
 import { createBackup } from "./create.ts";
 import { takeMark } from "./mark.ts";
@@ -47,12 +48,11 @@ export interface ChoiceFlags {
   readonly signer?: readonly string[];
 }
 
-interface Flags extends BucketFlags, ChoiceFlags, TokenFlags, SeriesFlags {
+interface Flags extends BucketFlags, ChoiceFlags, TokenFlags, SeriesFlags, OldChainOptions {
   readonly from: string;
   readonly dataDir: string;
   readonly genesisFile?: string;
   readonly publicKey?: string;
-  readonly keepOld?: boolean;
   readonly retainBlocks?: number;
   readonly singleCertificate?: boolean;
   readonly name: string;
@@ -104,6 +104,7 @@ export function addBackupCommands(program: Command): void {
   const restoring = addRestoreOptions(
     add("restore", "replace the chain of a stopped node with a verified backup", restore),
   );
+  addOldChainOptions(restoring);
   addMarkOptions(
     add("mark", "record in the bucket that a one-time permission is used, and by whom", mark),
   );
@@ -154,7 +155,6 @@ const addRestoreOptions = (command: Command): Command =>
       "--public-key <hex>",
       "the validator's public key. Pass it if the dataDir has no sign state; the validator then waits before it signs",
     )
-    .option("--keep-old", "set the old chain aside as chain.before-restore-N")
     .option(
       "--retain-blocks <count>",
       "store only this many of the newest blocks; pass the node's store.retainBlocks",
@@ -273,11 +273,9 @@ async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
 }
 
 async function restore(repository: Repository, flags: Flags): Promise<Outcome> {
-  const { dataDir, genesisFile, keepOld, retainBlocks, singleCertificate } = flags;
   const publicKey =
     flags.publicKey === undefined ? undefined : hexOf("--public-key", flags.publicKey, 32);
-  const place = { dataDir, genesisFile, keepOld, publicKey, retainBlocks, singleCertificate };
-  const result = await restoreFromBucket(repository, { ...choiceOf(flags), ...place });
+  const result = await restoreFromBucket(repository, { ...flags, ...choiceOf(flags), publicKey });
   process.stderr.write(signStateWarning(flags));
   const aside = result.oldChain === undefined ? "" : `the old chain is in ${result.oldChain}\n`;
   return { result, text: `${describe("restored", result)}${aside}` };

@@ -21,6 +21,7 @@ import {
   noteLostSignState,
   swapChain,
 } from "../daemon/backup/chain-copy.ts";
+import type { OldChainOptions } from "../daemon/backup/old-chain.ts";
 import { readGenesis } from "../daemon/genesis-file.ts";
 import { finished, walPath } from "../daemon/open-chain.ts";
 import { forgetTrust } from "../daemon/sync/pending-trust.ts";
@@ -37,7 +38,8 @@ export interface CheckOptions extends EndChoice, Pick<VerifyOptions, "signers"> 
 
 export interface RestoreOptions
   extends CheckOptions,
-    Pick<ChainCopyOptions, "dataDir" | "keepOld" | "publicKey"> {
+    OldChainOptions,
+    Pick<ChainCopyOptions, "dataDir" | "publicKey"> {
   /** Written if it is missing, and otherwise checked. */
   readonly genesisFile?: string | undefined;
   /** Older blocks are verified, but not stored. 0 stores all. */
@@ -136,7 +138,7 @@ async function appendTo(
 }
 
 /**
- * A restore would delete that chain. Its database is not opened, because it may be damaged. Neither
+ * A restore would replace that chain. Its database is not opened, because it may be damaged. Neither
  * file has to be readable.
  */
 function refuseOtherChain(dataDir: string, genesisHash: string): void {

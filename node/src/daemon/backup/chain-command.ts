@@ -18,6 +18,7 @@ import {
 } from "./chain-copy.ts";
 import { lastAllocations, readLastState } from "./last-state.ts";
 import { type MoveOptions, moveData } from "./move-data.ts";
+import { addOldChainOptions } from "./old-chain.ts";
 
 /** The line to print. `report` replaces that line in the report file. */
 type Outcome = string | { readonly text: string; readonly report: string };
@@ -103,9 +104,9 @@ export function addChainCommands(program: Command): void {
     "--public-key <hex>",
     "the validator's public key. Pass it if the dataDir has no sign state; the validator then waits before it signs",
   );
+  addOldChainOptions(restore);
   const drop = add("drop", "delete the chain, so that the node syncs it from its peers", dropChain);
-  for (const command of [restore, drop])
-    command.option("--keep-old", "set the old chain aside as chain.before-restore-N");
+  drop.option("--keep-old", "set the old chain aside as chain.before-restore-N");
   addMove(chain);
   addLastState(chain);
   addPruneCommand(chain);

@@ -39,15 +39,14 @@ import { BACKUP_MANIFEST, checkBackupFormat, checkDataFormats } from "../data-fo
 import { hashesOf, type Reading, readGenesis } from "../genesis-file.ts";
 import { chainDirectory, finished } from "../open-chain.ts";
 import { forgetTrust } from "../sync/pending-trust.ts";
+import { asideFor, asideName, type OldChainOptions } from "./old-chain.ts";
 import { proveChain } from "./prove-chain.ts";
 
-export interface ChainCopyOptions {
+export interface ChainCopyOptions extends OldChainOptions {
   readonly dataDir: string;
   readonly genesisFile: string;
   /** The directory of the backup. It holds `chain`, `genesis.json`, and `backup.json`, which names its format. */
   readonly backup: string;
-  /** Set the replaced chain aside instead of deleting it. */
-  readonly keepOld?: boolean | undefined;
   /** The node's validator key, as hex. Used only by a restore. */
   readonly publicKey?: string | undefined;
   /** The hash that the backup's last block must have, as hex. A check and a restore use it. */
@@ -206,23 +205,17 @@ async function replaceChain(
  * chain stays. `aside` is where the old one was kept.
  */
 export async function swapChain<T>(
-  { dataDir, keepOld }: Pick<ChainCopyOptions, "dataDir" | "keepOld">,
+  { dataDir, ...options }: Pick<ChainCopyOptions, "dataDir"> & OldChainOptions,
   make: (target: string) => Promise<T>,
 ): Promise<{ readonly made: T; readonly aside: string | undefined }> {
   return await whileDown(dataDir, async () => {
     const target = realDirectory(chainDirectory(dataDir));
     removeUnfinished(target);
     const made = await make(target);
-    const aside = keepOld === true && existsSync(target) ? asideName(target) : undefined;
+    const aside = await asideFor(target, restoringName(target), options);
     swapInRestored(target, aside);
     return { made, aside };
   });
-}
-
-/** A path that no chain has been set aside to yet. */
-function asideName(directory: string, number = 1): string {
-  const aside = `${directory}.before-restore-${number}`;
-  return existsSync(aside) ? asideName(directory, number + 1) : aside;
 }
 
 /**

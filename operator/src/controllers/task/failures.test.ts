@@ -156,6 +156,13 @@ describe("a restore", () => {
     ]);
   });
 
+  it.each([true, false])("lets its pod delete later blocks if the chain runs: %s", async (runs) => {
+    if (!runs) stopChain();
+    await tasks.turns(4);
+    const pod = bench.object("Pod", await restoring());
+    expect(JSON.stringify(pod?.spec).includes("TIMED_DELETE_OLD")).toBe(runs);
+  });
+
   it("keeps its plan between two rounds of requests to a network at rest", async () => {
     tasks.apply(RESTORE);
     await tasks.reach("AwaitingApproval");
@@ -247,7 +254,7 @@ it("a backup notes the last hash of an older image, and a restore demands that h
   await tasks.until(() => tasks.workers().length === 2);
   for (const name of tasks.workers())
     expect(bench.object("Pod", name)?.spec).toMatchObject({
-      containers: [{ env: [{ name: "TIMED_LAST_HASH", value: hash }] }],
+      containers: [{ env: expect.arrayContaining([{ name: "TIMED_LAST_HASH", value: hash }]) }],
     });
 });
 

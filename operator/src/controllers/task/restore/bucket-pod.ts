@@ -19,7 +19,7 @@ import { guardsOldBlocks, keepsAllBlocks } from "../../../plan/storage/copies.ts
 import type { Job } from "../action.ts";
 import { dataMount, type PodContext, taskPod } from "../task-pod.ts";
 import { copyPlacement } from "./copy-placement.ts";
-import { publicKeyOf } from "./restore.ts";
+import { oldChainEnv, publicKeyOf } from "./restore.ts";
 
 interface Choice {
   readonly id: string | undefined;
@@ -124,6 +124,7 @@ export function bucketWorkerPod(
     spec: { ...placement?.spec, ...bucketAccount(access.bucket) },
     labels: { ...placement?.labels, [BUCKET_LABEL]: network.name },
     args: [...bucketArgs(command, access, genesisHash), ...argsOf(facts, task, job)],
+    container: { env: job.isCheck ? [] : oldChainEnv(task) },
     mounts: [credentialsMount(access.bucket), ...(job.isCheck ? [] : [dataMount(context, job)])],
   });
 }

@@ -1,6 +1,7 @@
 /** The action Restore with a claim or the peers as its source: replaces the chain of one member. */
 
-import type { Manifest } from "../../../api/manifest.ts";
+import type { JsonObject, Manifest } from "../../../api/manifest.ts";
+import type { TimeCoinTask } from "../../../api/task.ts";
 import { claimName } from "../../../desired/names.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import type { Facts, MemberFacts } from "../../../plan/facts.ts";
@@ -105,6 +106,13 @@ export function publicKeyOf({ genesis }: Facts, { member }: MemberFacts): string
   return entry.publicKey;
 }
 
+/**
+ * A restore would set aside a chain that has later blocks than the backup, and so fill the claim. It is a variable,
+ * because an older image would refuse an unknown flag.
+ */
+export const oldChainEnv = ({ status }: TimeCoinTask): JsonObject[] =>
+  status.plan?.keepsOldChain === true ? [] : [{ name: "TIMED_DELETE_OLD", value: "true" }];
+
 function pod(context: TaskContext, job: Job, { lastHash }: RestoreFindings): Manifest {
   const { spec, status } = context.task;
   const data = dataMount(context, job);
@@ -113,13 +121,13 @@ function pod(context: TaskContext, job: Job, { lastHash }: RestoreFindings): Man
     return taskPod(context, job, { args: [...chainArgs("drop"), ...keep], mounts: [data] });
   const publicKey = publicKeyOf(context.view.facts, job.subject);
   const key = publicKey === undefined ? [] : ["--public-key", publicKey];
+  // A variable, because an older image would refuse an unknown flag.
+  const hash = lastHash === undefined ? [] : [{ name: "TIMED_LAST_HASH", value: lastHash }];
   return taskPod(context, job, {
     args: job.isCheck
       ? [...chainArgs("check"), ...BACKUP_ARGS]
       : [...chainArgs("restore"), ...BACKUP_ARGS, ...keep, ...key],
-    // An environment variable, because an older image would refuse an unknown flag.
-    container:
-      lastHash === undefined ? {} : { env: [{ name: "TIMED_LAST_HASH", value: lastHash }] },
+    container: { env: [...hash, ...(job.isCheck ? [] : oldChainEnv(context.task))] },
     mounts: [
       job.isCheck ? { ...data, source: { emptyDir: {} } } : data,
       ...backupMounts(context, true),
