@@ -22,12 +22,13 @@ import { MEMBERS_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
 import { bucketPodFactsOf } from "@timecoin/operator/internal/observe/backup/bucket-pods";
 import { statePodFactsOf, whyNoGenesis } from "@timecoin/operator/internal/observe/copy/copy-facts";
 import {
+  continuingAfter,
   genesisCommand,
   type MarkScope,
   markCommand,
 } from "@timecoin/operator/internal/plan/backup/restore";
 import { genesisOf, healthyFacts } from "@timecoin/operator/test/facts-fixture";
-import { argsOf } from "@timecoin/operator/test/fake-bucket";
+import { argsOf, envOf } from "@timecoin/operator/test/fake-bucket";
 import { readArgsOf } from "@timecoin/operator/test/fake-state-pods";
 import { StateSummarySchema } from "@timecoin/protocol/internal/genesis/inherited-state";
 import { parseJson } from "@timecoin/sdk/http";
@@ -101,7 +102,8 @@ function mount(pod: KubeObject, credentials = store.credentials) {
 
 async function runPod(pod: KubeObject, credentials = store.credentials) {
   const { root, args } = mount(pod, credentials);
-  const options = { timeoutMs: 120_000, allowFailure: true };
+  const env = Object.entries(envOf(pod)).filter(([name]) => name.startsWith("TIMED_"));
+  const options = { timeoutMs: 120_000, allowFailure: true, env: Object.fromEntries(env) };
   const { exitCode, stdout, stderr } = await run(process.execPath, [TIMED, ...args], options);
   const message = readFileSync(join(root, "dev/termination-log"), "utf8");
   const containerStatuses = [{ name: "timed", state: { terminated: { exitCode, message } } }];
@@ -242,6 +244,16 @@ it("gives the mark of a statement to one task, and to none if the chain went on"
     mark("copy", time, scope("north")),
   ];
   expect(new Set(await Promise.all(late))).toEqual(new Set(["BACKUP_MARK_TAKEN"]));
+});
+
+it("records with a mark where the chain continues", async () => {
+  const { context, access } = partsOf();
+  const { backup = expect.unreachable() } = await backUp("first");
+  const mark = markCommand("a", { use: "RecoverQuorum", holder: "one" }, "2101-01-01T00:00:00Z");
+  await runPod(restoreCommandPod(context, access, continuingAfter(backup, mark)));
+  expect(await store.keys("chains", `a/b/${chain.genesisHash}/cuts/`)).toEqual([
+    expect.stringContaining(`given-up-${backup.id.slice(0, 29)}`),
+  ]);
 });
 
 it("stores encrypted keys, which outlast the retention of backups, and fetches them", async () => {

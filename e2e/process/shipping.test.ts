@@ -461,6 +461,7 @@ it("the guide's command ships a validator's blocks, and leaves a branch that a r
   expect(stdout).toContain(
     `left out the shipped blocks ${untilHeight + 1} to ${before.shipped?.height}`,
   );
+  await expect(checkInBucket(to, {})).rejects.toMatchObject({ code: "BACKUP_LEFT_OUT" });
   await timed("init", "--config", network.paths.config("node-1"), `--signed-up-to=${untilHeight}`);
   validator.start();
 
@@ -478,7 +479,6 @@ it("the guide's command ships a validator's blocks, and leaves a branch that a r
   });
   const { backup } = await checkInBucket(to, {});
   expect(await validator.rpc("getblockhash", [backup.height])).toBe(backup.blockHash);
-  expect((await checkInBucket(to, { id: before.fullBackup?.id })).backup).toMatchObject(
-    before.shipped ?? {},
-  );
+  const named = { id: before.fullBackup?.id, untilHeight: before.shipped?.height };
+  expect((await checkInBucket(to, named)).backup).toMatchObject(before.shipped ?? {});
 });

@@ -11,6 +11,7 @@ import type {
   BackupFailed,
   BackupGenesis,
   BackupSeries,
+  ListedBackup,
 } from "@timecoin/sdk/node/backup";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { BUCKET_LABEL, MEMBERS_ANNOTATION } from "../src/desired/labels.ts";
@@ -36,17 +37,25 @@ export function argsOf({ spec }: KubeObject): string[] {
   return Array.isArray(args) ? args.map(String) : [];
 }
 
+export function envOf({ spec }: KubeObject): Flags {
+  const env = (nodeContainerIn(spec)?.["env"] ?? []) as { name: string; value?: string }[];
+  return Object.fromEntries(env.map(({ name, value }) => [name, value]));
+}
+
 const failure = (code: string): BackupFailed => ({ error: { code, message: "as the test asks" } });
 
-function seriesOf(stored: readonly Stored[], shipped: ShippedObjects): BackupSeries[] {
+function seriesOf(
+  stored: readonly Stored[],
+  usable: readonly Stored[],
+  shipped: ShippedObjects,
+): BackupSeries[] {
   const newest = new Map(stored.map((each) => [each.backup.series ?? "", each]));
-  return [...newest].map(([name, { backup, note }]) => ({
-    name,
-    newestBlockTime: (shipped.after(backup).at(-1)?.last ?? backup).blockTime,
-    newestVerifiedId: backup.id,
-    backup,
-    note,
-  }));
+  return [...newest].map(([name, last]) => {
+    const verified = usable.findLast(({ backup }) => backup.series === last.backup.series);
+    const { backup, note } = verified ?? last;
+    const newestBlockTime = (shipped.after(last.backup).at(-1)?.last ?? last.backup).blockTime;
+    return { name, newestBlockTime, newestVerifiedId: verified?.backup.id, backup, note };
+  });
 }
 
 export class FakeBucket {
@@ -56,6 +65,8 @@ export class FakeBucket {
   readonly shipped = new ShippedObjects();
   readonly shipper: FakeShipper;
   readonly marks = new Map<string, string>();
+  /** The blocks that marks have given up: those above a height, up to a time. */
+  readonly givenUp: { readonly after: number; readonly until: string }[] = [];
   /** The arguments of every pod that has ended. */
   readonly runs: string[][] = [];
   /** By command, the error code that it ends with. */
@@ -121,27 +132,44 @@ export class FakeBucket {
   #run(pod: KubeObject, command: string, flags: Flags): object {
     if (command === "create") return this.#create(pod, flags);
     if (command.endsWith("-keys")) return this.keys.run(pod, flags);
-    if (command === "mark") return this.#mark(flags, argsOf(pod));
+    if (command === "mark") return this.#mark(flags, pod);
     const { id, "genesis-hash": chain } = flags;
     const ofChain = this.stored.filter(({ backup }) => backup.genesisHash === chain);
     if (command === "list") {
-      const backups = ofChain.map(({ backup }) => ({ ...backup, state: "Verified" })).toReversed();
+      const backups = ofChain.map(({ backup }) => this.#listed(backup)).toReversed();
       this.#bench.fake.logs.set(pod.metadata.name ?? "", { backups });
       return { backups };
     }
-    const found = ofChain.findLast(({ backup }) => backup.id === (id ?? backup.id));
+    const usable = ofChain.filter(({ backup }) => this.#cutBelow(backup) === undefined);
+    const found = id ? ofChain.find(({ backup }) => backup.id === id) : usable.at(-1);
     if (found === undefined) return failure("BACKUP_NOT_FOUND");
     const shipped = this.isOldImage ? new ShippedObjects() : this.shipped;
-    const point = shipped.pointOf(found.backup, command, flags);
+    const { isAbandoned, abandonedAfter } = this.#listed(found.backup);
+    const cut = isAbandoned ? undefined : abandonedAfter;
+    const point = shipped.pointOf(found.backup, command, flags, cut);
     if ("error" in point) return point;
     const { backup, leftOut, note = found.note } = point;
     if ((flags["last-hash"] ?? backup.blockHash) !== backup.blockHash)
       return failure("BACKUP_UNPROVEN");
     const newestBlockTime = ofChain.at(-1)?.backup.blockTime ?? "";
-    const series = this.isOldImage ? {} : { series: seriesOf(ofChain, shipped) };
+    const series = this.isOldImage ? {} : { series: seriesOf(ofChain, usable, shipped) };
     const output: BackupGenesis = { ...found, backup, note, newestBlockTime, ...series };
     if (command === "genesis") this.#bench.fake.logs.set(pod.metadata.name ?? "", output);
     return { backup, leftOut };
+  }
+
+  #cutBelow({ height, blockTime }: BackupSource): number | undefined {
+    return this.givenUp.findLast(({ after, until }) => height > after && blockTime <= until)?.after;
+  }
+
+  #listed(backup: Backup): ListedBackup {
+    const own = this.#cutBelow(backup);
+    const abandonedAfter = own ?? this.#cutBelow(this.#endOf(backup));
+    return { ...backup, state: "Verified", abandonedAfter, ...(own && { isAbandoned: true }) };
+  }
+
+  #endOf(backup: Backup): BackupSource {
+    return this.shipped.after(backup).at(-1)?.last ?? backup;
   }
 
   #genesis(): string {
@@ -190,16 +218,22 @@ export class FakeBucket {
     return { backup, provenBy: "Genesis", pruned };
   }
 
-  #mark(flags: Flags, args: readonly string[]): object {
+  #mark(flags: Flags, pod: KubeObject): object {
+    const args = argsOf(pod);
     const { name = "", holder = "", scope, "backups-until": limit = "" } = flags;
     const isLater = ({ backup }: Stored) =>
-      Date.parse((this.shipped.after(backup).at(-1)?.last ?? backup).blockTime) >
-        Date.parse(limit) && !args.includes(`--ignore-series=${backup.series ?? ""}`);
+      Date.parse(this.#endOf(backup).blockTime) > Date.parse(limit) &&
+      !args.includes(`--ignore-series=${backup.series ?? ""}`);
     const isDivided = scope !== undefined && (this.marks.get(name) ?? "*") === "*";
     const key = isDivided ? `${name}.${scope}` : name;
     if (!this.marks.has(key) && this.stored.some(isLater)) return failure("BACKUP_CHAIN_WENT_ON");
     if (isDivided) this.marks.set(name, "*");
     if (!this.marks.has(key)) this.marks.set(key, holder);
-    return this.marks.get(key) === holder ? { name, holder } : failure("BACKUP_MARK_TAKEN");
+    if (this.marks.get(key) !== holder) return failure("BACKUP_MARK_TAKEN");
+    const [after] = envOf(pod)["TIMED_CONTINUE_AFTER"]?.split(",") ?? [];
+    const times = this.stored.map(({ backup }) => this.#endOf(backup).blockTime);
+    const until = times.toSorted().at(-1) ?? "";
+    if (after !== undefined) this.givenUp.push({ after: Number(after), until });
+    return { name, holder };
   }
 }

@@ -46,15 +46,19 @@ export class ShippedObjects {
     return { ...last, firstHeight: backup.firstHeight };
   }
 
-  /** It ends only with an object. `genesis` reads only that one. */
+  /**
+   * It ends only with an object. `genesis` reads only that one.
+   * @param cut the height above which a restore has given up the blocks.
+   */
   pointOf(
     backup: Backup,
     command: string,
     { "until-height": until, "last-hash": hash }: Readonly<Record<string, string | undefined>>,
+    cut?: number,
   ): RestorePoint | BackupFailed {
     const objects = this.after(backup);
     const ends = [backup, ...objects.map(({ last }) => last)];
-    const newest = ends.at(-1) ?? backup;
+    const newest = ends.findLast(({ height }) => height <= (cut ?? height)) ?? backup;
     const end =
       until === undefined
         ? (ends.find(({ blockHash }) => blockHash === hash) ?? newest)

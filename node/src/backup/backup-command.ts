@@ -8,10 +8,13 @@ import {
   type BackupChecked,
   type BackupGenesis,
   type BackupList,
+  BlockPosition,
   type ListedBackup,
   type Pruned,
+  remarksOn,
+  shownStateOf,
 } from "@timecoin/sdk/node/backup";
-import { type Command, Option } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { signStateWarning } from "../daemon/backup/chain-copy.ts";
 import { addOldChainOptions, type OldChainOptions } from "../daemon/backup/old-chain.ts";
 import { addBucketOptions, type BucketFlags, hexOf, openRepository } from "./bucket-options.ts";
@@ -19,9 +22,14 @@ import { createBackup } from "./create.ts";
 import { takeMark } from "./mark.ts";
 import { type Outcome, reporting } from "./reporting.ts";
 import type { Repository } from "./repository.ts";
-import { type CheckOptions, checkInBucket, restoreFromBucket } from "./restore.ts";
+import {
+  type CheckOptions,
+  checkInBucket,
+  chooseEnd,
+  recordLeftOut,
+  restoreFromBucket,
+} from "./restore.ts";
 import { prune } from "./retention.ts";
-import { restorePointOf } from "./shipped/restore-point.ts";
 import { addShipOptions, ship } from "./shipped/ship-command.ts";
 import {
   collect,
@@ -60,6 +68,8 @@ interface Flags extends BucketFlags, ChoiceFlags, TokenFlags, SeriesFlags, OldCh
   readonly backupsUntil?: string;
   readonly ignoreSeries?: readonly string[];
   readonly scope?: string;
+  readonly continueAfter?: BlockPosition;
+  readonly chainContinues?: boolean;
 }
 
 type Action<F> = (repository: Repository, flags: F, signal: AbortSignal) => Promise<Outcome>;
@@ -145,7 +155,22 @@ const addMarkOptions = (command: Command): Command =>
       "a series that --backups-until skips; can be repeated",
       collect,
     )
-    .option("--scope <name>", "let the permission be used once in each scope, such as a network");
+    .option("--scope <name>", "let the permission be used once in each scope, such as a network")
+    .addOption(
+      new Option(
+        "--continue-after <height,time>",
+        "also record that the blocks after this one are given up. Also read from TIMED_CONTINUE_AFTER",
+      )
+        .env("TIMED_CONTINUE_AFTER")
+        .argParser(positionIn),
+    );
+
+function positionIn(typed: string): BlockPosition {
+  const [height, blockTime] = typed.split(",").map((part) => part.trim());
+  const position = BlockPosition.safeParse({ height: Number(height), blockTime }).data;
+  if (position !== undefined) return position;
+  throw new InvalidArgumentError("expected a height and a time, such as 22,2027-03-01T10:00:00Z.");
+}
 
 const addRestoreOptions = (command: Command): Command =>
   command
@@ -154,6 +179,12 @@ const addRestoreOptions = (command: Command): Command =>
     .option(
       "--public-key <hex>",
       "the validator's public key. Pass it if the dataDir has no sign state; the validator then waits before it signs",
+    )
+    .addOption(
+      new Option(
+        "--chain-continues",
+        "other nodes have the later blocks, so do not record in the bucket that the restore left them out. Also set by TIMED_CHAIN_CONTINUES",
+      ).env("TIMED_CHAIN_CONTINUES"),
     )
     .option(
       "--retain-blocks <count>",
@@ -206,10 +237,12 @@ const PROOFS = {
   Signer: "; only the signature of the node SIGNER proves it",
 } as const;
 
-function describe(verb: string, { backup, provenBy, leftOut }: BackupChecked): string {
+function describe(verb: string, { backup, provenBy, leftOut, abandoned }: BackupChecked): string {
   const { id, firstHeight, height, fullHeight } = backup;
   const what = fullHeight === undefined ? id : `${id} and ${height - fullHeight} shipped blocks`;
   const line = `${verb} ${what}: blocks ${firstHeight} to ${height}; the last has the hash ${backup.blockHash}${PROOFS[provenBy].replace("SIGNER", backup.signer)}\n`;
+  if (abandoned !== undefined)
+    return `${line}an earlier restore gave up the shipped blocks ${height + 1} to ${abandoned.height}\n`;
   if (leftOut === undefined) return line;
   return `${line}left out the shipped blocks ${height + 1} to ${leftOut.height}\n`;
 }
@@ -239,12 +272,10 @@ async function pruneOld(repository: Repository, flags: Flags): Promise<Outcome> 
 }
 
 function lineOf(backup: ListedBackup): string {
-  const { id, state, firstHeight, height, sizeBytes, problem, shipped } = backup;
+  const { id, firstHeight, height, sizeBytes } = backup;
   const blocks = `blocks ${firstHeight ?? "?"} to ${height}`;
-  const line = `${id}  ${state.padEnd(11)}  ${blocks}  ${(sizeBytes / 2 ** 20).toFixed(1)} MiB\n`;
-  if (shipped !== undefined)
-    return `${line}  shipped blocks follow, up to ${shipped.height} of ${shipped.blockTime}\n`;
-  return problem === undefined ? line : `${line}  ${printable(problem.message)}\n`;
+  const line = `${id}  ${shownStateOf(backup).padEnd(11)}  ${blocks}  ${(sizeBytes / 2 ** 20).toFixed(1)} MiB`;
+  return `${[line, ...remarksOn(backup).map(printable)].join("\n  ")}\n`;
 }
 
 async function list(repository: Repository): Promise<Outcome> {
@@ -260,23 +291,35 @@ async function check(repository: Repository, flags: Flags): Promise<Outcome> {
 }
 
 async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
-  const { id, untilHeight } = choiceOf(flags);
   const folders = await repository.folders();
-  const chosen = repository.choose(folders, id);
-  const { manifest } = await repository.open(chosen);
+  const { manifest, point, cuts, earlierEnd } = await chooseEnd(
+    repository,
+    folders,
+    choiceOf(flags),
+  );
   const { text } = await repository.genesis(manifest.id);
-  const { backup, note } = await restorePointOf(repository.shipped, manifest, { untilHeight });
-  const series = await repository.series(folders);
-  const report = { backup, newestBlockTime: series[0]?.newestBlockTime ?? chosen.blockTime };
-  const result: BackupGenesis = { ...report, genesis: text, note, series };
+  const { backup, note } = point;
+  const series = await repository.series(folders, cuts);
+  const report = { backup, newestBlockTime: series[0]?.newestBlockTime ?? backup.blockTime };
+  const result: BackupGenesis = { ...report, genesis: text, note, series, earlierEnd };
   return { result, report, text };
 }
 
 async function restore(repository: Repository, flags: Flags): Promise<Outcome> {
   const publicKey =
     flags.publicKey === undefined ? undefined : hexOf("--public-key", flags.publicKey, 32);
-  const result = await restoreFromBucket(repository, { ...flags, ...choiceOf(flags), publicKey });
+  const choice = choiceOf(flags);
+  const result = await restoreFromBucket(repository, { ...flags, ...choice, publicKey });
   process.stderr.write(signStateWarning(flags));
+  const isNamed = (flags.id ?? flags.untilHeight ?? choice.lastHash) !== undefined;
+  if (isNamed && flags.chainContinues !== true)
+    await recordLeftOut(repository, result.backup).catch((error: unknown) => {
+      // The chain is restored, and credentials that only read are enough for that.
+      if (!(error instanceof CodedError)) throw error;
+      process.stderr.write(
+        `warning: the bucket has no record of where this restore ended, so the next one may bring back later blocks: ${printable(error.message)}\n`,
+      );
+    });
   const aside = result.oldChain === undefined ? "" : `the old chain is in ${result.oldChain}\n`;
   return { result, text: `${describe("restored", result)}${aside}` };
 }

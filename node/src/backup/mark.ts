@@ -2,6 +2,8 @@
 // A mark is never replaced or deleted.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import type { BlockPosition } from "@timecoin/sdk/node/backup";
+import { isBefore, recordCut } from "./cuts.ts";
 import type { Repository } from "./repository.ts";
 
 const WORD = /^[0-9A-Za-z-]{1,64}$/;
@@ -20,14 +22,18 @@ export interface MarkRequest {
   readonly ignoreSeries?: readonly string[] | undefined;
   /** Each scope has its own holder, unless a caller without a scope has taken the mark first. */
   readonly scope?: string | undefined;
+  /** The permission lets the chain continue after this block, so the later blocks in the bucket are given up. */
+  readonly continueAfter?: BlockPosition | undefined;
 }
 
-function limitMsOf({ name, holder, scope, backupsUntil }: MarkRequest): number {
+function limitMsOf({ name, holder, scope, backupsUntil, continueAfter }: MarkRequest): number {
   if ([name, holder, scope].some((word) => word !== undefined && !WORD.test(word)))
     throw new CodedError(
       "CLI_USAGE",
       "--scope, --name and --holder take 1 to 64 letters, digits and hyphens",
     );
+  if (backupsUntil === undefined && continueAfter !== undefined)
+    throw new CodedError("CLI_USAGE", "--continue-after needs --backups-until");
   if (backupsUntil === undefined) return Number.POSITIVE_INFINITY;
   const isTime = /^\d{4}-\d\d-\d\dT.*(Z|[+-]\d\d:\d\d)$/i.test(backupsUntil);
   const limitMs = Date.parse(backupsUntil);
@@ -52,6 +58,13 @@ export async function takeMark(repository: Repository, request: MarkRequest): Pr
       "BACKUP_MARK_TAKEN",
       `${repository.bucket.nameOf(key)} has another holder`,
     );
+  const { continueAfter: after } = request;
+  if (after === undefined) return;
+  const [newest] = await repository.newestBlocks(await repository.folders());
+  const until = newest !== undefined && isBefore(after, newest) ? newest : after;
+  // If the holder repeats the call later, the bucket may have the blocks of the continued chain.
+  if (Date.parse(until.blockTime) <= limitMsOf(request))
+    await recordCut(repository, { kind: "given-up", after, until });
 }
 
 /** Returns the holder that the object has afterwards. */

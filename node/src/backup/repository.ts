@@ -10,6 +10,7 @@ import {
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import {
   type BackupSeries,
+  type BlockPosition,
   type ListedBackup,
   MAX_REPORTED_SERIES,
 } from "@timecoin/sdk/node/backup";
@@ -17,6 +18,7 @@ import type * as z from "zod";
 import type { Bucket } from "../adapters/s3/bucket.ts";
 import { isBackupType, MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
 import { type Reading, readingsOf } from "../daemon/genesis-file.ts";
+import { type Cut, cutWith, isBefore, readCuts } from "./cuts.ts";
 import {
   backupOf,
   GENESIS,
@@ -50,11 +52,9 @@ export interface Folder extends IdFacts {
   partBytes: number;
 }
 
-/** The newest block of a series, and the backup or object that has it. */
-export interface NewestBlock {
+/** The newest block of a series, and the backup or object that has it. Its time is to the second. */
+export interface NewestBlock extends BlockPosition {
   readonly series: string;
-  /** To the second. */
-  readonly blockTime: string;
   readonly where: string;
 }
 
@@ -64,6 +64,10 @@ const STATE_OF_CODE: Readonly<Partial<Record<string, ListedBackup["state"]>>> = 
   BACKUP_FOREIGN: "Foreign",
   FORMAT_VERSION: "Unsupported",
 };
+
+/** Whether a restore may take it without being asked to. */
+const isCandidate = (folder: Folder, cuts: readonly Cut[]): boolean =>
+  folder.names.has(VERIFIED) && cutWith(cuts, "given-up", folder) === undefined;
 
 /** Every method throws what the bucket does. */
 export class Repository {
@@ -122,11 +126,18 @@ export class Repository {
   /** The newest first. It reads no part. */
   async list(): Promise<ListedBackup[]> {
     const backups: ListedBackup[] = [];
-    const ends = await this.shipped.ends();
+    const [ends, cuts] = [await this.shipped.ends(), await readCuts(this)];
     for (const folder of await this.folders()) {
       const backup = await this.inspect(folder);
       const last = backup.state === "Verified" ? lastAfter(ends, backup) : undefined;
-      backups.push(last === undefined ? backup : { ...backup, shipped: lastBlockOf(last) });
+      const own = cutWith(cuts, "given-up", backup);
+      const cut = own ?? (last && cutWith(cuts, "given-up", last));
+      backups.push({
+        ...backup,
+        ...(last && { shipped: lastBlockOf(last) }),
+        ...(own && { isAbandoned: true }),
+        ...(cut && { abandonedAfter: cut.after.height }),
+      });
     }
     return backups;
   }
@@ -135,27 +146,28 @@ export class Repository {
   async newestBlocks(folders: readonly Folder[]): Promise<NewestBlock[]> {
     const all = [
       ...folders.map((folder) => ({ ...folder, where: `backup ${folder.id}` })),
-      ...(await this.shipped.ends()).map(({ timeline, key, blockTime }) => ({
+      ...(await this.shipped.ends()).map(({ timeline, key, height, blockTime }) => ({
         series: timeline.series,
+        height,
         blockTime: toTheSecond(blockTime),
         where: this.bucket.nameOf(key),
       })),
     ];
     const newest = new Map<string, NewestBlock>();
-    const byTime = all.toSorted((a, b) => Date.parse(b.blockTime) - Date.parse(a.blockTime));
-    for (const { series = "", blockTime, where } of byTime)
-      if (!newest.has(series)) newest.set(series, { series, blockTime, where });
+    const byTime = all.toSorted((a, b) => Number(isBefore(a, b)) - Number(isBefore(b, a)));
+    for (const { series = "", height, blockTime, where } of byTime)
+      if (!newest.has(series)) newest.set(series, { series, height, blockTime, where });
     return [...newest.values()];
   }
 
   /** @param folders the newest first. */
-  async series(folders: readonly Folder[]): Promise<BackupSeries[]> {
+  async series(folders: readonly Folder[], cuts: readonly Cut[]): Promise<BackupSeries[]> {
     const groups = Map.groupBy(folders, ({ series = "" }) => series);
     const newest = (await this.newestBlocks(folders)).slice(0, MAX_REPORTED_SERIES);
     const summaries: BackupSeries[] = [];
     for (const { series: name, blockTime } of newest) {
       const group = groups.get(name) ?? [];
-      const verified = group.filter(({ names }) => names.has(VERIFIED));
+      const verified = group.filter((folder) => isCandidate(folder, cuts));
       const manifest = await this.#firstManifest(verified.length > 0 ? verified : group);
       summaries.push({
         name,
@@ -194,13 +206,13 @@ export class Repository {
   }
 
   /**
-   * The backup with this id, or else the newest that was marked as verified. If that one is damaged,
-   * an older one is not chosen in its place: it would lose blocks unnoticed.
+   * The backup with this id, or else the newest that was marked as verified and is not given up. If that one is
+   * damaged, an older one is not chosen in its place: it would lose blocks unnoticed.
    * @throws CodedError BACKUP_NOT_FOUND, BACKUP_INCOMPLETE.
    */
-  choose(folders: readonly Folder[], id: string | undefined): Folder {
+  choose(folders: readonly Folder[], id: string | undefined, cuts: readonly Cut[] = []): Folder {
     const chosen = folders.find((each) =>
-      id === undefined ? each.names.has(VERIFIED) : each.id === id,
+      id === undefined ? isCandidate(each, cuts) : each.id === id,
     );
     if (chosen !== undefined) return chosen;
     const where = this.bucket.nameOf(this.prefix);
@@ -209,6 +221,8 @@ export class Repository {
         "BACKUP_NOT_FOUND",
         `${where} has no backup${id === undefined ? "" : ` ${id}`}`,
       );
+    if (folders.some(({ names }) => names.has(VERIFIED)))
+      throw new CodedError("BACKUP_NOT_FOUND", `${where} has only backups that a restore gave up`);
     const reason = `${where} has no verified backup; the newest unfinished one is ${folders[0]?.id}`;
     throw new CodedError("BACKUP_INCOMPLETE", reason);
   }

@@ -9,7 +9,7 @@ import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { writeNewFile } from "@timecoin/runtime/local-files";
-import type { BackupChecked, BackupRestored } from "@timecoin/sdk/node/backup";
+import type { BackupChecked, BackupRestored, BlockPosition } from "@timecoin/sdk/node/backup";
 import { systemDisk } from "../adapters/disk.ts";
 import { openLevelStore } from "../adapters/level-store/open.ts";
 import { BULK_SIZES } from "../adapters/level-store/reads.ts";
@@ -25,7 +25,8 @@ import type { OldChainOptions } from "../daemon/backup/old-chain.ts";
 import { readGenesis } from "../daemon/genesis-file.ts";
 import { finished, walPath } from "../daemon/open-chain.ts";
 import { forgetTrust } from "../daemon/sync/pending-trust.ts";
-import type { Repository } from "./repository.ts";
+import { cutWith, isBefore, readCuts, recordCut } from "./cuts.ts";
+import type { Folder, Repository } from "./repository.ts";
 import { type AppendOptions, appendBlocks } from "./shipped/append-blocks.ts";
 import { type EndChoice, restorePointOf } from "./shipped/restore-point.ts";
 import { verifiedBlocks } from "./shipped/verify-blocks.ts";
@@ -48,11 +49,43 @@ export interface RestoreOptions
   readonly singleCertificate?: boolean | undefined;
 }
 
+/**
+ * The backup and the last block that the options select. `earlierEnd` is set if an earlier restore has left out that
+ * block.
+ * @param folders those of the backups to choose from.
+ */
+export async function chooseEnd(
+  repository: Repository,
+  folders: readonly Folder[],
+  options: CheckOptions,
+) {
+  const cuts = await readCuts(repository);
+  const { manifest } = await repository.open(repository.choose(folders, options.id, cuts));
+  const point = await restorePointOf(repository.shipped, manifest, options, cuts);
+  return { manifest, point, cuts, earlierEnd: cutWith(cuts, "left-out", point.backup)?.after };
+}
+
+/**
+ * Records that a restore has ended before the newest block in the bucket, if it has.
+ * @throws what the bucket does.
+ */
+export async function recordLeftOut(repository: Repository, after: BlockPosition): Promise<void> {
+  const [until] = await repository.newestBlocks(await repository.folders());
+  if (until !== undefined && isBefore(after, until))
+    await recordCut(repository, { kind: "left-out", after, until });
+}
+
 async function openChosen(repository: Repository, options: CheckOptions) {
-  const { id, signers, lastHash } = options;
-  const { manifest } = await repository.open(repository.choose(await repository.folders(id), id));
+  const { id, signers, lastHash, untilHeight } = options;
+  const folders = await repository.folders(id);
+  const { manifest, point, earlierEnd } = await chooseEnd(repository, folders, options);
+  const isEndNamed = (untilHeight ?? lastHash ?? (point.shipped ? undefined : id)) !== undefined;
+  if (earlierEnd !== undefined && !isEndNamed)
+    throw new CodedError(
+      "BACKUP_LEFT_OUT",
+      `${manifest.id} would be restored up to block ${point.backup.height}, but an earlier restore ended at block ${earlierEnd.height}`,
+    );
   const reading = await repository.genesis(manifest.id);
-  const point = await restorePointOf(repository.shipped, manifest, options);
   const params = ledgerParamsOf(reading.genesis, reading.genesisHash);
   return { manifest, ...reading, point, params, signers, isHashTrusted: lastHash !== undefined };
 }
@@ -63,8 +96,9 @@ async function verifyChosen(
   chosen: Awaited<ReturnType<typeof openChosen>> & Pick<VerifyOptions, "sink">,
 ) {
   const { head, provenBy } = await verifyBackup(repository, chosen);
-  const { backup, leftOut } = chosen.point;
-  const checked: BackupChecked = { backup, provenBy, ...(leftOut && { leftOut }) };
+  const { backup, leftOut, abandoned } = chosen.point;
+  const omitted = { ...(leftOut && { leftOut }), ...(abandoned && { abandoned }) };
+  const checked: BackupChecked = { backup, provenBy, ...omitted };
   const later = verifiedBlocks(repository.shipped, chosen.point, head, chosen.params);
   return { checked, head, later };
 }

@@ -1,9 +1,10 @@
 // Where a restore ends: by default at the last shipped block that follows the full backup. It ends earlier only if
-// the user names a height or a hash.
+// the user names a height or a hash, or if an earlier restore has given up the later blocks.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import type { Backup, LastBlock } from "@timecoin/sdk/node/backup";
+import { type Cut, cutWith } from "../cuts.ts";
 import { backupOf, type Manifest } from "../layout.ts";
 import { lastAfter, type ShippedBlocks, type ShippedObject } from "./shipped-blocks.ts";
 import { blockNamedBy, lastBlockOf } from "./shipped-object.ts";
@@ -22,6 +23,7 @@ export interface RestorePoint {
   /** The last shipped object, if the restore reads any. */
   readonly shipped?: ShippedObject;
   readonly leftOut?: LastBlock;
+  readonly abandoned?: LastBlock;
 }
 
 /** @throws CodedError BACKUP_NOT_FOUND, BACKUP_UNPROVEN, and what ShippedBlocks does. */
@@ -29,12 +31,15 @@ export async function restorePointOf(
   shippedBlocks: ShippedBlocks,
   manifest: Manifest,
   { untilHeight, lastHash }: EndChoice,
+  cuts: readonly Cut[] = [],
 ): Promise<RestorePoint> {
   const full = backupOf(manifest);
   const last = lastAfter(await shippedBlocks.ends(full), full);
   const newest = last ?? full;
-  const height =
-    untilHeight ?? (await heightOf(lastHash, shippedBlocks, full, last)) ?? newest.height;
+  // A backup that is itself given up was named by the user, who then gets all of its blocks.
+  const cut = cutWith(cuts, "given-up", full) ? undefined : cutWith(cuts, "given-up", newest);
+  const end = cut?.after ?? newest;
+  const height = untilHeight ?? (await heightOf(lastHash, shippedBlocks, full, last)) ?? end.height;
   if (height < full.height || height > newest.height)
     throw new CodedError(
       "BACKUP_NOT_FOUND",
@@ -49,7 +54,8 @@ export async function restorePointOf(
       "BACKUP_UNPROVEN",
       `${full.id}: its last block ${height} has the hash ${point.backup.blockHash}, not ${lastHash}`,
     );
-  return height < newest.height ? { ...point, leftOut: lastBlockOf(newest) } : point;
+  if (height === newest.height) return point;
+  return { ...point, [height === end.height ? "abandoned" : "leftOut"]: lastBlockOf(newest) };
 }
 
 async function heightOf(

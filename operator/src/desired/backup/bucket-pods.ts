@@ -144,12 +144,14 @@ export interface RestoreCommand {
   readonly name: string;
   readonly command: "genesis" | "list" | "mark" | "fetch-keys";
   readonly flags: readonly string[];
+  /** For options that an older image ignores. It would refuse an unknown flag. */
+  readonly env?: readonly JsonObject[];
 }
 
 export function restoreCommandPod(
   context: BuildContext,
   access: BucketAccess,
-  { name, command, flags }: RestoreCommand,
+  { name, command, flags, env = [] }: RestoreCommand,
 ): Manifest {
   const { network } = context;
   return bucketPod(context, access, {
@@ -157,5 +159,6 @@ export function restoreCommandPod(
     owner: ownerOf(network),
     image: pinned(network, imageOf(network, "restore")),
     args: [...bucketArgs(command, access, network.spec.expectedGenesisHash ?? ""), ...flags],
+    env,
   });
 }

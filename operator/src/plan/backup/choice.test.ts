@@ -67,3 +67,23 @@ it("does not guess without any key", () => {
   expect(outcome([EAST, NORTH], {}, [])).toBe("RestoreKeys");
   expect(outcome([NORTH, EAST], { backupId: "1-north" }, [])).toBe("1-north");
 });
+
+it("brings back the blocks that an earlier restore left out only if the request names the last one", () => {
+  const stepsFor = (height: number, fields: Partial<RestoreSpec> = {}, fullHeight?: number) => {
+    const backup = { ...EAST.backup, blockHash: "last", fullHeight };
+    const earlierEnd = { height, blockTime: NORTH.newestBlockTime };
+    const choice = chooseBackup({
+      facts: PARTY,
+      request: { requestedAt: "2027-03-01T10:00:00Z", ...fields },
+      found: { ...EAST, backup, genesis: "", series: [EAST], earlierEnd },
+      nodeIDs: new Set(validator(3).map(({ nodeID }) => nodeID)),
+    });
+    return "nextSteps" in choice ? choice.nextSteps.map(({ action }) => action) : [];
+  };
+  expect(stepsFor(4)).toEqual(["ChooseBackup", "SetLastHash"]);
+  expect(stepsFor(4, { backupId: "9-east" }, 2)).toEqual(["SetUntilHeight", "SetLastHash"]);
+  expect([stepsFor(4, { backupId: "9-east" }), stepsFor(4, { lastHash: "last" }, 2)]).toEqual([
+    [],
+    [],
+  ]);
+});

@@ -112,7 +112,7 @@ export function chooseBackup(input: ChoiceInput): Choice | Candidate | Advice {
     );
   if (id !== found.backup.id) return { candidateId: id };
   const times = [backup.blockTime, ...own.map((each) => each.newestBlockTime)].map(Date.parse);
-  const fault = whyNotThis(input, backup, rfc3339(Math.max(...times)));
+  const fault = whyNotThisEnd(input) ?? whyNotThis(input, backup, rfc3339(Math.max(...times)));
   if (fault !== undefined) return fault;
   const members = note === undefined ? undefined : parseSavedMembers(note);
   if (note === undefined || members !== undefined) return { backup, members, otherSeries };
@@ -143,6 +143,22 @@ function notOurs({ facts, found, nodeIDs }: ChoiceInput, own: readonly BackupSer
     `${cause}, and no verified backup matches the keys in this network's Secrets`,
     "RepairBucket",
     ...withoutBackup(facts),
+  );
+}
+
+/** An earlier restore has left out the last block, and no mark shows whether its validators signed again. */
+function whyNotThisEnd({ facts, request, found }: ChoiceInput): Advice | undefined {
+  const { earlierEnd, backup } = found;
+  const { id, height, fullHeight, blockHash } = backup;
+  const named =
+    request.lastHash ?? request.untilHeight ?? (fullHeight ? undefined : request.backupId);
+  if (earlierEnd === undefined || named !== undefined) return undefined;
+  return advice(
+    `an earlier restore ended at block ${earlierEnd.height}, and backup ${id} reaches block ${height} with the hash ${blockHash}. If the chain continued after that restore, the later blocks must not come back`,
+    earlierEnd.height < (fullHeight ?? height)
+      ? nextStep(facts.network, "ChooseBackup")
+      : nextStep(facts.network, "SetUntilHeight", { value: `${earlierEnd.height}` }),
+    nextStep(facts.network, "SetLastHash"),
   );
 }
 

@@ -268,6 +268,15 @@ export const markCommand = (
   ],
 });
 
+/** The mark that lets the validators sign again also records that the later blocks in the bucket are given up. */
+export const continuingAfter = (
+  { height, blockTime }: StoredBackup,
+  mark: RestoreCommand,
+): RestoreCommand => ({
+  ...mark,
+  env: [{ name: "TIMED_CONTINUE_AFTER", value: `${height},${blockTime}` }],
+});
+
 /** Runs a command in a pod, again and again while it fails. Undefined once it has succeeded. */
 function commandStep(input: RestoreInput, command: RestoreCommand, doing: string) {
   const { facts, pods } = input;
@@ -451,7 +460,7 @@ function recovering(input: RestoreInput, backup: StoredBackup): RestoreStep {
     return { ...restoring(facts, `creating task ${name}`), task: name, act };
   }
   const { signedUpTo = backup.height } = task.status.plan ?? {};
-  if (signedUpTo === backup.height) return approvingOnce(input, task);
+  if (signedUpTo === backup.height) return approvingOnce(input, task, backup);
   const cause = `the members have block ${signedUpTo}, and the statement is about block ${backup.height}`;
   const step = nextStep(facts.network, "ApproveTask", { object: name });
   return { ...failed(facts, advice(cause, step)), task: name };
@@ -466,13 +475,14 @@ function markScopeOf({ network, genesis }: Facts, task: TaskRun): MarkScope | un
 }
 
 /** Approves the task's plan once the bucket's marks for this request name the network and the task. */
-function approvingOnce(input: RestoreInput, task: TaskRun): RestoreStep {
+function approvingOnce(input: RestoreInput, task: TaskRun, last?: StoredBackup): RestoreStep {
   const { facts, request } = input;
   const name = `${facts.network.name}-mark-${task.uid.slice(0, 8)}`;
   const [time, scope] = [timeOf(request), markScopeOf(facts, task)];
+  const ofTask = markCommand(name, { use: task.spec.action, holder: task.uid }, time, scope);
   const commands = [
     markCommand(`${name}-network`, { use: "Network", holder: facts.network.uid }, time, scope),
-    markCommand(name, { use: task.spec.action, holder: task.uid }, time, scope),
+    last === undefined ? ofTask : continuingAfter(last, ofTask),
   ];
   const pods = commands.map((command) => command.name);
   if (stateOfRun(task).reason !== "AwaitingApproval") return { ...followed(facts, task), pods };

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { parseJson } from "@timecoin/sdk/http";
-import { BackupList } from "@timecoin/sdk/node/backup";
+import { BackupList, remarksOn, shownStateOf } from "@timecoin/sdk/node/backup";
 import type { z } from "zod";
 import type { BucketSpec } from "../../api/backup-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -147,23 +147,18 @@ export async function listBackups(
   const value = await readBucket(source, { command: "list", flags: [], hash }, BackupList, dialog);
   if (value.backups.length === 0)
     return { value, lines: [`the bucket has no backup of chain ${hash}`] };
-  const rows = value.backups.map(
-    ({ id, state, firstHeight = "?", height, blockTime, sizeBytes }) => [
-      id,
-      state,
-      `${firstHeight} to ${height}`,
-      blockTime,
-      `${(sizeBytes / 2 ** 20).toFixed(1)} MiB`,
-    ],
-  );
-  const problems = value.backups.flatMap(({ id, problem, shipped }) => [
-    ...(problem ? [`${id}: ${problem.message}`] : []),
-    ...(shipped
-      ? [`${id}: shipped blocks follow, up to ${shipped.height} of ${shipped.blockTime}`]
-      : []),
+  const rows = value.backups.map((backup) => [
+    backup.id,
+    shownStateOf(backup),
+    `${backup.firstHeight ?? "?"} to ${backup.height}`,
+    backup.blockTime,
+    `${(backup.sizeBytes / 2 ** 20).toFixed(1)} MiB`,
   ]);
+  const remarks = value.backups.flatMap((backup) =>
+    remarksOn(backup).map((remark) => `${backup.id}: ${remark}`),
+  );
   return {
     value,
-    lines: [...columns([["ID", "STATE", "BLOCKS", "LAST BLOCK AT", "SIZE"], ...rows]), ...problems],
+    lines: [...columns([["ID", "STATE", "BLOCKS", "LAST BLOCK AT", "SIZE"], ...rows]), ...remarks],
   };
 }

@@ -49,6 +49,10 @@ export type Backup = z.infer<typeof Backup>;
 export const LastBlock = Backup.pick({ height: true, blockHash: true, blockTime: true });
 export type LastBlock = z.infer<typeof LastBlock>;
 
+/** Orders the blocks of all branches of a chain, because block times increase across a restore too. */
+export const BlockPosition = LastBlock.omit({ blockHash: true });
+export type BlockPosition = z.infer<typeof BlockPosition>;
+
 /** The report of `timed chain save --report-format json`. */
 export const ChainSaved = z.object({
   firstHeight: z.int().min(0),
@@ -67,6 +71,8 @@ export const BackupChecked = z.object({
   provenBy: z.enum(["Genesis", "LastHash", "Signer"]),
   /** Set if --until-height or --last-hash has left out shipped blocks: the last of them. */
   leftOut: LastBlock.optional(),
+  /** Set if it ends where an earlier restore has given up the later shipped blocks: the last of them. */
+  abandoned: LastBlock.optional(),
 });
 export type BackupChecked = z.infer<typeof BackupChecked>;
 
@@ -99,7 +105,7 @@ export const BackupSeries = z.object({
   name: z.string().max(63),
   /** Of its backups in any state, and of its shipped blocks. To the second. */
   newestBlockTime: z.iso.datetime(),
-  /** The newest backup that is marked as verified. It may be damaged. */
+  /** The newest backup that is marked as verified, and that no restore has given up. It may be damaged. */
   newestVerifiedId: z.string().optional(),
   /** The newest full backup that can be opened, and its note. A verified backup is preferred. */
   backup: Backup.optional(),
@@ -116,6 +122,8 @@ export const BackupGenesis = z.object({
   newestBlockTime: z.iso.datetime(),
   /** The series with the newest blocks first. Absent before 0.3.0. */
   series: z.array(BackupSeries).max(MAX_REPORTED_SERIES).optional(),
+  /** Set if an earlier restore left out the last block of `backup`, and may have given it up: where that restore ended. */
+  earlierEnd: BlockPosition.optional(),
 });
 export type BackupGenesis = z.infer<typeof BackupGenesis>;
 
@@ -127,8 +135,23 @@ export const ListedBackup = Backup.partial()
     problem: Failure.optional(),
     /** The last shipped block that follows a verified backup. */
     shipped: LastBlock.optional(),
+    /** A restore has given up its last block. It is restored only if it is named. */
+    isAbandoned: z.literal(true).optional(),
+    /** A restore has given up its blocks, or its shipped blocks, above this height. */
+    abandonedAfter: z.int().min(1).optional(),
   });
 export type ListedBackup = z.infer<typeof ListedBackup>;
+
+/** The state that a listing shows to people. */
+export const shownStateOf = ({ state, isAbandoned }: ListedBackup): string =>
+  state === "Verified" && isAbandoned === true ? "Abandoned" : state;
+
+/** The lines that a listing adds to a backup. They may quote the bucket's content. */
+export const remarksOn = ({ problem, shipped, abandonedAfter }: ListedBackup): string[] => [
+  ...(problem ? [problem.message] : []),
+  ...(shipped ? [`shipped blocks follow, up to ${shipped.height} of ${shipped.blockTime}`] : []),
+  ...(abandonedAfter ? [`a restore gave up the blocks after ${abandonedAfter}`] : []),
+];
 
 /** The newest first. */
 export const BackupList = z.object({ backups: z.array(ListedBackup) });

@@ -1,7 +1,7 @@
 /** The pod that checks a backup in the bucket, or copies it to a member's claim. It mounts no key. */
 
 import type { StoredBackup } from "../../../api/backup-spec.ts";
-import type { Manifest } from "../../../api/manifest.ts";
+import type { JsonObject, Manifest } from "../../../api/manifest.ts";
 import type { TaskSpec, TimeCoinTask } from "../../../api/task.ts";
 import {
   type BucketAccess,
@@ -14,6 +14,7 @@ import { templateOf } from "../../../desired/member/member-template.ts";
 import { DATA_FOLDER } from "../../../desired/member/paths.ts";
 import { discardsOldBlocks, retainBlocksOf } from "../../../desired/storage/retention.ts";
 import type { Facts, MemberFacts } from "../../../plan/facts.ts";
+import { healthOf, quorateState } from "../../../plan/health/health.ts";
 import { lowestPeerBlock } from "../../../plan/health/repairs.ts";
 import { guardsOldBlocks, keepsAllBlocks } from "../../../plan/storage/copies.ts";
 import type { Job } from "../action.ts";
@@ -105,6 +106,12 @@ function argsOf(facts: Facts, task: TimeCoinTask, { subject, isCheck }: Job): re
   ];
 }
 
+/** A running chain gives the member the later blocks. Otherwise the command records in the bucket where it ended. */
+const leftOutEnv = (facts: Facts): JsonObject[] =>
+  quorateState(facts, healthOf(facts)).status === "True"
+    ? [{ name: "TIMED_CHAIN_CONTINUES", value: "true" }]
+    : [];
+
 export function bucketWorkerPod(
   context: PodContext,
   facts: Facts,
@@ -124,7 +131,7 @@ export function bucketWorkerPod(
     spec: { ...placement?.spec, ...bucketAccount(access.bucket) },
     labels: { ...placement?.labels, [BUCKET_LABEL]: network.name },
     args: [...bucketArgs(command, access, genesisHash), ...argsOf(facts, task, job)],
-    container: { env: job.isCheck ? [] : oldChainEnv(task) },
+    container: { env: job.isCheck ? [] : [...oldChainEnv(task), ...leftOutEnv(facts)] },
     mounts: [credentialsMount(access.bucket), ...(job.isCheck ? [] : [dataMount(context, job)])],
   });
 }

@@ -47,6 +47,10 @@ export const BACKUP_ERRORS = {
     "The backup, the node or the data directory belongs to another chain than --genesis-hash names. Nothing was changed.",
     "Check the hash against a source that you trust. Then use a backup, node or directory of that chain.",
   ),
+  BACKUP_LEFT_OUT: entry(
+    "An earlier restore left out the newest blocks in the bucket. If the chain continued without them, they must not come back. Nothing was changed.",
+    "Name the last block with --until-height: that of the earlier restore, or the newest. If the newest backup is above that height, also pass an older --id from `timed backup list`.",
+  ),
   BACKUP_DELETE_FAILED: entry(
     "An old backup could not be deleted. The newer ones are not affected.",
     "Check that the key has s3:DeleteObject, and that no policy of the bucket forbids deletion. The next backup tries again, as does `timed backup prune`.",
