@@ -1,16 +1,40 @@
-// bitcoind's `maxfeerate`: a caller's limit on the fee of a transaction that it submits or tests.
+// The limit on the fee of a transaction that a client submits or tests. Whatever the outputs leave over is the fee, so
+// a client that forgets its change would lose it. bitcoind's `maxfeerate` replaces the default limit.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
-import type { Transaction } from "@timecoin/protocol/types/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { requiredFee } from "@timecoin/protocol/ledger/params";
+import type { Satoshi, Transaction, TxOutput } from "@timecoin/protocol/types/chain";
 import { fail } from "@timecoin/protocol/types/errors";
+import { SMALL_FEE, usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import { amountParam, satoshiIn } from "./amount-param.ts";
 import { feeOf, pendingInputValues } from "./input-values.ts";
-import type { NodeApi } from "./node-api.ts";
+import { currentParams, type NodeApi } from "./node-api.ts";
+
+/** An urgent payment outbids others, so it may pay a multiple of the lowest fee. */
+const URGENT_FACTOR = 100n;
 
 export const feeRateParam = amountParam
   .optional()
-  .describe("Refuse a fee above this many TIME for 1,000 bytes. If 0 or absent, there is no limit");
+  .describe(
+    `Refuse a fee above this many TIME for 1,000 bytes; 0 accepts any fee. If absent, the fee may exceed the required one by 0.1 TIME, by 1 % of what goes to other addresses, or by ${URGENT_FACTOR} times the fee for its size, whichever is most`,
+  );
+
+const sumOf = (outputs: readonly TxOutput[]): Satoshi =>
+  outputs.reduce((sum, { value }) => sum + value, 0n);
+
+/** It allows whatever the SDK pays by default, and change that is too small to be returned. */
+function defaultLimit(api: NodeApi, { body, witnesses }: Transaction): Satoshi {
+  const rules = currentParams(api);
+  const senders = new Set(witnesses.map(({ publicKey }) => toHex(keyHashOf(publicKey))));
+  const amount = sumOf(body.outputs.filter(({ address }) => !senders.has(toHex(address))));
+  const feeFor = (outputsSum: Satoshi): Satoshi =>
+    requiredFee({ inputs: body.inputs.length, outputs: body.outputs.length, outputsSum }, rules);
+  const excess = usualFeeLimit({ amount, leastFee: URGENT_FACTOR * feeFor(0n) });
+  return feeFor(sumOf(body.outputs)) + excess + rules.dust;
+}
 
 /**
  * Undefined if the fee is within the limit. So it is if an input is unknown, which the mempool then reports.
@@ -19,13 +43,20 @@ export const feeRateParam = amountParam
 export function feeRateFault(
   api: NodeApi,
   transaction: Transaction,
-  maxfeerate: string | number = 0,
+  maxfeerate: string | number | undefined,
 ) {
-  const rate = maxfeerate === 0 ? 0n : satoshiIn(maxfeerate, "maxfeerate");
+  const rate = maxfeerate === undefined ? undefined : satoshiIn(maxfeerate, "maxfeerate");
   if (rate === 0n) return undefined;
   const fee = feeOf(api, transaction, pendingInputValues(api, transaction));
-  const limit = (rate * BigInt(transactionSizeBytes(transaction))) / 1_000n;
-  if (fee === undefined || fee <= limit) return undefined;
-  const reason = `the fee is ${formatTime(fee)} TIME, and maxfeerate allows ${formatTime(limit)} TIME for this size`;
-  return fail("FEE_TOO_HIGH", reason);
+  if (fee === undefined || (rate === undefined && fee <= SMALL_FEE)) return undefined;
+  const limit =
+    rate === undefined
+      ? defaultLimit(api, transaction)
+      : (rate * BigInt(transactionSizeBytes(transaction))) / 1_000n;
+  if (fee <= limit) return undefined;
+  const allowed =
+    rate === undefined
+      ? `the default limit is ${formatTime(limit)} TIME. Check that the outputs include the change. To pay this fee, pass maxfeerate 0, or state the fee in the SDK's submit({ hex, fee })`
+      : `maxfeerate allows ${formatTime(limit)} TIME for this size`;
+  return fail("FEE_TOO_HIGH", `the fee is ${formatTime(fee)} TIME, and ${allowed}`);
 }

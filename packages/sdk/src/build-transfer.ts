@@ -82,7 +82,7 @@ export type TransferErrorCode =
   | "FEE_TOO_HIGH";
 
 /** 0.1 TIME: a fee up to this is always accepted. */
-const SMALL_FEE: Satoshi = 10_000_000n;
+export const SMALL_FEE: Satoshi = 10_000_000n;
 
 const max = (a: Satoshi, b: Satoshi): Satoshi => (a > b ? a : b);
 const sumOf = (coins: readonly { readonly value: Satoshi }[]): Satoshi =>

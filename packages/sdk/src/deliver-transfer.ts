@@ -2,7 +2,10 @@
 // submission decides anything: a request may arrive twice, and a rejection may be false. Only the chain does. So a
 // failure is a result, and whatever fails, only the same bytes are sent again.
 
+import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import { advised } from "./advice.ts";
+import { SMALL_FEE } from "./build-transfer.ts";
 import { chainAt } from "./check-block.ts";
 import { codeOf } from "./error-code.ts";
 import { type Conflict, ConflictSearch, type ConflictSource } from "./find-conflict.ts";
@@ -81,6 +84,18 @@ const errorOf = (thrown: unknown): Error =>
 function operating(error: unknown): Error {
   if (isOperatingError(error)) return error;
   throw error;
+}
+
+interface Submission {
+  readonly hex: string;
+  readonly maxfeerate?: string;
+}
+
+/** A fee that the payer has accepted replaces the node's default limit, which allows every small fee. */
+function submissionOf({ hex, fee = "0" }: SignedPayment): Submission {
+  const [satoshi, sizeBytes] = [orThrow(parseTime(fee)), BigInt(hex.length / 2)];
+  if (satoshi <= SMALL_FEE) return { hex };
+  return { hex, maxfeerate: formatTime((1_000n * satoshi) / sizeBytes + 1n) };
 }
 
 class DeliveryRun {
@@ -196,7 +211,7 @@ class DeliveryRun {
 
   async #sendWithAncestors(payment: SignedPayment, onlyNew: boolean): Promise<void> {
     try {
-      return await this.#send(payment.hex, onlyNew);
+      return await this.#send(submissionOf(payment), onlyNew);
     } catch (error) {
       if (codeOf(error) !== "TX_INPUT_MISSING") throw error;
       await this.#findAncestors();
@@ -207,15 +222,19 @@ class DeliveryRun {
     const lineage = lineageOf({ ...payment, ancestors: this.#payment.ancestors });
     for (const { txid, hex } of lineage.slice(0, -1)) {
       if (ancestry !== undefined && !(await maySubmit(client, txid, ancestry))) continue;
-      const refusal = await this.#send(hex, false).catch(operating);
+      // An ancestor was pending or final once, so its fee was accepted.
+      const refusal = await this.#send({ hex, maxfeerate: "0" }, false).catch(operating);
       if (codeOf(refusal) === "TX_CHAIN_TOO_LONG") break;
     }
-    await this.#send(payment.hex, false);
+    await this.#send(submissionOf(payment), false);
   }
 
-  async #send(hex: string, onlyNew: boolean): Promise<void> {
+  async #send(params: Submission, onlyNew: boolean): Promise<void> {
     try {
-      await this.#route.client.call("sendrawtransaction", onlyNew ? { hex, onlyNew } : { hex });
+      await this.#route.client.call("sendrawtransaction", {
+        ...params,
+        ...(onlyNew && { onlyNew }),
+      });
     } catch (error) {
       if (codeOf(error) !== "TX_KNOWN") throw error;
       this.#wasKnown ||= onlyNew;

@@ -435,7 +435,7 @@ export interface Methods {
       hex: string;
       /** Return TX_KNOWN for a final transaction too, to distinguish two identical payments */
       onlyNew?: boolean;
-      /** Refuse a fee above this many TIME for 1,000 bytes. If 0 or absent, there is no limit */
+      /** Refuse a fee above this many TIME for 1,000 bytes; 0 accepts any fee. If absent, the fee may exceed the required one by 0.1 TIME, by 1 % of what goes to other addresses, or by 100 times the fee for its size, whichever is most */
       maxfeerate?: string | number;
     };
     /** Transaction id */
@@ -1001,7 +1001,7 @@ export interface Methods {
        * Items: SSZ of the transaction as hex
        */
       rawtxs: string[];
-      /** Refuse a fee above this many TIME for 1,000 bytes. If 0 or absent, there is no limit */
+      /** Refuse a fee above this many TIME for 1,000 bytes; 0 accepts any fee. If absent, the fee may exceed the required one by 0.1 TIME, by 1 % of what goes to other addresses, or by 100 times the fee for its size, whichever is most */
       maxfeerate?: string | number;
     };
     result: {

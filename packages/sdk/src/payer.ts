@@ -225,8 +225,8 @@ export class Payer {
     return drafted && (await signAttempt(drafted, terms.keys, call.signal)).transfer;
   }
 
-  #remember({ txid, hex, ancestors }: SignedPayment): void {
-    this.#recent.set(txid, { txid, hex, ancestors });
+  #remember({ txid, hex, fee, ancestors }: SignedPayment): void {
+    this.#recent.set(txid, { txid, hex, fee, ancestors });
     const [oldest = ""] = this.#recent.keys();
     if (this.#recent.size > MAX_RECENT) this.#recent.delete(oldest);
   }
@@ -304,7 +304,9 @@ export class Payer {
   /** @throws CodedError CODEC_MALFORMED, TX_WITNESS_COUNT or TX_SIGNATURE. */
   #checked(signed: Omit<SignedPayment, "txid">): SignedPayment {
     const payment = withAdvice(() => checkSigned(this.#options.genesisHash, signed));
-    return payment.ancestors?.length ? payment : (this.#recent.get(payment.txid) ?? payment);
+    const known = this.#recent.get(payment.txid);
+    const fee = payment.fee ?? known?.fee;
+    return { ...(payment.ancestors?.length ? payment : (known ?? payment)), fee };
   }
 
   prepare(order: CheckedOrder, budget?: Budget): Promise<PreparedTransfer> {

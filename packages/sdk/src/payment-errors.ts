@@ -12,6 +12,8 @@ type Result = PaymentResult<SignedPayment>;
 export interface OpenPayment {
   readonly txid: string;
   readonly hex: string;
+  /** In TIME, if it is known. */
+  readonly fee?: string;
   /** The hex of the pending transactions whose change it spends, divided by spaces. */
   readonly ancestors?: string;
   /** Set if the payment has one. Calling send() again with it resumes the payment. */
@@ -56,11 +58,12 @@ function openError(
   }: Result & { readonly status: "open" },
   { idempotencyKey, when }: Context,
 ): CodedError {
-  const { txid, hex, ancestors = [] } = transfer;
+  const { txid, hex, fee, ancestors = [] } = transfer;
   const lastError = codeOf(problem);
   const details = {
     txid,
     hex,
+    ...(fee === undefined ? {} : { fee }),
     ...(ancestors.length === 0 ? {} : { ancestors: ancestors.join(" ") }),
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
     ...(lastError === undefined ? {} : { lastError }),

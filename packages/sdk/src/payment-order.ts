@@ -1,5 +1,6 @@
 // What an application asks to be paid, submitted or cancelled, and its checked form.
 
+import { parseTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
@@ -47,6 +48,8 @@ export type SignedInput =
   | string
   | {
       readonly hex: string;
+      /** The fee in TIME that you accept, if it is above a node's default limit. */
+      readonly fee?: string | undefined;
       readonly ancestors?: string | readonly string[] | undefined;
       readonly idempotencyKey?: string | undefined;
     };
@@ -98,6 +101,11 @@ export const Signed = z.preprocess(
   z.object(
     {
       hex: Hex,
+      fee: z
+        .string()
+        .refine((text) => parseTime(text).ok)
+        .optional()
+        .catch(undefined),
       ancestors: z.preprocess(wordsIn, z.array(Hex).max(MAX_ANCESTORS)).optional(),
       idempotencyKey: IdempotencyKey.optional(),
     },

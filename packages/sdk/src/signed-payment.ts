@@ -18,6 +18,8 @@ import { ask, type RpcClient } from "./rpc-client.ts";
 export interface SignedPayment {
   readonly txid: string;
   readonly hex: string;
+  /** The fee in TIME that its payer has accepted. Without it, a node's default limit applies. */
+  readonly fee?: string | undefined;
   /** The hex of the transactions that were pending when it was built and whose change it spends, the oldest first. */
   readonly ancestors?: readonly string[] | undefined;
 }
@@ -49,7 +51,7 @@ export const isSignedFor = (genesisHash: string, txid: string, witness: Witness)
  */
 export function checkSigned(
   genesisHash: string,
-  { hex, ancestors = [] }: Omit<SignedPayment, "txid">,
+  { hex, fee, ancestors = [] }: Omit<SignedPayment, "txid">,
 ): SignedPayment {
   const { txid, body, witnesses } = decodePayment(hex);
   if (witnesses.length === 0 || witnesses.length !== body.inputs.length)
@@ -62,7 +64,7 @@ export function checkSigned(
     throw new CodedError("TX_SIGNATURE", reason, { action });
   }
   for (const ancestor of ancestors) decodePayment(ancestor);
-  return { txid, hex, ancestors };
+  return { txid, hex, fee, ancestors };
 }
 
 /** The payment after its ancestors, parents first. A listed transaction that it does not descend from is left out. */

@@ -181,7 +181,12 @@ const QUERIES: readonly QueryRow[] = [
     "[inputs]",
     "[outputs]",
   ),
-  row("send-raw-transaction", "submit a signed transaction", "<hex>"),
+  row(
+    "send-raw-transaction",
+    "submit a signed transaction; a maxfeerate of 0 accepts any fee",
+    "<hex>",
+    "[maxfeerate]",
+  ),
   row(
     "wait-for-transaction",
     "wait until a transaction is final, for 2m at most",
