@@ -81,7 +81,8 @@ async function uploadVerified(
     // If this fails too, the next backup that succeeds removes the leftover.
     const later = repository.withSignal(AbortSignal.timeout(CLEAN_UP_MS));
     if (id !== undefined) await Promise.allSettled([deleteBackup(later, id)]);
-    throw error;
+    // If the store refuses what it has just accepted, the fault is in the credentials or its settings.
+    throw error instanceof CodedError && error.code === "BACKUP_UNREADABLE" ? error.cause : error;
   }
 }
 

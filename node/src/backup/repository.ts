@@ -16,6 +16,7 @@ import {
 } from "@timecoin/sdk/node/backup";
 import type * as z from "zod";
 import type { Bucket } from "../adapters/s3/bucket.ts";
+import { isRefused } from "../adapters/s3/refusals.ts";
 import { isBackupType, MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
 import { type Reading, readingsOf } from "../daemon/genesis-file.ts";
 import { type Cut, cutWith, isBefore, readCuts } from "./cuts.ts";
@@ -62,6 +63,7 @@ const STATE_OF_CODE: Readonly<Partial<Record<string, ListedBackup["state"]>>> = 
   BACKUP_INCOMPLETE: "Incomplete",
   BACKUP_DAMAGED: "Damaged",
   BACKUP_FOREIGN: "Foreign",
+  BACKUP_UNREADABLE: "Unreadable",
   FORMAT_VERSION: "Unsupported",
 };
 
@@ -229,7 +231,7 @@ export class Repository {
 
   /**
    * The manifest, checked against the listing and the mark.
-   * @throws CodedError BACKUP_INCOMPLETE, BACKUP_DAMAGED, BACKUP_FOREIGN, FORMAT_VERSION.
+   * @throws CodedError BACKUP_INCOMPLETE, BACKUP_DAMAGED, BACKUP_UNREADABLE, BACKUP_FOREIGN, FORMAT_VERSION.
    */
   async open({
     id,
@@ -258,15 +260,17 @@ export class Repository {
     return { manifest, isVerified: true };
   }
 
-  /** @throws CodedError BACKUP_INCOMPLETE, BACKUP_DAMAGED, BACKUP_FOREIGN. */
+  /** @throws CodedError BACKUP_INCOMPLETE, BACKUP_DAMAGED, BACKUP_UNREADABLE, BACKUP_FOREIGN. */
   async genesis(id: string): Promise<Reading & { readonly text: string }> {
     const text = decodeText(await this.read(id, GENESIS, MAX_PAYLOAD_BYTES));
     return { ...genesisWithHash(text, this.#nameOf(id, GENESIS), this.genesisHash), text };
   }
 
-  /** @throws CodedError BACKUP_INCOMPLETE, BACKUP_DAMAGED. */
+  /** @throws CodedError BACKUP_INCOMPLETE, BACKUP_DAMAGED, BACKUP_UNREADABLE. */
   async read(id: string, name: string, limit: number | Buffer): Promise<Buffer> {
-    const bytes = await this.bucket.get(this.keyOf(id, name), limit);
+    const bytes = await this.bucket.get(this.keyOf(id, name), limit).catch((cause: unknown) => {
+      throw isRefused(cause) ? new CodedError("BACKUP_UNREADABLE", cause.message, { cause }) : cause;
+    });
     if (bytes === undefined) throw this.#missing(id, name);
     return bytes;
   }

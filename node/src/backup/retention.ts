@@ -34,9 +34,11 @@ export function surplusOf(
   const newer = { verified: 0, complete: 0 };
   const surplus: string[] = [];
   for (const { id, state, firstHeight } of backups) {
-    const needed = state === "Verified" ? Math.max(1, keep) : 1;
+    // It may be a verified backup with block 1.
+    const isUnknown = state === "Unreadable";
+    const needed = state === "Verified" || isUnknown ? Math.max(1, keep) : 1;
     const isOurs = state !== "Unsupported" && state !== "Foreign";
-    const successors = keepsOldBlocks && firstHeight === 1 ? newer.complete : newer.verified;
+    const successors = keepsOldBlocks && (firstHeight === 1 || isUnknown) ? newer.complete : newer.verified;
     if (isOurs && successors >= needed && id !== spared) surplus.push(id);
     if (state !== "Verified") continue;
     newer.verified += 1;

@@ -3,6 +3,7 @@
 
 import { randomBytes } from "node:crypto";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { isRefused } from "../adapters/s3/refusals.ts";
 import { GENESIS, MANIFEST, type Manifest, parseId, partName, VERIFIED } from "./layout.ts";
 import { markKeyOf, takeMark } from "./mark.ts";
 import type { Folder, Repository } from "./repository.ts";
@@ -27,8 +28,7 @@ export async function checkStore(repository: Repository, manifest: Manifest): Pr
     if (!folders.some((each) => each.series === series && each.names.has(VERIFIED)))
       await tryMark(repository);
   } catch (cause) {
-    if (!(cause instanceof CodedError) || !/^BUCKET_(DENIED|MISCONFIGURED)$/.test(cause.code))
-      throw cause;
+    if (!isRefused(cause)) throw cause;
     const reason = `a restore from this store would fail: ${cause.message}`;
     throw new CodedError(cause.code, reason, { cause, action: cause.action });
   }

@@ -9,6 +9,7 @@ import {
   type KeysStored,
   MAX_KEYS_FILE_BYTES,
 } from "@timecoin/sdk/internal/node/stored-keys";
+import { isRefused } from "../adapters/s3/refusals.ts";
 import { sha256Of } from "./layout.ts";
 import type { Repository } from "./repository.ts";
 
@@ -81,9 +82,22 @@ export async function fetchKeys({ bucket, prefix }: Place, after?: string): Prom
       if (fetchedBytes >= MAX_FETCHED_BYTES || files.length === MAX_FETCHED_FILES)
         return { files, next: files.at(-1)?.name };
       const isTooLarge = sizeBytes > MAX_KEYS_FILE_BYTES;
-      const bytes = isTooLarge ? undefined : await bucket.get(key, MAX_KEYS_FILE_BYTES);
-      fetchedBytes += bytes?.length ?? 0;
-      files.push({ name, base64: bytes?.toString("base64") });
+      const file = isTooLarge ? {} : await contentOf(bucket, key);
+      fetchedBytes += file.base64 === undefined ? 0 : sizeBytes;
+      files.push({ name, ...file });
     }
   return { files };
+}
+
+/** A file that the store refuses, such as a partner's, must not keep the others from a restore. */
+async function contentOf(
+  bucket: Place["bucket"],
+  key: string,
+): Promise<Omit<KeysFetched["files"][number], "name">> {
+  try {
+    return { base64: (await bucket.get(key, MAX_KEYS_FILE_BYTES))?.toString("base64") };
+  } catch (error) {
+    if (!isRefused(error)) throw error;
+    return { refusal: error.message };
+  }
 }

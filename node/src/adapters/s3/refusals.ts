@@ -1,6 +1,6 @@
 // What a failed request to S3 or STS means: its error code, and whether a retry can help.
 
-import { type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
+import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
 import type { Reply } from "./exchange.ts";
 import { TunnelRefused } from "./proxy.ts";
 import type { S3Error } from "./s3-xml.ts";
@@ -29,6 +29,13 @@ const TRANSIENT_STS_CODES = new Set([
   "Throttling",
 ]);
 const TLS_CODES = /CERT|SELF_SIGNED|UNABLE_TO_|ERR_SSL_WRONG_VERSION|EPROTO/;
+
+/**
+ * The store has responded, and a retry would not help. That can hold for one object alone: S3 refuses an archived object
+ * with 403, and one whose KMS key is disabled with 400.
+ */
+export const isRefused = (error: unknown): error is CodedError =>
+  error instanceof CodedError && ["BUCKET_DENIED", "BUCKET_MISCONFIGURED"].includes(error.code);
 
 export const unreachable = (reason: string): Refusal => ({
   code: "BUCKET_UNREACHABLE",

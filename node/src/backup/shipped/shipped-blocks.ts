@@ -10,6 +10,7 @@ import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
 import type { LastBlock } from "@timecoin/sdk/node/backup";
 import type { Bucket } from "../../adapters/s3/bucket.ts";
+import { isRefused } from "../../adapters/s3/refusals.ts";
 import { deleteAll } from "../delete-all.ts";
 import { type IdFacts, parseId } from "../layout.ts";
 import {
@@ -233,13 +234,16 @@ export class ShippedBlocks {
       .filter((timeline) => backup === undefined || mayContinue(timeline, backup));
   }
 
-  /** NEWEST is only a lower limit, because a crash may come before its write. The object that it names may be missing. */
+  /**
+   * NEWEST is only a lower limit, because a crash may come before its write. The object that it names may be missing.
+   * If it cannot be read, the listing decides.
+   */
   async #lastIn(timeline: Timeline): Promise<ShippedObject | undefined> {
     const folder = this.#folderOf(timeline);
     const name = await this.#bucket
       .get(folder + NEWEST, MAX_NEWEST_BYTES)
       .catch((error: unknown) => {
-        if (!isTooLarge(error)) throw error;
+        if (!isTooLarge(error) && !isRefused(error)) throw error;
       });
     let last = this.#objectAt(timeline, folder + String(name).trim());
     for await (const object of this.#listed(timeline, last?.height ?? 0)) last = object;

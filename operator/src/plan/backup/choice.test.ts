@@ -63,6 +63,14 @@ it("overlooks no later backup of its own that has unsaved keys or cannot be read
   expect(outcome([NORTH, unfinished])).toBe("RenewRestore");
 });
 
+it("passes over a later series that the store refuses only if the request names a backup", () => {
+  const unreadable = { ...EAST, backup: undefined, note: undefined };
+  expect(outcome([NORTH, unreadable])).toBe("ChooseBackup");
+  expect(outcome([NORTH, unreadable], { backupId: "1-north" })).toBe("1-north");
+  const older = { ...seriesOf("earlier", 0, 0), backup: undefined, note: undefined };
+  expect(outcome([NORTH, older])).toBe("1-north");
+});
+
 it("does not guess without any key", () => {
   expect(outcome([EAST, NORTH], {}, [])).toBe("RestoreKeys");
   expect(outcome([NORTH, EAST], { backupId: "1-north" }, [])).toBe("1-north");

@@ -61,7 +61,10 @@ function originIn({ note = "" }: BackupSeries): string | undefined {
   return members && originOf(members);
 }
 
-/** A series that cannot be read counts as this network's, so that its blocks are not given up unnoticed. */
+/**
+ * A series that cannot be read counts as this network's, so that its blocks are not given up unnoticed. But a partner's
+ * backups may stay unreadable and grow, so a party that names its backup disowns every such series.
+ */
 function seriesOfOthers({ facts, request, found, nodeIDs }: ChoiceInput): readonly BackupSeries[] {
   const all = seriesIn(found);
   const hasPartners = isShared(facts.network);
@@ -76,7 +79,9 @@ function seriesOfOthers({ facts, request, found, nodeIDs }: ChoiceInput): readon
   );
   const origins = new Set([...recognised.map(originIn), ...(hasPartners ? [] : [originOf({})])]);
   return all.filter((each) => {
-    if (each.backup === undefined || recognised.includes(each)) return false;
+    if (each.backup === undefined)
+      return hasPartners && request.backupId !== undefined && each.newestVerifiedId !== undefined;
+    if (recognised.includes(each)) return false;
     const origin = originIn(each);
     if (origin !== undefined) return !origins.has(origin);
     // No operator has written it. On a shared chain, that is a partner's standalone node.

@@ -60,6 +60,7 @@ export const withoutBackup = ({ network }: Facts): readonly NextAction[] =>
 const BACKUP_FAULTS: Readonly<Record<string, readonly NextAction[]>> = {
   BACKUP_DAMAGED: ["ChooseBackup"],
   BACKUP_INCOMPLETE: ["ChooseBackup"],
+  BACKUP_UNREADABLE: ["RepairBucket", "ChooseBackup"],
   BACKUP_FOREIGN: ["ChooseBackup"],
   BACKUP_NOT_FOUND: ["ChooseBackup"],
   BACKUP_UNPROVEN: ["SetLastHash", "ChooseBackup"],

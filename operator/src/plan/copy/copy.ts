@@ -144,6 +144,8 @@ function copying({ network, nowMs }: Facts, pod: StatePodFacts | undefined): Con
 const BACKUP_FAULTS: Readonly<Record<string, readonly NextAction[]>> = {
   BACKUP_DAMAGED: ["ChooseBackupToCopy"],
   BACKUP_INCOMPLETE: ["ChooseBackupToCopy"],
+  BACKUP_UNREADABLE: ["RepairBucket", "ChooseBackupToCopy"],
+  BACKUP_LEFT_OUT: ["ChooseBackupToCopy", "SetHashToCopy"],
   BACKUP_FOREIGN: ["ChooseBackupToCopy"],
   BACKUP_NOT_FOUND: ["ChooseBackupToCopy"],
   BACKUP_UNPROVEN: ["SetHashToCopy", "ChooseBackupToCopy"],

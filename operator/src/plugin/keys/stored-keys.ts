@@ -64,8 +64,9 @@ function nodeIDsIn({ items }: KeysFile): string[] {
 /** No problem quotes the file, whose writer is unknown. */
 async function open(
   { network, genesisHash, decrypt }: StoredKeysInput,
-  { name: path, base64 }: KeysFetched["files"][number],
+  { name: path, base64, refusal }: KeysFetched["files"][number],
 ): Promise<Opened | Unopened> {
+  if (refusal !== undefined) return { path, problem: `it cannot be read: ${refusal}` };
   if (base64 === undefined) return { path, problem: "it is too large, or was deleted just now" };
   try {
     const text = await decrypt(Buffer.from(base64, "base64"));

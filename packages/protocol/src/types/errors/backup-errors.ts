@@ -43,6 +43,10 @@ export const BACKUP_ERRORS = {
     "An object of the backup is not what was written. The node's chain is unchanged.",
     "Choose another backup from `timed backup list`, and pass its --id. Make a new backup, and find out what changed the object.",
   ),
+  BACKUP_UNREADABLE: entry(
+    "The store lists the backup, but refuses to return one of its objects. The node's chain is unchanged.",
+    "Check that the credentials have s3:GetObject and may use the object's KMS key, and that the object is not archived. Or choose another backup from `timed backup list`, and pass its --id.",
+  ),
   BACKUP_FOREIGN: entry(
     "The backup, the node or the data directory belongs to another chain than --genesis-hash names. Nothing was changed.",
     "Check the hash against a source that you trust. Then use a backup, node or directory of that chain.",
