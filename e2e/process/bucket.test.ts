@@ -1164,7 +1164,7 @@ describe("the commands, on a validator that prunes and takes payments,", () => {
     ];
     expect((await timed(restoring)).report).toMatchObject({ error: { code: "DATA_DIR_LOCKED" } });
     await node().end("SIGKILL");
-    expect((await timed(creating())).report).toMatchObject({
+    expect((await timed([...creating(), "--connect-timeout=0"])).report).toMatchObject({
       error: { code: "BACKUP_SOURCE_FAILED" },
     });
     const signState = () => readFileSync(join(node().dataDirectory, "sign-state"));

@@ -17,7 +17,7 @@ import {
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { signStateWarning } from "../daemon/backup/chain-copy.ts";
 import { addOldChainOptions, type OldChainOptions } from "../daemon/backup/old-chain.ts";
-import { addBucketOptions, type BucketFlags, hexOf, openRepository } from "./bucket-options.ts";
+import { addBucketOptions, type BucketFlags, firstConnectionOf, hexOf, openRepository } from "./bucket-options.ts";
 import { createBackup } from "./create.ts";
 import { takeMark } from "./mark.ts";
 import { type Outcome, reporting } from "./reporting.ts";
@@ -256,7 +256,8 @@ async function create(repository: Repository, flags: Flags, signal: AbortSignal)
   const from = nodeUrlOf(flags.from);
   const options = { token: tokenOf(flags), series: seriesOf(flags), note: noteOf(flags) };
   lowerPriority();
-  const result = await createBackup(repository, { ...options, from, keep: flags.keep, signal });
+  const source = { from, signal, firstConnection: firstConnectionOf(flags) };
+  const result = await createBackup(repository, { ...options, ...source, keep: flags.keep });
   const { blockTime, createdAt } = result.backup;
   if (Date.parse(createdAt) - Date.parse(blockTime) > STALE_MS && flags.json !== true)
     process.stderr.write(

@@ -6,10 +6,12 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
+import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { Reloading, readCompleteText } from "@timecoin/runtime/internal/reloading";
 import { readText } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
 import { originOf, trustIn } from "../adapters/http/endpoint-flags.ts";
+import { FirstConnection } from "../adapters/http/first-connection.ts";
 import { Bucket, type BucketOptions, type Credentials } from "../adapters/s3/bucket.ts";
 import { WebIdentity } from "../adapters/s3/web-identity.ts";
 import { type Env, proxyOf } from "./proxy-options.ts";
@@ -28,6 +30,7 @@ export interface BucketFlags extends ReportOptions {
   readonly roleArn?: string;
   readonly webIdentityTokenFile?: string;
   readonly proxy?: string;
+  readonly connectTimeout?: number;
   readonly sse?: string;
   readonly sseKmsKeyId?: string;
 }
@@ -37,6 +40,9 @@ type Connection = Pick<BucketOptions, "trust"> & Required<Pick<BucketOptions, "p
 
 /** A key has at most 1,024 bytes, of which the hash, the id and a name take up to 200. */
 const MAX_PREFIX_BYTES = 800;
+const CONNECT_SECONDS = 30;
+/** A node that has not responded after this time counts as silent. */
+const MAX_CONNECT_SECONDS = 60;
 const AWS_HOST = /\.amazonaws\.com(\.cn)?$/;
 
 export const addBucketOptions = (command: Command): Command =>
@@ -76,10 +82,22 @@ export const addBucketOptions = (command: Command): Command =>
       "--proxy <url>",
       "an HTTP proxy for the bucket and STS (default: as HTTPS_PROXY, HTTP_PROXY and NO_PROXY say)",
     )
+    .option(
+      "--connect-timeout <seconds>",
+      `how long a first connection that is rejected is tried again (default: ${CONNECT_SECONDS})`,
+      secondsOption(0, MAX_CONNECT_SECONDS),
+    )
     .option("--sse <algorithm>", "ask the store to encrypt each upload: AES256 or aws:kms")
     .option("--sse-kms-key-id <key>", "the key for --sse aws:kms (default: the store's choice)")
     .option("--json", "print the result or the error as one line of JSON")
     .option("--report-file <file>", "also write that JSON to this file");
+
+export const waitMsOf = ({ connectTimeout = CONNECT_SECONDS }: BucketFlags): number =>
+  msOfSeconds(connectTimeout);
+
+/** Each server needs its own. */
+export const firstConnectionOf = (flags: BucketFlags): FirstConnection =>
+  new FirstConnection({ waitMs: waitMsOf(flags) });
 
 const misconfigured = (reason: string): CodedError =>
   new CodedError("BUCKET_MISCONFIGURED", reason);
@@ -113,6 +131,7 @@ export function openRepository(
         ? accessKeyOf(flags, env)
         : webIdentityOf(flags, connection, env),
     encryption: encryptionOf(flags),
+    firstConnection: firstConnectionOf(flags),
     signal,
   });
   return new Repository(bucket, root, genesisHash);
@@ -165,6 +184,7 @@ function webIdentityOf(
     ...connection,
     endpoint,
     roleArn,
+    firstConnection: firstConnectionOf(flags),
     token: () => token.current(),
   });
   return (signal, refused) => identity.credentials(signal, refused);

@@ -10,6 +10,7 @@ import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/e
 import { typeInJson } from "@timecoin/protocol/types/stored-formats";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
+import { type FirstConnection, NO_WAIT } from "../adapters/http/first-connection.ts";
 import {
   About,
   BLOCKS_AT_ONCE_BYTES,
@@ -38,6 +39,8 @@ export interface SourceOptions {
   readonly from: URL;
   readonly token: string;
   readonly signal: AbortSignal;
+  /** Without it, the request is sent once. */
+  readonly firstConnection?: FirstConnection;
 }
 
 export interface SentChain {
@@ -130,15 +133,17 @@ class Source {
   }
 
   async #request(path: string): Promise<IncomingMessage> {
-    const { from, token } = this.#options;
-    const request = (from.protocol === "https:" ? httpsGet : httpGet)(new URL(path, from), {
-      headers: { authorization: `Bearer ${token}` },
-      signal: AbortSignal.any([this.#options.signal, this.#closed.signal]),
-      agent: false,
-    });
-    // An error after the response has begun also ends the response, and is thrown there.
-    request.on("error", () => undefined);
-    const [response] = (await this.#awaited(once(request, "response"))) as [IncomingMessage];
+    const { from, token, firstConnection = NO_WAIT } = this.#options;
+    const signal = AbortSignal.any([this.#options.signal, this.#closed.signal]);
+    const options = { headers: { authorization: `Bearer ${token}` }, signal, agent: false };
+    const get = from.protocol === "https:" ? httpsGet : httpGet;
+    const send = () => {
+      const request = get(new URL(path, from), options);
+      // An error after the response has begun also ends the response, and is thrown there.
+      request.on("error", () => undefined);
+      return once(request, "response") as Promise<[IncomingMessage]>;
+    };
+    const [response] = await this.#awaited(firstConnection.send(send, signal));
     const { statusCode: status = 0, headers } = response;
     if (status === 200 && headers["content-type"] === CHAIN_STREAM_TYPE) return response;
     const code = status >= 500 ? "BACKUP_SOURCE_FAILED" : "BACKUP_SOURCE_UNSUPPORTED";

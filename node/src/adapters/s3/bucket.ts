@@ -7,6 +7,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Reloading } from "@timecoin/runtime/internal/reloading";
 import { AwsV4Signer } from "aws4fetch";
 import type { Trust } from "../http/endpoint-flags.ts";
+import { type FirstConnection, NO_WAIT } from "../http/first-connection.ts";
 import { type ExchangeOptions, exchange, type Reply } from "./exchange.ts";
 import { type HttpProxy, secretsOf } from "./proxy.ts";
 import { refusalOfNetwork, refusalOfReply, unreachable, withoutSecrets } from "./refusals.ts";
@@ -38,6 +39,8 @@ export interface BucketOptions extends Pick<ExchangeOptions, "lookup"> {
   readonly trust?: Reloading<Trust>;
   /** Ends every request with its reason. */
   readonly signal: AbortSignal;
+  /** Without it, a rejected first connection gets only a few attempts. */
+  readonly firstConnection?: FirstConnection;
   /** How long a connection may be silent. 30 s by default. */
   readonly idleMs?: number;
   /** The longest pause before the first retry; it doubles with each. 250 ms by default. */
@@ -213,7 +216,7 @@ export class Bucket {
     credentials: Credentials,
     proxy: HttpProxy | undefined,
   ): Promise<Outcome<T>> {
-    const { region, signal, trust, lookup, idleMs = 30_000 } = this.#options;
+    const { region, signal, trust, lookup, idleMs = 30_000, firstConnection = NO_WAIT } = this.#options;
     const { method, body, limit = 0, expected = {} } = call;
     const [url, skewMs] = [this.#urlOf(call), this.#skewMs];
     const headers = await this.#signedHeaders(url, call, credentials);
@@ -221,17 +224,9 @@ export class Bucket {
     const into = typeof limit === "number" ? Buffer.alloc(Math.max(limit, MAX_ERROR_BYTES)) : limit;
     let reply: Reply;
     try {
-      reply = await exchange(url, {
-        method,
-        headers,
-        body,
-        signal,
-        lookup,
-        idleMs,
-        into,
-        proxy,
-        ...trust?.current(),
-      });
+      const request = { method, headers, body, signal, lookup, idleMs, into, proxy };
+      const send = () => exchange(url, { ...request, ...trust?.current() });
+      reply = await firstConnection.send(send, signal);
     } catch (error) {
       return refusalOfNetwork(error);
     }

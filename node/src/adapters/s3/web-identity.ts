@@ -2,6 +2,7 @@
 // - The token goes only to the given endpoint, in the body of a request, and into no message.
 // - Credentials are renewed after half of their life. They stay in use meanwhile, so a short outage of STS is harmless.
 
+import { NO_WAIT } from "../http/first-connection.ts";
 import type { BucketOptions, Credentials } from "./bucket.ts";
 import { exchange, type Reply } from "./exchange.ts";
 import { type HttpProxy, secretsOf } from "./proxy.ts";
@@ -19,7 +20,7 @@ const RENEWAL_PAUSE_MS = 60_000;
 const SHORTEST_SESSION_MS = 900_000;
 
 export interface WebIdentityOptions
-  extends Pick<BucketOptions, "endpoint" | "trust" | "proxyFor" | "idleMs" | "backoffMs"> {
+  extends Pick<BucketOptions, "endpoint" | "trust" | "proxyFor" | "firstConnection" | "idleMs" | "backoffMs"> {
   readonly roleArn: string;
   /** Called for each request to STS, because tokens are replaced. */
   readonly token: () => string;
@@ -83,7 +84,7 @@ export class WebIdentity {
   }
 
   async #attempt(signal: AbortSignal, proxy: HttpProxy | undefined): Promise<Outcome<Session>> {
-    const { endpoint, roleArn, trust, idleMs = 30_000 } = this.#options;
+    const { endpoint, roleArn, trust, idleMs = 30_000, firstConnection = NO_WAIT } = this.#options;
     const [token, startedAtMs] = [this.#options.token(), performance.now()];
     const form = new URLSearchParams({
       Action: "AssumeRoleWithWebIdentity",
@@ -92,7 +93,7 @@ export class WebIdentity {
       RoleSessionName: SESSION_NAME,
       WebIdentityToken: token,
     });
-    const outcome = await exchange(endpoint, {
+    const send = () => exchange(endpoint, {
       method: "POST",
       headers: { "content-type": "application/x-www-form-urlencoded" },
       body: Buffer.from(form.toString()),
@@ -101,7 +102,8 @@ export class WebIdentity {
       idleMs,
       proxy,
       ...trust?.current(),
-    }).then((reply) => outcomeOf(reply, startedAtMs), refusalOfNetwork);
+    });
+    const outcome = await firstConnection.send(send, signal).then((reply) => outcomeOf(reply, startedAtMs), refusalOfNetwork);
     return "result" in outcome ? outcome : withoutSecrets(outcome, [token, ...secretsOf(proxy)]);
   }
 }
