@@ -17,7 +17,13 @@ import {
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { signStateWarning } from "../daemon/backup/chain-copy.ts";
 import { addOldChainOptions, type OldChainOptions } from "../daemon/backup/old-chain.ts";
-import { addBucketOptions, type BucketFlags, firstConnectionOf, hexOf, openRepository } from "./bucket-options.ts";
+import {
+  addBucketOptions,
+  type BucketFlags,
+  firstConnectionOf,
+  hexOf,
+  openRepository,
+} from "./bucket-options.ts";
 import { createBackup } from "./create.ts";
 import { takeMark } from "./mark.ts";
 import { type Outcome, reporting } from "./reporting.ts";

@@ -47,7 +47,12 @@ const CLIENTS = {
       credentials: () => ({ accessKeyId: "id", secretAccessKey: "unused" }),
     }).get("key", 1),
   STS: (endpoint: URL) =>
-    new WebIdentity({ ...byDefault(), endpoint, roleArn: "arn:role", token: () => "unused" }).credentials(signal),
+    new WebIdentity({
+      ...byDefault(),
+      endpoint,
+      roleArn: "arn:role",
+      token: () => "unused",
+    }).credentials(signal),
 };
 
 describe.each(Object.entries(CLIENTS))("a request to the %s", (_, send) => {

@@ -269,7 +269,9 @@ export class Repository {
   /** @throws CodedError BACKUP_INCOMPLETE, BACKUP_DAMAGED, BACKUP_UNREADABLE. */
   async read(id: string, name: string, limit: number | Buffer): Promise<Buffer> {
     const bytes = await this.bucket.get(this.keyOf(id, name), limit).catch((cause: unknown) => {
-      throw isRefused(cause) ? new CodedError("BACKUP_UNREADABLE", cause.message, { cause }) : cause;
+      throw isRefused(cause)
+        ? new CodedError("BACKUP_UNREADABLE", cause.message, { cause })
+        : cause;
     });
     if (bytes === undefined) throw this.#missing(id, name);
     return bytes;

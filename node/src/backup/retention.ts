@@ -38,7 +38,8 @@ export function surplusOf(
     const isUnknown = state === "Unreadable";
     const needed = state === "Verified" || isUnknown ? Math.max(1, keep) : 1;
     const isOurs = state !== "Unsupported" && state !== "Foreign";
-    const successors = keepsOldBlocks && (firstHeight === 1 || isUnknown) ? newer.complete : newer.verified;
+    const successors =
+      keepsOldBlocks && (firstHeight === 1 || isUnknown) ? newer.complete : newer.verified;
     if (isOurs && successors >= needed && id !== spared) surplus.push(id);
     if (state !== "Verified") continue;
     newer.verified += 1;

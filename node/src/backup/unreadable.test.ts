@@ -25,7 +25,11 @@ it("lists, summarizes and restores the other series", async () => {
   const unreadable = { state: "Unreadable", problem };
   expect(await repository.list()).toMatchObject([{ state: "Verified" }, unreadable, unreadable]);
   const [second, first] = await repository.series(await repository.folders(), []);
-  expect([second?.backup?.height, first?.backup, first?.newestVerifiedId]).toEqual([15, undefined, late]);
+  expect([second?.backup?.height, first?.backup, first?.newestVerifiedId]).toEqual([
+    15,
+    undefined,
+    late,
+  ]);
   expect((await checkInBucket(repository, {})).backup.height).toBe(15);
   await expect(checkInBucket(repository, { id: late })).rejects.toMatchObject(problem);
   await takeMark(repository, { name: "restore", holder: "task" });
@@ -34,7 +38,9 @@ it("lists, summarizes and restores the other series", async () => {
 it("takes no older backup in its place, and still sees its blocks", async () => {
   const repository = refusing("-first/", new Map(chain.objects.first));
   const backupsUntil = chain.blocks[2]?.blockTime;
-  await expect(takeMark(repository, { name: "a", holder: "b", backupsUntil })).rejects.toMatchObject({
+  await expect(
+    takeMark(repository, { name: "a", holder: "b", backupsUntil }),
+  ).rejects.toMatchObject({
     code: "BACKUP_CHAIN_WENT_ON",
     message: expect.stringContaining("/shipped/"),
   });

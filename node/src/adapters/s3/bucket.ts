@@ -216,7 +216,14 @@ export class Bucket {
     credentials: Credentials,
     proxy: HttpProxy | undefined,
   ): Promise<Outcome<T>> {
-    const { region, signal, trust, lookup, idleMs = 30_000, firstConnection = NO_WAIT } = this.#options;
+    const {
+      region,
+      signal,
+      trust,
+      lookup,
+      idleMs = 30_000,
+      firstConnection = NO_WAIT,
+    } = this.#options;
     const { method, body, limit = 0, expected = {} } = call;
     const [url, skewMs] = [this.#urlOf(call), this.#skewMs];
     const headers = await this.#signedHeaders(url, call, credentials);

@@ -20,7 +20,10 @@ const RENEWAL_PAUSE_MS = 60_000;
 const SHORTEST_SESSION_MS = 900_000;
 
 export interface WebIdentityOptions
-  extends Pick<BucketOptions, "endpoint" | "trust" | "proxyFor" | "firstConnection" | "idleMs" | "backoffMs"> {
+  extends Pick<
+    BucketOptions,
+    "endpoint" | "trust" | "proxyFor" | "firstConnection" | "idleMs" | "backoffMs"
+  > {
   readonly roleArn: string;
   /** Called for each request to STS, because tokens are replaced. */
   readonly token: () => string;
@@ -93,17 +96,20 @@ export class WebIdentity {
       RoleSessionName: SESSION_NAME,
       WebIdentityToken: token,
     });
-    const send = () => exchange(endpoint, {
-      method: "POST",
-      headers: { "content-type": "application/x-www-form-urlencoded" },
-      body: Buffer.from(form.toString()),
-      into: Buffer.alloc(MAX_REPLY_BYTES),
-      signal,
-      idleMs,
-      proxy,
-      ...trust?.current(),
-    });
-    const outcome = await firstConnection.send(send, signal).then((reply) => outcomeOf(reply, startedAtMs), refusalOfNetwork);
+    const send = () =>
+      exchange(endpoint, {
+        method: "POST",
+        headers: { "content-type": "application/x-www-form-urlencoded" },
+        body: Buffer.from(form.toString()),
+        into: Buffer.alloc(MAX_REPLY_BYTES),
+        signal,
+        idleMs,
+        proxy,
+        ...trust?.current(),
+      });
+    const outcome = await firstConnection
+      .send(send, signal)
+      .then((reply) => outcomeOf(reply, startedAtMs), refusalOfNetwork);
     return "result" in outcome ? outcome : withoutSecrets(outcome, [token, ...secretsOf(proxy)]);
   }
 }

@@ -30,6 +30,7 @@ import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import type { Backup } from "@timecoin/sdk/node/backup";
 import { chainOfBackup } from "../../daemon/backup/chain-copy.ts";
+import { writingTo } from "../../daemon/backup/full-disk.ts";
 import {
   eachOutput,
   type LastBlock,
@@ -40,6 +41,7 @@ import {
 import { type GenesisReadings, hashesOf, readGenesis } from "../../daemon/genesis-file.ts";
 import { chainDirectory } from "../../daemon/open-chain.ts";
 import { chunkPath, openWholeState, summaryPath } from "../../daemon/state/state-directory.ts";
+import { sha256Of } from "../layout.ts";
 import type { Repository } from "../repository.ts";
 import { type CheckOptions, restoreFromBucket } from "../restore.ts";
 
@@ -73,11 +75,18 @@ export async function createState(
   source: StateSource,
   options: CreateOptions,
 ): Promise<StateSummary & Pick<Opened, "backup">> {
-  using work = prepare(options);
-  const opened =
+  const { out, workDir = dirname(resolve(out)) } = options;
+  const inOut = <T>(write: () => Promise<T> | T) =>
+    writingTo(out, "Or pass an --out on another disk.", write);
+  const inWorkDir = <T>(write: () => Promise<T> | T) =>
+    writingTo(workDir, "Or pass a --work-dir on another disk.", write);
+  await inOut(() => prepareOut(out));
+  using work = await inWorkDir(() => newWorkFolder(workDir, out));
+  const opened = await inWorkDir(() =>
     "repository" in source
-      ? await openBucket(source.repository, options, work.path)
-      : await openLocal(source, options, work.path);
+      ? openBucket(source.repository, options, work.path)
+      : openLocal(source, options, work.path),
+  );
   const { head, genesis, ancestors, backup } = opened;
   if (head.height < stateBlocksOf(genesis))
     throw refused(
@@ -86,24 +95,37 @@ export async function createState(
   const rulesVersion = rulesVersionOf(head.validatorState);
   if (rulesVersion > NEWEST_RULES)
     throw new CodedError("RULES_UNSUPPORTED", `the next block has rules version ${rulesVersion}`);
-  const summary = finishedState(options.out, opened) ?? (await writeState(opened, options));
+  const summary = finishedState(out, opened) ?? (await inOut(() => writeState(opened, options)));
   return "dataDir" in source
     ? { ...summary, ancestors }
     : { ...summary, ...(backup && { backup }) };
 }
 
-/** Refuses a wrong directory before the long work, and returns a new work directory. */
-function prepare({ out, workDir = dirname(resolve(out)) }: CreateOptions) {
+function withFiles<T>(work: () => T): T {
   try {
-    mkdirSync(out, { recursive: true });
-    const isForeign = (name: string) =>
-      !CHUNK_FILE.test(name) && join(out, name) !== summaryPath(out);
-    if (!readdirSync(out).some(isForeign))
-      return mkdtempDisposableSync(join(workDir, "timed-state-"));
+    return work();
   } catch (cause) {
     throw new CodedError("CLI_FILE", reasonOf(cause), { cause });
   }
-  throw new CodedError("CLI_FILE_EXISTS", `${out} holds other files than those of a state`);
+}
+
+/** Refuses a wrong directory before the long work. */
+function prepareOut(out: string): void {
+  withFiles(() => mkdirSync(out, { recursive: true }));
+  const isForeign = (name: string) =>
+    !CHUNK_FILE.test(name) && join(out, name) !== summaryPath(out);
+  if (withFiles(() => readdirSync(out)).some(isForeign))
+    throw new CodedError("CLI_FILE_EXISTS", `${out} holds other files than those of a state`);
+}
+
+/** Its name is derived from `out`, so that it can replace the folder of a killed run, and of no run for another state. */
+function newWorkFolder(workDir: string, out: string) {
+  const prefix = `timed-state-${sha256Of(Buffer.from(resolve(out))).slice(0, 12)}-`;
+  return withFiles(() => {
+    for (const name of readdirSync(workDir).filter((each) => each.startsWith(prefix)))
+      rmSync(join(workDir, name), { recursive: true, force: true });
+    return mkdtempDisposableSync(join(workDir, prefix));
+  });
 }
 
 async function openBucket(

@@ -90,6 +90,18 @@ describe("create", () => {
     expect(await create({ backup }, { out })).toEqual(summary);
   });
 
+  it("removes the database that a killed run has left, but not that of a run for another state", async () => {
+    const [out, workDir, left] = [folder(), folder(), folder()];
+    // The signal is checked while the database is in use.
+    const throwIfAborted = () => cpSync(workDir, left, { recursive: true });
+    const copying = Object.assign(new AbortController().signal, { throwIfAborted });
+    await create({ backup }, { out, workDir, signal: copying });
+    await create({ backup }, { workDir: left });
+    expect(readdirSync(left)).toEqual([expect.stringMatching(/^timed-state-/)]);
+    await create({ backup }, { out, workDir: left });
+    expect(readdirSync(left)).toEqual([]);
+  });
+
   it.each(["rules-2-backup", "pruned-backup"])(
     "keeps each output of %s, and all other coins",
     async (name) => {

@@ -39,6 +39,7 @@ import { BACKUP_MANIFEST, checkBackupFormat, checkDataFormats } from "../data-fo
 import { hashesOf, type Reading, readGenesis } from "../genesis-file.ts";
 import { chainDirectory, finished } from "../open-chain.ts";
 import { forgetTrust } from "../sync/pending-trust.ts";
+import { writingTo } from "./full-disk.ts";
 import { asideFor, asideName, type OldChainOptions } from "./old-chain.ts";
 import { proveChain } from "./prove-chain.ts";
 
@@ -90,13 +91,15 @@ export async function saveChain({
       if (there === describeChain(await audited(from, genesisFile))) return existing;
       throw new CodedError("BACKUP_REFUSED", `${backup} holds another backup, with ${there}`);
     }
-    const blocks = await copyChecked(from, restoringName(to), { genesisFile });
-    copyDurably(genesisFile, join(backup, "genesis.json"));
-    const manifest = join(backup, BACKUP_MANIFEST);
-    rmSync(manifest, { force: true });
-    writeNewFile(manifest, `${JSON.stringify({ type: STORED_FORMATS.backup })}\n`, 0o644);
-    moveTo(restoringName(to), to);
-    return blocks;
+    return await writingTo(backup, "Or pass a --backup on another disk.", async () => {
+      const blocks = await copyChecked(from, restoringName(to), { genesisFile });
+      copyDurably(genesisFile, join(backup, "genesis.json"));
+      const manifest = join(backup, BACKUP_MANIFEST);
+      rmSync(manifest, { force: true });
+      writeNewFile(manifest, `${JSON.stringify({ type: STORED_FORMATS.backup })}\n`, 0o644);
+      moveTo(restoringName(to), to);
+      return blocks;
+    });
   });
 }
 
@@ -211,7 +214,9 @@ export async function swapChain<T>(
   return await whileDown(dataDir, async () => {
     const target = realDirectory(chainDirectory(dataDir));
     removeUnfinished(target);
-    const made = await make(target);
+    const remedy =
+      "The present chain is unchanged. If other nodes have all of its blocks, `timed chain drop` frees its space.";
+    const made = await writingTo(target, remedy, () => make(target));
     const aside = await asideFor(target, restoringName(target), options);
     swapInRestored(target, aside);
     return { made, aside };

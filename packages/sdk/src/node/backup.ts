@@ -131,7 +131,15 @@ export type BackupGenesis = z.infer<typeof BackupGenesis>;
 export const ListedBackup = Backup.partial()
   .required({ id: true, height: true, blockTime: true, sizeBytes: true })
   .extend({
-    state: z.enum(["Verified", "Unverified", "Incomplete", "Damaged", "Foreign", "Unsupported", "Unreadable"]),
+    state: z.enum([
+      "Verified",
+      "Unverified",
+      "Incomplete",
+      "Damaged",
+      "Foreign",
+      "Unsupported",
+      "Unreadable",
+    ]),
     problem: Failure.optional(),
     /** The last shipped block that follows a verified backup. */
     shipped: LastBlock.optional(),

@@ -20,7 +20,9 @@ export type KeysStored = z.infer<typeof KeysStored>;
 /** Nothing in it is verified. */
 export const KeysFetched = z.object({
   /** In the order of their names. A file has no content if it is too large, or if `refusal` has the store's reason. */
-  files: z.array(z.object({ name: Name, base64: z.base64().optional(), refusal: z.string().optional() })),
+  files: z.array(
+    z.object({ name: Name, base64: z.base64().optional(), refusal: z.string().optional() }),
+  ),
   /** Set if more files follow: the value for --after. */
   next: Name.optional(),
 });
