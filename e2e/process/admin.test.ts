@@ -92,14 +92,13 @@ describe("a node and its administrator", () => {
     expect(await adminCommand("clear-bans")).toEqual({ ended: 0 });
   });
 
-  it("accepts a new token at once, and the old token for one reload", async () => {
+  it("accepts a new token at once, and the old token no longer", async () => {
     const oldFile = join(network.directory, "old-token");
     writeFileSync(oldFile, "t".repeat(40));
     writeFileSync(join(network.directory, "admin-token"), "u".repeat(40));
     expect(await adminCommand("clear-bans")).toEqual({ ended: 0 });
-    const reload = () => cli("reload", ...admin.slice(0, -1), oldFile);
-    expect((await reload()).stdout).toContain("admin.tokenFile");
-    expect((await reload()).stderr).toContain("ADMIN_UNAUTHORIZED");
+    const { stderr } = await cli("reload", ...admin.slice(0, -1), oldFile);
+    expect(stderr).toContain("ADMIN_UNAUTHORIZED");
   });
 
   it("reads its configuration again on SIGHUP, and survives an invalid one", async () => {

@@ -130,12 +130,12 @@ export async function openRpc(options: RpcOptions): Promise<HttpListener> {
 async function openAdmin(
   options: ControlOptions,
   controls: AdminControls,
-  tokens: Pick<AdminAppOptions, "token" | "loadedToken">,
+  token: AdminAppOptions["token"],
 ): Promise<HttpListener> {
   const { config, log, identity } = options;
   let loading: Promise<RequestListener> | undefined;
   const app: RequestListener = (request, response) => {
-    loading ??= loadAdminApp(options, controls, tokens);
+    loading ??= loadAdminApp(options, controls, token);
     loading
       .then((loaded) => loaded(request, response))
       .catch((cause: unknown) => {
@@ -151,14 +151,14 @@ async function openAdmin(
 async function loadAdminApp(
   { log, faults, rpc, requestStop }: ControlOptions,
   controls: AdminControls,
-  tokens: Pick<AdminAppOptions, "token" | "loadedToken">,
+  token: AdminAppOptions["token"],
 ): Promise<RequestListener> {
   const { createAdminApp } = await import("../ops/admin-app.ts");
   const { nodeWallet } = await import("./node-wallet.ts");
   return createAdminApp({
     rpc: rpcAppOf({ ...rpc, api: { ...rpc.api, wallet: nodeWallet(rpc), requestStop } }),
     controls,
-    ...tokens,
+    token,
     log: log.child({ part: "admin" }),
     addMore: faults && ((routes) => faults.addRoutes(routes)),
   });
@@ -193,15 +193,9 @@ interface Control {
 export async function openControl(options: ControlOptions): Promise<Control> {
   const configuration = new ConfigReload(options);
   const reload = (): Result<Reloaded> => configuration.reload();
-  const { token } = configuration;
-  if (token === undefined) return { admin: undefined, reload };
+  if (options.config.admin.tokenFile === undefined) return { admin: undefined, reload };
   const controls = adminControls(options, reload);
-  // A reload can change the token, but never remove it.
-  const current = () => configuration.token ?? token;
-  const admin = await openAdmin(options, controls, {
-    token: current,
-    loadedToken: () => configuration.loadedToken,
-  });
+  const admin = await openAdmin(options, controls, () => configuration.token);
   return { admin, reload };
 }
 

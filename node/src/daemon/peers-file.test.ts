@@ -77,16 +77,26 @@ it("takes the first of two addresses, and quotes no line that could be a secret"
   expect(JSON.stringify(warnings)).not.toContain(secret.slice(0, 8));
 });
 
-it("keeps the peers while the file is missing or too large, and says so once", () => {
+it("keeps the peers while the file cannot be read, and says so once", () => {
   const { clock, lists, warnings, write } = follow(undefined);
   clock.advance(3 * ONE_POLL_MS);
   expect(warnings).toMatchObject([{ code: "PEERS_FILE_UNREADABLE" }]);
   write(A);
+  write("#".repeat(1024 * 1024 + 1));
+  clock.advance(3 * ONE_POLL_MS);
+  expect(lists).toEqual([[A]]);
+  expect(warnings).toHaveLength(2);
+});
+
+it("drops the peers of a deleted file, but not of one that is being replaced", () => {
+  const { clock, lists, write } = follow(A);
+  rmSync(path);
+  clock.advance(2_000);
+  write(A);
+  expect(lists).toEqual([[A]]);
   rmSync(path);
   clock.advance(3 * ONE_POLL_MS);
-  write("#".repeat(1024 * 1024 + 1));
-  expect(lists).toEqual([[A]]);
-  expect(warnings).toHaveLength(3);
+  expect(lists).toEqual([[A], []]);
 });
 
 it("bounds the peers and the warnings", () => {

@@ -1,11 +1,12 @@
 // Follows p2p.peersFile. It depends on no block, so peers also change while the chain is halted.
 // - A change applies once two reads agree, so a file that is being written removes no peer.
-// - While the file cannot be read, the peers stay as they are. An empty file has no peers.
+// - While the file cannot be read, the peers stay as they are. An empty or deleted file has no peers.
 // - Each fault is logged once, when it appears.
 
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import { errorCodeOf } from "../adapters/disk.ts";
 import {
   type BadLine,
   type PeerList,
@@ -67,7 +68,7 @@ export class PeersFile {
     this.#timer = this.#options.clock.startTimer(waitMs, () => this.#poll());
   }
 
-  /** Undefined if the file is as it was applied, or cannot be read. */
+  /** Undefined if the file is as it was applied, or cannot be read. A deleted file counts as empty. */
   #changedText(): string | undefined {
     try {
       const text = decodeText(readPlainFile(this.#path, MAX_FILE_BYTES));
@@ -75,11 +76,11 @@ export class PeersFile {
       return text === this.#appliedText ? undefined : text;
     } catch (cause) {
       const reason = reasonOf(cause);
+      const isMissing = errorCodeOf(cause) === "ENOENT";
       const fields = { code: "PEERS_FILE_UNREADABLE", file: this.#path, reason };
-      if (reason !== this.#readFault)
-        this.#options.log.warn(fields, "cannot read the peers file; the peers stay as they are");
+      if (reason !== this.#readFault) this.#options.log.warn(fields, "cannot read the peers file");
       this.#readFault = reason;
-      return undefined;
+      return isMissing && this.#list.peers.length > 0 ? "" : undefined;
     }
   }
 

@@ -65,15 +65,17 @@ it("applies log level and token, to logs that exist already, and names the rest"
   expect(lines.join()).not.toContain(SECOND);
 });
 
-it("follows the token file without a reload, and ignores a half-written token", () => {
+it.each([
+  ["deleted", () => rmSync(tokenFile)],
+  ["emptied", () => writeFileSync(tokenFile, "")],
+  ["overwritten with another text", () => writeFileSync(tokenFile, "revoked")],
+])("has no token while its file is %s, and follows the file without a reload", (_how, revoke) => {
   const reload = started();
-  for (const text of [SECOND, "", FIRST.slice(16)]) {
-    writeFileSync(tokenFile, text);
-    const accepted = [FIRST, SECOND, text].find((each) =>
-      reload.token?.matchesHeader(`Bearer ${each}`),
-    );
-    expect(accepted).toBe(SECOND);
-  }
+  revoke();
+  expect([reload.token, reload.token]).toEqual([undefined, undefined]);
+  expect(lines.filter((line) => line.includes("ADMIN_TOKEN_FILE"))).toHaveLength(1);
+  writeFileSync(tokenFile, SECOND);
+  expect(reload.token?.matchesHeader(`Bearer ${SECOND}`)).toBe(true);
 });
 
 it("replaces a temporary level with the configured one", () => {
@@ -115,8 +117,7 @@ it("changes nothing if the configuration or the token is invalid", () => {
   written = fail("CONFIG_INVALID", "rcp: unknown key");
   expect(reload.reload()).toMatchObject({ ok: false, code: "CONFIG_INVALID" });
   expect(lines.join()).toContain("rcp: unknown key; the node keeps its current configuration");
-  written = ok(configOf({ log: { level: "debug" } }));
-  writeFileSync(tokenFile, "short");
+  written = ok(configOf({ log: { level: "debug" }, admin: { tokenFile: `${tokenFile}.none` } }));
   expect(reload.reload()).toMatchObject({ ok: false, code: "ADMIN_TOKEN_FILE" });
   expect(log.level()).toBe("info");
   expect(reload.token?.matchesHeader(`Bearer ${FIRST}`)).toBe(true);

@@ -1,12 +1,11 @@
 // Reloads the configuration of a running node, on SIGHUP or through the admin API. The log level,
 // the admin token and the contents of the peers file take effect at once; every other change is
 // reported and waits for the next start. An invalid configuration is logged and changes nothing.
-// A new token in the same file needs no reload.
+// The token is valid only while its file holds it, so replacing or deleting the file needs no reload.
 
 import { fail, ok, orThrow, type Result, reasonOf } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
-import { Reloading } from "@timecoin/runtime/internal/reloading";
 import type { LevelControl } from "@timecoin/runtime/level-control";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { valueAt } from "@timecoin/sdk/node/config-layer";
@@ -36,25 +35,28 @@ export interface ReloadOptions {
 
 export class ConfigReload {
   readonly #options: ReloadOptions;
-  #token: BearerToken | undefined;
-  #tokenFile: Reloading<BearerToken> | undefined;
+  /** The token file and its token, at the start or at the latest reload. */
+  #loaded: { readonly path: string; readonly token: BearerToken } | undefined;
+  #tokenFault: string | undefined;
 
   /** @throws CodedError ADMIN_TOKEN_FILE if the configured file holds no token. */
   constructor(options: ReloadOptions) {
     this.#options = options;
     const { tokenFile } = options.config.admin;
     if (tokenFile === undefined) return;
-    this.#follow(tokenFile, orThrow(this.#read(tokenFile)));
+    this.#loaded = { path: tokenFile, token: orThrow(this.#read(tokenFile)) };
   }
 
-  /** Undefined if the admin API is disabled. */
+  /** The token that its file holds now. Undefined if it holds none, or if the admin API is disabled. */
   get token(): BearerToken | undefined {
-    return this.#tokenFile?.current();
-  }
-
-  /** The token at the start or at the latest reload, which its file may no longer have. */
-  get loadedToken(): BearerToken | undefined {
-    return this.#token;
+    if (this.#loaded === undefined) return undefined;
+    const token = readToken(this.#loaded.path);
+    if (!token.ok && token.reason !== this.#tokenFault) {
+      const { code, reason } = token;
+      this.#options.log.warn({ code, reason }, "the admin API refuses all requests");
+    }
+    this.#tokenFault = token.ok ? undefined : token.reason;
+    return token.ok ? token.value : undefined;
   }
 
   reload(): Result<Reloaded> {
@@ -84,26 +86,20 @@ export class ConfigReload {
     const changed = changedLeaves(config, next.value);
     const applied: string[] = [];
     const { tokenFile } = next.value.admin;
-    if (this.#token !== undefined && tokenFile !== undefined) {
+    if (this.#loaded !== undefined && tokenFile !== undefined) {
       const token = this.#read(tokenFile);
       if (!token.ok) return fail(token.code, token.reason);
-      if (!token.value.isSame(this.#token)) applied.push(TOKEN);
-      this.#follow(tokenFile, token.value);
+      if (!token.value.isSame(this.#loaded.token)) applied.push(TOKEN);
+      this.#loaded = { path: tokenFile, token: token.value };
     }
     if (next.value.log.level !== log.level()) applied.push(LEVEL);
     levels.configure(next.value.log.level);
     if (peersFile?.readNow() === true) applied.push("p2p.peersFile");
     // Another file may hold the same token.
     const isAtOnce = (path: string): boolean =>
-      path === LEVEL || (path === TOKEN && this.#token !== undefined && tokenFile !== undefined);
+      path === LEVEL || (path === TOKEN && this.#loaded !== undefined && tokenFile !== undefined);
     const needRestart = changed.filter((path) => !isAtOnce(path));
     return ok({ applied, needRestart });
-  }
-
-  #follow(path: string, initial: BearerToken): void {
-    const read = (): BearerToken => orThrow(readToken(path));
-    this.#token = initial;
-    this.#tokenFile = new Reloading({ read, initial, log: this.#options.log });
   }
 
   /** Also warns if the file is world-readable. */

@@ -10,7 +10,6 @@ import type { AdminControls } from "./admin-controls.ts";
 import { BearerToken } from "./bearer-token.ts";
 
 const TOKEN = "a".repeat(31) + "Z";
-const OLD_TOKEN = "o".repeat(32);
 const PEER = `${"ab".repeat(20)}@127.0.0.2:24100`;
 
 let listener: HttpListener;
@@ -18,6 +17,7 @@ let level: LogLevel;
 let draining: boolean;
 let bans: Ban[];
 let lines: string[];
+let current: BearerToken | undefined;
 
 const fakeBans: Bans = {
   list: () => bans,
@@ -51,14 +51,14 @@ function tokenOf(text: string): BearerToken {
 
 beforeEach(async () => {
   [level, draining, bans, lines] = ["info", false, [], []];
+  current = tokenOf(TOKEN);
   const note = (fields: object, message: string) => lines.push(JSON.stringify([fields, message]));
   const log = { debug: note, info: note, warn: note, error: note };
   const setLevel = (next: LogLevel): void => void (level = next);
   const levels = new LevelControl({ configured: level, log: { ...log, setLevel } });
   const app = createAdminApp({
     controls: { ...controls, levels },
-    token: () => tokenOf(TOKEN),
-    loadedToken: () => tokenOf(OLD_TOKEN),
+    token: () => current,
     log,
   });
   listener = await listenHttp(app, { what: "admin", host: "127.0.0.1", port: 0 });
@@ -78,10 +78,10 @@ async function ask(
 }
 
 describe("the token", () => {
-  it("can only reload once its file has another token", async () => {
-    const post = (path: string) => ask("POST", path, undefined, `Bearer ${OLD_TOKEN}`);
-    expect(await post("/drain")).toMatchObject({ status: 401 });
-    expect(await post("/reload")).toMatchObject({ status: 200 });
+  it("can do nothing once it is replaced or removed", async () => {
+    for (current of [tokenOf("n".repeat(32)), undefined])
+      for (const path of ["/reload", "/bans/lift"])
+        expect(await ask("POST", path)).toMatchObject({ status: 401 });
   });
 
   it("is required on every path, and nothing is revealed without it", async () => {

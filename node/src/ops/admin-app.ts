@@ -16,10 +16,8 @@ import type { BearerToken } from "./bearer-token.ts";
 
 export interface AdminAppOptions {
   readonly controls: AdminControls;
-  /** Read for each request, because its file may change. */
-  readonly token: () => BearerToken;
-  /** Valid only for POST /reload, because scripts write a new token and then reload with the old token. */
-  readonly loadedToken?: () => BearerToken | undefined;
+  /** Read for each request, because its file may change. Without a token, every request is refused. */
+  readonly token: () => BearerToken | undefined;
   readonly log: Log;
   /** Handles /rpc, and reads the body itself. */
   readonly rpc?: RequestListener;
@@ -148,9 +146,7 @@ export function createAdminApp(options: AdminAppOptions): Express {
   app.disable("etag");
   app.use((request, response, next) => {
     response.set("cache-control", "no-store");
-    const isReload = request.method === "POST" && request.path === "/reload";
-    const valid = [token(), isReload ? options.loadedToken?.() : undefined];
-    if (valid.some((each) => each?.matchesHeader(request.headers.authorization))) return next();
+    if (token()?.matchesHeader(request.headers.authorization)) return next();
     const omitted = throttle.admit({ topic: "unauthorized" }, performance.now());
     if (omitted !== undefined) {
       const fields = { from: request.socket.remoteAddress, refused: omitted + 1 };

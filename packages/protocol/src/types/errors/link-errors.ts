@@ -102,7 +102,7 @@ export const LINK_ERRORS = {
     "Check the data directory's free space and permissions.",
   ),
   PEERS_FILE_UNREADABLE: entry(
-    "The file that p2p.peersFile names cannot be read. The node keeps the peers that it last read.",
+    "The file that p2p.peersFile names cannot be read. The node keeps the peers that it last read, unless the file is deleted.",
     "Check the path and its permissions. It must be a plain file of at most 1 MiB. The node reads it again by itself.",
   ),
   PEERS_FILE_LINE: entry(
