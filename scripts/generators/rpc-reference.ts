@@ -63,7 +63,7 @@ Limits that name a key can be [configured](config.md). The others are fixed. [RP
 | all sockets | \`rpc.maxConnections\` plus ${HTTP_LIMITS.spareConnections}. Then a new one replaces one of the client that has the most without a running call. That gets 429 if it has no response yet |
 | all bodies on their way | 64 MiB. Then the oldest one of the client with the most bytes gets 429 |
 | headers | ${maxHeaders}, ${maxHeaderBytes / 1024} KiB in all |
-| time to receive the headers, and the body | ${HTTP_LIMITS.headersTimeoutMs / SECOND_MS} s, ${HTTP_LIMITS.requestTimeoutMs / SECOND_MS} s |
+| time to receive the headers, and the body | ${HTTP_LIMITS.headersTimeoutMs / SECOND_MS} s, ${HTTP_LIMITS.requestTimeoutMs / SECOND_MS} s. Time in which the node does not run is not counted |
 | an idle connection stays open | \`rpc.idleTimeoutMs\`; ${HTTP_LIMITS.idleTimeoutMs / SECOND_MS} s on the operations and admin ports. A shutdown closes it at once |
 | a client that does not read its response | ${HTTP_LIMITS.responseTimeoutMs / SECOND_MS} s |
 | size of a response, or of a batch's responses | ${RESPONSE_LIMITS.maxResponseBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |

@@ -17,6 +17,7 @@ import {
   type SignerResult,
 } from "@timecoin/sdk/node/signer-protocol";
 import { listenError } from "../adapters/http/listen-errors.ts";
+import { onIdle } from "../adapters/http/running-time.ts";
 import type { Warnings } from "../driver/peers/warnings.ts";
 import type { Client, SignerService } from "./signer-service.ts";
 
@@ -67,7 +68,7 @@ export class SignerListener {
     const tls = { ...MUTUAL_TLS, secureContext: this.#secureContext, ALPNProtocols: [SIGNER_ALPN] };
     const socket = new TLSSocket(raw, { ...tls, isServer: true });
     this.#track(socket, undefined, MAX_UNKNOWN);
-    socket.setTimeout(IDLE_MS, () => socket.destroy());
+    onIdle(socket.setTimeout(IDLE_MS), () => socket.destroy());
     socket.on("error", () => socket.destroy());
     socket.on("close", () => this.#sockets.delete(socket));
     socket.once("secure", () => this.#identify(socket));

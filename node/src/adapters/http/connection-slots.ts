@@ -36,7 +36,9 @@ interface Slot {
   usedAtMs: number;
 }
 
-const nameOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
+/** The same for a connection and for the TLS stream above it. */
+export const nameOf = ({ remoteAddress, remotePort }: Socket): string =>
+  `${remoteAddress} ${remotePort}`;
 
 const firstOf = ({ responses }: Slot): ServerResponse | undefined => responses.keys().next().value;
 

@@ -12,9 +12,10 @@ import { corsHeaders } from "@timecoin/runtime/pure/cors";
 import { Clients, MAX_HEADERS } from "../../clients/clients.ts";
 import { RETRY_MS } from "../../clients/fair-slots.ts";
 import { AcceptPace } from "./accept-pace.ts";
-import { ConnectionSlots } from "./connection-slots.ts";
+import { ConnectionSlots, nameOf } from "./connection-slots.ts";
 import { listenError } from "./listen-errors.ts";
 import { OneRequestATurn } from "./one-request-a-turn.ts";
+import { RunningTime } from "./running-time.ts";
 
 /** Serves the connections that ask for a WebSocket, and bounds them itself. */
 export interface WebSockets {
@@ -51,6 +52,8 @@ export interface HttpOptions {
   readonly onFull?: () => object;
   /** How long a connection stays open between requests. */
   readonly idleTimeoutMs?: number;
+  /** Replaces that of HTTP_LIMITS. */
+  readonly headersTimeoutMs?: number;
 }
 
 export interface HttpListener {
@@ -82,8 +85,10 @@ export const HTTP_LIMITS = {
   responseTimeoutMs: 30_000,
 } as const;
 
-/** How often slow connections are checked for. */
-const CHECK_INTERVAL_MS = 1_000;
+/** How often slow connections are checked for during the timeout for headers. */
+const CHECKS_PER_TIMEOUT = 5;
+/** The longest that a timer can wait. Node cannot disable its own timeout for a TLS handshake. */
+const NEVER_MS = 2 ** 31 - 1;
 
 function urlOf({ tls }: HttpOptions, host: string, port: number): string {
   const name = host === "0.0.0.0" ? "127.0.0.1" : host === "::" ? "::1" : host;
@@ -156,19 +161,45 @@ function serveWebSockets(server: Server, slots: ConnectionSlots, options: HttpOp
   });
 }
 
+/** Closes each connection whose TLS handshake takes longer than `timeoutMs`. */
+function boundHandshakes(server: Server, time: RunningTime, timeoutMs: number): void {
+  const cancels = new Map<string, () => void>();
+  server.on("connection", (socket) => {
+    const [name, cancel] = [nameOf(socket), time.after(timeoutMs, () => socket.destroy())];
+    cancels.set(name, cancel);
+    socket.once("close", () => {
+      cancel();
+      if (cancels.get(name) === cancel) cancels.delete(name);
+    });
+  });
+  server.prependListener("secureConnection", (socket: Socket) => cancels.get(nameOf(socket))?.());
+}
+
 function makeServer(handler: RequestListener, options: HttpOptions): Server {
   const { tls, idleTimeoutMs, webSockets } = options;
+  const { headersTimeoutMs, requestTimeoutMs } = { ...HTTP_LIMITS, ...options };
+  const tickMs = headersTimeoutMs / CHECKS_PER_TIMEOUT;
   const limits: ServerOptions = {
     maxHeaderSize: HTTP_LIMITS.maxHeaderBytes,
-    headersTimeout: HTTP_LIMITS.headersTimeoutMs,
-    requestTimeout: HTTP_LIMITS.requestTimeoutMs,
     keepAliveTimeout: idleTimeoutMs ?? HTTP_LIMITS.idleTimeoutMs,
-    connectionsCheckingInterval: CHECK_INTERVAL_MS,
+    connectionsCheckingInterval: tickMs,
     shouldUpgradeCallback: (request) => webSockets !== undefined && asksForWebSocket(request),
   };
-  if (tls === undefined) return createServer(limits, handler);
-  const handshakeTimeout = HTTP_LIMITS.headersTimeoutMs;
-  return createTlsServer({ ...limits, ...tls, minVersion: "TLSv1.3", handshakeTimeout }, handler);
+  const secure = { minVersion: "TLSv1.3", handshakeTimeout: NEVER_MS } as const;
+  const server =
+    tls === undefined
+      ? createServer(limits, handler)
+      : createTlsServer({ ...limits, ...tls, ...secure }, handler);
+  const time = new RunningTime({ tickMs, longestMs: requestTimeoutMs });
+  server.once("close", () => time.stop());
+  // Node reads both at each check.
+  Object.defineProperties(server, {
+    headersTimeout: { get: () => time.withStalls(headersTimeoutMs) },
+    requestTimeout: { get: () => time.withStalls(requestTimeoutMs) },
+  });
+  oneRequestATurn(server, tls === undefined ? "connection" : "secureConnection");
+  if (tls !== undefined) boundHandshakes(server, time, headersTimeoutMs);
+  return server;
 }
 
 /**
@@ -220,10 +251,12 @@ function bound(server: Server, options: HttpOptions): ConnectionSlots {
 export function listenHttp(handler: RequestListener, options: HttpOptions): Promise<HttpListener> {
   const { what, host, port } = options;
   const server = makeServer(guarded(handler, options), options);
-  oneRequestATurn(server, options.tls === undefined ? "connection" : "secureConnection");
   serveWebSockets(server, bound(server, options), options);
   return new Promise((resolve, reject) => {
-    server.once("error", (error) => reject(listenError(error, what, host, port)));
+    server.once("error", (error) => {
+      if (!server.listening) server.close();
+      reject(listenError(error, what, host, port));
+    });
     server.listen({ host, port, backlog: HTTP_LIMITS.backlog }, () => {
       const address = server.address();
       const actualPort = typeof address === "object" && address !== null ? address.port : port;

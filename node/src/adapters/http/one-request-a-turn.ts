@@ -5,6 +5,7 @@
 
 import type { Socket } from "node:net";
 import type { AcceptPace } from "./accept-pace.ts";
+import { onIdle } from "./running-time.ts";
 import { SocketFront } from "./socket-front.ts";
 
 const HEAD_END = Buffer.from("\r\n\r\n");
@@ -24,7 +25,7 @@ export class OneRequestATurn extends SocketFront {
     this.#pace = pace;
     this.remoteAddress = socket.remoteAddress;
     this.remotePort = socket.remotePort;
-    socket.on("timeout", () => this.emit("timeout"));
+    onIdle(socket, () => this.emit("timeout"));
   }
 
   /** Like a socket's: the server uses it to bound idle connections and slow readers. */
