@@ -43,7 +43,7 @@ JSON-RPC and the admin API have plain numbers.
 ### Files
 
 Configuration, genesis, key, token and experiment files are UTF-8 or UTF-16, with or without a byte order mark. Files in a
-Secret or ConfigMap must be UTF-8. Between the values of YAML and JSON, a no-break space counts as a space. YAML may nest 64 levels deep, with 1,000 keys in a mapping and 10,000 items in a list.
+Secret or ConfigMap must be UTF-8. Between the values of YAML and JSON, a no-break space counts as a space. YAML may nest 64 levels deep, with 1,000 keys in a mapping, 10,000 items in a list, and 1,000 anchors and aliases.
 `;
 
 const FIXED = `## Fixed limits

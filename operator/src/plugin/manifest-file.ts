@@ -2,6 +2,7 @@
 import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { plainYaml } from "@timecoin/runtime/internal/pure/plain-yaml";
 import { readText } from "@timecoin/runtime/local-files";
+import { aliasFault } from "@timecoin/runtime/pure/user-yaml";
 import { parseJson } from "@timecoin/sdk/http";
 import { parseAllDocuments } from "yaml";
 import { z } from "zod";
@@ -25,6 +26,8 @@ function documentsIn(file: string, text: string): readonly unknown[] {
   if (json !== undefined) return [json];
   // kubectl prints several JSON objects without a separator.
   const separated = plainYaml(text.replaceAll(/^\}\s*^\uFEFF?\{/gm, "}\n--- {"));
+  const fault = aliasFault(separated);
+  if (fault !== undefined) throw new PluginError("PLUGIN_INPUT", `${file}: ${fault}`);
   return parseAllDocuments(separated, { merge: true, logLevel: "silent" }).map((document) => {
     const line = document.errors[0]?.linePos?.[0].line;
     const place = line === undefined ? "" : ` at line ${line}`;

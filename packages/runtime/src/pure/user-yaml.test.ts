@@ -13,6 +13,7 @@ it.each([
   ["deep mappings", times(200, (n) => `${" ".repeat(n)}a:\n`), /nested too deeply/],
   ["empty lines without end", "\n".repeat(1_000_000), /too many values$/],
   ["hundreds of faults", times(500, () => "a: 1\n"), /^(.*unique\n){4}.*unique$/],
+  ["many aliases", times(501, (n) => `- [&a${n} 1, *a${n}]\n`), /than 1000 anchors and aliases$/],
   ["an alias without an anchor", "a: *b", /alias/],
 ])("refuses %s in a few words", (_what, text, reason) => {
   expect(yamlValueOf(text)).toMatchObject({ reason: expect.stringMatching(reason) as string });
