@@ -18,6 +18,12 @@ const VAGUE_AMOUNT_NAME = /^(?:value|sum|summe|wert)(?: (?:in )?time)?$/;
 /** These win over the other names. */
 const PLAIN_NAME = /^(?:address|to|receiver|recipient|amount ?(?:time)?)$/;
 const NUMBER_NAME = /(?:\b(?:no|ref|order|invoice|year)|id|nr|number|nummer)$|#/;
+const UNIT_NAME =
+  /currenc|denom|w.e?hrung|einheit|devise|monnaie|moneda|divisa|valuta|moeda|\b(?:ccy|curr?|asset|coin|token|symbol|ticker|unit.?|unidade?|eenheid)(?: |$)/;
+/** As in "Unit price". */
+const FIGURE_NAME = /\b(?:price|cost|rate|amount|value|balance)$/;
+const OTHER_UNIT =
+  /^(?:\p{Sc}|sats|satoshis?|cents|euros?|dollars?|eur|usd[tc]?|gbp|chf|jpy|cny|inr|cad|aud|brl|mxn|sek|nok|dkk|pln|btc|eth)$/iu;
 
 /** In lower case, with single spaces for punctuation. */
 const nameOf = (cell: string): string =>
@@ -49,5 +55,14 @@ export const isPlainName = (cell: string): boolean => PLAIN_NAME.test(nameOf(cel
 /** Whether a column of this name is meant for numbers, such as those of invoices. */
 export const namesNumbers = (cell: string): boolean => NUMBER_NAME.test(nameOf(cell));
 
-export const namesCurrency = (cell: string): boolean =>
-  /^(?:currency|asset|w.e?hrung|devise|moneda|valuta|moeda)$/.test(nameOf(cell));
+/** Whether a column of this name holds addresses. */
+export const namesAddress = (cell: string): boolean => ADDRESS_NAME.test(nameOf(cell));
+
+/** Whether a column of this name states the currency or unit of the amounts. */
+export function namesUnit(cell: string): boolean {
+  const name = nameOf(cell.replace(/([a-z])([A-Z])/g, "$1 $2"));
+  return UNIT_NAME.test(name) && !FIGURE_NAME.test(name);
+}
+
+/** Whether a word is a common currency or unit other than TIME. */
+export const isOtherUnit = (word: string): boolean => OTHER_UNIT.test(word);

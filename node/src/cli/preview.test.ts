@@ -76,3 +76,9 @@ it.each(["--preview", "--dry-run", "--idempotency-key a"])(
     expect(both).toMatchObject({ code: 2, out: "" });
   },
 );
+
+it("names the columns of a CSV file that it ignores", async () => {
+  writeFileSync(path("list"), `name,address,amount,total\nAl,${TO},1.5,30\n`);
+  const { err } = await run("send-many --csv @list --key @key --preview");
+  expect(err).toContain('these columns are ignored: "name", "total"');
+});

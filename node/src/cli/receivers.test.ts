@@ -21,9 +21,10 @@ it.each([
   `Empf\ufffdnger;Wallet-Adresse;Betrag in TIME\nAl;${A};1,50\nBo;${B};1'200`,
   `Recipient,Address,Quantity,Amount\nAl,${A},7,1.5E+00\nBo,${B},8,1.200E+03`,
   `wallet_address\tvalue\n${A}\t1.5000000000\n${B}\t1200`,
+  `1 TIME = 2 EUR\nAddress;Amount;Currency Code;Unit price\n${A};1,5;TIME;2\n${B};1200;;2`,
   `address,amount,note\n${A},1.5,500\n${B},1200,17`,
 ])("reads %j", (text) => {
-  expect(parseReceivers(text)).toEqual([
+  expect(parseReceivers(text).receivers).toEqual([
     { to: A, amount: 150_000_000n },
     { to: B, amount: 120_000_000_000n },
   ]);
@@ -38,7 +39,7 @@ it.each([
   [`address,amount,note\n${A},1,"500"\n${B},"2",500`, ["1", "2"]],
   [`address,amount,Invoice no.\n${A},1,4711\n${B},2,17`, ["1", "2"]],
 ])("reads the amounts of %j", (text, amounts) => {
-  expect(parseReceivers(text).map(({ amount }) => formatTime(amount))).toEqual(amounts);
+  expect(parseReceivers(text).receivers.map(({ amount }) => formatTime(amount))).toEqual(amounts);
 });
 
 it.each([
@@ -64,13 +65,24 @@ it.each([
   [`${A},-1`, "not a decimal amount"],
   [`${A}\n`, "not a decimal amount"],
   [`${A.slice(1)},1\n${B},2`, "line 1: the address"],
+  [`name,address,amount\nAl,${A},1\nTotal,,1`, "line 3: it has no address"],
   [`${A},1\nTotal,1`, 'line 2: the address "Total"'],
-  [`address,amount (satoshi)\n${A},1`, "line 1"],
+  [`address,amount (satoshi)\n${A},1`, 'line 1: the header "address", "amount (satoshi)" has no'],
   [`${A},1\naddress,amount\n${B},2`, "line 1: it has an address"],
   [`${A},1\n`.repeat(512), "line 512: a payment has at most 511"],
   [",".repeat(100_000), "line 1: it has more than 1000 cells"],
   [`address,amount,note\n${A},1,"open\n${B},2,shut"\n`, "line 2: a quoted cell"],
-  [`address,amount,currency\n${A},1,time\n${B},5000,EUR`, 'line 3: the currency is "EUR"'],
+  [
+    `address,amount,currency\n${A},1,time\n${B},5000,EUR`,
+    'line 3: the column "currency" has "EUR"',
+  ],
+  [`address,amount,Currency Code\n${A},20,ZAR`, 'line 2: the column "Currency Code" has "ZAR"'],
+  [`address,amount,asset,payoutUnit\n${A},20,TIME,mTIME`, 'the column "payoutUnit" has "mTIME"'],
+  [`address,amount,unit\n${A},15000,satoshi`, 'line 2: the column "unit" has "satoshi"'],
+  [`address,amount,paid in\n${A},20,€`, 'line 2: the column "paid in" has "€"'],
+  [`Payouts in EUR\naddress,amount\n${A},20`, 'line 1: the title names "EUR"'],
+  [`March\nAddress;Amount (EUR)\n${A};20`, 'line 2: the header "Address", "Amount (EUR)" has no'],
+  [" ".repeat(7 * 1024 * 1024), "it has more than 1048576 characters"],
   [`${A};1\ufffd234,5`, "Save the file as UTF-8"],
 ])("refuses case %#", (text, reason) => {
   expect(() => parseReceivers(text)).toThrow(reason);
@@ -119,7 +131,7 @@ it("reads a file of any locale right, or names the line that it refuses", () => 
     const text = [header, ...lines].map((cells) => cells.join(delimiter)).join("\n");
     let amounts: readonly bigint[];
     try {
-      amounts = parseReceivers(text).map(({ amount }) => amount);
+      amounts = parseReceivers(text).receivers.map(({ amount }) => amount);
     } catch (error) {
       expect(String(error), text).toMatch(/line \d: .*[Ww]rite /);
       continue;

@@ -9,8 +9,16 @@ import { MAX_RECEIVERS } from "@timecoin/sdk/build-transfer";
 import type { Receiver, Spending } from "@timecoin/sdk/draft-transfer";
 import { amountOf } from "./commands/command-tools.ts";
 import { amountIn, formatOf, isNumber, type Mark, type NumberFormat } from "./csv-amounts.ts";
-import { columnsOf, isPlainName, namesCurrency, namesNumbers } from "./csv-columns.ts";
+import {
+  columnsOf,
+  isOtherUnit,
+  isPlainName,
+  namesAddress,
+  namesNumbers,
+  namesUnit,
+} from "./csv-columns.ts";
 
+const MAX_CHARACTERS = 1024 * 1024;
 const MAX_LINES = 10_000;
 const MAX_CELLS = 1_000;
 const LIKE_ADDRESS = /[a-z\d]{30}/i;
@@ -41,7 +49,7 @@ const quoted = (cell: string): string => JSON.stringify(shortened(cell, 48));
 /** The rows that are not empty or comments. A quoted cell may hold delimiters and line ends. */
 function rowsOf(text: string, delimiter: string): readonly Row[] {
   const cellPattern = new RegExp(
-    `(?: *"([^"]*(?:""[^"]*){0,999})" *|([^${delimiter}\\n]*))(${delimiter}|\\n)`,
+    `(?: {0,64}"([^"]*(?:""[^"]*){0,999})" {0,64}|([^${delimiter}\\n]*))(${delimiter}|\\n)`,
     "gy",
   );
   const rows: Row[] = [];
@@ -139,6 +147,7 @@ function receiverIn(row: Row, table: Table): Receiver {
   const { line } = row;
   refuseSplitAmount(row, table);
   const [to, cell] = cellsIn(row, table.header);
+  if (to === "") throw refusal(line, "it has no address. Delete lines such as a total");
   const address = decodeAddress(to, to.startsWith("TIME1") ? "mainnet" : "testnet");
   if (!address.ok) {
     const hint =
@@ -152,15 +161,59 @@ function receiverIn(row: Row, table: Table): Receiver {
     const hint = cell.includes("\ufffd") ? ". Save the file as UTF-8" : "";
     throw refusal(line, `the amount ${quoted(cell)} ${amount.reason}${hint}`);
   }
-  const currency = row.cells[table.header?.cells.findIndex(namesCurrency) ?? -1] ?? "";
-  if (!/^(TIME(COIN)?)?$/i.test(currency))
-    throw refusal(line, `the currency is ${quoted(currency)}, and amounts must be in TIME`);
   if (amount.value === 0n) throw refusal(line, "the amount is 0");
   return { to, amount: amount.value };
 }
 
+/** The indexes of the named columns that hold neither the addresses nor the amounts. */
+const otherColumnsOf = ({ cells, addressAt, amountAt }: Header): readonly number[] =>
+  cells.flatMap((name, at) => (isFilled(name) && at !== addressAt && at !== amountAt ? [at] : []));
+
+/** A column states the unit if its name says so, or if a cell holds nothing but a unit. */
+function refuseOtherUnit(header: Header, data: readonly Row[]): void {
+  for (const at of otherColumnsOf(header)) {
+    const name = header.cells[at] ?? "";
+    const isOfUnits = namesUnit(name);
+    for (const { line, cells } of data) {
+      const cell = cells[at] ?? "";
+      if (isOfUnits ? /^(TIME(COIN)?)?$/i.test(cell) : !isOtherUnit(cell)) continue;
+      const reason = `the column ${quoted(name)} has ${quoted(cell)}, and amounts must be in TIME. Convert them, or delete that column if they are in TIME`;
+      throw refusal(line, reason);
+    }
+  }
+}
+
+/** A title such as "Payouts in EUR" states the unit too. */
+function checkTitle({ line, cells }: Row): void {
+  if (cells.some((cell) => LIKE_ADDRESS.test(cell)))
+    throw refusal(line, "it has an address, and is above the header");
+  const words: readonly string[] = cells.join(" ").match(/\p{L}+|\p{Sc}/gu) ?? [];
+  const unit = words.find(isOtherUnit);
+  if (unit !== undefined && !words.includes("TIME"))
+    throw refusal(line, `the title names ${quoted(unit)}, and amounts must be in TIME`);
+}
+
+/** Without this check, a header such as "address, Amount (EUR)" would be read as a receiver. */
+function refuseHeaderWithoutAmount(rows: readonly Row[]): void {
+  const row = rows.find(({ cells }) =>
+    cells.some((cell) => namesAddress(cell) || LIKE_ADDRESS.test(cell)),
+  );
+  if (row === undefined || row.cells.some((cell) => LIKE_ADDRESS.test(cell))) return;
+  const names = row.cells.filter(isFilled).slice(0, 8).map(quoted).join(", ");
+  const reason = `the header ${names} has no column of amounts in TIME. Convert amounts in any other unit, and name their column "amount"`;
+  throw refusal(row.line, reason);
+}
+
+export interface ReceiverList {
+  readonly receivers: readonly Receiver[];
+  /** The names of the columns that were not read. */
+  readonly ignoredColumns: readonly string[];
+}
+
 /** @throws CodedError RECEIVERS_INVALID */
-export function parseReceivers(saved: string): readonly Receiver[] {
+export function parseReceivers(saved: string): ReceiverList {
+  if (saved.length > MAX_CHARACTERS)
+    throw new CodedError("RECEIVERS_INVALID", `it has more than ${MAX_CHARACTERS} characters`);
   // Excel's line that names the delimiter is blanked, which keeps the line numbers.
   const text = saved.replace(/\r\n?/g, "\n").replace(/^"?sep=.*/i, "");
   const delimiters = ["\t", ";", ",", " "].filter((one) => one === "," || text.includes(one));
@@ -172,23 +225,30 @@ export function parseReceivers(saved: string): readonly Receiver[] {
     tables.find((table) => table.delimiter === ",") ??
     {};
   const headerAt = rows.findIndex(isHeader);
-  const above = rows.slice(0, Math.max(headerAt, 0));
-  const stray = above.find(({ cells }) => cells.some((cell) => LIKE_ADDRESS.test(cell)));
-  if (stray !== undefined) throw refusal(stray.line, "it has an address, and is above the header");
+  if (headerAt < 0) refuseHeaderWithoutAmount(rows);
+  for (const title of rows.slice(0, Math.max(headerAt, 0))) checkTitle(title);
   const data = rows.slice(headerAt + 1);
   const excess = data[MAX_RECEIVERS];
   if (excess !== undefined)
     throw refusal(excess.line, `a payment has at most ${MAX_RECEIVERS} receivers; split the file`);
   const header = rows[headerAt] && headerOf(rows[headerAt], data);
+  if (header !== undefined) refuseOtherUnit(header, data);
   const amounts = data.map((row) => cellsIn(row, header)[1]);
   const format = formatOf(amounts, suggestedMarks(data, delimiter, header));
-  return data.map((row) => receiverIn(row, { delimiter, header, format }));
+  return {
+    receivers: data.map((row) => receiverIn(row, { delimiter, header, format })),
+    ignoredColumns: header ? otherColumnsOf(header).map((at) => header.cells[at] ?? "") : [],
+  };
 }
 
-function receiversIn(path: string): readonly Receiver[] {
+type Warn = (message: string) => void;
+
+function receiversIn(path: string, warn?: Warn): readonly Receiver[] {
   const text = readText(path);
   try {
-    const receivers = parseReceivers(text);
+    const { receivers, ignoredColumns } = parseReceivers(text);
+    if (ignoredColumns.length > 0)
+      warn?.(`${path}: these columns are ignored: ${ignoredColumns.map(quoted).join(", ")}`);
     if (receivers.length > 0) return receivers;
     throw new CodedError("RECEIVERS_INVALID", "it lists no receiver");
   } catch (cause) {
@@ -197,8 +257,8 @@ function receiversIn(path: string): readonly Receiver[] {
   }
 }
 
-/** `words` are ADDRESS AMOUNT pairs, or one ADDRESS with `all`. */
-export function spendingOf(words: readonly string[], csv?: string): Spending {
+/** `words` are ADDRESS AMOUNT pairs, or one ADDRESS with `all`. `warn` gets the ignored columns of `csv`. */
+export function spendingOf(words: readonly string[], csv?: string, warn?: Warn): Spending {
   if (words.length % 2 !== 0 || (words.length === 0) === (csv === undefined))
     throw new CodedError(
       "CLI_USAGE",
@@ -212,7 +272,7 @@ export function spendingOf(words: readonly string[], csv?: string): Spending {
       ? words.flatMap((to, at) =>
           at % 2 === 0 ? [{ to: to.trim(), amount: amountOf(words[at + 1] ?? "") }] : [],
         )
-      : receiversIn(csv);
+      : receiversIn(csv, warn);
   invariant(first !== undefined, "there is a receiver");
   return { kind: "pay", receivers: [first, ...others] };
 }

@@ -99,7 +99,7 @@ async function draftPayment(
   const { raw, out } = options;
   if (raw !== undefined && words.length > 0)
     throw new CodedError("CLI_USAGE", "--raw has its receivers already");
-  const order = raw === undefined ? spendingOf(words, options.csv) : paymentIn(plainHex(raw));
+  const order = raw === undefined ? spendingOf(words, options.csv, (message) => warn(io, command, message)) : paymentIn(plainHex(raw));
   refuseExisting(out);
   const terms = await termsOf(io, command, options);
   const from = (network: AddressNetwork): readonly string[] =>

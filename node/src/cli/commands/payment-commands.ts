@@ -96,8 +96,10 @@ export function addPaymentCommands(program: Command, io: CliIo): void {
     .description("pay several receivers in one transaction")
     .option(...CSV_OPTION);
   addIdempotencyOptions(addPayOptions(many)).action(
-    (words: string[], options: SendOptions & { readonly csv?: string }, command: Command) =>
-      pay(io, { spending: spendingOf(words, options.csv) }, options, command),
+    (words: string[], options: SendOptions & { readonly csv?: string }, command: Command) => {
+      const warnInPreview = options.preview && ((message: string) => warn(io, command, message));
+      return pay(io, { spending: spendingOf(words, options.csv, warnInPreview) }, options, command);
+    },
   );
   const coins = wholeNumber(2, 1_000_000);
   const merging = program
