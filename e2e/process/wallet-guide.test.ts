@@ -72,10 +72,10 @@ it("leads from a new wallet to an empty one", async () => {
   expect(await balanceOf(ALICE)).toMatch(/^54\.749/);
 });
 
-it("signs a genesis coin offline only with the genesis file", async () => {
+it("verifies a genesis coin offline only with the genesis file", async () => {
   await type(`time-cli draft-payment ${BOB} 400000 --from funded.json --out large.json`);
   const sign = "time-cli sign-payment large.json --key funded.json";
-  expect(await type(`${sign} 2>&1 || ${sign} --genesis genesis.json`)).toMatch(
+  expect(await type(`${sign} --dry-run 2>&1 || ${sign} --genesis genesis.json`)).toMatch(
     /^error DRAFT_UNPROVEN: .*genesis coin.*^hex: /ms,
   );
 });

@@ -7,7 +7,7 @@ import { decodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import {
   generateKeyPair,
@@ -45,14 +45,9 @@ beforeEach(() => {
   onTestFinished(() => rmSync(made, { recursive: true }));
   directory = made;
   for (const [name, { seed }] of Object.entries(FILES)) writeFileSync(path(name), formatSeed(seed));
-  for (const [index, { publicKey }] of [RICH, VALIDATOR].entries()) {
-    const outPoint = { txid: node.genesisHash, index };
-    node.utxos.push({
-      outPoint,
-      value: 101_000_000_000n,
-      address: keyHashOf(publicKey),
-      height: 0,
-    });
+  for (const { publicKey } of [RICH, VALIDATOR]) {
+    const payout = { value: 101_000_000_000n, address: keyHashOf(publicKey), height: 0 };
+    node.utxos.push({ ...payout, outPoint: { txid: payoutIdOf(payout), index: 0 } });
   }
 });
 
@@ -252,8 +247,9 @@ describe("a key reference", () => {
 
   it("signs a draft, and pays", async () => {
     await json(`draft-payment ${RECEIVER} 1 --from ./validator.ref --max-fee 5 --out ./draft`);
+    writeFileSync(path("genesis"), formatGenesis(node.genesis));
     const { hex } = await json(
-      `sign-payment ./draft --key ./validator.ref --max-fee 5 --trust-draft ${AS_ADMIN}`,
+      `sign-payment ./draft --key ./validator.ref --genesis ./genesis --max-fee 5 ${AS_ADMIN}`,
     );
     const { body, witnesses } = decodeTransaction(fromHex(hex));
     const signature = signWithSeed(VALIDATOR.seed, txSignBytes(node.genesisHash, txidOf(body)));

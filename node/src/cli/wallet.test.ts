@@ -49,6 +49,7 @@ beforeEach(() => {
   onTestFinished(() => rmSync(made, { recursive: true }));
   [node, directory, intercept] = [new LedgerNode(), made, () => undefined];
   write("w", formatWallet({ phrase: PHRASE, keys: [0, 1, 2].map(keyAt) }, SEAL));
+  write("genesis", formatGenesis(node.genesis));
   write("pass", `\ufeff${PASSPHRASE} \r\n`);
 });
 
@@ -96,7 +97,7 @@ describe("a wallet file", () => {
     );
     expect([read("late"), readdirSync(directory).toSorted()]).toEqual([
       "mine",
-      ["late", "new", "pass", "w"],
+      ["genesis", "late", "new", "pass", "w"],
     ]);
   });
 
@@ -143,7 +144,7 @@ describe("a wallet file", () => {
     expect(await failure("wallet new-address @w", { env: {}, askHidden })).toMatch(
       /another passphrase/,
     );
-    expect([read("w"), readdirSync(directory).length]).toEqual([other, 2]);
+    expect([read("w"), readdirSync(directory).length]).toEqual([other, 3]);
   });
 
   describe("that is restored", () => {
@@ -197,7 +198,8 @@ describe("a wallet file", () => {
   it("of version 1 signs a draft of version 1", async () => {
     for (const name of ["wallet-1.json", "draft-1.json"])
       cpSync(new URL(`../../../fixtures/${name}`, import.meta.url), path(name));
-    expect(await json("sign-payment @draft-1.json --key @wallet-1.json")).toMatchObject({
+    const sign = "sign-payment @draft-1.json --key @wallet-1.json --genesis @genesis";
+    expect(await json(sign)).toMatchObject({
       receivers: [{ address: TO, amount: "12" }],
       change: [{ address: addressAt(0) }],
       inputs: 2,
@@ -267,7 +269,8 @@ describe("a payment from a wallet", () => {
 
 describe("signing offline", () => {
   const offline = { fetch: () => Promise.reject(new Error("there is no node")) };
-  const sign = (more = "") => failure(`sign-payment @draft --key @w${more}`, offline);
+  const SIGN = "sign-payment @draft --key @w --genesis @genesis";
+  const sign = (more = "") => failure(SIGN + more, offline);
 
   /** Spends a reward and the output of a transaction. */
   async function draft(): Promise<string> {
@@ -282,12 +285,12 @@ describe("signing offline", () => {
 
   it("shows the payment before it asks for the passphrase, and gives a valid transaction", async () => {
     await draft();
-    const declined = await run("sign-payment @draft --key @w", { ...offline, ...typing("") });
+    const declined = await run(SIGN, { ...offline, ...typing("") });
     expect(declined.out).toMatch(
       new RegExp(`fee: +0\\.015?.*${TO} +12\\n.*change.*${addressAt(0)} +2\\.98`, "s"),
     );
     const { txid, hex } = await json<{ txid: string; hex: string }>(
-      "sign-payment @draft --key @w",
+      SIGN,
       offline,
     );
     expect(await json(`send-raw-transaction ${hex}`)).toBe(txid);
@@ -317,9 +320,12 @@ describe("signing offline", () => {
     }
     write("draft", understated);
     expect(await sign(" --trust-draft")).toMatch(/^0 warning: nothing proves the value of 1/);
-    write("genesis", formatGenesis(node.genesis));
-    write("draft", text.replace(toHex(node.genesisHash), "ab".repeat(32)));
-    expect(await sign(" --genesis @genesis")).toMatch(/CLI_CHAIN_MISMATCH/);
+  });
+
+  it("never lets the draft choose the network", async () => {
+    write("draft", (await draft()).replace(toHex(node.genesisHash), "ab".repeat(32)));
+    expect(await sign()).toMatch(/CLI_CHAIN_MISMATCH/);
+    expect(await failure("sign-payment @draft --key @w")).toMatch(/^2 CLI_USAGE: give --genesis/);
   });
 
   it("signs a transaction that was built elsewhere", async () => {
@@ -330,7 +336,7 @@ describe("signing offline", () => {
     const raw = `draft-payment --raw ${toHex(encodeTransaction({ body, witnesses: [] }))} --out @draft`;
     expect(await failure(`${raw} --from ${TO}`)).toMatch(/^5 TX_INPUT_MISSING/);
     await json(`${raw} --from @w`);
-    expect(await json("sign-payment @draft --key @w --out @hex")).toMatchObject({ fee: "0.01" });
+    expect(await json(`${SIGN} --out @hex`)).toMatchObject({ fee: "0.01" });
     await json(`send-raw-transaction ${read("hex").trim()}`);
     expect([...node.pending.values()].map((tx) => tx.body.outputs[0]?.value)).toEqual([
       99_000_000n,

@@ -99,7 +99,10 @@ async function draftPayment(
   const { raw, out } = options;
   if (raw !== undefined && words.length > 0)
     throw new CodedError("CLI_USAGE", "--raw has its receivers already");
-  const order = raw === undefined ? spendingOf(words, options.csv, (message) => warn(io, command, message)) : paymentIn(plainHex(raw));
+  const order =
+    raw === undefined
+      ? spendingOf(words, options.csv, (message) => warn(io, command, message))
+      : paymentIn(plainHex(raw));
   refuseExisting(out);
   const terms = await termsOf(io, command, options);
   const from = (network: AddressNetwork): readonly string[] =>
@@ -136,6 +139,11 @@ async function signPayment(
 ): Promise<void> {
   const { out, genesis } = options;
   const draft = readDraft(path);
+  if (genesis === undefined && !options.dryRun)
+    throw new CodedError(
+      "CLI_USAGE",
+      "give --genesis with the genesis.json of your network. Otherwise the draft would choose the network on which the signature is valid",
+    );
   const keyring = readKeyring(options.key);
   if (out !== undefined) refuseExisting(out);
   const review = reviewDraft(draft, {
@@ -193,7 +201,10 @@ export function addOfflineCommands(program: Command, io: CliIo): void {
       .addOption(identityOption()),
   )
     .option("--out <file>", "write the signed transaction there as hex; never overwrites a file")
-    .option("--genesis <file>", "genesis.json: refuse any other network, and verify genesis coins")
+    .option(
+      "--genesis <file>",
+      "genesis.json of the network to sign for; required, except with --dry-run",
+    )
     .option(...MAX_FEE_OPTION)
     .option("--trust-draft", "accept the stated value of a coin that has no proof", false)
     .option("--dry-run", "verify and show only", false)
