@@ -4,12 +4,12 @@ import type { AddressNetwork } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { MAX_ADDRESSES } from "@timecoin/sdk/wallet-file";
 import * as z from "zod";
 
 const Chain = z.object({
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
   caughtUp: z.boolean(),
+  inheritsState: z.boolean().default(false),
 });
 const Balance = z.object({ satoshi: z.string().regex(/^\d{1,20}$/) });
 const Page = z.object({
@@ -18,16 +18,23 @@ const Page = z.object({
   completeTo: z.int(),
   height: z.int(),
 });
+/** By default, a search ends after this many unused addresses in a row. */
+export const SEARCH_GAP = 1_000;
 /** The index of a node's history may be a few blocks behind. */
 const MOST_BLOCKS_BEHIND = 20;
 /** Addresses that a search asks about at the same time. Each takes one connection. */
 const PARALLEL_ADDRESSES = 8;
 
-export async function chainAt(
-  client: RpcClient,
-): Promise<{ readonly network: AddressNetwork; readonly caughtUp: boolean }> {
-  const { profile, caughtUp } = await ask(client, "getblockchaininfo", {}, Chain);
-  return { network: addressNetworkOf(profile), caughtUp };
+export interface ChainFacts {
+  readonly network: AddressNetwork;
+  readonly caughtUp: boolean;
+  /** The chain lacks the payments of the chain whose coins it has inherited. */
+  readonly inheritsState: boolean;
+}
+
+export async function chainAt(client: RpcClient): Promise<ChainFacts> {
+  const { profile, ...facts } = await ask(client, "getblockchaininfo", {}, Chain);
+  return { network: addressNetworkOf(profile), ...facts };
 }
 
 export const balanceOf = async (client: RpcClient, address: string): Promise<Satoshi> =>
@@ -46,6 +53,20 @@ async function hasPayments(client: RpcClient, address: string): Promise<boolean 
   }
 }
 
+/** Undefined if the address has no coins, and the node cannot show whether it ever had any. */
+const isUsed = async (client: RpcClient, address: string): Promise<boolean | undefined> =>
+  (await balanceOf(client, address)) > 0n || (await hasPayments(client, address));
+
+/** The index of the last used address among the last `SEARCH_GAP`; -1 if there is none. */
+export async function findLastUsed(
+  client: RpcClient,
+  addresses: readonly string[],
+): Promise<number> {
+  for (const [index, address] of [...addresses.entries()].slice(-SEARCH_GAP).toReversed())
+    if (await isUsed(client, address)) return index;
+  return -1;
+}
+
 export interface Search {
   /** The number of addresses up to the last used one. */
   readonly used: number;
@@ -55,20 +76,20 @@ export interface Search {
   readonly hasHistory: boolean;
 }
 
-/** The search ends after `gap` unused addresses in a row, or with the last one that a wallet can have. */
+/** The search ends after `gap` unused addresses in a row, or at a used one beyond `most`. */
 export async function searchUsed(
   client: RpcClient,
   addressAt: (index: number) => string,
-  gap: number,
+  { gap, most }: { readonly gap: number; readonly most: number },
 ): Promise<Search> {
-  const isUsed = async (address: string): Promise<boolean | undefined> =>
-    (await balanceOf(client, address)) > 0n || (await hasPayments(client, address));
-  const found: (boolean | undefined)[] = [];
-  for (;;) {
-    const [used, searched] = [found.lastIndexOf(true) + 1, found.length];
-    const length = Math.min(used + gap, MAX_ADDRESSES, searched + PARALLEL_ADDRESSES) - searched;
-    if (length === 0) return { used, searched, hasHistory: !found.includes(undefined) };
+  let [used, searched, hasHistory] = [0, 0, true];
+  while (searched < used + gap && used <= most) {
+    const length = Math.min(used + gap - searched, PARALLEL_ADDRESSES);
     const next = Array.from({ length }, (_, at) => addressAt(searched + at));
-    found.push(...(await Promise.all(next.map(isUsed))));
+    const found = await Promise.all(next.map((address) => isUsed(client, address)));
+    if (found.includes(true)) used = searched + found.lastIndexOf(true) + 1;
+    hasHistory &&= !found.includes(undefined);
+    searched += length;
   }
+  return { used, searched, hasHistory };
 }

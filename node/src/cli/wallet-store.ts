@@ -34,7 +34,7 @@ import { type PassphraseOptions, readPassphrase } from "./secrets.ts";
 import { type IdentityOptions, readStoredKey } from "./stored-key.ts";
 
 const MODE = 0o600;
-/** A lock is held for milliseconds, or for a second with 1,000 addresses. */
+/** A lock is held for milliseconds, and a second longer for each 1,000 addresses. */
 const LOCK_TRIES = 100;
 const BETWEEN_TRIES_MS = 100;
 

@@ -160,39 +160,65 @@ describe("a wallet file", () => {
     async function restore(flags: string, more?: Partial<CliIo>) {
       const line = `--json wallet restore @r --phrase-file -${flags}`;
       const { out, err } = await run(line, { ...piping(PHRASE.toUpperCase()), ...more });
-      return { ...(JSON.parse(out) as object), err };
+      return { ...(JSON.parse(out || "{}") as object), err };
     }
 
-    it("has all coins behind any gap, and goes on after the last emptied address", async () => {
+    it("has the coins behind a gap, and goes on after the last emptied address", async () => {
       for (const index of [0, 30]) node.reward(keyAt(index), BigInt(index + 5) * TIME);
       withHistory([0, 30, 61]);
       expect(await restore("")).toMatchObject({
         addresses: 62,
-        searched: 1_000,
-        err: expect.stringMatching(/^[^\n]*after the first 62.*never paid[^\n]*\n$/),
+        searched: 1_062,
+        err: expect.stringMatching(/^[^\n]*after the first 62 look unused[^\n]*\n$/),
       });
       expect(await json("wallet balance @r")).toMatchObject({ amount: "40" });
       expect(await json("wallet new-address @r")).toEqual([addressAt(62)]);
+      expect(read("r")).toContain("timecoin/wallet/1");
     });
 
-    it("ends at --gap, and says where, and that the node lacks history", async () => {
+    it("has a shop's coins on both sides of index 1,000, and can spend them", async () => {
+      for (const index of [0, 999, 1_020]) node.reward(keyAt(index), 10n * TIME);
+      withHistory([]);
+      expect(await restore("")).toMatchObject({ addresses: 1_021 });
+      expect(read("r")).toContain("timecoin/wallet/2");
+      expect(await json(`send ${TO} all --key @r --no-wait`)).toMatchObject({ inputs: 3 });
+    });
+
+    it("needs --gap at a node that lacks history, and ends there", async () => {
       for (const index of [2, 8, 12]) node.reward(keyAt(index), TIME);
       withHistory([5], 4);
+      expect(await restore("")).toEqual({
+        err: expect.stringMatching(/HISTORY_INCOMPLETE.*--gap/),
+      });
       expect(await restore(" --gap 3")).toMatchObject({
         address: addressAt(0),
         addresses: 9,
         searched: 12,
-        err: expect.stringMatching(/stopped after 12 of 1000 addresses.*no full history/s),
       });
     });
 
-    it("without a node has 20 addresses, and says what it may lack", async () => {
-      const fetch = () => Promise.reject(new TypeError("fetch failed"));
-      expect(await restore("", { fetch })).toMatchObject({
-        addresses: 20,
-        err: expect.stringContaining("new-address may show one that is used"),
-      });
+    it("needs --gap on a successor, which does not know what was emptied before it", async () => {
+      withHistory([]);
+      const history = intercept;
+      const chain = { profile: "Testnet", caughtUp: true, inheritsState: true };
+      intercept = (method, params) =>
+        method === "getblockchaininfo" ? chain : history(method, params);
+      expect(await restore("")).toEqual({ err: expect.stringMatching(/it continues.*--gap/) });
     });
+
+    it("needs --count without a node", async () => {
+      const fetch = () => Promise.reject(new TypeError("fetch failed"));
+      const refused = { err: expect.stringMatching(/RPC_UNREACHABLE.*--count/) };
+      expect(await restore("", { fetch })).toEqual(refused);
+      expect(await restore(" --count 20", { fetch })).toMatchObject({ addresses: 20 });
+    });
+  });
+
+  it("of version 2 opens, and gets no address that a restore would miss", async () => {
+    cpSync(new URL("../../../fixtures/wallet-2.json", import.meta.url), path("large"));
+    node.reward(keyAt(1), TIME);
+    expect(await json("wallet new-address @large")).toEqual([addressAt(1_001)]);
+    expect(await failure("wallet new-address @large")).toMatch(/^2 .*a restore would miss/);
   });
 
   it("of version 1 signs a draft of version 1", async () => {
@@ -289,10 +315,7 @@ describe("signing offline", () => {
     expect(declined.out).toMatch(
       new RegExp(`fee: +0\\.015?.*${TO} +12\\n.*change.*${addressAt(0)} +2\\.98`, "s"),
     );
-    const { txid, hex } = await json<{ txid: string; hex: string }>(
-      SIGN,
-      offline,
-    );
+    const { txid, hex } = await json<{ txid: string; hex: string }>(SIGN, offline);
     expect(await json(`send-raw-transaction ${hex}`)).toBe(txid);
   });
 

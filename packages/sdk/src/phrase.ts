@@ -73,8 +73,8 @@ export function keysOfPhrase(phrase: string): (index: number) => KeyPair {
 }
 
 /**
- * The key of a phrase's address with this index, as `time-cli wallet` derives it. A wallet has only the indexes 0
- * to 999, so `wallet restore` finds no coins of a later key.
+ * The key of a phrase's address with this index, as `time-cli wallet` derives it. Use the indexes in order:
+ * `wallet restore` ends its search after 1,000 unused addresses in a row.
  * @throws CodedError PHRASE_INVALID or SDK_USAGE
  */
 export function keyFromPhrase(phrase: string, index = 0): KeyPair {

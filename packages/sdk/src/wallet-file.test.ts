@@ -118,5 +118,5 @@ it("refuses an added address at once, and a replaced first one when it is opened
 
 it("bounds the cost that a well-signed file may ask for, and names another version", () => {
   expect(() => open(signed({ scryptLogN: 20 }, keys[0]))).toThrow("scryptLogN");
-  expect(() => open(TEXT.replace("wallet/1", "wallet/2"))).toThrow("of another release");
+  expect(() => open(TEXT.replace("wallet/1", "wallet/3"))).toThrow("of another release");
 });

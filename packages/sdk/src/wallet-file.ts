@@ -11,6 +11,7 @@ import {
   keysOf,
   LOG_N,
   MAX_ADDRESSES,
+  MAX_ADDRESSES_OF_VERSION_1,
   PHRASE_BYTES,
   scryptCost,
   signedBytes,
@@ -47,10 +48,15 @@ export function formatWallet(
   { phrase, keys }: OpenWallet,
   { key, scryptLogN, salt }: Seal,
 ): string {
-  invariant(keys[0] !== undefined && keys.length <= MAX_ADDRESSES, "a wallet has 1 to 1,000 keys");
+  invariant(
+    keys[0] !== undefined && keys.length <= MAX_ADDRESSES,
+    "a wallet has 1 to 100,000 keys",
+  );
   const publicKeys = keys.map(({ publicKey }) => toHex(publicKey));
   const nonce = toHex(randomBytes(12));
-  const header = { type: STORED_FORMATS.wallet, publicKeys, scryptLogN, salt, nonce };
+  const type =
+    keys.length > MAX_ADDRESSES_OF_VERSION_1 ? STORED_FORMATS.wallet : STORED_FORMATS.wallet1;
+  const header = { type, publicKeys, scryptLogN, salt, nonce };
   const cipher = createCipheriv(CIPHER, key, fromHex(nonce)).setAAD(headerBytes(header));
   const parts = [cipher.update(phrase.padEnd(PHRASE_BYTES)), cipher.final(), cipher.getAuthTag()];
   const file = { ...header, encryptedPhrase: toHex(Buffer.concat(parts)) };

@@ -19,8 +19,10 @@ import { parseJson } from "./http-request.ts";
 import { keysOfPhrase } from "./phrase.ts";
 import { boundedArray } from "./rpc-client.ts";
 
-/** A payment asks the node for the coins of each address. */
-export const MAX_ADDRESSES = 1_000;
+/** A payment asks the node for the coins of each address. The file stays below 8 MiB. */
+export const MAX_ADDRESSES = 100_000;
+/** Version 2 differs only in this limit. A smaller wallet keeps version 1, so that older releases open it. */
+export const MAX_ADDRESSES_OF_VERSION_1 = 1_000;
 
 /** scrypt with N = 2^logN, r = 8 and p = 1 takes 2^logN KiB: 128 MiB for a new file, and 512 MiB at most. */
 export const LOG_N = { least: 10, usual: 17, most: 19 };
@@ -39,7 +41,7 @@ const NO_OTHER_FIELDS = { error: "expected an object with the fields of a wallet
 
 const WalletSchema = z.strictObject(
   {
-    type: z.literal(STORED_FORMATS.wallet),
+    type: z.literal([STORED_FORMATS.wallet1, STORED_FORMATS.wallet]),
     publicKeys: boundedArray(hex(32), MAX_ADDRESSES),
     scryptLogN: z.int().min(LOG_N.least).max(LOG_N.most),
     salt: hex(16),
@@ -82,8 +84,10 @@ export const wrongPassphrase = (path: string): CodedError =>
  * @throws CodedError WALLET_FILE_DAMAGED
  */
 export function parseWallet(text: string, path: string): WalletFile {
-  const otherVersion = whyOtherVersion(STORED_FORMATS.wallet, typeInJson(text));
-  if (otherVersion !== undefined) throw damaged(path, otherVersion);
+  const type = typeInJson(text);
+  const otherVersion = whyOtherVersion(STORED_FORMATS.wallet, type);
+  if (otherVersion !== undefined && type !== STORED_FORMATS.wallet1)
+    throw damaged(path, otherVersion);
   const json = parseJson(plainJson(text));
   if (json === undefined) throw damaged(path, "it is not JSON");
   const parsed = WalletSchema.safeParse(json);

@@ -18,7 +18,14 @@ import {
   readPhrase,
   refuseSharedInput,
 } from "../secrets.ts";
-import { balanceOf, chainAt, type Search, searchUsed } from "../used-addresses.ts";
+import {
+  balanceOf,
+  chainAt,
+  findLastUsed,
+  SEARCH_GAP,
+  type Search,
+  searchUsed,
+} from "../used-addresses.ts";
 import {
   changeWallet,
   readKeyring,
@@ -28,8 +35,6 @@ import {
 } from "../wallet-store.ts";
 import { clientOf, show, warn } from "./command-tools.ts";
 
-/** What a restore takes if it has no node to ask. */
-const ADDRESSES_WITHOUT_NODE = 20;
 const addressCount = wholeNumber(1, MAX_ADDRESSES);
 
 interface Options extends PassphraseOptions {
@@ -50,9 +55,10 @@ interface Call {
 
 const networkIn = ({ mainnet }: Options): AddressNetwork => (mainnet ? "mainnet" : "testnet");
 
-function firstKeys(phrase: string, count: number): readonly KeyPair[] {
+/** The keys with the indexes from `start` up to, but not including, `end`. */
+function deriveKeys(phrase: string, start: number, end: number): readonly KeyPair[] {
   const keyAt = keysOfPhrase(phrase);
-  return Array.from({ length: count }, (_, index) => keyAt(index));
+  return Array.from({ length: end - start }, (_, at) => keyAt(start + at));
 }
 
 interface Extent {
@@ -67,9 +73,9 @@ async function writeNew(call: Call, phrase: string, { count, network, searched }
   const { io, file, options, command } = call;
   const source = { option: "--passphrase-file", file: passphraseFileOf(io, options) };
   const seal = newSeal(await readNewPassphrase(io, source));
-  const keys = firstKeys(phrase, count);
+  const keys = deriveKeys(phrase, 0, count);
   await writeNewWallet(io, file, formatWallet({ phrase, keys }, seal));
-  const [address] = keys.map(({ publicKey }) => addressOf(publicKey, network));
+  const [address] = keys.slice(0, 1).map(({ publicKey }) => addressOf(publicKey, network));
   show(io, command, { file, address, addresses: count, ...(searched && { searched }) });
 }
 
@@ -86,42 +92,43 @@ async function create(call: Call): Promise<void> {
   io.err(`\nWrite down this recovery phrase. Whoever has it has the coins.\n\n${words.join("")}`);
 }
 
-/** What a search has not seen, and what no node can know. */
-function limitsOfSearch({ used, searched, hasHistory }: Search): readonly string[] {
-  const skip = "skip them with wallet new-address --count";
-  return [
-    searched < MAX_ADDRESSES &&
-      `the search stopped after ${searched} of ${MAX_ADDRESSES} addresses, the last ${searched - used} of them unused. Later ones may have coins: restore without --gap to search all`,
-    used === 0 &&
-      `none of the first ${searched} addresses is used on this network. Check the phrase and --rpc-url`,
-    !hasHistory &&
-      `the node has no full history, so an address that was emptied may look unused. Restore from a node that has it, or ${skip}`,
-    used > 0 &&
-      used < MAX_ADDRESSES &&
-      `no address after the first ${used} is known to be used. If you gave out later ones that were never paid, new-address shows them again: ${skip}`,
-  ].filter((each) => each !== false);
-}
+/** What no node can know. */
+const limitOfSearch = ({ used, searched }: Search): string =>
+  used === 0
+    ? `none of the first ${searched} addresses is used on this network. Check the phrase and --rpc-url`
+    : `the ${searched - used} addresses after the first ${used} look unused. If you gave some of them out, new-address shows them again: skip them with wallet new-address --count`;
 
+/** @throws CodedError unless the node can show which addresses are used, or the options say how far to go. */
 async function extentOf({ io, options, command }: Call, phrase: string): Promise<Extent> {
-  const { count, gap = MAX_ADDRESSES } = options;
+  const { count, gap = SEARCH_GAP } = options;
   if (count !== undefined) return { count, network: networkIn(options) };
   const client = clientOf(io, command);
-  const chain = await chainAt(client).catch((error: unknown) => {
-    if (error instanceof CodedError && error.code === "RPC_UNREACHABLE") return undefined;
-    throw error;
+  const action =
+    "Restore with a node that has caught up, or name the number of addresses with --count.";
+  const { network, caughtUp, inheritsState } = await chainAt(client).catch((cause: unknown) => {
+    if (!(cause instanceof CodedError) || cause.code !== "RPC_UNREACHABLE") throw cause;
+    throw new CodedError(cause.code, cause.message, { cause, action });
   });
-  if (chain?.caughtUp !== true) {
-    const state = chain === undefined ? "does not respond" : "is still catching up";
-    const first = command.getOptionValueSource("gap") === "default" ? ADDRESSES_WITHOUT_NODE : gap;
-    const message = `${client.url} ${state}, so the first ${first} addresses are restored. Later ones may have coins, and new-address may show one that is used: restore again with a node that has caught up`;
-    warn(io, command, message);
-    return { count: first, network: chain?.network ?? networkIn(options) };
-  }
+  if (!caughtUp)
+    throw new CodedError("HISTORY_INCOMPLETE", `${client.url} is still catching up`, { action });
   const keyAt = keysOfPhrase(phrase);
-  const addressAt = (index: number): string => addressOf(keyAt(index).publicKey, chain.network);
-  const search = await searchUsed(client, addressAt, gap);
-  for (const limit of limitsOfSearch(search)) warn(io, command, limit);
-  return { count: Math.max(search.used, 1), network: chain.network, searched: search.searched };
+  const addressAt = (index: number): string => addressOf(keyAt(index).publicKey, network);
+  const search = await searchUsed(client, addressAt, { gap, most: MAX_ADDRESSES });
+  if (search.used > MAX_ADDRESSES)
+    throw new CodedError(
+      "CLI_USAGE",
+      `the address with index ${search.used - 1} is used, and a wallet has at most ${MAX_ADDRESSES}. Restore those with --count ${MAX_ADDRESSES}, and derive later keys with the SDK`,
+    );
+  if ((inheritsState || !search.hasHistory) && command.getOptionValueSource("gap") === "default")
+    throw new CodedError(
+      "HISTORY_INCOMPLETE",
+      `${client.url} lacks ${inheritsState ? "the history of the chain that it continues" : "the full history"}, so emptied addresses look unused, and coins after them may be missed`,
+      {
+        action: `Give --gap with more addresses than you have ever used, such as --gap ${SEARCH_GAP}.`,
+      },
+    );
+  warn(io, command, limitOfSearch(search));
+  return { count: Math.max(search.used, 1), network, searched: search.searched };
 }
 
 async function restore(call: Call): Promise<void> {
@@ -139,18 +146,33 @@ async function addresses({ io, file, options, command }: Call): Promise<void> {
   show(io, command, all);
 }
 
-async function newAddress({ io, file, options, command }: Call): Promise<void> {
+/** How many addresses the wallet may have, so that a restore reaches each of them. */
+async function reachOfRestore({ io, command }: Call, keys: readonly KeyPair[]): Promise<number> {
+  const client = clientOf(io, command);
+  const { network } = await chainAt(client);
+  const all = keys.map(({ publicKey }) => addressOf(publicKey, network));
+  return (await findLastUsed(client, all)) + 1 + SEARCH_GAP;
+}
+
+async function newAddress(call: Call): Promise<void> {
+  const { io, file, options, command } = call;
+  const { count: more = 1 } = options;
   const unlocked = await unlockWallet(io, file, options);
+  const isSmall = unlocked.keys.length + more <= SEARCH_GAP;
+  const reach = isSmall ? SEARCH_GAP : await reachOfRestore(call, unlocked.keys);
   let added: readonly KeyPair[] = [];
-  await changeWallet(io, unlocked, ({ phrase, keys: before }) => {
-    const count = before.length + (options.count ?? 1);
+  await changeWallet(io, unlocked, ({ phrase, keys }) => {
+    const count = keys.length + more;
     if (count > MAX_ADDRESSES) {
-      const reason = `a wallet has at most ${MAX_ADDRESSES} addresses, and ${file} has ${before.length}`;
+      const reason = `a wallet has at most ${MAX_ADDRESSES} addresses, and ${file} has ${keys.length}`;
       throw new CodedError("CLI_USAGE", reason);
     }
-    const keys = firstKeys(phrase, count);
-    added = keys.slice(before.length);
-    return formatWallet({ phrase, keys }, unlocked.seal);
+    if (count > reach) {
+      const reason = `${file} would end in more than ${SEARCH_GAP} unused addresses, and a restore would miss the last ones. Use its newest addresses first`;
+      throw new CodedError("CLI_USAGE", reason);
+    }
+    added = deriveKeys(phrase, keys.length, count);
+    return formatWallet({ phrase, keys: [...keys, ...added] }, unlocked.seal);
   });
   show(
     io,
@@ -221,9 +243,9 @@ export function addWalletCommands(program: Command, io: CliIo): void {
     )
     .option(
       "--gap <addresses>",
-      "stop the search after this many unused addresses in a row. The default searches all",
+      "stop the search after this many unused addresses in a row. A node without the full history needs it",
       addressCount,
-      MAX_ADDRESSES,
+      SEARCH_GAP,
     )
     .option("--count <addresses>", "restore this many addresses, and ask no node", addressCount);
   withAddresses(add("addresses", "list the addresses of a wallet or key file", addresses)).option(

@@ -33,7 +33,7 @@ export function loadSeed(
   derive = publicKeyOf,
 ): Result<KeyPair, "KEY_FILE_DAMAGED"> {
   const damaged = (reason: string) => fail("KEY_FILE_DAMAGED", `${path}: ${reason}`);
-  if (text.includes(STORED_FORMATS.wallet)) {
+  if (text.includes(STORED_FORMATS.wallet) || text.includes(STORED_FORMATS.wallet1)) {
     return damaged("it is a wallet file, and a plain key file is needed here");
   }
   if (text.includes(STORED_FORMATS.keyReference)) {

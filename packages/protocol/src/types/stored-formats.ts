@@ -35,7 +35,8 @@ export const STORED_FORMATS = {
   storedKeys: "timecoin/stored-keys/1",
   vaultKey: "timecoin/vault-key/1",
   waitingTransactions: "timecoin/waiting-transactions/1",
-  wallet: "timecoin/wallet/1",
+  wallet: "timecoin/wallet/2",
+  wallet1: "timecoin/wallet/1",
 } as const;
 
 export type StoredFormat = (typeof STORED_FORMATS)[keyof typeof STORED_FORMATS];
