@@ -1,15 +1,18 @@
 # A production network: seven validators on seven workers, and two archives that serve RPC behind an Ingress.
 # Two validators may fail, or one while another is upgraded.
-# Every field is in docs/reference/crd.md.
+# It follows docs/start/production-checklist.md. Give it its own namespace. Every field is in docs/reference/crd.md.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinNetwork
 metadata:
   name: production
 spec:
-  # Change: your node image. To pin it, write the tag as TAG@sha256:DIGEST.
+  # Change: your node image. The digest, sha256:…, decides what runs.
   image:
     repository: registry.example/timecoin/timed
     tag: 0.4.0
+    digest: IMAGE_DIGEST
+  # Add this once the chain exists, so that this manifest can never begin a second chain.
+  # expectedGenesisHash: …
   # Nothing in `chain` can change once the genesis exists.
   chain:
     # Change: the name of your chain.
@@ -38,6 +41,9 @@ spec:
         storage:
           size: 100Gi
           grow: { max: 1200Gi }
+  disruption:
+    # An evicted validator waits for its worker. For workers with local disks that you discard, use Replace.
+    onDrain: Wait
   upgrade:
     # Three validators get a new image first, so every quorum includes one. If one fails or finality degrades, they
     # return to the old image.
@@ -65,17 +71,15 @@ spec:
       # 30 days.
       retainBlocks: 2592000
       deletionPolicy: Retain
-  # A backup has no key, so also save the keys, and set expectedGenesisHash once the chain exists:
-  # docs/guides/kubernetes/save-keys.md.
+  # A full backup each night, and the new blocks every 5 s. Exclude the validators' volumes from other backup tools.
   backup:
     # Each is a full copy of an archive. Once one takes longer than a day, BackedUp reports Late: lengthen the schedule.
     schedule: "0 2 * * *"
     keep: 7
     timeout: 168h
-    # To store the keys too, encrypted, add your age recipient: docs/guides/kubernetes/store-keys.md.
-    # keys: { recipients: [age1…] }
-    # Ships the blocks in between every 5 s.
-    continuous: {}
+    keys:
+      # Change: the public recipient of your age identity. The chain starts once its keys are in the bucket.
+      recipients: [AGE_RECIPIENT]
     # Change: your bucket, and a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
     bucket:
       endpoint: https://s3.example.org
@@ -86,12 +90,15 @@ spec:
       # Only an archive can prove the value of a coin of any age, and show every old payment. For more clients, add replicas.
       servedBy: Groups
       groups: [archive]
-      # Change: your host, IngressClass and certificate. RPC has no authentication, so limit its rate at the Ingress.
+      # Change: your host, IngressClass and certificate.
       # For a Gateway, use httpRoute instead (docs/guides/kubernetes/public-rpc.md).
       ingress:
         host: rpc.example.org
         className: traefik
         tlsSecretName: rpc-example-org
+        # Change: RPC has no authentication, so limit its rate. This names a Traefik Middleware with `rateLimit`.
+        annotations:
+          traefik.ingress.kubernetes.io/router.middlewares: traefik-rate-limit@kubernetescrd
       # Change: the namespace of your Ingress controller.
       from:
         - namespaceSelector:

@@ -16,6 +16,7 @@ import { loadKubeConfig } from "@timecoin/operator/kube/connection/kubeconfig";
 import { KubeHttp } from "@timecoin/operator/kube/http";
 import { KINDS } from "@timecoin/operator/kube/kinds";
 import { RIGHTS } from "@timecoin/operator/kube/rights";
+import { newAgeIdentity } from "@timecoin/operator/test/age-identity";
 import { networkOf } from "@timecoin/operator/test/facts-fixture";
 import { IS_LONG_FORM } from "@timecoin/protocol/test/long-form";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -358,11 +359,17 @@ describe("the operator", () => {
         page: "examples/README.md",
         member: "",
         atHand: fromRoot("docs/examples"),
+        variables: {
+          DIGEST: `sha256:${"a".repeat(64)}`,
+          RECIPIENT: (await newAgeIdentity()).recipient,
+        },
         timeoutMs: 120_000,
       });
       expect(printed).toContain(`${name} serverside-applied (server dry run)`);
-      const accepted = ["wait", `tcn/${name}`, "--for=condition=Accepted", "--timeout=100s"];
-      await kube.run(["-n", name, ...accepted]);
+      // No pod runs here, so a Mainnet's keys are never stored.
+      const path = '--output=jsonpath={.status.conditions[?(@.type=="Accepted")].reason}';
+      const reason = async () => (await kube.run(["-n", name, "get", "tcn", name, path])).stdout;
+      await expect.poll(reason, { timeout: 100_000 }).toMatch(/^(Valid|KeysNotSaved)$/);
       await kube.run(["-n", name, "delete", "tcn", name]);
     });
   });

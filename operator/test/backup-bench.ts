@@ -18,7 +18,9 @@ export const BUCKET = {
   name: "chains",
   secretRef: { name: "s3" },
 };
-export const HOURLY = { schedule: "0 * * * *", keep: 2, bucket: BUCKET };
+const NO_SHIPPING = { continuous: { enabled: false } };
+export const ON_REQUEST = { schedule: "Never", ...NO_SHIPPING, bucket: BUCKET };
+export const HOURLY = { schedule: "0 * * * *", keep: 2, ...NO_SHIPPING, bucket: BUCKET };
 export const HOUR_MS = 3_600_000;
 
 export class BackupBench {
@@ -44,9 +46,9 @@ export class BackupBench {
     await this.bench.close();
   }
 
-  createSecret(values: Readonly<Record<string, string>> = CREDENTIALS): Promise<void> {
+  createSecret(values: Readonly<Record<string, string>> = CREDENTIALS, name = "s3"): Promise<void> {
     const data = Object.fromEntries(Object.entries(values).map(([key, text]) => [key, btoa(text)]));
-    const metadata = { name: "s3", namespace: NAMESPACE };
+    const metadata = { name, namespace: NAMESPACE };
     return this.bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
   }
 

@@ -2,13 +2,12 @@
 // also become ready on the fake cluster, without a warning.
 
 import { globSync, readFileSync } from "node:fs";
-import { addressOf } from "@timecoin/protocol/crypto/address";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
-import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import { newAgeIdentity } from "./age-identity.ts";
+import { BackupBench, CREDENTIALS } from "./backup-bench.ts";
+import { exampleSpec } from "./example-manifests.ts";
 import { networkOf } from "./facts-fixture.ts";
-import { OperatorBench } from "./operator-bench.ts";
 
 const pages = globSync([
   "docs/reference/kubernetes-*.md",
@@ -36,25 +35,25 @@ it.each(specs.map(({ spec }) => [JSON.stringify(spec).replace(recipient, "age1â€
 );
 
 it.each([
-  ["testnet", "testnet", 4],
-  ["production", "mainnet", 9],
-] as const)("makes %s.yaml ready without a warning", async (name, kind, members) => {
-  const address = addressOf(new Uint8Array(32).fill(1), kind);
-  const text = readFileSync(`docs/examples/${name}.yaml`, "utf8");
-  const { spec } = parse(text.replace("WALLET_ADDRESS", address)) as { spec: NetworkSpecInput };
+  ["testnet", 4, []],
+  ["production", 9, ["BackedUp", "KeysSaved"]],
+] as const)("makes %s.yaml ready without a warning", async (name, members, more) => {
+  const spec = exampleSpec(name, recipient);
   expect(asTexts(networkOf({ name, spec }).spec)).toMatchObject(asTexts(spec));
-  const bench = await OperatorBench.start();
-  onTestFinished(() => bench.close());
+  const world = await BackupBench.start();
+  onTestFinished(() => world.close());
+  const { bench } = world;
+  await world.createSecret(CREDENTIALS, spec.backup?.bucket.secretRef?.name);
   await bench.createForeign("StorageClass", {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
     metadata: { name: "fast" },
   });
-  bench.applyNetwork({ name, spec });
-  await bench.converge(name);
+  bench.applyNetwork({ spec });
+  await world.turns(1);
+  const types = ["Accepted", "Ready", "FaultTolerant", ...more];
+  await world.until(() => types.every((type) => bench.condition(type).status === "True"));
   expect(bench.names("StatefulSet")).toHaveLength(members);
-  for (const type of ["Accepted", "Ready", "FaultTolerant"])
-    expect(bench.condition(type, name), type).toMatchObject({ status: "True" });
   expect(bench.events.filter(({ type }) => type === "Warning")).toEqual([]);
 });
 

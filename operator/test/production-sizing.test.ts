@@ -2,7 +2,6 @@
 // the node's own test holds to its measurements.
 
 import { readFileSync } from "node:fs";
-import { addressOf } from "@timecoin/protocol/crypto/address";
 import {
   blockBytes,
   HISTORY_BYTES,
@@ -11,8 +10,6 @@ import {
   WORKING_BYTES,
 } from "@timecoin/sdk/node/disk-sizes";
 import { expect, it } from "vitest";
-import { parse } from "yaml";
-import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import { durationMs, quantityBytes } from "../src/api/quantity.ts";
 import { GROW_DEFAULTS } from "../src/api/storage-spec.ts";
 import { servesRpc } from "../src/desired/access/rpc-servers.ts";
@@ -20,6 +17,8 @@ import { templateOf } from "../src/desired/member/member-template.ts";
 import type { Member } from "../src/desired/names.ts";
 import { retainBlocksOf } from "../src/desired/storage/retention.ts";
 import { membersOf } from "../src/plan/membership/members.ts";
+import { newAgeIdentity } from "./age-identity.ts";
+import { exampleSpec } from "./example-manifests.ts";
 import { networkOf } from "./facts-fixture.ts";
 
 const YEARS = 5;
@@ -29,9 +28,7 @@ const RUN_S = YEARS * 365.25 * DAY_S;
 const HEADERS_S = 8 * DAY_S;
 
 const text = readFileSync("docs/examples/production.yaml", "utf8");
-const address = addressOf(new Uint8Array(32).fill(1), "mainnet");
-const input = parse(text.replace("WALLET_ADDRESS", address)) as { spec: NetworkSpecInput };
-const network = networkOf({ spec: input.spec });
+const network = networkOf({ spec: exampleSpec("production", (await newAgeIdentity()).recipient) });
 const { spec } = network;
 const members = membersOf(network, { state: "Missing" });
 

@@ -82,7 +82,7 @@ async function underLoad(trial: Trial, payer: Payer, { backups, txPerSec }: Size
   const { network, store } = trial;
   const lives = await network.lives();
   const bucket = { endpoint: store.url, name: BUCKET, secretRef: { name: `${NAME}-bucket` } };
-  const backup = { schedule: "* * * * *", keep: KEEP, bucket };
+  const backup = { schedule: "* * * * *", keep: KEEP, continuous: { enabled: false }, bucket };
   let counts = { verified: 0, remaining: 0 };
   const load = await changeUnderLoad(network, { payer, txPerSec }, async () => {
     await network.patch({ backup });
@@ -106,7 +106,7 @@ const balanceFigure = (restored: number, expected: number): Figure =>
 /** One payment is in the last backup. The schedule ends before a second one, which is therefore lost. */
 async function loseAndRestore(trial: Trial, manifest: object): Promise<SmallRun> {
   const { network, guide, store, faucet, receiver } = trial;
-  await network.patch({ backup: { schedule: null } });
+  await network.patch({ backup: { schedule: "Never" } });
   await pay(trial);
   await guide.backUpNow();
   const idle = async () => {

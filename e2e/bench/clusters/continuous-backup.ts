@@ -90,7 +90,7 @@ async function beginShipping(trial: Trial): Promise<readonly Figure[]> {
   const { network, txPerSec } = trial;
   const lives = await network.lives();
   const before = await measureBlocks(trial, "without shipping");
-  await network.patch({ backup: { continuous: {} } });
+  await network.patch({ backup: { continuous: null } });
   await untilShippedAbove(trial, await untilShippedAbove(trial, await heightOf(trial)));
   const after = await measureBlocks(trial, "with shipping");
   const now = await network.lives();
@@ -226,6 +226,7 @@ async function onKind(
   const backup = {
     // Only the first full backup is taken, so the restore depends on the shipped blocks.
     schedule: "0 0 29 2 *",
+    continuous: { enabled: false },
     keys: { recipients: [recipient] },
     bucket: { endpoint: parts.gate.url, name: BUCKET, secretRef: { name: "bucket" } },
   };

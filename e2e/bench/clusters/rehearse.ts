@@ -96,7 +96,12 @@ async function startOriginal({ kube, product, store, address, say }: Trial): Pro
       settings: { store: { snapshotEveryBlocks: RETAIN_BLOCKS / 3, keepHeaders: false } },
     },
     discardOldBlocksOf: NAME,
-    backup: { bucket: { endpoint: store.url, name: BUCKET, secretRef: { name: "bucket" } } },
+    // The run compares the bucket before and after a rehearsal, so nothing else may write to it.
+    backup: {
+      schedule: "Never",
+      continuous: { enabled: false },
+      bucket: { endpoint: store.url, name: BUCKET, secretRef: { name: "bucket" } },
+    },
   };
   await kube.apply(smallNetwork(NAME, product, spec));
   const network = new NetworkHandle(kube, NAME);

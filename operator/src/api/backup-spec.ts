@@ -6,6 +6,8 @@ import { BucketSchema } from "./bucket-spec.ts";
 import { dateTime, duration, type Rule, text } from "./schema-parts.ts";
 import { StoredKeysSpecSchema } from "./stored-keys.ts";
 
+const DEFAULT_SCHEDULE = "0 2 * * *";
+const NEVER = "Never";
 export const DEFAULT_BACKUP_TIMEOUT = "6h";
 export const DEFAULT_SHIPPING_INTERVAL = "5s";
 export const MAX_BACKUP_MESSAGE = 1024;
@@ -18,6 +20,7 @@ export const STATEMENT = "OldValidatorsAreOffAndLaterBlocksAreLost";
 export type BucketSpec = z.output<typeof BucketSchema>;
 
 const ContinuousSchema = z.object({
+  enabled: z.boolean().optional().describe("Whether new blocks are shipped. Defaults to true"),
   interval: duration("1s", "1m")
     .optional()
     .describe(`How often new blocks are shipped. Defaults to ${DEFAULT_SHIPPING_INTERVAL}`),
@@ -29,12 +32,12 @@ export const BackupSpecSchema = z
   .object({
     schedule: text(
       128,
-      /^ *[0-9*,/-]+( +[0-9*,/-]+){4} *$/,
-      'must be five fields of numbers, such as "30 2 * * *"',
+      /^(Never| *[0-9*,/-]+( +[0-9*,/-]+){4} *)$/,
+      'must be five fields of numbers, such as "30 2 * * *", or Never',
     )
       .optional()
       .describe(
-        "When backups are taken: minute, hour, day of the month, month and day of the week, in UTC. If unset, only on request",
+        `When full backups are taken: minute, hour, day of the month, month and day of the week, in UTC. Defaults to "${DEFAULT_SCHEDULE}". With ${NEVER}, only on request`,
       ),
     keep: z
       .int()
@@ -45,7 +48,7 @@ export const BackupSpecSchema = z
         "How many of this network's verified backups are kept. Older ones are deleted. If unset, none is",
       ),
     continuous: ContinuousSchema.optional().describe(
-      "Ships new blocks to the bucket every few seconds, so that a restore loses only seconds. {} turns it on",
+      "Ships new blocks to the bucket every few seconds, so that a restore loses only seconds. It is on by default, and needs a node image of 0.3.0 or later",
     ),
     timeout: duration("1m", "168h")
       .optional()
@@ -59,6 +62,22 @@ export const BackupSpecSchema = z
   );
 
 export type BackupSpec = NonNullable<z.output<typeof BackupSpecSchema>>;
+
+/** Undefined if no block is shipped. */
+export function shippingOf(spec: BackupSpec | undefined): ContinuousSpec | undefined {
+  if (spec === undefined || spec.continuous?.enabled === false) return undefined;
+  return spec.continuous ?? {};
+}
+
+/** In the result, `schedule` and `continuous` are set exactly if they are on. */
+export function withBackupDefaults(spec: BackupSpec): BackupSpec {
+  const { schedule = DEFAULT_SCHEDULE } = spec;
+  return {
+    ...spec,
+    schedule: schedule === NEVER ? undefined : schedule,
+    continuous: shippingOf(spec),
+  };
+}
 
 /** Selects a backup in a bucket. */
 export const BACKUP_CHOICE = {

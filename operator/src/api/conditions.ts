@@ -118,6 +118,8 @@ export const NETWORK_CONDITIONS = {
         "Two members hold the same key, in this network or in two networks of one chain. The message names both.",
       KeyMissing:
         "A validator's key is missing, damaged, or not imported yet. The message names its Secret.",
+      KeysNotSaved:
+        "A new Mainnet waits for its first start until its keys are saved to a file, or stored in the bucket. The message has the command or the cause.",
       StateLost:
         "A validator's claim is lost, and with it the sign state. The message says how to recover and, if all are lost, how to begin a new chain. Never use an old copy of the volume.",
     },
@@ -297,7 +299,7 @@ export const NETWORK_CONDITIONS = {
         "The last backup has failed, or cannot start, for example without its Secret. The message has the cause.",
       Late: "A scheduled backup is missing after a period of the schedule or after spec.backup.timeout, and after at least ten minutes.",
       Lagging:
-        "spec.backup.continuous is set, and the bucket is more than a minute and one interval behind the chain. The message has the cause.",
+        "Continuous backup is on, and the bucket is more than a minute and one interval behind the chain. The message has the cause.",
       DeletionFailed: "The last backup is verified, but older ones could not be deleted.",
       InvalidSpec: "spec.backup.schedule names no time.",
       NotApplicable: "spec.backup is not set.",

@@ -262,6 +262,12 @@ export const NetworkSpecSchema = z
     expose: ExposeSchema.prefault({}).describe("External access to the members"),
     faucet: FaucetSpecSchema,
     backup: BackupSpecSchema,
+    allowNoBackup: z
+      .boolean()
+      .optional()
+      .describe(
+        "Lets a new Mainnet begin without spec.backup. Its chain is then lost with the cluster, unless you back it up in another way",
+      ),
     restore: RestoreSpecSchema,
     history: z
       .object({

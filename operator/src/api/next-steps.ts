@@ -71,6 +71,12 @@ export const NEXT_STEPS = {
   },
 
   // Keys and the genesis.
+  SaveKeys: {
+    meaning: "Save the keys to a file, or set `spec.backup.keys`.",
+    guide: "guides/kubernetes/save-keys.md",
+    text: (network) =>
+      `run ${plugin(network, `save-keys ${network.name} --file FILE`)}, or set spec.backup.keys`,
+  },
   RestoreKeys: {
     meaning:
       "Create the missing Secrets and the genesis from your saved keys, or from the bucket if `spec.backup.keys` is set.",

@@ -33,6 +33,7 @@ import { firstStartSteps, podsToRemove } from "./keys/first-start.ts";
 import { foundingKeysPresent } from "./keys/founding.ts";
 import { isKeyLost } from "./keys/lost-keys.ts";
 import { withReservations } from "./keys/reservations.ts";
+import { withFirstKeysSaved } from "./keys/saved-keys.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle/lifecycle.ts";
 import { planScaling, type ScalingDecision, type ScalingInput } from "./membership/scaling.ts";
 import { budgetUnder, planExperiment } from "./permits/experiments.ts";
@@ -78,6 +79,7 @@ export function plan(facts: Facts): Decision {
   decision = withRules(facts, decision);
   decision = withVotes(facts, decision);
   decision = withCopy(facts, decision);
+  decision = withFirstKeysSaved(facts, decision);
   return withSigners(facts, decision);
 }
 
@@ -98,10 +100,9 @@ function planRunning(all: Facts): Decision {
       ? rolloutBeside(facts, scaling, chainHealth.quorate, upgrade)
       : withheld(facts);
   const change = fault ?? changeInProgress(facts, { rollout, upgrade, scaling });
-  // Secrets are not watched, and each reconcile costs a request for every missing key.
-  const awaitsKeys = accepted.reason === "KeyMissing" && hasNeverStarted(facts);
   const awaitsRestore = awaitsRestoredGenesis(facts) || foundingKeysPresent(facts) !== undefined;
-  const awaitsUser = awaitsKeys || awaitsRestore || change.reason === "AwaitingGenesis";
+  const awaitsUser =
+    awaitsKeys(facts, accepted) || awaitsRestore || change.reason === "AwaitingGenesis";
   const isBusy = !awaitsUser && (change.status === "True" || quorate.status !== "True");
   const restMs = isBusy ? Math.max(BUSY_MS, BUSY_MS_PER_MEMBER * all.members.length) : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
@@ -142,6 +143,10 @@ function planRunning(all: Facts): Decision {
     requeueAfterMs: isHeld ? HELD_MS : experiment.needsFreshResponses ? BUSY_MS : restMs,
   };
 }
+
+/** Secrets are not watched, and each reconcile costs a request for every missing key. */
+const awaitsKeys = (facts: Facts, { reason }: ConditionState): boolean =>
+  reason === "KeysNotSaved" || (reason === "KeyMissing" && hasNeverStarted(facts));
 
 const healthFindings = (facts: Facts, health: Health, quorate: ConditionState) => ({
   quorate,

@@ -11,6 +11,7 @@ import {
   CREDENTIALS,
   HOUR_MS,
   HOURLY,
+  ON_REQUEST,
   type Spec,
 } from "../../test/backup-bench.ts";
 import { BenchKubectl } from "../../test/bench-kubectl.ts";
@@ -45,7 +46,7 @@ const dataOf = (name: string) => world.bench.object("Secret", name)?.data;
 
 function apply(recipients: string[], more: Spec = {}): void {
   world.bench.applyNetwork({
-    spec: { backup: { bucket: BUCKET, keys: { recipients } }, ...more },
+    spec: { backup: { ...ON_REQUEST, keys: { recipients } }, ...more },
   });
 }
 

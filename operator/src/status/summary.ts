@@ -26,8 +26,8 @@ export const SLOW = "Slow";
 
 const MEMBER_DOWN = "MemberDown";
 
-/** Reasons of Accepted with which no member starts until a person acts. */
-const AWAITS_RESTORE: ReadonlySet<string> = new Set(["GenesisMismatch", "StateLost"]);
+/** Reasons of Accepted with which no member starts. */
+const NO_START: ReadonlySet<string> = new Set(["GenesisMismatch", "StateLost", "KeysNotSaved"]);
 
 /** Scaling continues during these changes, but not during a task or a suspension. */
 const BESIDE_SCALING: ReadonlySet<string> = new Set([
@@ -43,7 +43,7 @@ export function summaryOf(facts: Facts, assessment: Assessment, kstatus: Kstatus
   const { Accepted, Progressing, Quorate } = assessment.conditions;
   const { reason, message } = Progressing;
   const isHeldUp = reason === "Creating" || reason === "DigestUnchanged";
-  if (isHeldUp && AWAITS_RESTORE.has(Accepted.reason)) return toSummary(Accepted);
+  if (isHeldUp && NO_START.has(Accepted.reason)) return toSummary(Accepted);
   if (reason !== "Complete") {
     const doing = assessment.isScaling && BESIDE_SCALING.has(reason) ? `${reason},Scaling` : reason;
     const isHalted = Quorate.reason === "NoRecentCommit";

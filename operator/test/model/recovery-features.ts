@@ -130,7 +130,7 @@ export function specOf(features: Features): Partial<NetworkSpecInput> {
     name: "chains",
     secretRef: { name: BUCKET_SECRET },
   };
-  const continuous = features.shipping === "none" ? {} : { continuous: {} };
+  const continuous = { continuous: { enabled: features.shipping !== "none" } };
   const settings = { store: { snapshotEveryBlocks: RETAIN_BLOCKS / 3 } };
   return {
     chain: { id: "demo-1", profile: "Testnet", genesis: { create } },

@@ -106,6 +106,8 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   // The chain began with rule changes, and no key is imported.
   AssumeRuleSupport: nothingIsBroken,
   ImportKey: nothingIsBroken,
+  // Only a new Mainnet waits for this.
+  SaveKeys: nothingIsBroken,
   RejoinChain: nothingIsBroken,
 
   AddArchive(run) {

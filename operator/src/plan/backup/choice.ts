@@ -3,7 +3,7 @@
  * one bucket. A backup of another network is never restored, and its blocks are not compared with the request.
  */
 import type { Backup, BackupGenesis, BackupSeries } from "@timecoin/sdk/node/backup";
-import type { RestoreSpec } from "../../api/backup-spec.ts";
+import { type RestoreSpec, shippingOf } from "../../api/backup-spec.ts";
 import { type Advice, advice, nextStep } from "../../api/next-steps.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { parseSavedMembers, type SavedMembers } from "../../desired/backup/saved-members.ts";
@@ -92,10 +92,10 @@ function seriesOfOthers({ facts, request, found, nodeIDs }: ChoiceInput): readon
 /** The backup to restore, or why there is none. */
 export function chooseBackup(input: ChoiceInput): Choice | Candidate | Advice {
   const { facts, request, found } = input;
-  if (found.series === undefined && facts.network.spec.backup?.continuous !== undefined)
+  if (found.series === undefined && shippingOf(facts.network.spec.backup) !== undefined)
     return adviceOf(
       facts,
-      "spec.backup.continuous is set, and only a node image of 0.3.0 or newer restores shipped blocks",
+      "continuous backup is on, and only a node image of 0.3.0 or newer restores shipped blocks",
       "ChangeImage",
     );
   const otherSeries = seriesOfOthers(input).map(({ name }) => name);

@@ -25,6 +25,7 @@ import { foundingKeysPresent } from "../keys/founding.ts";
 import { keysImported } from "../keys/imported.ts";
 import { keysDistinct, keysOfGenesis, keysPresent } from "../keys/key-checks.ts";
 import { keysReserved } from "../keys/reservations.ts";
+import { firstKeysSaved } from "../keys/saved-keys.ts";
 import { hasNeverStarted, specFault } from "./spec-checks.ts";
 
 type Check = (facts: Facts) => ConditionState | undefined;
@@ -163,6 +164,7 @@ const CHECKS: readonly Check[] = [
   keysImported,
   foundingKeysPresent,
   nothingTerminating,
+  firstKeysSaved,
 ];
 
 export function acceptedState(facts: Facts): ConditionState {

@@ -18,6 +18,7 @@ import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
 import { hasLostGenesis } from "../keys/custody.ts";
 import { externalsFault } from "../keys/external-validators.ts";
 import { awaitedFault } from "../keys/founding.ts";
+import { missingBackupFault } from "../keys/saved-keys.ts";
 import { latencyFault } from "../membership/regions.ts";
 import { lacksGroup, missingGroupFault } from "../membership/shares.ts";
 import { ownPeersOf } from "../peers/peers.ts";
@@ -84,6 +85,8 @@ export function specFault(facts: Facts): ConditionState | undefined {
       const fields = `spec.chain.genesis.create${isOfRules ? " or spec.rules" : ""}`;
       return refused("InvalidSpec", `${fields}: ${fault}; correct it in place`);
     }
+    const ofBackup = missingBackupFault(facts);
+    if (ofBackup !== undefined) return refused("InvalidSpec", ofBackup);
     // In a running network this holds up nothing else (controllers/network/peers).
     const [ofAddresses] = ownPeersOf(facts).faults;
     if (ofAddresses !== undefined) return refused("InvalidSpec", ofAddresses);

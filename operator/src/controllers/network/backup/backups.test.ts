@@ -7,6 +7,7 @@ import {
   CREDENTIALS,
   HOUR_MS,
   HOURLY,
+  ON_REQUEST,
   type Spec,
 } from "../../../../test/backup-bench.ts";
 import { argsOf } from "../../../../test/fake-bucket.ts";
@@ -180,7 +181,7 @@ it("gives up on a source that keeps failing, and tries again at once after a cha
 
 it("runs requested backups one after the other, and deletes none of their tasks", async () => {
   const { bench, bucket, tasks } = world;
-  await begin({ backup: { bucket: BUCKET } });
+  await begin({ backup: ON_REQUEST });
   const names = ["a", "b", "c", "d"];
   for (const name of names) tasks.apply({ action: "Backup" }, name);
   await world.until(() => {

@@ -2,7 +2,11 @@
  * Keeps the Backup tasks and the shipping of spec.backup, and the restore of spec.restore. Whatever fails for a backup
  * shows only in the condition BackedUp, and delays nothing else.
  */
-import type { BackupSpec, StoredBackup } from "../../../api/backup-spec.ts";
+import {
+  type BackupSpec,
+  type StoredBackup,
+  withBackupDefaults,
+} from "../../../api/backup-spec.ts";
 import type { ConditionState } from "../../../api/condition.ts";
 import { bucketPolicy, bucketPolicyName } from "../../../desired/backup/bucket.ts";
 import { ownTask } from "../../../desired/task/own-task.ts";
@@ -53,7 +57,7 @@ async function keepChainInBucket(
   work: Work & { readonly isIdle: boolean },
 ): Promise<Omit<BucketResults, "restore">> {
   const { network } = view.facts;
-  const { backup: spec } = network.spec;
+  const spec = network.spec.backup && withBackupDefaults(network.spec.backup);
   const continuous = isShippingOff(view.facts) ? undefined : spec?.continuous;
   if (continuous === undefined) {
     options.shippingChecks.delete(network.uid);

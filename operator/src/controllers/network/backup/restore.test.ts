@@ -176,7 +176,7 @@ it("counts a statement once: wherever the operator dies, if it is applied again,
   const { bench, bucket } = world;
   await backUp();
   // Without a schedule the bucket gets no later block, so only the mark shows the first restore.
-  const manifest = { ...request(), backup: { bucket: HOURLY.bucket } };
+  const manifest = { ...request(), backup: { ...HOURLY, schedule: "Never" } };
   await applyInNewCluster(manifest);
   await world.untilDying(isRestored);
   expect([world.overrides().length, bucket.marks.size]).toEqual([3, 2]);

@@ -1,7 +1,13 @@
 // spec.backup.continuous: the shipping pod, its lag, and restores that take its blocks.
 
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { BackupBench, BUCKET, HOURLY, type Spec } from "../../../../test/backup-bench.ts";
+import {
+  BackupBench,
+  BUCKET,
+  HOURLY,
+  ON_REQUEST,
+  type Spec,
+} from "../../../../test/backup-bench.ts";
 import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 import { parseSavedMembers } from "../../../desired/backup/saved-members.ts";
@@ -109,9 +115,9 @@ it("reports a growing lag while the bucket fails, the pod restarts, or it has no
 
 it("follows the bucket, records the pod's own full backup, and stops with the network", async () => {
   const { bench, bucket } = world;
-  await beginShipping({ backup: { continuous: { interval: "2s" }, bucket: BUCKET } });
+  await beginShipping({ backup: { ...ON_REQUEST, continuous: { interval: "2s" } } });
   expect([world.status().backup?.last?.id, bucket.runs]).toEqual([bucket.stored[0]?.backup.id, []]);
-  const other = { continuous: {}, bucket: { ...BUCKET, name: "other" } };
+  const other = { ...ON_REQUEST, continuous: {}, bucket: { ...BUCKET, name: "other" } };
   apply({ backup: other, paused: true });
   await world.turns(2);
   expect([bucket.shipper.starts, world.status().backup?.shipped]).toEqual([1, undefined]);

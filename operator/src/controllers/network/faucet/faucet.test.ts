@@ -243,7 +243,8 @@ it("takes the spec of the guide, and allows egress only where it is restricted",
 });
 
 it("creates nothing for a Mainnet, or for an impossible origin", async () => {
-  await start({ faucet: {}, chain: { id: "main-1", profile: "Mainnet" } });
+  const mainnet = { chain: { id: "main-1", profile: "Mainnet" }, allowNoBackup: true } as const;
+  await start({ faucet: {}, ...mainnet });
   expect(status()).toMatchObject({
     reason: "Refused",
     message: expect.stringContaining("Mainnet"),
@@ -253,7 +254,7 @@ it("creates nothing for a Mainnet, or for an impossible origin", async () => {
     undefined,
   ]);
   const expose = { rpc: { corsOrigins: ["http://shop:99999"] } };
-  await start({ expose, chain: { id: "main-1", profile: "Mainnet" } });
+  await start({ expose, ...mainnet });
   expect(bench.condition("Accepted").message).toContain("spec.expose.rpc.corsOrigins[0]");
   expect(bench.cluster.evicted.filter((pod) => pod.startsWith("demo-val"))).toEqual([]);
 });

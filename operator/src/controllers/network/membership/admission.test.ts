@@ -8,6 +8,7 @@ import { keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/protocol/crypto/
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { entryOf } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
+import { saveFirstKeys } from "../../../../test/saved-keys.ts";
 import type { Profile } from "../../../api/network-spec.ts";
 
 const SEED = new Uint8Array(32).fill(9);
@@ -26,7 +27,9 @@ afterEach(() => bench.close());
 
 function apply(create: object, validators: object = {}, profile: Profile = "Testnet"): void {
   const chain = { id: "demo-1", profile, genesis: { create } };
-  bench.applyNetwork({ spec: { chain, validators: { replicas: 4, ...validators } } });
+  bench.applyNetwork({
+    spec: { chain, allowNoBackup: true, validators: { replicas: 4, ...validators } },
+  });
 }
 
 const chain = () => bench.cluster.chainOf("demo");
@@ -150,6 +153,7 @@ it.each([
   const owner = profile === "Mainnet" && addressOf(fromHex(outsider.publicKey, 32), "mainnet");
   const externalValidators = [{ ...outsider, ...(owner && { owner }) }];
   apply({ externalValidators }, { groups, membership: BANK }, profile);
+  await saveFirstKeys(bench);
   await bench.converge();
   const members = chain()?.head.validatorState.members ?? [];
   const bondsOf = (key: Uint8Array) =>

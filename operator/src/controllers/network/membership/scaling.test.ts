@@ -3,6 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { endsWithoutCrash, settled } from "../../../../test/crash-trials.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
+import { saveFirstKeys } from "../../../../test/saved-keys.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import type { NetworkStatus } from "../../../api/network-status.ts";
 
@@ -153,10 +154,11 @@ describe("the treasury", () => {
   });
 
   it("without money names its address, and the network goes on", async () => {
-    const chainSpec = { id: "main-1", profile: "Mainnet" } as const;
-    scaleTo(4, { chain: chainSpec });
+    const mainnet = { chain: { id: "main-1", profile: "Mainnet" }, allowNoBackup: true } as const;
+    scaleTo(4, mainnet);
+    await saveFirstKeys(bench);
     await bench.converge();
-    scaleTo(5, { chain: chainSpec });
+    scaleTo(5, mainnet);
     await bench.converge();
     const { reason, message } = bench.condition("ScaleRefused");
     expect(reason).toBe("TreasuryEmpty");

@@ -5,6 +5,7 @@ import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { entryOf } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
+import { saveFirstKeys } from "../../../../test/saved-keys.ts";
 import { parseNetwork } from "../../../api/network.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 
@@ -210,6 +211,8 @@ describe("a chain of version 2", () => {
 
   it("reports a treasury that cannot pay", async () => {
     const chain = { id: "demo-1", profile: "Mainnet" } as const;
+    apply({ chain, allowNoBackup: true, ...V2 });
+    await saveFirstKeys(bench);
     await settle({ chain, ...V2 });
     expect(await settle({ chain, ...withFee("0.1") })).toBe("RulesRefused");
     expect(rules()?.waiting).toMatch(/Pay to TIME1/);

@@ -1,6 +1,6 @@
 /** The pod that checks a backup in the bucket, or copies it to a member's claim. It mounts no key. */
 
-import type { StoredBackup } from "../../../api/backup-spec.ts";
+import { type StoredBackup, shippingOf } from "../../../api/backup-spec.ts";
 import type { JsonObject, Manifest } from "../../../api/manifest.ts";
 import type { TaskSpec, TimeCoinTask } from "../../../api/task.ts";
 import {
@@ -47,7 +47,7 @@ function choiceOf(facts: Facts, { spec, status }: TimeCoinTask, subject: MemberF
   const { backupId: id = last?.id, lastHash: hash, untilHeight } = spec;
   if (last === undefined || id !== last.id) return { id, hash, untilHeight };
   const isShipping =
-    (network.spec.backup?.continuous ?? network.status.backup?.shipped) !== undefined;
+    (shippingOf(network.spec.backup) ?? network.status.backup?.shipped) !== undefined;
   const isOpenEnded = isShipping && last !== network.status.restore?.backup;
   return isOpenEnded || (hash ?? untilHeight) !== undefined
     ? { id, hash, untilHeight, signer: last.signer }
