@@ -5230,13 +5230,13 @@ spec:
                   type: object
                   properties:
                     schedule:
-                      description: "When backups are taken: minute, hour, day of the month, month and day of the week, in
-                        UTC. If unset, only on request"
+                      description: 'When full backups are taken: minute, hour, day of the month, month and day of the
+                        week, in UTC. Defaults to "0 2 * * *". With Never, only on request'
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
-                        - rule: self.matches(r'^ *[0-9*,/-]+( +[0-9*,/-]+){4} *$')
-                          message: must be five fields of numbers, such as "30 2 * * *"
+                        - rule: self.matches(r'^(Never| *[0-9*,/-]+( +[0-9*,/-]+){4} *)$')
+                          message: must be five fields of numbers, such as "30 2 * * *", or Never
                     keep:
                       description: How many of this network's verified backups are kept. Older ones are deleted. If unset,
                         none is
@@ -5245,9 +5245,12 @@ spec:
                       maximum: 10000
                     continuous:
                       description: Ships new blocks to the bucket every few seconds, so that a restore loses only seconds.
-                        {} turns it on
+                        It is on by default, and needs a node image of 0.3.0 or later
                       type: object
                       properties:
+                        enabled:
+                          description: Whether new blocks are shipped. Defaults to true
+                          type: boolean
                         interval:
                           description: How often new blocks are shipped. Defaults to 5s
                           type: string
@@ -5435,6 +5438,10 @@ spec:
                         - recipients
                   required:
                     - bucket
+                allowNoBackup:
+                  description: Lets a new Mainnet begin without spec.backup. Its chain is then lost with the cluster,
+                    unless you back it up in another way
+                  type: boolean
                 restore:
                   description: Restores the genesis and all members from a backup in a bucket. In a network that has
                     or has had data, it restores nothing

@@ -64,7 +64,7 @@ export const PLUGIN_ERRORS = {
   ),
   PLUGIN_UNFINISHED: entry(
     "The plugin has stopped waiting. A task or a restore continues.",
-    "The last line of progress shows the cause of the wait. Repeat the command to wait again. If a task that has not started was a mistake, delete it with `kubectl delete tct NAME`.",
+    "The last line of progress shows the cause of the wait. Repeat the command to wait again.",
   ),
   PLUGIN_EXISTS: entry(
     "An experiment with this name already exists. Nothing was started.",

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { Decrypter, Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import {
   BackupBench,
   BUCKET,
@@ -229,6 +229,16 @@ it("leads from a lost Secret to the key in the bucket", async () => {
   expect(dataOf("demo-val-3-keys")).toEqual(before);
   await world.reach("Valid", "Accepted");
   await world.reach("Ready", "Ready");
+});
+
+it("names the pod, and no task, if the bucket is not read in time", async () => {
+  apply([RECIPIENT]);
+  world.bucket.slow.add("fetch-keys");
+  let nowMs = 0;
+  using _clock = vi.spyOn(performance, "now").mockImplementation(() => (nowMs += 600_000));
+  const output = await plugin("check-keys demo");
+  expect(output).toMatch(/pod \S+ has not read the bucket[^]*Repeat the command/);
+  expect(output).not.toContain("kubectl delete");
 });
 
 it("refuses an identity as a recipient without repeating it, and reports a mistyped recipient", async () => {

@@ -76,6 +76,9 @@ function planLines({ task, plan, planHash }: TaskView): string[] {
 const stateLine = ({ task, state, message }: TaskView): string =>
   `task ${task}: ${state}: ${message}`;
 
+const unfinished = (task: string): string =>
+  `task ${task} has not finished. If it has not started and was a mistake, run kubectl delete tct ${task}`;
+
 /** Undefined while the task can continue by itself. */
 function resultOf(view: TaskView, dialog: Dialog): Output | undefined {
   const { state, message } = view;
@@ -95,7 +98,7 @@ export async function showTask(
   dialog: Dialog,
 ): Promise<Output> {
   let shown: string | undefined;
-  return await poll(flags, `task ${name} has not finished`, async () => {
+  return await poll(flags, unfinished(name), async () => {
     const view = await readTask(kubectl, name);
     if (!flags.follow) return { value: view, lines: [...planLines(view), stateLine(view)] };
     if (view.planHash !== shown) dialog.show(planLines(view));
@@ -133,7 +136,7 @@ export function approveTask(
   flags: TaskFlags,
   dialog: Dialog,
 ): Promise<Output> {
-  return poll(flags, `task ${name} has not finished`, async () => {
+  return poll(flags, unfinished(name), async () => {
     const view = await readTask(kubectl, name);
     const { task, planHash, state } = view;
     if (flags.print && planHash !== undefined) {
