@@ -35,6 +35,8 @@ export interface DevnetFacts extends ChainFacts {
   readonly remoteSigner?: { readonly genesisHash: unknown; readonly last: unknown };
   /** From 0.2.0 on: the arguments of `time-cli send` with an idempotency key, for a final payment and an open one. */
   readonly keyedPayments?: readonly KeyedPayment[];
+  /** From 0.3.0 on: a coin of the state in STATE_FOLDER, which the genesis inherits. */
+  readonly inherited?: { readonly address: string; readonly amount: string };
 }
 
 export interface KeyedPayment {
@@ -46,6 +48,16 @@ export interface KeyedPayment {
 export interface BucketFacts {
   readonly receiver: string;
   readonly amount: string;
+}
+
+/** The payment is only in the shipped blocks. */
+export interface ShippingFacts extends BucketFacts {
+  /** The last shipped block. */
+  readonly lastBlock: { readonly height: number; readonly hash: string };
+  /** It opens the keys in the bucket. */
+  readonly identity: string;
+  /** The flags with which `timed backup mark` made a mark. */
+  readonly mark: { readonly name: string; readonly scope: string; readonly holder: string };
 }
 
 /** What wallets and programs had stored when the devnet stopped. */
@@ -66,6 +78,7 @@ export interface ClientFacts {
   readonly request: KeyedPayment;
 }
 
+export const STATE_FOLDER = "state";
 export const WALLET = ["my.wallet", "--passphrase-file", "passphrase"] as const;
 
 /** Its fixture is only a devnet, which needs `timed migrate`. */
@@ -80,6 +93,10 @@ export const fixturePaths = (release: string) => ({
   consortium: fromRoot("fixtures", release, "consortium.json.gz"),
   bucket: fromRoot("fixtures", release, "bucket.tar.gz"),
   bucketFacts: fromRoot("fixtures", release, "bucket-facts.json"),
+  shipping: fromRoot("fixtures", release, "shipping.json.gz"),
+  shippingBucket: fromRoot("fixtures", release, "shipping-bucket.tar.gz"),
+  shippingFacts: fromRoot("fixtures", release, "shipping-facts.json"),
+  lastState: fromRoot("fixtures", release, "last-state.json"),
 });
 
 /** All but the first. */
@@ -95,7 +112,7 @@ function objectsIn(recording: string): readonly KubeJson[] {
 
 /** From all recordings of the release. */
 export function customResourcesOf(release: string): readonly KubeJson[] {
-  const { resources, signers, consortium } = fixturePaths(release);
-  const objects = [resources, ...[signers, consortium].filter(existsSync)].flatMap(objectsIn);
+  const { resources, signers, consortium, shipping } = fixturePaths(release);
+  const objects = [resources, signers, consortium, shipping].filter(existsSync).flatMap(objectsIn);
   return objects.filter(({ apiVersion }) => String(apiVersion).startsWith("timecoin.dev/"));
 }

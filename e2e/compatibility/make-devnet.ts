@@ -1,8 +1,8 @@
 // Makes a stopped devnet with the command lines and the SDK of a checkout, and notes what they reported.
 // It has two validators of the genesis and one that joined, so no block is decided unless all three sign.
-// The one that joined has its key in a signer.
+// The one that joined has its key in a signer. The genesis inherits the state of an earlier devnet.
 
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { adminUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import type * as Sdk from "@timecoin/sdk";
@@ -11,12 +11,19 @@ import type { LocalNode } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { CheckoutDevnet, WAIT_MS } from "./checkout-devnet.ts";
 import { DevnetSigner, SIGNER_FILES } from "./devnet-signer.ts";
-import { type ClientFacts, type DevnetFacts, type KeyedPayment, WALLET } from "./fixtures.ts";
+import {
+  type ClientFacts,
+  type DevnetFacts,
+  type KeyedPayment,
+  STATE_FOLDER,
+  WALLET,
+} from "./fixtures.ts";
 import { importFrom } from "./other-checkout.ts";
 
 /** Below the ports that devnets choose: the saved addresses of peers must not lead to the nodes of another test. */
 const BASE_PORT = 23_200;
 const SIGNER_PORT = BASE_PORT + 6;
+const INHERITED_AMOUNT = "77.5";
 const TEN_YEARS_SECONDS = 10 * 365 * 86_400;
 
 interface Config {
@@ -25,15 +32,31 @@ interface Config {
   rpc: object;
   ops: object;
   admin?: object;
+  store?: object;
+}
+
+class Ancestor extends CheckoutDevnet<[LocalNode]> {
+  /** Runs a devnet for two blocks, and writes its state. Returns the address of an account. */
+  async writeState(folder: string): Promise<string> {
+    const flags = `-n 1 --accounts 1 --amount ${INHERITED_AMOUNT} --base-port ${BASE_PORT}`;
+    const [address = ""] = await this.begin(flags, () => this.nodes[0].waitForHeight(2, WAIT_MS));
+    const source = ["--data-dir", "node-1/data", "--genesis-file", "genesis.json"];
+    await this.program("timed", ["state", "create", ...source, "--out", folder]);
+    return address;
+  }
 }
 
 class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
   readonly #signer = new DevnetSigner(this.directory, SIGNER_PORT);
 
   async make(): Promise<DevnetFacts> {
+    const [ancestor, state] = [`${this.directory}-ancestor`, `${this.directory}-state`];
+    mkdirSync(ancestor);
+    const heir = await new Ancestor(this.checkout, ancestor, 1, BASE_PORT).writeState(state);
     try {
-      const flags = `-n 2 --block-interval 1500 --base-port ${BASE_PORT}`;
+      const flags = `-n 2 --block-interval 1500 --base-port ${BASE_PORT} --state ${state}`;
       const addresses = await this.begin(flags, () => this.nodes[0].waitForHeight(2, WAIT_MS));
+      renameSync(state, join(this.directory, STATE_FOLDER));
       await this.#prepare();
       await this.#startSigner();
       for (const node of this.nodes) node.start();
@@ -47,13 +70,17 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
       await this.#changeValidators();
       await this.#ban();
       const clients = await this.#useClients(addresses[1] ?? "");
-      return { ...(await this.#stop(addresses, txids, final)), clients };
+      const inherited = { address: heir, amount: INHERITED_AMOUNT };
+      return { ...(await this.#stop([...addresses, heir], txids, final)), clients, inherited };
     } finally {
       await Promise.all([...this.nodes, this.#signer].map((each) => each.end("SIGKILL")));
     }
   }
 
-  /** The first node gets a next key and a wallet. The third gets keys and a configuration like the second's. */
+  /**
+   * The first node gets a next key and a wallet. The third gets keys and a configuration like the second's, but stores
+   * two certificates for a block.
+   */
   async #prepare(): Promise<void> {
     const path = (file: string) => join(this.directory, file);
     const configOf = (name: string) =>
@@ -71,6 +98,7 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
     third.rpc = { ...third.rpc, host };
     third.ops = { ...third.ops, host };
     third.keys["validatorKeyFile"] = basename(SIGNER_FILES.reference);
+    third.store = { ...third.store, singleCertificate: false };
     delete third.admin;
     writeFileSync(path("node-3/config.yaml"), stringify(third));
   }
@@ -151,7 +179,7 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
       walletBalance: await this.timeCli("wallet", "balance", WALLET[0]),
       draftTxid,
       prepared,
-      follower: { address, cursor: last?.cursor ?? "", rest: rest.map((each) => each.txid) },
+      follower: { address, cursor: last?.blockCursor ?? "", rest: rest.map((each) => each.txid) },
       request: { args, txid },
     };
   }

@@ -13,6 +13,7 @@ import { makeConsortium } from "./make-consortium.ts";
 import { makeDevnet } from "./make-devnet.ts";
 import { makeFirstDevnet } from "./make-first-devnet.ts";
 import { makeResources } from "./make-resources.ts";
+import { makeShipping } from "./make-shipping.ts";
 import { makeSigners } from "./make-signers.ts";
 import { installOperatorOf } from "./other-checkout.ts";
 
@@ -22,7 +23,7 @@ const RECORDINGS = [
   { part: "signers", make: makeSigners },
   { part: "consortium", make: makeConsortium },
 ] as const;
-const PARTS: readonly string[] = ["devnet", ...RECORDINGS.map(({ part }) => part)];
+const PARTS: readonly string[] = ["devnet", "shipping", ...RECORDINGS.map(({ part }) => part)];
 
 function reportFailure(error: unknown): void {
   console.error(formatFailure(error));
@@ -78,6 +79,8 @@ try {
   mkdirSync(paths.folder, { recursive: true });
   // A fixture is never replaced, because it represents the data that users have.
   if (parts.includes("devnet") && !existsSync(paths.facts)) await writeDevnet(release, checkout);
+  if (parts.includes("shipping") && !existsSync(paths.shipping))
+    await makeShipping(release, checkout);
   if (release !== FIRST_RELEASE) await writeRecordings(release, checkout, parts);
 } catch (error) {
   reportFailure(error);

@@ -79,7 +79,7 @@ async function run(kube: KubeAccess, image: InstalledProduct): Promise<void> {
   await faucet.send(busy, Faucet.newAddress(), "1");
 
   await wait("tcn/busy", "jsonpath={.status.faucet.reason}=Ready");
-  const rules = { version: 2, parameters: { maxSilentBlocks: 100_000 } };
+  const rules = { version: 3, parameters: { maxSilentBlocks: 100_000 } };
   await kube.run(["patch", "tcn/busy", "--type=merge", "-p", JSON.stringify({ spec: { rules } })]);
   await busy.waitForRest(WAIT_MS);
 

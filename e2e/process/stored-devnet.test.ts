@@ -7,11 +7,20 @@ import { join } from "node:path";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
+import { openDatabase, readRecord } from "@timecoin/node/internal/adapters/level-store/reads";
+import { KEYS, VersionRecord } from "@timecoin/node/internal/adapters/level-store/records";
+import { openWholeState } from "@timecoin/node/internal/daemon/state/state-directory";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { connect } from "@timecoin/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { DevnetSigner, SIGNER_FILES } from "../compatibility/devnet-signer.ts";
-import { type DevnetFacts, fixturePaths, releases, WALLET } from "../compatibility/fixtures.ts";
+import {
+  type DevnetFacts,
+  fixturePaths,
+  releases,
+  STATE_FOLDER,
+  WALLET,
+} from "../compatibility/fixtures.ts";
 import { addressFlags, clockAt, YEAR_MS } from "../compatibility/stored-devnet.ts";
 import { freePort } from "../tools/processes/free-port.ts";
 import { LocalNode, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
@@ -67,6 +76,24 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
     );
     expect(() => readDevnet(directory)).toThrow("timecoin/devnet/2 of another release");
   });
+
+  const inherited = facts.inherited === undefined ? [] : [facts.inherited];
+
+  it.each(inherited)(
+    "has the whole state that its genesis names, and both formats of the database",
+    async () => {
+      const { summary } = openWholeState(join(directory, STATE_FOLDER));
+      const genesis: unknown = JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8"));
+      expect(genesis).toMatchObject({ type: "timecoin/genesis/3", state: summary.state });
+      const formats = [];
+      for (const node of [first, ...others]) {
+        const db = await openDatabase(join(node.dataDirectory, "chain"));
+        formats.push(readRecord(db, KEYS.version, VersionRecord)?.version);
+        await db.close();
+      }
+      expect(formats).toEqual([9, 9, 8]);
+    },
+  );
 
   const json = (name: string) => `{"type":"timecoin/${name}/2"}\n`;
   const start = ["run", "--config", "node-1/config.yaml"];
@@ -145,6 +172,11 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
     }
     const waited = await first.rpc("waitfortransaction", [facts.waitingTxid, 20_000]);
     expect(waited).toMatchObject({ finality: { final: true } });
+  });
+
+  it.each(inherited)("has the inherited balance at every node", async ({ address, amount }) => {
+    for (const node of [first, ...others])
+      expect(await node.rpc("getbalance", [address])).toMatchObject({ amount });
   });
 
   it.each(facts.keyedPayments ?? [])(

@@ -1,5 +1,5 @@
 /**
- * Replays a recording of a real cluster (fixtures/README.md): the objects with their field ownership, members that
+ * Replays a recording of a cluster (fixtures/README.md): the objects with their field ownership, members that
  * serve their recorded responses over HTTP, and a clock set to the time of the recording.
  */
 import { once } from "node:events";
@@ -8,6 +8,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
+import type { ShippingStatus } from "@timecoin/sdk/node/backup";
 import { isJsonObject } from "../src/kube/errors.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
@@ -15,6 +16,7 @@ import { httpProbe, type NodeProbe } from "../src/observe/health/collector.ts";
 import type { ProbeTarget } from "../src/observe/health/node-probe.ts";
 import { objectIn, textIn } from "../src/observe/object-facts.ts";
 import { type Ownership, SEPARATOR } from "./fake-apiserver/managed-fields.ts";
+import type { Row } from "./fake-apiserver/object-table.ts";
 import { OperatorBench } from "./operator-bench.ts";
 
 const FIXTURES = new URL("../../fixtures/", import.meta.url);
@@ -31,6 +33,8 @@ export interface Recording {
   readonly objects: readonly KubeObject[];
   /** By the name of the pod. */
   readonly members: Readonly<Record<string, MemberResponses>>;
+  /** The response of the shipping pod. */
+  readonly shipper?: ShippingStatus | undefined;
 }
 
 /** Each is named by its release and its file, such as `RELEASE/signers`. */
@@ -52,7 +56,7 @@ export interface RecordedCluster {
   close(): Promise<void>;
 }
 
-export async function replay({ objects, members }: Recording): Promise<RecordedCluster> {
+export async function replay({ objects, members, shipper }: Recording): Promise<RecordedCluster> {
   const pods = objects.filter(
     ({ kind, metadata }) => kind === "Pod" && `${metadata.name}` in members,
   );
@@ -76,6 +80,7 @@ export async function replay({ objects, members }: Recording): Promise<RecordedC
     probe: probeOf(servers),
     epochMs: () => recordedAtMs,
   });
+  bench.askShipper = async () => shipper;
   for (const object of objects) {
     const kind = KINDS[object.kind as keyof typeof KINDS];
     bench.fake.table.put({ kind, object, ownership: ownershipOf(object) });
@@ -130,6 +135,20 @@ function ownershipOf(object: KubeObject): Ownership {
     return [name.join(" ").trim(), new Set(paths)] as const;
   });
   return new Map(entries);
+}
+
+type Fields = { [field: string]: Fields };
+
+/** The reverse of `ownershipOf`, for a recording of the fake API server. */
+export function withManagedFields({ object, ownership }: Row): KubeObject {
+  const managedFields = [...ownership].map(([owner, paths]) => {
+    const [manager, operation, subresource] = owner.split(" ");
+    const fieldsV1: Fields = {};
+    for (const path of paths)
+      path.split(SEPARATOR).reduce((fields, name) => (fields[`f:${name}`] ??= {}), fieldsV1);
+    return { manager, operation, subresource, fieldsV1 };
+  });
+  return { ...object, metadata: { ...object.metadata, managedFields } };
 }
 
 function pathsIn(owned: JsonObject, value: unknown, path: readonly string[]): readonly string[] {

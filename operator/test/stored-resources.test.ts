@@ -1,4 +1,4 @@
-// What the operators of earlier releases left in a real cluster (fixtures/README.md), under this operator.
+// What the operators of earlier releases left in a cluster (fixtures/README.md), under this operator.
 // If a test here fails, an upgrade of the operator would lose something or restart every member of every network.
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -45,7 +45,8 @@ const hasInit = (object: KubeObject) =>
   object.kind === "Pod" && podFactsOf(object).hasInit === true;
 
 /** The recording once its first pods have been replaced by pods of their templates. */
-function withoutFirstPods({ objects, members }: Recording): Recording {
+function withoutFirstPods(recording: Recording): Recording {
+  const { objects } = recording;
   const replaced = (pod: KubeObject): KubeObject => {
     const set = objects.find(
       ({ kind, metadata }) => kind === "StatefulSet" && `${metadata.name}-0` === pod.metadata.name,
@@ -55,7 +56,7 @@ function withoutFirstPods({ objects, members }: Recording): Recording {
     const spec = JSON.parse(JSON.stringify(pod.spec).replace(',"--init"', "")) as JsonObject;
     return { ...pod, metadata: { ...pod.metadata, labels }, spec };
   };
-  return { members, objects: objects.map((each) => (hasInit(each) ? replaced(each) : each)) };
+  return { ...recording, objects: objects.map((each) => (hasInit(each) ? replaced(each) : each)) };
 }
 
 /** Releases before 0.2.0 started each validator for the first time with --init. */
@@ -107,7 +108,12 @@ describe.each(RECORDINGS)("the custom resources of %s", (source) => {
     /** The chosen part of each object of a kind is as it was recorded, and the objects are the same ones. */
     function expectKept(kind: string, part: (object: KubeObject) => unknown): void {
       const view = (objects: readonly KubeObject[]) =>
-        Object.fromEntries(objects.map((each) => [each.metadata.name, part(each)]));
+        Object.fromEntries(
+          objects
+            // A new operator may store the keys once more, with a temporary pod and ConfigMap.
+            .filter(({ metadata }) => !metadata.name?.includes("-store-keys"))
+            .map((each) => [each.metadata.name, part(each)]),
+        );
       if (isExpected(kind)) expect(recorded(kind)).not.toEqual([]);
       expect(view(all(kind))).toEqual(view(recorded(kind)));
     }
@@ -172,7 +178,9 @@ describe.each(RECORDINGS)("the custom resources of %s", (source) => {
         const { backup, signers, consortium } = NetworkStatusSchema.parse(status);
         // Not every recorded release reports the node ids.
         const parties = consortium?.parties.map((party) => ({ ...party, nodeIds: undefined }));
-        return { backup, signers, parties };
+        // The shipping pod was read after the status was written.
+        const moving = { shipped: undefined, continuous: undefined };
+        return { backup: { ...backup, ...moving }, signers, parties };
       });
     });
 

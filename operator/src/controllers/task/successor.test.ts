@@ -1,6 +1,6 @@
 // A task that ends a chain, with both controllers on the fake API server. The test plays the pods that read the claims.
 
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import type { GenesisFile } from "@timecoin/protocol/genesis";
 import type { LastState } from "@timecoin/protocol/genesis/last-state";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
@@ -273,8 +273,8 @@ describe("a chain that has lost two of four keys", () => {
     expect((await startSuccessor()).state?.blockHash).toBe(hashAt(top));
   });
 
-  it.each([1, 2])("starts a successor from a stored last state of version %i", async (version) => {
-    const text = readFileSync(`fixtures/last-state-${version}.json`, "utf8");
+  it.each(globSync("fixtures/**/last-state*.json"))("starts a successor from %s", async (file) => {
+    const text = readFileSync(file, "utf8");
     const stored = JSON.parse(text) as Partial<LastState>;
     top = stored.height ?? 0;
     const metadata = { name: "stored", namespace: "chain" };
@@ -284,7 +284,10 @@ describe("a chain that has lost two of four keys", () => {
     const chain = { id: "next-1", profile: "Testnet", genesis: { create: { lastState } } } as const;
     const { allocations, state, parameters } = await startSuccessor({ chain });
     expect(allocations.slice(0, -120)).toEqual(stored.allocations ?? []);
-    expect(state?.blockHash).toBe(version === 1 ? undefined : stored.blockHash);
+    // Version 1 lists the owners. Version 2 names the block whose state a pod must read.
+    const isListed = stored.allocations !== undefined;
+    expect(state?.height).toBe(isListed ? undefined : stored.height);
+    expect(statePods.reads.flat().includes(`--last-hash=${stored.blockHash}`)).toBe(!isListed);
     expect(parameters?.minFee).toBe("2500");
   });
 
