@@ -271,14 +271,16 @@ describe("genesis", () => {
       const flags = `--chain-id c-1 --member ${await member("a")}`;
       const open = { parameters: { admissionKey: null } };
       expect(await create(flags)).toMatchObject({ admitsByVote: true });
-      expect(await create(`${flags} --rules-version 2`)).toMatch(/by vote. Pass --admission-key/);
+      expect(await create(`${flags} --rules-version 2`)).toMatch(
+        /by vote\nnext: Pass --admission-key/,
+      );
       expect(await create(`${flags} --admission-key Anyone`)).toMatchObject(open);
       expect(await create(`${flags} --profile Devnet`)).toMatchObject(open);
     });
 
     it("needs an owner for each member on Mainnet", async () => {
       const flags = `--chain-id c-1 --profile Mainnet --member ${await member("a")}`;
-      expect(await create(flags)).toMatch(/GENESIS_INVALID.*--owner for: a\n/);
+      expect(await create(flags)).toMatch(/GENESIS_INVALID.*--owner for: a\n/s);
       const entry = JSON.parse(readFileSync(path("a.json"), "utf8")) as object;
       writeFileSync(path("a.json"), JSON.stringify({ ...entry, owner: OWNER }));
       expect(await create(flags)).toMatchObject({

@@ -113,12 +113,20 @@ function defaultAdmissionKey({ profile, nonce }: GenesisSource, rulesVersion: un
   if (nonce !== undefined)
     throw new CodedError(
       "GENESIS_INVALID",
-      "a source with a nonce must say who admits validators, because that changes its hash. Pass --admission-key with vote or a public key. To reproduce a genesis that has no admission key, pass --admission-key anyone",
+      "a source with a nonce must say who admits validators, because that changes its hash",
+      {
+        action:
+          "Pass --admission-key with vote or a public key. To reproduce a genesis that has no admission key, pass --admission-key anyone.",
+      },
     );
   if (typeof rulesVersion === "number" && rulesVersion < MEMBER_VOTES_RULES)
     throw new CodedError(
       "GENESIS_INVALID",
-      `rules version ${rulesVersion} cannot admit validators by vote. Pass --admission-key with a public key, or with anyone to let anyone join who locks a bond`,
+      `rules version ${rulesVersion} cannot admit validators by vote`,
+      {
+        action:
+          "Pass --admission-key with a public key, or with anyone to let anyone join who locks a bond.",
+      },
     );
   return ADMISSION_BY_VOTE;
 }
@@ -129,7 +137,8 @@ function requireOwners({ validators }: Genesis): void {
   if (names.length > 0)
     throw new CodedError(
       "GENESIS_INVALID",
-      `each member of a Mainnet needs an owner, or its rewards go to the key on its node. Run time-cli genesis member with --owner for: ${names.join(", ")}`,
+      `each member of a Mainnet needs an owner, or its rewards go to the key on its node`,
+      { action: `Run time-cli genesis member with --owner for: ${names.join(", ")}` },
     );
 }
 
