@@ -6867,6 +6867,15 @@ spec:
                         - storedAt
                         - digest
                         - keyHashes
+                    formerRecipients:
+                      description: Removed recipients that open earlier files, until kubectl timecoin reencrypt-keys has
+                        run
+                      x-kubernetes-list-type: atomic
+                      maxItems: 64
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 256
                   required:
                     - state
                     - message

@@ -4,7 +4,7 @@ import { rfc3339 } from "../src/api/rfc3339.ts";
 import { KEYS_FILE } from "../src/desired/backup/keys-pod.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
-import { listIn, nodeContainerIn, objectIn, textIn } from "../src/observe/object-facts.ts";
+import { nodeContainerIn, objectIn, textIn } from "../src/observe/object-facts.ts";
 import type { OperatorBench } from "./operator-bench.ts";
 
 /** So small that the plugin must ask for more. */
@@ -13,6 +13,7 @@ const PAGE = 3;
 export class FakeKeyStore {
   /** The oldest first. */
   files: { readonly name: string; readonly base64: string }[] = [];
+  refusesDeletion = false;
   #count = 0;
   readonly #bench: OperatorBench;
 
@@ -45,10 +46,14 @@ export class FakeKeyStore {
     const base64 = textIn(objectIn(mounted, "binaryData"), KEYS_FILE);
     if (base64 === "") throw new Error(`pod ${pod.metadata.name} has no file to store`);
     const bytes = Buffer.from(base64, "base64");
-    const replaced = listIn(nodeContainerIn(pod.spec), "env").find(
-      ({ name }) => name === "TIMED_REPLACES",
-    );
-    this.files = this.files.filter(({ name }) => name !== replaced?.["value"]);
-    return { name: this.add(series, bytes), sizeBytes: bytes.length } satisfies KeysStored;
+    const container = nodeContainerIn(pod.spec);
+    const replaced = JSON.stringify([container?.["args"], container?.["env"]]);
+    const name = this.add(series, bytes);
+    const refusal = this.refusesDeletion ? { deletionFailure: "BUCKET_DENIED" } : undefined;
+    if (refusal === undefined)
+      this.files = this.files.filter((each) => !replaced.includes(each.name));
+    const result: KeysStored = { name, sizeBytes: bytes.length, ...refusal };
+    fake.logs.set(pod.metadata.name ?? "", result);
+    return result;
   }
 }

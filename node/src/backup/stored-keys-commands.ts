@@ -13,7 +13,7 @@ import { fetchKeys, storeKeys } from "./stored-keys.ts";
 interface Flags extends BucketFlags, SeriesFlags {
   readonly file: string;
   readonly after?: string;
-  readonly replaces?: string;
+  readonly replaces?: readonly string[];
 }
 
 type Add = (
@@ -27,7 +27,7 @@ export function addKeysCommands(add: Add): void {
     .requiredOption("--file <file>", "the encrypted file, of up to 1 MiB")
     .requiredOption("--series <name>", "the folder below keys/, which names the file's writer")
     .addOption(
-      new Option("--replaces <name>", "then delete this earlier file, which has the same keys").env(
+      new Option("--replaces <names...>", "then delete these earlier files, whose keys it has").env(
         "TIMED_REPLACES",
       ),
     );
@@ -46,25 +46,26 @@ function bytesOf(path: string): Buffer {
   }
 }
 
-function nameIn(flag: string, typed: string | undefined): string | undefined {
-  const name = typed?.trim();
-  if (name === undefined || KEYS_FILE_NAME.test(name)) return name;
+function nameIn(flag: string, typed: string): string {
+  const name = typed.trim();
+  if (KEYS_FILE_NAME.test(name)) return name;
   throw usage(`${flag} must be a name as \`timed backup fetch-keys\` prints it`);
 }
 
 async function store(repository: Repository, flags: Flags): Promise<Outcome> {
-  const replaces = nameIn("--replaces", flags.replaces);
+  const replaces = (flags.replaces ?? []).map((each) => nameIn("--replaces", each));
   const upload = { series: seriesOf(flags) ?? "", nowMs: Date.now(), replaces };
   const result = await storeKeys(repository, bytesOf(flags.file), upload);
   const { name, deletionFailure } = result;
   const warning = deletionFailure
-    ? `warning: ${replaces} is not deleted: ${deletionFailure}\n`
+    ? `warning: an earlier file is not deleted: ${deletionFailure}\n`
     : "";
   return { result, text: `stored ${name}\n${warning}` };
 }
 
 async function fetchAll(repository: Repository, flags: Flags): Promise<Outcome> {
-  const result = await fetchKeys(repository, nameIn("--after", flags.after));
+  const after = flags.after === undefined ? undefined : nameIn("--after", flags.after);
+  const result = await fetchKeys(repository, after);
   const { files, next } = result;
   const names = files.map(({ name }) => `${name}\n`).join("") || "no keys are stored\n";
   const more = next === undefined ? "" : `more files follow with --after ${next}\n`;

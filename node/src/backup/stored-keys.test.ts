@@ -47,13 +47,13 @@ it("fails if the store returns something else", async () => {
 it("deletes the file that it replaces only after it has read the new one back", async () => {
   const objects = new Map<string, Buffer>();
   const place = placeWith(objects);
-  const { name: replaces } = await storeKeys(place, FILE, UPLOAD);
+  const replaces = [(await storeKeys(place, FILE, UPLOAD)).name];
   await storeKeys(place, FILE, { ...UPLOAD, replaces });
   const damaging = placeWith(objects, (bytes) => bytes.subarray(1));
   await expect(storeKeys(damaging, FILE, { ...UPLOAD, nowMs: 1_000, replaces })).rejects.toThrow(
     "not what was written",
   );
-  expect(objects.get(`chain/keys/${replaces}`)).toEqual(FILE);
+  expect(objects.get(`chain/keys/${replaces[0]}`)).toEqual(FILE);
 
   const renewal = { ...UPLOAD, nowMs: 2_000, replaces };
   const denying = placeWith(objects);
@@ -63,7 +63,10 @@ it("deletes the file that it replaces only after it has read the new one back", 
     "BUCKET_DENIED",
   );
   const { name } = await storeKeys(place, FILE, renewal);
-  expect([name, replaces].map((each) => objects.has(`chain/keys/${each}`))).toEqual([true, false]);
+  expect([name, ...replaces].map((each) => objects.has(`chain/keys/${each}`))).toEqual([
+    true,
+    false,
+  ]);
 });
 
 it("replaces no file of the same second, and returns all of them in pages", async () => {

@@ -10,6 +10,7 @@ import {
   MAX_KEYS_FILE_BYTES,
 } from "@timecoin/sdk/internal/node/stored-keys";
 import { isRefused } from "../adapters/s3/refusals.ts";
+import { deleteAll } from "./delete-all.ts";
 import { sha256Of } from "./layout.ts";
 import type { Repository } from "./repository.ts";
 
@@ -36,15 +37,15 @@ function isAgeFile(bytes: Buffer): boolean {
 interface Upload {
   readonly series: string;
   readonly nowMs: number;
-  /** The name of an earlier file with the same content. It is deleted once the new file has been read back. */
-  readonly replaces?: string | undefined;
+  /** Earlier files whose keys are all in the new one. They are deleted once that has been read back. */
+  readonly replaces?: readonly string[];
 }
 
 /** @throws CodedError CLI_USAGE, BACKUP_DAMAGED, and what the bucket does. */
 export async function storeKeys(
   { bucket, prefix }: Place,
   bytes: Buffer,
-  { series, nowMs, replaces }: Upload,
+  { series, nowMs, replaces = [] }: Upload,
 ): Promise<KeysStored> {
   if (!isAgeFile(bytes))
     throw new CodedError(
@@ -59,9 +60,9 @@ export async function storeKeys(
   if ((await bucket.get(key, MAX_KEYS_FILE_BYTES))?.equals(bytes) !== true)
     throw new CodedError("BACKUP_DAMAGED", `${bucket.nameOf(key)} is not what was written`);
   const stored = { name, sizeBytes: bytes.length };
-  if (replaces === undefined || replaces === name) return stored;
+  const earlier = replaces.filter((each) => each !== name);
   try {
-    await bucket.delete(`${prefix}${FOLDER}${replaces}`);
+    await deleteAll(earlier, (each) => bucket.delete(`${prefix}${FOLDER}${each}`));
     return stored;
   } catch (error) {
     // Credentials that may not delete are enough to store keys.

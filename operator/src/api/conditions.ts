@@ -315,6 +315,8 @@ export const NETWORK_CONDITIONS = {
       Storing:
         "The operator uploads the keys. It does so after a change of the keys or the recipients, after each full backup, and at least once a day.",
       StoreFailed: "The upload of spec.backup.keys has failed. The message has the cause.",
+      FormerRecipients:
+        "The bucket has the current keys, but a recipient that was removed from spec.backup.keys still opens earlier files.",
       NeverSaved: "The Secrets that the message names would be lost with the namespace.",
       NotApplicable: "No validator has a key, or the unsaved keys are those of a Devnet.",
     },

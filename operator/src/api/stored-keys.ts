@@ -8,6 +8,17 @@ const MAX_RECIPIENT_LENGTH = 256;
 export const MAX_STORED_KEYS = 1024;
 export const MAX_STORED_KEYS_MESSAGE = 1400;
 
+export const MAX_FORMER_RECIPIENTS = 64;
+
+/** On a network: `reencrypt-keys` has left no file for a former recipient. Its value is that of `reencryptionOf`. */
+export const REENCRYPTED_ANNOTATION = "timecoin.dev/keys-reencrypted";
+
+/** It counts only for one spec of one object, so it says nothing about a later removal. */
+export const reencryptionOf = (network: {
+  readonly uid: string;
+  readonly generation: number;
+}): string => `${network.uid}/${network.generation}`;
+
 const RECIPIENT = /^\s*age1[02-9ac-hj-np-z]{58}\s*$/;
 const ONLY_RECIPIENTS =
   "each must be a public age recipient, age1 and 58 more characters, as `age-keygen -y` prints it. Never enter the identity AGE-SECRET-KEY-…";
@@ -59,6 +70,14 @@ export const StoredKeysStatusSchema = z
       .max(MAX_STORED_KEYS_MESSAGE)
       .describe("The state for people, and the next step"),
     last: KeysUploadSchema.optional().describe("The last file that was written and read back"),
+    formerRecipients: z
+      .array(z.string().max(MAX_RECIPIENT_LENGTH))
+      .max(MAX_FORMER_RECIPIENTS)
+      .optional()
+      .describe(
+        "Removed recipients that open earlier files, until kubectl timecoin reencrypt-keys has run",
+      )
+      .meta(atomic),
   })
   .optional()
   .describe("The keys of spec.backup.keys. Absent until there is a genesis");

@@ -47,7 +47,7 @@ export const PLUGIN_ERRORS = {
     "Check the identity, the genesis hash, the network's name and the bucket's prefix. If none of your validators is in the genesis, pass --node-id (docs/reference/stored-keys.md#which-files-count).",
   ),
   PLUGIN_BUCKET: entry(
-    "The temporary pod could not read the bucket. The bucket is unchanged.",
+    "The temporary pod could not read the bucket, or could not replace its files of keys.",
     "Look up the cause in docs/runbooks/backup-failing.md.",
   ),
   PLUGIN_NOT_CONFIRMED: entry(

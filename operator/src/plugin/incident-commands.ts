@@ -12,6 +12,7 @@ import { PluginError } from "./errors.ts";
 import { checkKeys } from "./keys/check-keys.ts";
 import { declareLost } from "./keys/declare-lost.ts";
 import { type KeysFile, readKeysFile } from "./keys/keys-file.ts";
+import { type ReencryptFlags, reencryptKeys } from "./keys/reencrypt-keys.ts";
 import { restoreKeys } from "./keys/restore-keys.ts";
 import { saveKeys } from "./keys/save-keys.ts";
 import type { Kubectl, Target } from "./kubectl.ts";
@@ -20,7 +21,7 @@ import type { Output } from "./output.ts";
 import { approveTask, runTask, showTask, type TaskFlags } from "./task/tasks.ts";
 import { memberNamed, viewOf } from "./view.ts";
 
-interface Flags extends Target, TaskFlags, RestoreFlags {
+interface Flags extends Target, TaskFlags, RestoreFlags, ReencryptFlags {
   readonly backup?: string | true;
   readonly member?: string;
   readonly source?: TaskSpec["source"];
@@ -203,6 +204,23 @@ const COMMANDS: readonly Row[] = [
       const { kubectl } = flags.manifest === undefined ? context : await findNetwork();
       return await restoreKeys(kubectl, name, await givenKeys(context));
     },
+  },
+  {
+    usage: "reencrypt-keys <network>",
+    what: "encrypt all keys in the bucket for the current recipients, and delete the earlier files",
+    options: [
+      new Option(
+        "--identity <file>",
+        "the age identities of a current recipient and of the former ones",
+      ).makeOptionMandatory(),
+      ...FROM_BUCKET.filter(({ long }) => long === "--node-id"),
+      new Option(
+        "--delete-unread",
+        "also delete this network's files that the identities cannot read",
+      ),
+    ],
+    run: async ({ findNetwork, flags, dialog }) =>
+      await reencryptKeys(await findNetwork(), flags, dialog),
   },
   {
     usage: "rotate-key <network> <member>",

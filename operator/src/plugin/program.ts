@@ -87,6 +87,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     "save-keys",
     "check-keys",
     "restore-keys",
+    "reencrypt-keys",
     "rotate-key",
     "declare-lost",
   ],

@@ -231,6 +231,62 @@ it("leads from a lost Secret to the key in the bucket", async () => {
   await world.reach("Ready", "Ready");
 });
 
+it("leaves no file that a removed recipient opens, and loses no key of those files", async () => {
+  const { bench, bucket } = world;
+  await world.reach("Verified");
+  apply([RECIPIENT]);
+  await nextUpload();
+  const earlier = ["demo-treasury", "demo-val-3-keys"].map(dataOf);
+  const data = { "treasury.json": btoa(formatSeed(new Uint8Array(32).fill(7))) };
+  bench.change("Secret", "demo-treasury", (each) => ({ ...each, data }));
+  bench.remove("Secret", "demo-val-3-keys");
+  const ofPartner = bucket.keys.add("partner", Buffer.from("not ours"));
+  apply([await identityToRecipient(OTHER)]);
+  expect(await plugin("reencrypt-keys demo")).toMatch(/^1 .*must be stored first/);
+  await nextUpload();
+  expect(world.state("KeysSaved")).toMatch(/^FormerRecipients: .*reencrypt-keys demo --identity/);
+
+  const [before, both] = [[...bucket.keys.files], `${IDENTITY}\n${OTHER}`];
+  expect(await plugin("reencrypt-keys demo")).toMatch(/^1 [^]*identity of a current recipient/);
+  expect(await plugin("reencrypt-keys demo", OTHER)).toMatch(/^1 [^]*pass --delete-unread/);
+  bucket.failing.set("store-keys", "BUCKET_DENIED");
+  expect(await plugin("reencrypt-keys demo", both)).toMatch(/^1 [^]*BUCKET_DENIED/);
+  expect(bucket.keys.files).toEqual(before);
+  bucket.failing.clear();
+  bucket.keys.refusesDeletion = true;
+  expect(await plugin("reencrypt-keys demo", both)).toMatch(/^1 [^]*could not be deleted/);
+  await world.turns(2);
+  expect(world.state("KeysSaved")).toMatch(/^FormerRecipients:/);
+
+  bucket.keys.refusesDeletion = false;
+  expect(await plugin("reencrypt-keys demo", both)).toMatch(/^0 [^]*deleted 2 earlier files/);
+  await world.reach("Stored", "KeysSaved");
+  expect(bucket.keys.files.map(({ name }) => name)).toContain(ofPartner);
+  expect(bench.names("ConfigMap").filter((name) => name.includes("reencrypt"))).toEqual([]);
+  bucket.keys.files = bucket.keys.files.filter(({ name }) => name !== ofPartner);
+  expect(await plugin("check-keys demo")).toContain("opens none of the 2 files");
+  expect(await plugin("restore-keys demo", OTHER)).toMatch(/^0 /);
+  expect(bench.names("Secret").map(dataOf)).toEqual(expect.arrayContaining([...earlier, data]));
+});
+
+it("reports each removal of a recipient, and deletes unread files only on request", async () => {
+  await world.reach("Verified");
+  const other = await identityToRecipient(OTHER);
+  for (const _round of [1, 2]) {
+    for (const recipients of [[RECIPIENT], [RECIPIENT, other]]) {
+      apply(recipients);
+      await nextUpload();
+    }
+    expect(world.state("KeysSaved")).toMatch(/^Stored:/);
+    apply([other]);
+    await nextUpload();
+    expect(world.state("KeysSaved")).toContain(`${RECIPIENT} still opens`);
+    expect(await plugin("reencrypt-keys demo --delete-unread", OTHER)).toMatch(/^0 /);
+    await world.reach("Stored", "KeysSaved");
+    expect(await plugin("check-keys demo")).toContain("opens none");
+  }
+});
+
 it("names the pod, and no task, if the bucket is not read in time", async () => {
   apply([RECIPIENT]);
   world.bucket.slow.add("fetch-keys");

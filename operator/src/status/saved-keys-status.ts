@@ -5,15 +5,20 @@
  */
 import type { ConditionState } from "../api/condition.ts";
 import type { StoredKeysStatus } from "../api/stored-keys.ts";
+import { named } from "../api/wording.ts";
 import type { Facts } from "../plan/facts.ts";
 import { neverSaved, validatorSecrets } from "../plan/keys/saved-keys.ts";
 
 export function keysSaved(facts: Facts, stored?: StoredKeysStatus): ConditionState {
+  const { name, namespace, spec } = facts.network;
+  if (stored?.state === "Stored" && stored.formerRecipients !== undefined) {
+    const message = `the keys are stored, but ${named(stored.formerRecipients, "still opens", "still open")} earlier files. Run kubectl timecoin reencrypt-keys ${name} --identity FILE -n ${namespace}`;
+    return { status: "False", reason: "FormerRecipients", message };
+  }
   if (stored !== undefined) {
     const { state: reason, message } = stored;
     return { status: reason === "Stored" ? "True" : "False", reason, message };
   }
-  const { name, namespace, spec } = facts.network;
   if (validatorSecrets(facts).length === 0)
     return { status: "Unknown", reason: "NotApplicable", message: "no validator has a key" };
   const cause = neverSaved(facts);

@@ -87,7 +87,7 @@ async function reconcileNetwork(
   const faucet = await keepFaucet(options, view, work);
   const httpRoute = await keepHttpRoute(options, view, work);
   const bucket = await keepBackups(options, view, work);
-  const storedKeys = await keepStoredKeys(options, view, bucket.backup);
+  const storedKeys = await keepStoredKeys(options, view, { backup: bucket.backup, object });
 
   // Report.
   const isInterrupted = failures.length > 0;

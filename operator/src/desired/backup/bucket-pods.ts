@@ -13,6 +13,7 @@ import { resourcesBeside } from "../resources-beside.ts";
 import {
   CONTAINER_NAME,
   configMount,
+  type Mount,
   oneShotPod,
   type PodParts,
   taskOwner,
@@ -142,16 +143,17 @@ export function backupPod(context: BuildContext, upload: Upload): Manifest {
 /** A step of spec.restore that runs one short command. */
 export interface RestoreCommand {
   readonly name: string;
-  readonly command: "genesis" | "list" | "mark" | "fetch-keys";
+  readonly command: "genesis" | "list" | "mark" | "fetch-keys" | "store-keys";
   readonly flags: readonly string[];
   /** For options that an older image ignores. It would refuse an unknown flag. */
   readonly env?: readonly JsonObject[];
+  readonly mounts?: readonly Mount[];
 }
 
 export function restoreCommandPod(
   context: BuildContext,
   access: BucketAccess,
-  { name, command, flags, env = [] }: RestoreCommand,
+  { name, command, flags, env = [], mounts = [] }: RestoreCommand,
 ): Manifest {
   const { network } = context;
   return bucketPod(context, access, {
@@ -160,5 +162,6 @@ export function restoreCommandPod(
     image: pinned(network, imageOf(network, "restore")),
     args: [...bucketArgs(command, access, network.spec.expectedGenesisHash ?? ""), ...flags],
     env,
+    mounts,
   });
 }

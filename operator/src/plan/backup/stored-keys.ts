@@ -5,7 +5,9 @@
 import { advice, type NextAction, nextStep } from "../../api/next-steps.ts";
 import {
   type KeysUpload,
+  MAX_FORMER_RECIPIENTS,
   MAX_STORED_KEYS_MESSAGE,
+  reencryptionOf,
   type StoredKeysStatus,
 } from "../../api/stored-keys.ts";
 import { counted } from "../../api/wording.ts";
@@ -129,4 +131,26 @@ export function nextKeysStep(
   const failed = storeFailed(facts, failure, repairOf(pod, failure));
   const isPausing = end !== undefined && nowMs < end.atMs + RETRY_MS;
   return isPausing ? { status: failed } : { status: failed, act: "RemovePod" };
+}
+
+/**
+ * Adds the removed recipients for whom the bucket has files. An upload counts from its start, because its pod may be
+ * removed after it has written the file.
+ */
+export function withFormerRecipients(
+  { network }: Facts,
+  { formerRecipients: _earlier, ...status }: StoredKeysStatus,
+  seen: { readonly upload: KeysUpload | undefined; readonly reencrypted: string | undefined },
+): StoredKeysStatus {
+  if (seen.reencrypted === reencryptionOf(network)) return status;
+  const { bucket, recipients = [] } = keysDestinationOf(network) ?? {};
+  const { last, formerRecipients = [] } = network.status.storedKeys ?? {};
+  const ofUploads = [last, seen.upload].flatMap((each) =>
+    each?.bucket === bucket ? (each?.recipients ?? []) : [],
+  );
+  const former = [...new Set([...formerRecipients, ...ofUploads])].filter(
+    (each) => !recipients.includes(each),
+  );
+  if (former.length === 0) return status;
+  return { ...status, formerRecipients: former.slice(0, MAX_FORMER_RECIPIENTS) };
 }

@@ -87,7 +87,7 @@ async function createMissing(
   return created;
 }
 
-async function fetchFiles(
+export async function fetchFiles(
   source: NetworkSource,
   hash: string,
   dialog: Dialog,

@@ -1,4 +1,4 @@
-/** Runs a reading command of `timed backup` in a temporary pod, so that the user needs no access to the bucket. */
+/** Runs a command of `timed backup` in a temporary pod, so that the user needs no access to the bucket. */
 import { randomBytes } from "node:crypto";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { parseJson } from "@timecoin/sdk/http";
@@ -7,7 +7,11 @@ import type { z } from "zod";
 import type { BucketSpec } from "../../api/backup-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { bucketAccount, restoreBucketOf } from "../../desired/backup/bucket.ts";
-import { BUCKET_CONTAINER, restoreCommandPod } from "../../desired/backup/bucket-pods.ts";
+import {
+  BUCKET_CONTAINER,
+  type RestoreCommand,
+  restoreCommandPod,
+} from "../../desired/backup/bucket-pods.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { bucketPodFactsOf } from "../../observe/backup/bucket-pods.ts";
 import { accessWith } from "../../observe/backup/bucket-secret.ts";
@@ -22,9 +26,7 @@ import { childrenBy, findBy } from "../view.ts";
 
 const TIMEOUT_SECONDS = 300;
 
-interface BucketRead {
-  readonly command: "list" | "genesis" | "fetch-keys";
-  readonly flags: readonly string[];
+interface BucketRead extends Omit<RestoreCommand, "name"> {
   /** The genesis hash, which names the chain's folder in the bucket. */
   readonly hash: string;
 }
@@ -60,7 +62,7 @@ export function bucketToRead(network: TimeCoinNetwork): BucketSpec {
 
 async function podFor(
   { kubectl, network }: NetworkSource,
-  { hash, command, flags }: BucketRead,
+  { hash, command, flags, ...more }: BucketRead,
 ): Promise<KubeObject> {
   const bucket = bucketToRead(network);
   const access = await accessWith(
@@ -76,7 +78,12 @@ async function podFor(
   const pinned = { ...network, spec: { ...network.spec, expectedGenesisHash: hash } };
   const context = { network: pinned, operator: { namespace: undefined, clusterDomain: "" } };
   const name = `${network.name}-read-bucket-${randomBytes(3).toString("hex")}`;
-  const pod = restoreCommandPod(context, access, { name, command, flags: ["--json", ...flags] });
+  const pod = restoreCommandPod(context, access, {
+    ...more,
+    name,
+    command,
+    flags: ["--json", ...flags],
+  });
   // The operator removes every bucket pod that the network owns and that no restore needs.
   const { ownerReferences: _owners, namespace: _namespace, ...metadata } = pod.metadata;
   // A member shows which user the platform allows. Without members, the network's ServiceAccount may not exist.

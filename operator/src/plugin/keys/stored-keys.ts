@@ -140,10 +140,18 @@ function laterFiles(trusted: readonly Opened[], closed: readonly Unopened[]): st
     .map(({ path }) => `${path} is newer, and is for other recipients, so keys may be missing`);
 }
 
+interface OpenedKeys {
+  /** The files that count, merged. */
+  readonly file: KeysFile;
+  /** Their names in the bucket. */
+  readonly names: readonly string[];
+  /** The time of the newest. */
+  readonly storedAt: string;
+  readonly lines: readonly string[];
+}
+
 /** @throws PluginError PLUGIN_STORED_KEYS if no file counts. */
-export async function openStoredKeys(
-  input: StoredKeysInput,
-): Promise<{ readonly file: KeysFile; readonly lines: readonly string[] }> {
+export async function openStoredKeys(input: StoredKeysInput): Promise<OpenedKeys> {
   const { network, genesisHash, nodeId } = input;
   const all: (Opened | Unopened)[] = [];
   for (const each of input.files) all.push(await open(input, each));
@@ -168,10 +176,11 @@ export async function openStoredKeys(
   const validators = validatorsOf(network, file.items) ?? [];
   const usable = validators.filter((each) => isUsable(checkValidator(network, each, file.items)));
   const closed = unopened.filter(({ problem }) => problem === undefined);
+  const storedAt = trusted.at(-1)?.storedAt ?? "";
   const lines = [
     ...[...ignored, ...laterFiles(trusted, closed)].map((text) => `warning: ${text}`),
     ...notes,
-    `decrypted ${counted(trusted.length, "file")} with ${usable.length} of ${validators.length} validator keys; the newest is of ${trusted.at(-1)?.storedAt}`,
+    `decrypted ${counted(trusted.length, "file")} with ${usable.length} of ${validators.length} validator keys; the newest is of ${storedAt}`,
   ];
-  return { file, lines };
+  return { file, names: trusted.map(({ path }) => path), storedAt, lines };
 }

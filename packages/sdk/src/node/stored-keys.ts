@@ -12,7 +12,7 @@ const Name = z.string().regex(KEYS_FILE_NAME);
 export const KeysStored = z.object({
   name: Name,
   sizeBytes: z.int(),
-  /** The error's code, if the file of --replaces is still there. */
+  /** The error's code, if a file of --replaces is still there. */
   deletionFailure: z.string().optional(),
 });
 export type KeysStored = z.infer<typeof KeysStored>;

@@ -7,7 +7,7 @@ import { MAX_KEYS_FILE_BYTES } from "@timecoin/sdk/internal/node/stored-keys";
 import type { BackupStatus } from "../../../api/backup-spec.ts";
 import { advice, type NextAction, nextStep } from "../../../api/next-steps.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
-import type { StoredKeysStatus } from "../../../api/stored-keys.ts";
+import { REENCRYPTED_ANNOTATION, type StoredKeysStatus } from "../../../api/stored-keys.ts";
 import { keysConfigMap, keysPod } from "../../../desired/backup/keys-pod.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { listText } from "../../../desired/keys/saved-objects.ts";
@@ -26,12 +26,13 @@ import {
   keysDestinationOf,
   nextKeysStep,
   storeFailed,
+  withFormerRecipients,
 } from "../../../plan/backup/stored-keys.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { createOnce, evictBucketPod } from "../../shared/bucket-objects.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { awaitsCrd } from "../../shared/old-crd.ts";
-import type { ReconcileOptions } from "../../shared/options.ts";
+import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { AdvisedError, attempt } from "./attempt.ts";
 
 /** Secrets are not watched. Without a sign of a change, all are read once in 15 s for each member, within these bounds. */
@@ -39,37 +40,39 @@ const READ_EVERY = { minMs: 60_000, msPerMember: 15_000, maxMs: 600_000 };
 
 /**
  * It throws only for a broken invariant.
- * @param backup as this reconcile will report it, so that no status has a new backup beside keys that count as stored.
+ * `backup` is as this reconcile will report it, so that no status has a new backup beside keys that count as stored.
  */
 export async function keepStoredKeys(
   options: ReconcileOptions,
   view: NetworkView,
-  backup: BackupStatus | undefined,
+  { backup, object }: { readonly backup: BackupStatus | undefined; readonly object: NetworkObject },
 ): Promise<StoredKeysStatus | undefined> {
   const { network, genesis, leftovers } = view.facts;
   const facts = { ...view.facts, network: { ...network, status: { ...network.status, backup } } };
   const isWanted = keysDestinationOf(network) !== undefined;
   const isIdle = network.spec.paused || awaitsCrd(network) || leftovers.length > 0;
   let status = isWanted ? network.status.storedKeys : undefined;
-  let due: { readonly pod: KeysPodFacts | undefined } | undefined;
+  let pod: KeysPodFacts | undefined;
+  let isDue = false;
   if (genesis.state !== "Present") return status;
   const fault = await attempt(options, view, "check the stored keys", async () => {
-    const pod = await readKeysPod(options, network);
+    pod = await readKeysPod(options, network);
     const step = isWanted
       ? nextKeysStep(facts, await currentDigest(options, facts, genesis.genesis), pod)
       : ({ status, act: "RemovePod" } as const);
     status = step.status;
-    if (step.act === "Upload" && !isIdle) due = { pod };
+    isDue = step.act === "Upload" && !isIdle;
     if (step.act === "RemovePod" && pod?.deleting === false && !isIdle)
       await evictBucketPod(options, network.namespace, pod);
   });
-  const refusal =
-    due === undefined
-      ? fault
-      : await attempt(options, view, "store the keys", () =>
-          upload(options, view, genesis.genesis, due?.pod),
-        );
-  return refusal === undefined || !isWanted ? status : storeFailed(facts, refusal.message);
+  const refusal = isDue
+    ? await attempt(options, view, "store the keys", () =>
+        upload(options, view, genesis.genesis, pod),
+      )
+    : fault;
+  if (refusal !== undefined && isWanted) status = storeFailed(facts, refusal.message);
+  const reencrypted = object.metadata.annotations?.[REENCRYPTED_ANNOTATION];
+  return status && withFormerRecipients(facts, status, { upload: pod?.upload, reencrypted });
 }
 
 /** Changes whenever the operator knows of a new key. The message of a rotation shows that it has created its Secret. */
