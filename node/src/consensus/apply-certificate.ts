@@ -8,6 +8,7 @@ import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect } from "./api.ts";
 import { reportDoubleVote } from "./evidence.ts";
+import { lockOnOwnPrecommit } from "./returned-locks.ts";
 import { startRound } from "./rounds.ts";
 import { type ConsensusState, isKept, roundOf } from "./state.ts";
 import { addVote, isNil, signersPower, type Tally, valueOf, voteIn } from "./tally.ts";
@@ -33,6 +34,8 @@ export function applyCertificate(
   if (type === PRECOMMIT && !nil && state.commit === undefined) {
     state.changed = true;
     state.commit = { round, hash: blockHash, certificate };
+    const own = voteIn(certificate, state.context.self ?? -1);
+    if (own !== undefined) lockOnOwnPrecommit(state, own);
   }
   const isAhead = round > state.round || state.step === "newHeight";
   const entry = { type: "certificate", certificate } as const;

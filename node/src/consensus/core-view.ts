@@ -15,10 +15,11 @@ import {
   type VoteType,
 } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote, VoteGroup } from "@timecoin/protocol/types/consensus";
-import type { HeightContext, Step } from "./api.ts";
+import type { Effect, HeightContext, Step } from "./api.ts";
 import { isAwaited } from "./fetch-polka.ts";
+import { returnedLocksAgainst } from "./returned-locks.ts";
 import { isQuorum } from "./round-certificate.ts";
-import { type ConsensusState, candidateOf, isKept } from "./state.ts";
+import { type ConsensusState, candidateOf, isKept, type Lock } from "./state.ts";
 import { certificateOf } from "./tally.ts";
 import { timeoutMs } from "./timeouts.ts";
 
@@ -96,6 +97,16 @@ export class CoreView {
   voteIn(round: Round, type: VoteType, validatorIndex: number): Vote | undefined {
     const { prevotes, precommits } = this.#state().rounds.get(round) ?? {};
     return (type === PREVOTE ? prevotes : precommits)?.votes[validatorIndex];
+  }
+
+  /** Whether a precommit of this node's key for a block has arrived that the core did not ask for. */
+  get hasReturnedLock(): boolean {
+    return this.#state().returnedLocks.length > 0;
+  }
+
+  /** The locks of such precommits that forbid this vote. */
+  returnedLocksAgainst(vote: Extract<Effect, { type: "signVote" }>): readonly Lock[] {
+    return returnedLocksAgainst(this.#state(), vote);
   }
 
   /** The valid value, which this node proposes if it leads. */

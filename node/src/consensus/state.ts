@@ -79,6 +79,8 @@ export interface ConsensusState {
   /** The current input has changed something that a replay must restore. */
   changed: boolean;
   lock: Lock | undefined;
+  /** From precommits of this node's key that the core did not ask for (returned-locks.ts). */
+  returnedLocks: Lock[];
   /** The value with the highest known PoLC, and that PoLC's round (-1: none). */
   valid: Candidate | undefined;
   validRound: Round;
@@ -124,6 +126,7 @@ export function startOfHeight(
     round: 0,
     step: "newHeight",
     lock: undefined,
+    returnedLocks: [],
     valid: undefined,
     validRound: -1,
     polkaRound: -1,

@@ -9,6 +9,7 @@ import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect } from "./api.ts";
 import { reportDoubleVote } from "./evidence.ts";
 import { adoptPolka } from "./lock.ts";
+import { lockOnOwnPrecommit } from "./returned-locks.ts";
 import { type Candidate, type ConsensusState, isKept, type RoundState, roundOf } from "./state.ts";
 import { addVote, type Tally } from "./tally.ts";
 
@@ -59,7 +60,10 @@ export function receiveVote(state: ConsensusState, vote: Vote, out: Effect[]): v
   if (vote.height !== state.context.height) return;
   const index = vote.validatorIndex;
   invariant(index < state.context.validators.length, "the driver checks a vote's validator index");
-  if (index === state.context.self) rememberOwn(state, vote);
+  if (index === state.context.self) {
+    rememberOwn(state, vote);
+    lockOnOwnPrecommit(state, vote);
+  }
   if (isKept(state, vote.round)) countVote(state, vote, out);
   else if (vote.round > state.round) holdBeyond(state, vote);
 }

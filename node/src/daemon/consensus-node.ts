@@ -110,6 +110,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     voteRelay: config.consensus.voteRelay,
     ...coreSharingOf(genesis.profile, config.consensus),
     assumeRuleSupport: config.consensus.assumeRuleSupport,
+    abandonBlock: config.consensus.abandonBlock,
     pacing: { minBlockMs, emptyBlockIntervalMs },
     budget: budgetOf(options, log),
     sync: { ...config.sync, graceMs: SYNC_GRACE_MS },

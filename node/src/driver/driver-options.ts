@@ -5,6 +5,7 @@ import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import type {
   BlockHeader,
   CertifiedBlock,
+  HashHex,
   Height,
   Transaction,
 } from "@timecoin/protocol/types/chain";
@@ -66,6 +67,8 @@ export interface DriverOptions extends CoreSharing {
   readonly voteRelay: VoteRelayMode;
   /** Whether the first vote on the rules may go ahead without every validator's announcement. */
   readonly assumeRuleSupport?: boolean | undefined;
+  /** A block that the key may vote against, although peers have returned its precommit for it. */
+  readonly abandonBlock?: HashHex | undefined;
   readonly pacing: PacingParams;
   readonly budget: BlockBudget;
   readonly sync: SyncOptions;

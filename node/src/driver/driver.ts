@@ -78,11 +78,11 @@ export class Driver implements DriverCallbacks {
 
   /** The first height that it may sign, why it does not sign the current one, and how far its clock is off. */
   get signing() {
-    const { chain, hold, safety, loop } = this.#parts;
+    const { chain, hold, safety, loop, locks } = this.#parts;
     const held = hold.refusal(chain.head.height + 1);
     const { advice } = safety.standstill;
-    const refusal =
-      held === undefined || advice === undefined ? (held ?? loop.refusal) : `${held}; ${advice}`;
+    const advised = held === undefined || advice === undefined ? held : `${held}; ${advice}`;
+    const refusal = advised ?? loop.refusal ?? locks.refusal;
     const { signsFrom: fromHeight, elsewhereHeight } = hold;
     return { fromHeight, elsewhereHeight, refusal, clockOffsetMs: safety.clocks.offsetMs };
   }

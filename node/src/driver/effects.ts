@@ -13,6 +13,7 @@ import type { Gossip } from "./gossip/gossip.ts";
 import type { Outbound } from "./peers/outbound.ts";
 import type { Reachability } from "./peers/reachability.ts";
 import type { RuleSupport } from "./peers/rule-support.ts";
+import type { LockGuard } from "./safety/lock-guard.ts";
 import type { RemoteSigning } from "./safety/remote-signing.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import { SignQueue } from "./safety/sign-queue.ts";
@@ -33,6 +34,7 @@ export interface EffectsOptions extends Pick<DriverOptions, "stateChunk"> {
   readonly pool: Pick<DriverPool, "drop">;
   readonly flow: Pick<TxFlow, "select" | "isSpread" | "entered">;
   readonly hold: SignHold;
+  readonly locks: LockGuard;
   readonly support: Pick<RuleSupport, "mayPropose">;
   readonly log: Log;
   readonly metrics: Metrics;

@@ -21,6 +21,7 @@ import { RuleSupport } from "./peers/rule-support.ts";
 import { VoterLinks } from "./peers/voter-links.ts";
 import { Warnings } from "./peers/warnings.ts";
 import { haltOnDivergence, haltOnFork } from "./safety/halt.ts";
+import { LockGuard } from "./safety/lock-guard.ts";
 import { RemoteSigning, type RemoteSigningListener } from "./safety/remote-signing.ts";
 import { type HoldListener, Safety } from "./safety/safety.ts";
 import { Sync } from "./sync/sync.ts";
@@ -105,6 +106,7 @@ function buildShared(options: DriverOptions, driver: DriverCallbacks) {
     clock,
     loop,
     core: loop.view,
+    locks: new LockGuard({ ...options, core: loop.view }),
     timers: new ConsensusTimers(clock, (timeout) => driver.onTimeout(timeout)),
     peers,
     outbound,

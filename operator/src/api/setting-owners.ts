@@ -77,6 +77,7 @@ export const SETTING_OWNERS: Readonly<Record<string, Refusal>> = {
   "consensus.blockBudgetMs": FREE,
   "consensus.compactFromBytes": FREE,
   "consensus.doubleSignCheckHeight": LOST_STATE,
+  "consensus.abandonBlock": FREE,
   "consensus.assumeRuleSupport": FREE,
   "consensus.stopHeight": unsafe("to upgrade at a height, use spec.upgrade.atHeight"),
   "mempool.maxTxs": FREE,

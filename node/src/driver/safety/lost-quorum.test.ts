@@ -1,10 +1,26 @@
 // Two of four validators lose their disks in the middle of a height. An administrator lets one of them sign again.
 
+import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { PRECOMMIT, PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
+import type { TestNode } from "../../../test/driver-node.ts";
 import { MemorySigner } from "../../../test/memory/memory-signer.ts";
 import { seenSigning } from "../../daemon/keys/seen-signing.ts";
+
+/** Stops the node, does what `timed init --signed-up-to` does with the height of its last block, and starts it. */
+function release(network: DriverNetwork, node: TestNode): void {
+  node.crash();
+  const { store, wal, height: signedUpTo } = node;
+  const key = network.keyOf(network.nodes.indexOf(node));
+  const { publicKey } = key;
+  const { genesisHash } = network;
+  const seen = seenSigning({ publicKey, genesisHash, store, wal, lastBlocks: 10, signedUpTo });
+  expect(seen).toBeLessThanOrEqual(signedUpTo);
+  const sign = (bytes: Uint8Array) => key.sign(bytes);
+  node.signer = new MemorySigner({ publicKey, sign, minHeight: signedUpTo });
+  node.start();
+}
 
 // A height has nine signatures. The released validator leads the first of these two heights.
 const MOMENTS = Array.from({ length: 18 }, (_, i) => 10 + i);
@@ -21,20 +37,8 @@ it.each(MOMENTS)("ejects nobody if the disks are lost after %i signatures", (cou
   network.run(2_000);
   network.start(released, waiting);
   network.run(5_000);
-  released.crash();
-
-  // These are the check and the result of `timed init --signed-up-to`.
-  const { store, wal, height: signedUpTo } = released;
-  const key = network.keyOf(0);
-  const { publicKey } = key;
-  const { genesisHash } = network;
-  const seen = seenSigning({ publicKey, genesisHash, store, wal, lastBlocks: 10, signedUpTo });
-  expect(seen).toBeLessThanOrEqual(signedUpTo);
-  const sign = (bytes: Uint8Array) => key.sign(bytes);
-  released.signer = new MemorySigner({ publicKey, sign, minHeight: signedUpTo });
-
-  released.start();
-  network.untilHeight(signedUpTo + 5);
+  release(network, released);
+  network.untilHeight(released.height + 5);
   expect(survivor.node.chain.validators).toHaveLength(4);
 });
 
@@ -79,4 +83,102 @@ it("drops a waiting request if the vote of its step is returned meanwhile", () =
   network.untilHeight(4);
   expect(network.signed).not.toContain("v0/2/0/2");
   expect(network.signed).toContain("v0/3/0/2");
+});
+
+describe("a precommit that peers have returned", () => {
+  const HEIGHT = 5;
+  const isVote = (message: Message, type: VoteType): boolean =>
+    message.type === "vote" && message.vote.type === type;
+
+  /** A and B lose their disks once `isOver` holds at HEIGHT. Until then, only the messages that pass are delivered. */
+  function wipedAfter(
+    passes: (from: string, to: string, message: Message) => boolean,
+    isOver: (network: DriverNetwork) => boolean,
+  ) {
+    const names = new Map<string, string>();
+    const network = new DriverNetwork({
+      delayMs: (from, to, frame) => {
+        const [sender, receiver] = [names.get(from), names.get(to)];
+        if (frame === undefined || sender === undefined || receiver === undefined) return 2;
+        return passes(sender, receiver, decodeFrame(frame)) ? 2 : undefined;
+      },
+    });
+    network.start();
+    network.untilHeight(HEIGHT - 1);
+    const nodes = { a: network.at(0), b: network.at(1), c: network.at(2), d: network.at(3) };
+    for (const [name, node] of Object.entries(nodes)) names.set(node.options.id, name);
+    network.until("the loss", () => isOver(network));
+    for (const node of [nodes.a, nodes.b, nodes.c]) node.crash();
+    network.run(10);
+    names.clear();
+    for (const node of [nodes.a, nodes.b]) node.wipe();
+    return { network, ...nodes };
+  }
+
+  /** A, B and C precommit a block that D never gets. Only C commits it, and stays down. A and B are released. */
+  function committedByOne() {
+    const scene = wipedAfter(
+      (from, to, message) => {
+        if (to === "d") return from !== "c" && message.type === "vote";
+        return from !== "c" || message.type === "proposal" || isVote(message, PREVOTE);
+      },
+      (network) => network.at(2).height === HEIGHT,
+    );
+    const { network, a, b, c } = scene;
+    network.start(a, b);
+    network.run(60_000);
+    for (const node of [a, b]) release(network, node);
+    network.run(20_000);
+    return { ...scene, hash: network.hashAt(c, HEIGHT) };
+  }
+
+  it("keeps the chain halted, with the block in the status, until a node with that block returns", () => {
+    const { network, a, b, c, d, hash } = committedByOne();
+    expect(d.height).toBe(HEIGHT - 1);
+    for (const { node } of [a, b]) expect(node.driver.signing.refusal).toContain(hash);
+    c.start();
+    network.untilHeight(HEIGHT + 3);
+    network.checkSafety();
+    for (const { node } of [a, b]) expect(node.driver.signing.refusal).toBeUndefined();
+  });
+
+  it("is given up only by the hash of its block", () => {
+    const { network, a, b, d, hash } = committedByOne();
+    const restartWith = (abandonBlock: string | undefined): void => {
+      for (const node of [a, b]) {
+        node.crash();
+        Object.assign(node.options.config.consensus, { abandonBlock });
+        node.start();
+      }
+    };
+    restartWith("ab".repeat(32));
+    network.run(30_000);
+    expect(d.height).toBe(HEIGHT - 1);
+    // A's last vote is a prevote for nil that its log lacks, so the next start requests it again.
+    const { core } = a.node.driver;
+    const hasPrevoted = () => core.step === "prevote" && core.proposalIn(core.round) !== undefined;
+    network.until("A prevotes on a proposal", hasPrevoted);
+    restartWith(hash);
+    network.untilHeight(HEIGHT + 3);
+    expect(network.doubleSigned).toEqual([]);
+    expect(a.log.filter(({ message }) => message.includes("signature refused"))).toEqual([]);
+  });
+
+  it("holds up no recovery if the surviving validators precommit nil in its round", () => {
+    // A's polka needs B's prevote, which reaches nobody else. D never gets the proposal.
+    const { network, a, b, c, d } = wipedAfter(
+      (from, to, message) =>
+        (from !== "b" || to === "a" || message.type === "proposal") &&
+        (message.type === "vote" || (message.type === "proposal" && to !== "d")),
+      ({ signed }) => signed.includes(`v0/${HEIGHT}/0/3`) && signed.includes(`v3/${HEIGHT}/0/2`),
+    );
+    network.start(a, b, c);
+    network.run(60_000);
+    release(network, a);
+    expect(a.node.driver.core.hasReturnedLock).toBe(true);
+    network.untilHeight(HEIGHT + 15);
+    network.checkSafety();
+    expect(d.node.chain.validators).toHaveLength(4);
+    expect(b.node.driver.signing.refusal).toBeUndefined();
+  });
 });

@@ -1,7 +1,7 @@
 import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import type { SignVote } from "../core/sign-position.ts";
-import { SignQueue } from "./sign-queue.ts";
+import { SignQueue, type SignQueueOptions } from "./sign-queue.ts";
 
 const vote = (round: number, voteType: 1 | 2 = PREVOTE): SignVote => ({
   type: "signVote",
@@ -10,6 +10,8 @@ const vote = (round: number, voteType: 1 | 2 = PREVOTE): SignVote => ({
   round,
   blockHash: undefined,
 });
+
+const locks: SignQueueOptions["locks"] = { permitted: (effect) => effect };
 
 function queueWith(
   refusal: string | undefined,
@@ -20,7 +22,7 @@ function queueWith(
   const said: string[] = [];
   const say = (_fields: object, message: string): void => void said.push(message);
   const log = { debug: say, info: say, warn: say, error: say };
-  const queue = new SignQueue({ hold: { refusal: () => hold.response }, log }, (effect) => {
+  const queue = new SignQueue({ hold: { refusal: () => hold.response }, locks, log }, (effect) => {
     signed.push(effect.round);
     onSign(effect);
   });

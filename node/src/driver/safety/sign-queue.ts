@@ -7,6 +7,7 @@
 
 import type { Log } from "../../ports.ts";
 import type { SignProposal, SignVote } from "../core/sign-position.ts";
+import type { LockGuard } from "./lock-guard.ts";
 import type { RemoteSigning } from "./remote-signing.ts";
 import type { SignHold } from "./sign-hold.ts";
 
@@ -14,12 +15,14 @@ const MAX_WAITING = 64;
 
 export interface SignQueueOptions {
   readonly hold: Pick<SignHold, "refusal">;
+  readonly locks: Pick<LockGuard, "permitted">;
   readonly remote?: Pick<RemoteSigning, "fetch"> | undefined;
   readonly log: Log;
 }
 
 export class SignQueue {
   readonly #hold: Pick<SignHold, "refusal">;
+  readonly #locks: SignQueueOptions["locks"];
   readonly #remote: SignQueueOptions["remote"];
   readonly #log: Log;
   readonly #sign: (effect: SignVote | SignProposal) => void;
@@ -28,6 +31,7 @@ export class SignQueue {
 
   constructor(options: SignQueueOptions, sign: (effect: SignVote | SignProposal) => void) {
     this.#hold = options.hold;
+    this.#locks = options.locks;
     this.#remote = options.remote;
     this.#log = options.log;
     this.#sign = sign;
@@ -45,10 +49,11 @@ export class SignQueue {
       const refusal = this.#hold.refusal(first.height);
       this.#logChange(refusal, first.height);
       if (refusal !== undefined) return;
-      const fetched = this.#remote?.fetch(first) ?? "ready";
+      const effect = this.#locks.permitted(first);
+      const fetched = this.#remote?.fetch(effect) ?? "ready";
       if (fetched === "waiting") return;
       this.#waiting.shift();
-      if (fetched === "ready") this.#sign(first);
+      if (fetched === "ready") this.#sign(effect);
     }
   }
 

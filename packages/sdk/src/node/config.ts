@@ -333,6 +333,13 @@ const Consensus = z.strictObject({
     .describe(
       "For a node without its sign state: how many recent blocks it searches for its own signature at startup, and how many heights it waits before signing. 0 disables both",
     ),
+  abandonBlock: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/, "is not a hash (64 hex digits, lower case)")
+    .optional()
+    .describe(
+      "Hash of a block that a validator gives up, although it precommitted it before it lost its data. If any node has committed that block, the chain forks",
+    ),
   assumeRuleSupport: z
     .boolean()
     .optional()

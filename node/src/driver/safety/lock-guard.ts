@@ -1,0 +1,65 @@
+// Replaces a vote by nil if it would break the lock of a returned precommit (consensus/returned-locks.ts). Nil is
+// always safe, and a missing vote could stall the round. If such locks halt the chain, the status names their block,
+// and only `consensus.abandonBlock` gives it up.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { HashHex } from "@timecoin/protocol/types/chain";
+import type { CoreView } from "../../consensus/core-view.ts";
+import type { Lock } from "../../consensus/state.ts";
+import { comparePositions, type DurableSigner } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import { type SignProposal, type SignVote, signPositionOf } from "../core/sign-position.ts";
+import { signRequestOf } from "./signing.ts";
+
+export interface LockGuardOptions {
+  readonly chain: Pick<ChainState, "verifyContext">;
+  readonly core: Pick<CoreView, "context" | "hasReturnedLock" | "returnedLocksAgainst">;
+  readonly signer: DurableSigner | undefined;
+  /** Returned precommits for this block lock nothing. */
+  readonly abandonBlock?: HashHex | undefined;
+}
+
+export class LockGuard {
+  readonly #options: LockGuardOptions;
+  /** The last vote for a block, if it was replaced. */
+  #replaced: SignVote | undefined;
+
+  constructor(options: LockGuardOptions) {
+    this.#options = options;
+  }
+
+  /** Why the validator votes for no block; undefined if it does. */
+  get refusal(): string | undefined {
+    const lock = this.#replaced && this.#lockAgainst(this.#replaced);
+    if (lock === undefined) return undefined;
+    const hash = toHex(lock.hash);
+    return `it votes only for block ${hash}, which its key precommitted before the loss of its data, and which may be final. If the chain stays halted, start every node that may have that block. If none has it, set consensus.abandonBlock to its hash`;
+  }
+
+  /** What to sign for this request. */
+  permitted(effect: SignVote | SignProposal): SignVote | SignProposal {
+    if (!this.#options.core.hasReturnedLock) return effect;
+    if (effect.type === "signProposal" || effect.blockHash === undefined) return effect;
+    const isPermitted = this.#wasSigned(effect) ?? this.#lockAgainst(effect) === undefined;
+    this.#replaced = isPermitted ? undefined : effect;
+    return isPermitted ? effect : { ...effect, blockHash: undefined };
+  }
+
+  #lockAgainst(vote: SignVote): Lock | undefined {
+    const { core, abandonBlock } = this.#options;
+    if (vote.height !== core.context.height) return undefined;
+    return core.returnedLocksAgainst(vote).find(({ hash }) => toHex(hash) !== abandonBlock);
+  }
+
+  /**
+   * Whether the last signature was for this vote's block; undefined if it has another position. After a restart the
+   * last vote is requested again, and must be repeated even if the locks have changed since.
+   */
+  #wasSigned(vote: SignVote): boolean | undefined {
+    const { signer, chain } = this.#options;
+    if (signer?.last === undefined) return undefined;
+    if (comparePositions(signPositionOf(vote), signer.last) !== 0) return undefined;
+    // At its last position, the double-sign guard only compares.
+    return signer.sign(signRequestOf(chain.verifyContext.genesisHash, vote)).ok;
+  }
+}
