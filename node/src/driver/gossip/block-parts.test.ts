@@ -1,7 +1,7 @@
 // Large blocks in parts, through whole nodes: a leader keeps its round by delivering, and loses it soon after it stops.
 
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
-import type { Message } from "@timecoin/protocol/codec/frames";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { BLOCK_PART_BYTES } from "@timecoin/protocol/types/limits";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
@@ -158,6 +158,22 @@ describe("a leader", () => {
     });
     expect(replaceMs()).toBeCloseTo(300, -2);
   });
+
+  it.each([1, PAYMENTS_PER_PART - 1])(
+    "keeps its round if another validator sends %i transactions of each part first",
+    (count) => {
+      const { others, decide } = scene({
+        onPart: (part, send, { nth, to }) => {
+          send(part, 120 * (nth + 1));
+          const indices = part.indices.slice(0, count);
+          const early = { ...part, indices, transactions: part.transactions.slice(0, count) };
+          const [faulty, receiver] = [others[0], others[to]];
+          if (to > 0) faulty?.node.transport.send(receiver?.options.id ?? "", encodeFrame(early));
+        },
+      });
+      expect(decide()).toEqual(IN_ROUND_0);
+    },
+  );
 
   it.each([
     ["other transactions", (part: Part) => ({ transactions: part.transactions.toReversed() })],

@@ -12,12 +12,12 @@
 //   bound is per round, so one leader cannot use up the places of another.
 // - MAX_REQUESTS requests per proposal, and MAX_BLOCK_BYTES of transactions per block.
 // - A response counts once, and only from the peer that was asked, with the id of the request. It may be late.
-// - A part counts as progress only if BLOCK_PART_BYTES of it are new, so at most 64 times for a block.
+// - Parts count as progress at most 64 times for all senders together, and as often for the leader (delivery.ts).
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Round, Transaction } from "@timecoin/protocol/types/chain";
 import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
-import { BLOCK_PART_BYTES, MAX_BLOCK_BYTES } from "@timecoin/protocol/types/limits";
+import { MAX_BLOCK_BYTES } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Metrics, Peer, Timer } from "../../ports.ts";
 import type { MessageOf } from "../feature.ts";
@@ -28,6 +28,7 @@ import type { Reachability } from "../peers/reachability.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import type { Progress } from "../timing/earned-time.ts";
 import type { TxPool } from "../transactions/waiting-transactions.ts";
+import { Delivery } from "./delivery.ts";
 import { RECENT_ROUNDS } from "./known-messages.ts";
 import { PartialBlock } from "./partial-block.ts";
 
@@ -45,6 +46,9 @@ interface Pending {
   /** Its block has no transactions yet. */
   readonly message: ProposalMessage;
   readonly body: PartialBlock;
+  readonly fromAll: Delivery;
+  /** Counted separately, so that no validator can cancel the leader's progress by sending its transactions first. */
+  readonly fromLeader: Delivery;
   progressAtMs: number;
   /** The peers that sent it, in order. They are asked first. */
   readonly senders: Set<string>;
@@ -101,6 +105,8 @@ export class CompactProposals {
     const pending: Pending = {
       message,
       body: new PartialBlock(witnessIds, pool),
+      fromAll: new Delivery(),
+      fromLeader: new Delivery(),
       progressAtMs: clock.monotonicMs(),
       senders: new Set([peer.id]),
       asked: new Set(partsFollow ? [peer.id] : []),
@@ -124,8 +130,7 @@ export class CompactProposals {
   onPart(peer: Peer, { txRoot, indices, transactions }: MessageOf<"blockPart">): void {
     for (const pending of this.#pending) {
       if (!equalBytes(pending.message.block.header.txRoot, txRoot)) continue;
-      const newBytes = pending.body.add(indices, transactions);
-      if (newBytes === undefined) {
+      if (!pending.body.add(indices, transactions)) {
         this.#options.penalize(
           peer,
           violation("a part with transactions that are not its block's"),
@@ -133,10 +138,16 @@ export class CompactProposals {
         return;
       }
       const isSettled = this.#settle(pending, pending.asks > 0 ? "asked" : "parts", peer);
-      if (isSettled || newBytes < BLOCK_PART_BYTES) continue;
-      pending.progressAtMs = this.#options.clock.monotonicMs();
-      if (this.#isLeader(peer, pending.message)) this.#awaitPart(pending);
+      if (!isSettled) this.#countProgress(pending, peer, indices);
     }
+  }
+
+  #countProgress(pending: Pending, peer: Peer, indices: readonly number[]): void {
+    const { body, message, fromAll, fromLeader } = pending;
+    const hasGrown = fromAll.add(body, indices);
+    const isLeaderSending = this.#isLeader(peer, message) && fromLeader.add(body, indices);
+    if (hasGrown || isLeaderSending) pending.progressAtMs = this.#options.clock.monotonicMs();
+    if (isLeaderSending) this.#awaitPart(pending);
   }
 
   /** A response counts only if its request is open. */
@@ -149,7 +160,7 @@ export class CompactProposals {
     }
     const indices = pending.open.get(requestId)?.indices ?? [];
     pending.open.delete(requestId);
-    if (pending.body.add(indices, transactions) !== undefined) {
+    if (pending.body.add(indices, transactions)) {
       this.#settle(pending, "asked", peer);
       return;
     }

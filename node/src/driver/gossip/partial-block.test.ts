@@ -27,8 +27,8 @@ const memoryOf = (tx: Transaction) => tx.witnesses[0]?.signature.buffer;
 describe("a partial block", () => {
   it("keeps the memory of a part only if all its positions are new", () => {
     const block = new PartialBlock(payments.map(witnessIdOf), new Mempool(world.rules));
-    expect(block.add([0, 1], decoded(a, b))).toBe(2 * PAYMENT_BYTES);
-    expect(block.add([0, 1, 2], decoded(a, b, c))).toBe(PAYMENT_BYTES);
+    expect(block.add([0, 1], decoded(a, b))).toBe(true);
+    expect(block.add([0, 1, 2], decoded(a, b, c))).toBe(true);
     const [first, second, third] = block.transactions().map(memoryOf);
     expect(first).toBe(second);
     expect(third?.byteLength).toBe(PAYMENT_BYTES);
@@ -40,7 +40,7 @@ describe("a partial block", () => {
       get: () => undefined,
       verifyAhead: (all) => announced.push(...all.map(({ tx }) => witnessIdOf(tx))),
     });
-    expect(block.add([0], decoded(c))).toBeUndefined();
+    expect(block.add([0], decoded(c))).toBe(false);
     block.add([0], decoded(a));
     block.add([0, 1], decoded(a, b));
     block.add([2], decoded(c));
@@ -54,7 +54,7 @@ describe("a partial block", () => {
     const block = new PartialBlock(payments.map(witnessIdOf), pool);
     expect(block.missing()).toEqual([1, 2]);
     const witnesses = a.witnesses.map((one) => ({ ...one, signature: new Uint8Array(64) }));
-    expect(block.add([0], decoded({ ...a, witnesses }))).toBeUndefined();
-    expect(block.add([0], decoded(a))).toBe(PAYMENT_BYTES);
+    expect(block.add([0], decoded({ ...a, witnesses }))).toBe(false);
+    expect(block.add([0], decoded(a))).toBe(true);
   });
 });

@@ -43,6 +43,12 @@ export class PartialBlock {
     return this.#heldBytes;
   }
 
+  /** The size of the transaction at this position; 0 if it is missing. */
+  sizeBytesAt(index: number): number {
+    const tx = this.#held[index];
+    return tx === undefined ? 0 : transactionSizeBytes(tx);
+  }
+
   /** The positions without a transaction, ascending. */
   missing(): readonly number[] {
     return [...this.#held.keys()].filter((index) => this.#held[index] === undefined);
@@ -53,21 +59,19 @@ export class PartialBlock {
   }
 
   /**
-   * Adds the transactions for these positions, and returns how many bytes of them no peer had delivered before. Returns
-   * undefined, and adds nothing, if they are not the block's. A position that was delivered before is not checked again.
+   * Adds the transactions for these positions, unless they are not the block's: then it returns false. A position that
+   * was delivered before is not checked again.
    */
-  add(indices: readonly number[], transactions: readonly Transaction[]): number | undefined {
-    if (indices.length !== transactions.length) return undefined;
+  add(indices: readonly number[], transactions: readonly Transaction[]): boolean {
+    if (indices.length !== transactions.length) return false;
     const fresh = transactions
       .map((tx, i) => ({ tx, index: indices[i] ?? -1 }))
       .filter(({ index }) => this.#isDelivered[index] !== true);
-    if (!fresh.every(({ tx, index }) => this.#belongsAt(index, tx))) return undefined;
+    if (!fresh.every(({ tx, index }) => this.#belongsAt(index, tx))) return false;
     const isAllNew = fresh.length === transactions.length;
     const gained: Transaction[] = [];
-    let newBytes = 0;
     for (const { tx, index } of fresh) {
       this.#isDelivered[index] = true;
-      newBytes += transactionSizeBytes(tx);
       if (this.#held[index] !== undefined) continue;
       this.#hold(index, isAllNew ? tx : detached(tx));
       gained.push(tx);
@@ -75,7 +79,7 @@ export class PartialBlock {
     // The workers verify while the other parts arrive, which takes 4 % of a payment off the main thread on loopback.
     // The ledger announces a complete block itself.
     if (!this.isComplete) this.#pool.verifyAhead?.(gained.map((tx) => identify(tx)));
-    return newBytes;
+    return true;
   }
 
   #belongsAt(index: number, tx: Transaction): boolean {
