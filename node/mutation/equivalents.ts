@@ -162,7 +162,7 @@ export const EQUIVALENTS: readonly Equivalent[] = [
   })),
   { id: `${SLOTS} failedSlotsAfter: leader !== undefined -> true`, reason: IS_MEMBER },
   {
-    id: `${SIGN_HOLD} module: height <= this.#elsewhereHeight -> height < this.#elsewhereHeight`,
+    id: `${SIGN_HOLD} module: height <= this.#seenHeight -> height < this.#seenHeight`,
     reason:
       "the same height again writes the same, and by then the memory counts as lost: nothing changes",
   },

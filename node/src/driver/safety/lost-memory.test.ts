@@ -314,6 +314,19 @@ describe("a validator that restarts", () => {
     network.checkSafety();
   });
 
+  it("does not take its own past for a second process after a wipe", () => {
+    const network = new DriverNetwork();
+    network.start();
+    network.untilHeight(12);
+    const node = network.at(3);
+    node.crash();
+    node.wipe();
+    node.start();
+    network.untilHeight(16);
+    const { elsewhereHeight, refusal } = node.node.driver.signing;
+    expect([elsewhereHeight, refusal]).toEqual([0, expect.stringContaining("state was lost")]);
+  });
+
   it("signs nothing while another process signs with its key", () => {
     const network = new DriverNetwork();
     network.start();

@@ -78,6 +78,22 @@ it("finds its own late precommits above the sign state, and no other validator's
   expect(forgotten).toEqual([1_839]);
 });
 
+it("takes a signature for recent from the first block that was made after the start", () => {
+  const recent: number[] = [];
+  const past = new OwnSignatures({
+    chain: { hasSigned: () => true },
+    signer: { isLost: true, minHeight: 0 },
+    hold: { signedElsewhere: (height: number, is: boolean) => void (is && recent.push(height)) },
+    recentAfterMs: 2_000,
+  } as unknown as OwnSignaturesOptions);
+  for (const height of [2, 3, 4]) {
+    const header = { height, timestampMs: 1_000 * height };
+    const block = { header, lastCommit: { height: height - 1 } };
+    past.decided({ certified: { block, certificate: { height } }, applied: {} } as DecidedBlock);
+  }
+  expect(recent).toEqual([3, 3, 4]);
+});
+
 it("warns if the log ends before the last signature", () => {
   const warnings: object[] = [];
   const options = {

@@ -4,7 +4,7 @@
 // - a block with a signature of this node that the sign state does not know.
 
 import { signerOf } from "@timecoin/protocol/ledger/late-precommits";
-import type { Height } from "@timecoin/protocol/types/chain";
+import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
 import { accountedHeight, type DurableSigner, type Log } from "../../ports.ts";
 import type { DecidedBlock } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
@@ -16,10 +16,14 @@ export interface OwnSignaturesOptions {
   readonly signer: DurableSigner | undefined;
   readonly hold: SignHold;
   readonly log: Log;
+  /** The key cannot have signed a block with a later timestamp before this process started. */
+  readonly recentAfterMs: UnixMs;
 }
 
 export class OwnSignatures {
   readonly #options: OwnSignaturesOptions;
+  /** The first height whose block was made after this process started. */
+  #recentFrom: Height = Infinity;
 
   constructor(options: OwnSignaturesOptions) {
     this.#options = options;
@@ -54,11 +58,14 @@ export class OwnSignatures {
 
   /** A block that is about to be committed. */
   decided(decided: DecidedBlock): void {
-    const { signer, hold, log } = this.#options;
+    const { signer, hold, log, recentAfterMs } = this.#options;
     if (signer === undefined) return;
+    const { header } = decided.certified.block;
+    if (header.timestampMs > recentAfterMs)
+      this.#recentFrom = Math.min(this.#recentFrom, header.height);
     const known = accountedHeight(signer);
     for (const height of this.#signedAbove(known, decided)) {
-      if (!hold.signedElsewhere(height)) continue;
+      if (!hold.signedElsewhere(height, height >= this.#recentFrom)) continue;
       // Persisted, so that a restart during catch-up waits too, instead of being refused.
       signer.forget(height);
       log.error(

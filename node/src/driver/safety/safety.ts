@@ -23,7 +23,7 @@ export type SafetyOptions = Omit<
     HeightReportsOptions &
     OwnSignaturesOptions &
     StandstillOptions,
-  "voters"
+  "voters" | "recentAfterMs"
 > & { readonly isHeadRecent: () => boolean };
 
 export class Safety implements Feature<"heightReports"> {
@@ -41,7 +41,8 @@ export class Safety implements Feature<"heightReports"> {
     this.clocks = new ClockGuard({ ...options, voters: () => options.chain.nextContext() });
     this.forks = new ForkWatch(options);
     this.reports = new HeightReports(options);
-    this.ownSignatures = new OwnSignatures(options);
+    const recentAfterMs = options.clock.nowMs() + options.precisionMs;
+    this.ownSignatures = new OwnSignatures({ ...options, recentAfterMs });
     this.standstill = new Standstill(options);
   }
 

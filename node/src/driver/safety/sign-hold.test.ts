@@ -140,11 +140,19 @@ describe("SignHold", () => {
     expect(hold.refusal(30)).toContain("second process");
     expect(hold.maySign(31)).toBe(true);
     hold.decided(21, 2);
-    expect(hold.signedElsewhere(25)).toBe(false);
+    expect(hold.signedElsewhere(25, true)).toBe(false);
     expect(hold.signsFrom).toBe(36);
     expect(hold.signedElsewhere(24)).toBe(false);
     expect(hold.signsFrom).toBe(36);
     expect(hold.refusal(30)).toContain("signed height 25");
+  });
+
+  it("reports only recent signatures once the sign state is lost", () => {
+    const hold = new SignHold(lost);
+    hold.signedElsewhere(20);
+    expect([hold.elsewhereHeight, hold.signsFrom]).toEqual([0, 31]);
+    hold.signedElsewhere(21, true);
+    expect(hold.elsewhereHeight).toBe(21);
   });
 
   it("pauses for a reason and goes on without one", () => {

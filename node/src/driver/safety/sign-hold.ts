@@ -44,6 +44,8 @@ export class SignHold {
   #learnedHeight: Height;
   #forgottenHeight: Height = 0;
   #logHeight: Height = 0;
+  /** The last height given to `signedElsewhere`. */
+  #seenHeight: Height = 0;
   #elsewhereHeight: Height = 0;
   #caughtUp = false;
   #pause: string | undefined;
@@ -85,7 +87,7 @@ export class SignHold {
 
   /** The key is proven never to have had a vote (new-key.ts). False if a signature of it was seen nevertheless. */
   neverVoted(): boolean {
-    const isNew = this.#elsewhereHeight === 0;
+    const isNew = this.#seenHeight === 0;
     if (isNew) this.#isLost = false;
     return isNew;
   }
@@ -103,17 +105,20 @@ export class SignHold {
   /**
    * A certificate of `height` holds a signature of this key that the sign state does not know. The sign state counts
    * as lost from now on. True if it did not already.
+   * @param isRecent the signature was made after this process started.
    */
-  signedElsewhere(height: Height): boolean {
-    if (height <= this.#elsewhereHeight) return false;
-    this.#elsewhereHeight = height;
+  signedElsewhere(height: Height, isRecent = false): boolean {
+    if (height <= this.#seenHeight) return false;
+    this.#seenHeight = height;
     this.#learnedHeight = Math.max(this.#learnedHeight, height);
     const isNew = !this.#isLost;
     this.#isLost = true;
+    // A lost sign state explains the key's past signatures, but not one that is made now.
+    if (isNew || isRecent) this.#elsewhereHeight = height;
     return isNew;
   }
 
-  /** The last height given to `signedElsewhere`; 0 if none. */
+  /** The last height with a signature that shows an older copy or a second process; 0 if none. */
   get elsewhereHeight(): Height {
     return this.#elsewhereHeight;
   }

@@ -158,7 +158,7 @@ export const METRICS = {
     "Last height for which a block has this node's signature, in a certificate or as a late precommit.",
   ),
   validator_signed_elsewhere_height: gauge(
-    "Last height with a signature of this node's key that its sign state does not know; 0 if none.",
+    "Last height with a signature of this node's key that its sign state does not know; 0 if none. Once the sign state is lost, only signatures made after the node's start count.",
   ),
   // peers
   p2p_peers: gauge("Open links, by direction and role.", "direction", "role"),
