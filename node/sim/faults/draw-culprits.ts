@@ -30,8 +30,8 @@ export function drawCulprits(setting: CulpritSetting, rng: Rng): readonly Culpri
   const isBeyond = faulty === "f+1";
   const count = Math.max(0, faultyPower(nodes) + (isBeyond ? 1 : 0) - wipes.length);
   const [wiped] = wipes;
-  const first =
-    wiped === undefined ? rng.int(nodes) : wiped.machine + 1 + rng.int(nodes - Math.max(1, count));
+  const starts = nodes - wipes.length - Math.max(1, count) + 1;
+  const first = wiped === undefined ? rng.int(nodes) : wiped.machine + 1 + rng.int(starts);
   const isSilent = !isBeyond && rng.chance(SILENT);
   const isPlot = count > 1 && rng.chance(isBeyond ? PLOTS_BEYOND : PLOTS);
   const drawKind = (): CulpritKind => {

@@ -69,6 +69,13 @@ describe("a plan", () => {
       }
     },
   );
+
+  it("has from none to f wipes", () => {
+    const counts = new Set(
+      plans({ nodes: 10, always: ["wipes"] }).map(({ wipes }) => wipes.length),
+    );
+    expect([...counts].toSorted((a, b) => a - b)).toEqual([0, 1, 2, 3]);
+  });
 });
 
 describe("permanently dead links", () => {

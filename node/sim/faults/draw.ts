@@ -225,12 +225,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
     return [{ fromMs, toMs: fromMs + STORM_MS }];
   },
   deadLinks: ({ seed, nodes }, rng) => drawDeadLinks(nodes, silentOnes(seed, nodes), rng),
-  wipes: (setting, rng) => {
-    const { nodes, faulty, deadLinks } = setting;
-    if (faultyPower(nodes) === 0 || faulty === "f+1" || deadLinks.length > 0) return [];
-    const atMs = rng.int(Math.min(setting.healAtMs, usualMs(setting)));
-    return [{ machine: rng.int(nodes), atMs, isOld: rng.chance(OLD_COPY) }];
-  },
+  wipes: drawWipes,
   culprits: drawCulprits,
   jitterMs: ({ delayMs }, rng) => delayMs * rng.pick([0.2, 1, 2]),
   loss: among(0.02, 0.1, 0.25),
@@ -310,6 +305,20 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
     return Array.from({ length: 1 + rng.int(nodes - 1) }, (_, i) => (first + i) % nodes);
   },
 };
+
+/** Up to f. They hit adjacent machines, counting down, which leaves a row of machines for the culprits. */
+function drawWipes(setting: Setting, rng: Rng): FaultPlan["wipes"] {
+  const { nodes, faulty, deadLinks } = setting;
+  if (faultyPower(nodes) === 0 || faulty === "f+1" || deadLinks.length > 0) return [];
+  const moment = (): number => rng.int(Math.min(setting.healAtMs, usualMs(setting)));
+  const first = { atMs: moment(), machine: rng.int(nodes), isOld: rng.chance(OLD_COPY) };
+  const others = Array.from({ length: rng.int(faultyPower(nodes)) }, (_, i) => ({
+    atMs: moment(),
+    machine: (first.machine + nodes - 1 - i) % nodes,
+    isOld: rng.chance(OLD_COPY),
+  }));
+  return [first, ...others];
+}
 
 /** Most crashes hit one machine, because damage to its log shows only at the next restart. */
 function drawDeaths(setting: Setting, rng: Rng): readonly Death[] {
