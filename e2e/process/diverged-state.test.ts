@@ -2,7 +2,7 @@
 // refuses to start. `timed halt clear` sets its chain aside, and it syncs again from its peers.
 
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { alterState } from "@timecoin/node/test/alter-state";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -38,7 +38,7 @@ it("halts at the next block, and comes back with the chain of its peers", async 
   expect(victim.log()).toContain("NODE_HALTED");
   expect(halt("show").stdout).toContain("the ledger here refuses it: BLOCK_STATE_ROOT");
   expect(halt("clear").stdout).toContain("the next start syncs it again");
-  expect(existsSync(join(data, "chain"))).toBe(false);
+  expect(readdirSync(join(data, "chain"))).toEqual([]);
   expect(readdirSync(data).some((name) => name.startsWith("chain.diverged-"))).toBe(true);
   const before = (await network.node(0).status())?.height ?? 0;
   victim.start();
