@@ -81,6 +81,7 @@ spec:
       # Change: the public recipient of your age identity. The chain starts once its keys are in the bucket.
       recipients: [AGE_RECIPIENT]
     # Change: your bucket, and a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    # The Secret needs the label grant.timecoin.dev/production=true.
     bucket:
       endpoint: https://s3.example.org
       name: timecoin-backups

@@ -67,6 +67,7 @@ describe("a network with groups", () => {
     const { kube, product } = fixture();
     const template = withSidecar(`${product.repository}:${product.tag}`);
     await kubectl("create", "serviceaccount", "agent");
+    await kubectl("label", "serviceaccount", "agent", "grant.timecoin.dev/demo=true");
     const groups = [
       { name: "eu", region: "eu-1" },
       { name: "us", region: "us-1", tier: "Silver", template },
@@ -109,7 +110,7 @@ describe("a network with groups", () => {
     const lives = await network().lives();
     await give({ serviceAccountName: "missing" });
     const { message } = await network().waitForCondition("Accepted", "False", WAIT_MS);
-    expect(message).toContain("correct template.serviceAccountName");
+    expect(message).toContain("serviceAccountName: ServiceAccount missing does not exist");
     expect(await network().lives()).toEqual(lives);
     await give(SETTINGS);
     await network().waitForCondition("Accepted", "True", WAIT_MS);

@@ -22,7 +22,11 @@ export interface Written {
 
 async function useBucket(bench: OperatorBench, tasks: TaskBench): Promise<void> {
   const data = { AWS_ACCESS_KEY_ID: btoa("id"), AWS_SECRET_ACCESS_KEY: btoa("secret") };
-  const metadata = { name: "s3", namespace: "chain" };
+  const metadata = {
+    name: "s3",
+    namespace: "chain",
+    labels: { "grant.timecoin.dev/demo": "true" },
+  };
   await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
   const bucket = new FakeBucket(bench);
   const restore = { action: "Restore", source: "Bucket", member: "val-1" } as const;

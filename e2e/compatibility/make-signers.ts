@@ -39,7 +39,10 @@ export async function makeSigners({ release, cluster, image }: InstalledRelease)
   await using store = await Seaweed.start({ weed, host: await bridgeAddress(cluster.name) });
   await store.createBucket(BUCKET.name);
   const kube = await emptyNamespace(cluster, "fixture-signers");
-  const secret = { metadata: BUCKET.secretRef, stringData: store.credentials };
+  const secret = {
+    metadata: { ...BUCKET.secretRef, labels: { "grant.timecoin.dev/demo": "true" } },
+    stringData: store.credentials,
+  };
   await kube.apply({ apiVersion: "v1", kind: "Secret", ...secret });
   const [network, faucet] = [new NetworkHandle(kube, NAME), await Faucet.ensure(kube, NAME)];
   await kube.apply(smallNetwork(NAME, image, specOf(faucet.allocations("1000"))));

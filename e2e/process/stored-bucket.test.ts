@@ -145,7 +145,11 @@ describe.each(BUCKETS)("the bucket of $recording", ({ recording, archive, factsF
     await bench.createForeign("Secret", {
       apiVersion: "v1",
       kind: "Secret",
-      metadata: { ...bucket.secretRef, namespace: NAMESPACE },
+      metadata: {
+        ...bucket.secretRef,
+        namespace: NAMESPACE,
+        labels: { "grant.timecoin.dev/demo": "true" },
+      },
       data: Object.fromEntries(
         Object.entries(store.credentials).map(([key, text]) => [key, btoa(text)]),
       ),

@@ -6,7 +6,7 @@ import { taskReconcile } from "../src/controllers/task/task.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
 import { argsOf, FakeBucket } from "./fake-bucket.ts";
-import { NAMESPACE } from "./kube-harness.ts";
+import { GRANTED, NAMESPACE } from "./kube-harness.ts";
 import { Crash, OperatorBench, OWNED } from "./operator-bench.ts";
 import { TaskBench } from "./task-bench.ts";
 
@@ -48,7 +48,7 @@ export class BackupBench {
 
   createSecret(values: Readonly<Record<string, string>> = CREDENTIALS, name = "s3"): Promise<void> {
     const data = Object.fromEntries(Object.entries(values).map(([key, text]) => [key, btoa(text)]));
-    const metadata = { name, namespace: NAMESPACE };
+    const metadata = { name, namespace: NAMESPACE, labels: GRANTED };
     return this.bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
   }
 

@@ -11,6 +11,8 @@ import type { FakeApiServer } from "./fake-apiserver/server.ts";
 
 export const silent = pino({ level: "silent" });
 export const NAMESPACE = "chain";
+/** The labels of an object that the spec of network demo may name. */
+export const GRANTED = { "grant.timecoin.dev/demo": "true" };
 
 /** A client with the production defaults, overridden by `options`. */
 export function clientOf(fake: FakeApiServer, options: Partial<CallerOptions> = {}): KubeHttp {

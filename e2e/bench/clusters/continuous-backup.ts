@@ -63,7 +63,12 @@ const statusOf = async (network: NetworkHandle) =>
   NetworkStatusSchema.parse((await network.object())?.status ?? {});
 
 const createBucketSecret = (kube: KubeAccess, { credentials: stringData }: Seaweed) =>
-  kube.apply({ apiVersion: "v1", kind: "Secret", metadata: { name: "bucket" }, stringData });
+  kube.apply({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "bucket", labels: { "grant.timecoin.dev/demo": "true" } },
+    stringData,
+  });
 
 /** The name of a shipped object begins with its last height. Returns that height, once it is above `height`. */
 function untilShippedAbove({ store }: Trial, height: number): Promise<number> {

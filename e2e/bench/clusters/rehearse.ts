@@ -81,7 +81,13 @@ interface Result {
 
 async function startOriginal({ kube, product, store, address, say }: Trial): Promise<void> {
   const stringData = store.credentials;
-  await kube.apply({ apiVersion: "v1", kind: "Secret", metadata: { name: "bucket" }, stringData });
+  const labels = { "grant.timecoin.dev/demo": "true", "grant.timecoin.dev/rehearsals": "true" };
+  await kube.apply({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "bucket", labels },
+    stringData,
+  });
   const create = {
     blockInterval: BLOCK_INTERVAL,
     emptyBlockInterval: BLOCK_INTERVAL,

@@ -160,6 +160,7 @@ export async function vaultFiles(host: string, config: string): Promise<readonly
   const [cert, key] = [made.tls_cert_file, made.tls_key_file].map((path) =>
     readFileSync(path, "utf8"),
   );
+  const labels = { ...metadata.labels, "grant.timecoin.dev/demo": "true" };
   return [
     {
       apiVersion: "v1",
@@ -167,6 +168,11 @@ export async function vaultFiles(host: string, config: string): Promise<readonly
       metadata,
       stringData: { cert, key, "config.json": config },
     },
-    { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": cert } },
+    {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { ...metadata, labels },
+      data: { "ca.crt": cert },
+    },
   ];
 }

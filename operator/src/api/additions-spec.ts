@@ -53,7 +53,7 @@ export const ADDITION_FIELDS = {
     .max(253)
     .optional()
     .describe(
-      "An existing ServiceAccount for the members' pods. Its token is not mounted. If unset or empty, NETWORK-node, which has no permissions",
+      "An existing ServiceAccount for the members' pods, with the label grant.timecoin.dev/NETWORK=true. Its token is not mounted. If unset or empty, NETWORK-node, which has no permissions",
     ),
 };
 

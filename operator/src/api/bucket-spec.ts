@@ -84,7 +84,11 @@ export const BucketSchema = z
         "Whether the bucket's name is in the path or in the host. Defaults to Virtual on amazonaws.com, and otherwise Path",
       ),
     secretRef: z
-      .object({ name: objectName("Secret").describe("Name of the Secret") })
+      .object({
+        name: objectName("Secret").describe(
+          "Name of the Secret, which needs the label grant.timecoin.dev/NETWORK=true",
+        ),
+      })
       .optional()
       .describe(
         "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally AWS_SESSION_TOKEN, ca.crt, PROXY_USERNAME and PROXY_PASSWORD. With webIdentity, only the last three are used",

@@ -185,6 +185,14 @@ export const NetworkStatusSchema = z.object({
     .optional()
     .describe("Images with the digest that their check pods resolved. The members run these")
     .meta({ "x-kubernetes-list-type": "atomic" }),
+  exemptReferences: z
+    .array(z.string().max(300))
+    .max(4096)
+    .optional()
+    .describe(
+      "Objects that the spec named under an operator before 0.4.0, and still names. They need no label grant.timecoin.dev/NETWORK",
+    )
+    .meta(atomic),
   disruptions: z
     .array(DisruptionSchema)
     .max(MAX_DISRUPTIONS)

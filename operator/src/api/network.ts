@@ -16,6 +16,13 @@ export const NETWORK_KIND = "TimeCoinNetwork";
 /** On a network, with its UID as the value: the request to begin a new chain. A restored or reapplied copy has another. */
 export const BEGIN_AGAIN_ANNOTATION = "timecoin.dev/begin-again";
 
+/** The end of a chain. */
+export interface LastBlock {
+  readonly genesisHash: string;
+  readonly height: number;
+  readonly hash: string;
+}
+
 export interface TimeCoinNetwork {
   readonly name: string;
   readonly namespace: string;
@@ -35,9 +42,16 @@ export interface TimeCoinNetwork {
   /** Not stored. The image of the stored spec, if `spec.image` is that of an experiment's Upgrade instead. */
   readonly storedImage?: NetworkSpec["image"];
   /** Not stored. Set if a task has ended the chain. */
-  readonly lastBlock?: { readonly height: number; readonly hash: string };
+  readonly lastBlock?: LastBlock & {
+    /** The ConfigMap with its last state exists. */
+    readonly hasLastState: boolean;
+    /** Its genesis and all its claims record the end too. */
+    readonly isMarked: boolean;
+  };
   /** Not stored. No member prunes, whatever the spec says (plan/storage/copies.ts). */
   readonly holdsPruning?: boolean | undefined;
+  /** Not stored. With a refusal, `spec` lacks the refused references (observe/validation/grants.ts). */
+  readonly grants?: { readonly exempt: readonly string[]; readonly refusal?: string };
   /** Not stored. */
   readonly namespaceFacts?: NamespaceFacts;
 }

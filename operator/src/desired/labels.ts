@@ -4,6 +4,7 @@
  */
 
 import type { NodeRole } from "../api/node.ts";
+import { isRehearsal } from "../api/rehearsal-name.ts";
 import { type Member, namedGroupOf } from "./names.ts";
 
 export const MANAGED_BY = "timecoin-operator";
@@ -37,6 +38,9 @@ export const FAUCET_LABEL = "timecoin.dev/faucet-of";
 export const SIGNER_LABEL = "timecoin.dev/signer-of";
 /** On a pod that uses the bucket: the name of its network. */
 export const BUCKET_LABEL = "timecoin.dev/bucket-of";
+/** With the value "true", on an object that the network's spec may name. Rehearsals have random names, and share one. */
+export const grantLabel = (network: string): string =>
+  `grant.timecoin.dev/${isRehearsal(network) ? "rehearsals" : network}`;
 /** On a ServiceAccount: the STS endpoint to which a bucket's pods may send its token. */
 export const STS_ENDPOINT_ANNOTATION = "timecoin.dev/sts-endpoint";
 /** On a ServiceAccount: the audience of that token, if it is not sts.amazonaws.com. */
@@ -102,8 +106,10 @@ export const GENERATION_ANNOTATION = "timecoin.dev/generation";
 /** On the pod that ships blocks: its bucket and series, and the members that it reads from. */
 export const DESTINATION_ANNOTATION = "timecoin.dev/destination";
 export const SOURCES_ANNOTATION = "timecoin.dev/sources";
-/** On the last state of a chain that has ended: `HEIGHT:HASH` of its last block. */
+/** On the last state, the genesis and the claims of a chain that has ended: `HEIGHT:HASH` of its last block. */
 export const LAST_BLOCK_ANNOTATION = "timecoin.dev/last-block";
+/** On the same objects: `NETWORK:GENESIS-HASH` of the chain that has taken over the coins. */
+export const SUCCESSOR_ANNOTATION = "timecoin.dev/successor";
 
 /** On the pod of a faucet, so that another key replaces the pod. */
 export const FAUCET_ADDRESS_ANNOTATION = "timecoin.dev/faucet-address";

@@ -82,6 +82,7 @@ import { snapshotsOf } from "./task/task-runs.ts";
 import { withHeldImages } from "./upgrade/held-images.ts";
 import { withKnownTag } from "./upgrade/ignored-tag.ts";
 import { withKeptPins, withoutPin } from "./upgrade/pins.ts";
+import { withGrants } from "./validation/grants.ts";
 
 /**
  * Everything that the plan needs. Undefined until the members and the cordons have been queried once: before that, a
@@ -114,12 +115,13 @@ function proofTaskOf({ genesisReader }: ObserveOptions, facts: Facts): ProofTask
   return { genesis, trusted: trustedBlocksOf(facts.network, genesis.hash) };
 }
 
-/** With "Stores" only the caches are read: what they lack counts as missing, and no key is known. */
+/** With "Stores" only the grants and the caches are read: what they lack counts as missing, and no key is known. */
 export async function observe(
   options: ObserveOptions,
-  network: TimeCoinNetwork,
+  written: TimeCoinNetwork,
   from: "Stores" | "Everything",
 ): Promise<Observation> {
+  const network = await withGrants(options, written);
   const stored = liveObjects(options.reflectors, network);
   const genesisObject =
     from === "Stores"

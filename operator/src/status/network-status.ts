@@ -23,6 +23,7 @@ import { entriesForPartners } from "../plan/peers/peers.ts";
 import { isInVault, usesSigner } from "../plan/signers/signer-state.ts";
 import { pinnedImagesOf } from "../plan/upgrade/preparation.ts";
 import { isUpdated } from "../plan/upgrade/upgrade.ts";
+import { exemptReferencesOf } from "../plan/validation/grants.ts";
 import { accessStatus } from "./access-status.ts";
 import { bucketReport } from "./backup-status.ts";
 import type { Assessment } from "./conditions.ts";
@@ -53,7 +54,6 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
   const context = { previous, generation: network.generation, now: rfc3339(nowMs) };
   const expiryMs = expiryMsOf(network);
   const validators = members.filter(isVoter);
-  const pinnedImages = pinnedImagesOf(facts, assessment.upgrade.status);
   const kstatus = networkKstatus(facts, assessment);
   const summary = summaryOf(facts, assessment, kstatus);
   const bucket = bucketReport(assessment.bucket, { kstatus, summary });
@@ -99,7 +99,8 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
       target: network.ignoredTag ?? network.spec.image.tag,
     },
     ...(assessment.upgrade.status === undefined ? {} : { upgrade: assessment.upgrade.status }),
-    ...(pinnedImages.length === 0 ? {} : { pinnedImages }),
+    ...pinsStatus(facts, assessment),
+    exemptReferences: [...exemptReferencesOf(network)],
     ...permitsStatus(assessment),
     ...nextStepsStatus(network, states.Stalled),
     conditions: [...CONDITION_ORDER, ...KSTATUS_TYPES].map((type) =>
@@ -138,6 +139,11 @@ export function unobservedStatus(
     ...nextStepsStatus(network, kstatus.Stalled),
     conditions: [...conditions, ...derived],
   };
+}
+
+function pinsStatus(facts: Facts, { upgrade }: Assessment): Pick<NetworkStatus, "pinnedImages"> {
+  const pinnedImages = pinnedImagesOf(facts, upgrade.status);
+  return pinnedImages.length === 0 ? {} : { pinnedImages };
 }
 
 /** Partners need the peer addresses before the genesis exists. */

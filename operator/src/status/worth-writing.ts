@@ -99,6 +99,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   votes: rest.votes?.map((vote) => ({ ...vote, waiting: vote.waiting !== undefined })),
   votedOut: rest.votedOut,
   pinnedImages: rest.pinnedImages,
+  exemptReferences: rest.exemptReferences,
   disruptions: rest.disruptions,
   experiment: rest.experiment,
   task: rest.task,

@@ -15,6 +15,7 @@ import type { KubeObject } from "../../src/kube/types.ts";
 import type { Mutation } from "../fake-apiserver/object-table.ts";
 import { voteOn } from "../joint-chain.ts";
 import { seedsOf } from "../key-holder.ts";
+import { GRANTED } from "../kube-harness.ts";
 import type { TaskFields } from "../task-bench.ts";
 import {
   BUCKET_SECRET,
@@ -196,7 +197,7 @@ export class RecoveryRun {
     this.world.create({
       apiVersion: "v1",
       kind: "Secret",
-      metadata: { name: BUCKET_SECRET },
+      metadata: { name: BUCKET_SECRET, labels: GRANTED },
       data,
     });
   }

@@ -16,6 +16,7 @@ import { isAlreadyExists } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readTreasury, secretNameOf, type Treasury } from "../../observe/keys/treasury-key.ts";
 import { isShared } from "../../plan/keys/external-validators.ts";
+import { grantCommand } from "../../plan/validation/grants.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 
@@ -69,7 +70,10 @@ export async function treasuryOfGenesis(
 
 function missingText(context: BuildContext, reason: string): string {
   const name = secretNameOf(context);
-  return `Secret ${name} ${reason}. The Secret must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
+  const { network } = context;
+  const isOwn = name === treasuryName(network.name);
+  const grant = isOwn ? "" : ` && ${grantCommand(network, [{ kind: "Secret", name }])}`;
+  return `Secret ${name} ${reason}. The Secret must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}${grant}`;
 }
 
 /** Its address; undefined if there is no key. */

@@ -61,7 +61,7 @@ async function startUpload(
   const pod = view.live.pods.get(podName(network.name, member.name));
   const address = pod && podAddressOf(pod);
   if (genesis.state !== "Present" || identity.state !== "Present" || address === undefined) return;
-  const access = await accessTo(options.http, network.namespace, spec.bucket);
+  const access = await accessTo(options.http, network, spec.bucket);
   if ("fault" in access) throw new TerminalError(access.fault);
   using keys = await options.custody.open(network, member);
   if (keys === undefined)

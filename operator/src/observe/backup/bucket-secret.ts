@@ -14,20 +14,28 @@ import type { KubeHttp } from "../../kube/http.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject } from "../../kube/types.ts";
+import { type Grantee, whyNotGranted } from "../../plan/validation/grants.ts";
 
 type Access = BucketAccess | { readonly fault: string };
 type Find = (kind: "Secret" | "ServiceAccount", name: string) => Promise<KubeObject | undefined>;
 
-export const accessTo = (
+/** For a pod of the operator, which uses only objects that are granted to the network. */
+export async function accessTo(
   http: Pick<KubeHttp, "get">,
-  namespace: string,
+  network: Grantee,
   bucket: BucketSpec,
-): Promise<Access> =>
-  accessWith(
-    (kind, name) => readIfThere(http, { kind: KINDS[kind], namespace, name }),
-    namespace,
-    bucket,
-  );
+): Promise<Access> {
+  const { namespace } = network;
+  let refusal: string | undefined;
+  const find: Find = async (kind, name) => {
+    const object = await readIfThere(http, { kind: KINDS[kind], namespace, name });
+    const why = object && whyNotGranted(network, object);
+    refusal ??= why && `${kind} ${name} ${why}`;
+    return object;
+  };
+  const access = await accessWith(find, namespace, bucket);
+  return refusal === undefined ? access : { fault: refusal };
+}
 
 export async function accessWith(
   find: Find,

@@ -19,6 +19,7 @@ import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { type KeysPodFacts, keysDestinationOf } from "../../plan/backup/stored-keys.ts";
 import type { Facts } from "../../plan/facts.ts";
+import { isGranted, referenceId, referencesOf } from "../../plan/validation/grants.ts";
 import { loadedFrom } from "../keys/key-custody.ts";
 import { nodeContainerOf, objectIn, textIn } from "../object-facts.ts";
 import type { ObserveOptions } from "../observation.ts";
@@ -47,10 +48,14 @@ export async function readSavedObjects(
 ): Promise<readonly KubeObject[]> {
   const { network } = facts;
   const found = new Map<string, KubeObject>();
+  const named = new Set(referencesOf(network.spec).map(referenceId));
   const read = async (kind: "Secret" | "ConfigMap", name: string): Promise<boolean> => {
     const item = await readIfThere(http, { kind: KINDS[kind], namespace: network.namespace, name });
-    if (item !== undefined) found.set(`${name} ${kind}`, portable(network.name, item));
-    return item !== undefined;
+    if (item === undefined) return false;
+    // The author of the spec chooses both these names and the recipients.
+    const isRefused = named.has(referenceId({ kind, name })) && !isGranted(network, item);
+    if (!isRefused) found.set(`${name} ${kind}`, portable(network.name, item));
+    return true;
   };
   await eachLimited(keyOwners(facts, genesis), PARALLEL_READS, async (owner) => {
     let key: Member = { ...owner, keyNumber: undefined };

@@ -119,7 +119,7 @@ async function sourceOf(http: Http, facts: Facts): Promise<Source | undefined> {
 async function backupSource(http: Http, facts: Facts, copyOf: CopyOf): Promise<Source> {
   const { bucket, ...choice } = copyOf;
   const { network, genesis } = facts;
-  const access = await accessTo(http, network.namespace, bucket);
+  const access = await accessTo(http, network, bucket);
   if ("fault" in access) return sourceAdvice(facts, access.fault, "RepairBucket");
   const inherited = genesis.state === "Present" ? genesis.genesis.inherited : undefined;
   if (inherited === undefined) return { ...choice, access };

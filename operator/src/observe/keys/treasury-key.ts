@@ -8,6 +8,7 @@ import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
 import { treasuryName } from "../../desired/names.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
+import { whyNotGranted } from "../../plan/validation/grants.ts";
 import { isLeftover } from "../object-facts.ts";
 import type { ObserveOptions } from "../observation.ts";
 import { fileIn } from "./key-custody.ts";
@@ -34,6 +35,8 @@ export async function readTreasury(
   if (secret === undefined) return { ok: false, reason: "is not there" };
   if (secret.metadata.deletionTimestamp !== undefined || isLeftover(secret, network))
     return { ok: false, reason: "is about to be deleted" };
+  const refusal = whyNotGranted(network, secret);
+  if (refusal !== undefined) return { ok: false, reason: refusal };
   const file = fileIn(secret, TREASURY_KEY_FILE);
   if (!file.ok) return { ok: false, reason: file.reason };
   const key = { seed: file.seed, publicKey: publicKeyOf(file.seed) };

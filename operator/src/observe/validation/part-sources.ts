@@ -1,6 +1,6 @@
 /**
- * Reads the objects that the added parts of a member's pod refer to. The API server accepts a pod whose Secret is
- * missing, and the member would then stay down. And only its contents show that a Secret with any name holds keys.
+ * Reads the objects that the added parts of a member's pod refer to. The API server accepts a pod whose Secret lacks
+ * a key, and the member would then stay down. And only its contents show that a Secret with any name holds keys.
  */
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../../desired/keys/keys-secret.ts";

@@ -39,7 +39,10 @@ export const isUncreated = ({ member, claim, workload }: MemberFacts): boolean =
 /** The members for which objects may be written. */
 export function membersToWrite({ members, network, refusal }: Facts): readonly MemberFacts[] {
   const isRefused =
-    (refusal ?? quantityFault(network.spec) ?? additionsFault({ network, members })) !== undefined;
+    (network.grants?.refusal ??
+      refusal ??
+      quantityFault(network.spec) ??
+      additionsFault({ network, members })) !== undefined;
   return members
     .filter((each) => !isRefused || !isUncreated(each))
     .filter(({ member }) => !lacksGroup(network.spec.validators, member));
@@ -73,6 +76,8 @@ const withSpecFieldNames = (reason: string): string =>
 
 /** Why the spec cannot be acted on; undefined if it can. */
 export function specFault(facts: Facts): ConditionState | undefined {
+  const { refusal: ofGrants } = facts.network.grants ?? {};
+  if (ofGrants !== undefined) return refused("Refused", ofGrants);
   if (hasNeverStarted(facts)) {
     const ofEntry = awaitedFault(facts.network);
     if (ofEntry !== undefined) return refused("InvalidSpec", `${ofEntry}; correct it in place`);

@@ -8,6 +8,7 @@ import { InvalidArgumentError } from "commander";
 import type { BucketSpec } from "../../api/backup-spec.ts";
 import { CA_KEY, CREDENTIAL_KEYS, PROXY_KEYS } from "../../desired/backup/bucket.ts";
 import type { KubeObject } from "../../kube/types.ts";
+import { withGrant } from "../../plan/validation/grants.ts";
 import type { Dialog } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
 import { readIdentities } from "../keys/identity-file.ts";
@@ -114,7 +115,7 @@ export async function prepareFetch(
   const { identity = "", genesisHash: given, nodeId } = flags;
   const decrypt = await readIdentities(identity);
   const genesisHash = bucketChainOf(network, undefined, given);
-  const login = loginOf(bucketToRead(network), flags);
+  const login = loginOf(bucketToRead(network), flags).map((each) => withGrant(network.name, each));
   return async () => {
     const created = await createMissing(kubectl, login, dialog);
     const files = await fetchFiles(source, genesisHash, dialog).catch(async (error: unknown) => {

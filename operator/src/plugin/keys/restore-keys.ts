@@ -8,6 +8,7 @@ import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
 import { NETWORK_LABEL, ROSTER_ANNOTATION } from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { fileIn } from "../../observe/keys/key-custody.ts";
+import { withGrant } from "../../plan/validation/grants.ts";
 import { PluginError } from "../errors.ts";
 import type { Kubectl } from "../kubectl.ts";
 import type { Output } from "../output.ts";
@@ -46,7 +47,9 @@ async function create(
     findItem(items, genesisIdOf(network)) !== undefined &&
     (await listBy(kubectl, ["statefulsets", `--selector=${NETWORK_LABEL}=${network}`])).length > 0;
   // The keys come before the genesis, so that the operator never reports them as missing.
-  const sorted = items.toSorted((a, b) => b.kind.localeCompare(a.kind));
+  const sorted = items
+    .map((item) => withGrant(network, item))
+    .toSorted((a, b) => b.kind.localeCompare(a.kind));
   const input = listText(hasMembers ? sorted.map(withoutRoster) : sorted);
   await kubectl.run(["create", "--filename=-"], { input });
 }

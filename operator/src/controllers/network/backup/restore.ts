@@ -100,7 +100,7 @@ async function startPod(
   if (bucket === undefined)
     throw new TerminalError("neither spec.restore nor spec.backup names a bucket");
   if (policyFault !== undefined) throw new AdvisedError(policyFault);
-  const access = await accessTo(options.http, network.namespace, bucket);
+  const access = await accessTo(options.http, network, bucket);
   if ("fault" in access) throw new AdvisedError(adviceOf(view.facts, access.fault, "RepairBucket"));
   const context = contextOf(options, view);
   // A network that waits for its genesis has no object yet.

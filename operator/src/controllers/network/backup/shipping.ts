@@ -155,7 +155,7 @@ async function applyShipping(
   const current = parseSources(annotationOf(deployment, SOURCES_ANNOTATION));
   const sources = shippingSourcesOf(view.facts, current);
   if (genesis.state !== "Present" || sources.length === 0) return;
-  const access = await accessTo(options.http, network.namespace, spec.bucket);
+  const access = await accessTo(options.http, network, spec.bucket);
   if ("fault" in access) throw new TerminalError(access.fault);
   // A pod does not start without its tokens.
   if (isSilent || sources !== current)

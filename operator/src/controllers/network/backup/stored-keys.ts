@@ -140,7 +140,7 @@ async function upload(
   const { network } = facts;
   const [destination, bucket] = [keysDestinationOf(network), network.spec.backup?.bucket];
   if (destination === undefined || bucket === undefined) return;
-  const access = await accessTo(options.http, network.namespace, bucket);
+  const access = await accessTo(options.http, network, bucket);
   if ("fault" in access) throw refused(facts, access.fault, "RepairBucket");
   const items = await readSavedObjects(options, facts, genesis);
   const [digest, storedAt] = [digestOf(network, items), rfc3339(facts.nowMs)];

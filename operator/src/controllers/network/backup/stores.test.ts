@@ -5,7 +5,7 @@ import { BackupBench, BUCKET, HOURLY } from "../../../../test/backup-bench.ts";
 import { BenchKubectl } from "../../../../test/bench-kubectl.ts";
 import { healthyFacts } from "../../../../test/facts-fixture.ts";
 import { argsOf } from "../../../../test/fake-bucket.ts";
-import { NAMESPACE } from "../../../../test/kube-harness.ts";
+import { GRANTED, NAMESPACE } from "../../../../test/kube-harness.ts";
 import type { BucketSpec } from "../../../api/backup-spec.ts";
 import type { TimeCoinTask } from "../../../api/task.ts";
 import { bucketArgs, bucketPolicy, credentialsMount } from "../../../desired/backup/bucket.ts";
@@ -37,7 +37,7 @@ afterEach(() => world.close());
 const account = (annotations: Record<string, string>): KubeObject => ({
   apiVersion: "v1",
   kind: "ServiceAccount",
-  metadata: { name: "s3", namespace: NAMESPACE, annotations },
+  metadata: { name: "s3", namespace: NAMESPACE, labels: GRANTED, annotations },
 });
 
 function expectToken(pod: KubeObject | undefined): void {

@@ -10,6 +10,7 @@ import { BackupBench, BUCKET, HOUR_MS, HOURLY, type Spec } from "../../../../tes
 import { VAULT } from "../../../../test/fake-signers.ts";
 import { ACTIVE_PARAMETERS, FakeStatePods, readArgsOf } from "../../../../test/fake-state-pods.ts";
 import { BANK_ADDRESS } from "../../../../test/joint-chain.ts";
+import { GRANTED } from "../../../../test/kube-harness.ts";
 import { STATEMENT } from "../../../api/backup-spec.ts";
 import type { CopyOf } from "../../../api/copy-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
@@ -104,7 +105,7 @@ it("starts from the manifest of the guide, also if its Secret comes later", asyn
     "Secret production-bucket with the bucket's credentials",
   );
   const { data = {} } = world.bench.object("Secret", "s3") ?? {};
-  const metadata = { name: "production-bucket", namespace: "chain" };
+  const metadata = { name: "production-bucket", namespace: "chain", labels: GRANTED };
   await world.bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
   await world.until(isCopied);
 });
@@ -116,7 +117,7 @@ it("builds a pod that has no key and no claim, and that the policies let through
     serviceAccountName: "readers",
   };
   const annotations = { "timecoin.dev/sts-endpoint": webIdentity.stsEndpoint };
-  const metadata = { name: "readers", namespace: "chain", annotations };
+  const metadata = { name: "readers", namespace: "chain", labels: GRANTED, annotations };
   await world.bench.createForeign("ServiceAccount", {
     apiVersion: "v1",
     kind: "ServiceAccount",

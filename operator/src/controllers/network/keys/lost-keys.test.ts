@@ -16,6 +16,7 @@ import {
   runUntil,
   silenceKeyOf,
 } from "../../../../test/joint-chain.ts";
+import { GRANTED } from "../../../../test/kube-harness.ts";
 import type { OperatorBench } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import { fileIn } from "../../../observe/keys/key-custody.ts";
@@ -194,7 +195,7 @@ const createSecret = (name: string, data: Record<string, string>): Promise<void>
   bench.createForeign("Secret", {
     apiVersion: "v1",
     kind: "Secret",
-    metadata: { name, namespace: "chain" },
+    metadata: { name, namespace: "chain", labels: GRANTED },
     data,
   });
 

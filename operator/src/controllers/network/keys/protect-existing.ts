@@ -5,6 +5,7 @@
  * Nothing is patched more than once an hour, and a refusal holds up nothing else.
  */
 
+import { parseNetwork } from "../../../api/network.ts";
 import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";
 import { missingProtection } from "../../../desired/keys/prune-protection.ts";
 import {
@@ -25,6 +26,7 @@ import type { JsonObject, KubeObject } from "../../../kube/types.ts";
 import { backupsOf } from "../../../observe/by-name.ts";
 import { listIn, objectIn, textIn } from "../../../observe/object-facts.ts";
 import { childOf, childrenOf } from "../../../observe/stores.ts";
+import { isGranted } from "../../../plan/validation/grants.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 
 const HOUR_MS = 3_600_000;
@@ -150,10 +152,9 @@ async function forEachSecret(
       if (!(await visitIfThere(keysName(network, { name, keyNumber }))) && keyNumber > inUse) break;
     return hasFirst;
   };
-  const membership = objectIn(objectIn(object?.spec, "validators"), "membership");
-  const named = textIn(objectIn(membership, "treasurySecretRef"), "name");
-  for (const name of new Set([treasuryName(network), chaosSecretName(network), named]))
-    if (name !== "") await visitIfThere(name);
+  for (const name of [treasuryName(network), chaosSecretName(network)]) await visitIfThere(name);
+  const named = await namedTreasuryOf(http, object);
+  if (named !== undefined) await visit(named);
   for (const [group, known] of groupSizesOf(subject, roster?.nextNumber ?? 0)) {
     const names = Array.from({ length: known }, (_, index) => `${group}-${index}`);
     await eachLimited(names, PARALLEL, async (name) => {
@@ -162,6 +163,20 @@ async function forEachSecret(
     for (let index = known; index < MAX_NUMBER; index++)
       if (!(await visitKeys(`${group}-${index}`))) break;
   }
+}
+
+/** The Secret of `treasurySecretRef`, if the network may use it. */
+async function namedTreasuryOf(
+  http: ReconcileOptions["http"],
+  object: Subject["object"],
+): Promise<KubeObject | undefined> {
+  const parsed = parseNetwork(object);
+  if (!parsed.ok) return undefined;
+  const { namespace, spec } = parsed.network;
+  const { name } = spec.validators.membership.treasurySecretRef ?? {};
+  if (name === undefined) return undefined;
+  const secret = await readIfThere(http, { kind: KINDS.Secret, namespace, name });
+  return secret && isGranted(parsed.network, secret) ? secret : undefined;
 }
 
 /** Bounds the enumeration, whatever number someone has written into a label or the roster. */

@@ -7,6 +7,7 @@ import { admissionOf } from "@timecoin/protocol/crypto/member-request";
 import { keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { entryOf } from "../../../../test/key-holder.ts";
+import { GRANTED } from "../../../../test/kube-harness.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import { saveFirstKeys } from "../../../../test/saved-keys.ts";
 import type { Profile } from "../../../api/network-spec.ts";
@@ -39,7 +40,7 @@ const giveBank = () =>
   bench.createForeign("Secret", {
     apiVersion: "v1",
     kind: "Secret",
-    metadata: { name: "bank", namespace: "chain" },
+    metadata: { name: "bank", namespace: "chain", labels: GRANTED },
     data: { "treasury.json": btoa(formatSeed(SEED)) },
   });
 

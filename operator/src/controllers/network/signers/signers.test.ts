@@ -16,6 +16,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { networkOf } from "../../../../test/facts-fixture.ts";
 import { FakeBucket } from "../../../../test/fake-bucket.ts";
 import { type FakeSigners, VAULT } from "../../../../test/fake-signers.ts";
+import { GRANTED } from "../../../../test/kube-harness.ts";
 import { Crash, OperatorBench } from "../../../../test/operator-bench.ts";
 import { TaskBench } from "../../../../test/task-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
@@ -263,7 +264,7 @@ describe("with Vault", () => {
 
   it("backs up to a bucket and restores a member, and leaves its signer alone", async () => {
     const data = { AWS_ACCESS_KEY_ID: btoa("id"), AWS_SECRET_ACCESS_KEY: btoa("secret") };
-    const metadata = { name: "s3", namespace: "chain" };
+    const metadata = { name: "s3", namespace: "chain", labels: GRANTED };
     await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
     const backup = {
       bucket: { endpoint: "https://s3.invalid", name: "chains", secretRef: { name: "s3" } },
@@ -605,6 +606,8 @@ it("the plugin plans no restart at rest, and one of each validator for new setti
 });
 
 it("gives no member the signers' login", async () => {
+  const metadata = { name: "vault", namespace: "chain", labels: GRANTED };
+  await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata });
   const volumes = [{ name: "token", secret: { secretName: "vault" } }];
   for (const template of [{ volumes }, { serviceAccountName: "demo-val-0-signer" }]) {
     await apply({ ...inVault({ role: undefined, tokenSecretRef: { name: "vault" } }), template });

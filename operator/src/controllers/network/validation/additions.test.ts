@@ -3,6 +3,7 @@
 import { NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse } from "yaml";
+import { GRANTED } from "../../../../test/kube-harness.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import type { Additions } from "../../../api/additions-spec.ts";
 import { CONFIG_ANNOTATION } from "../../../desired/labels.ts";
@@ -32,7 +33,7 @@ const create = (kind: "Secret" | "ConfigMap", name: string, data: Record<string,
   bench.createForeign(kind, {
     apiVersion: "v1",
     kind,
-    metadata: { name, namespace: "chain" },
+    metadata: { name, namespace: "chain", labels: GRANTED },
     data,
   });
 
@@ -61,7 +62,7 @@ it("restarts nobody for a setting or a part that cannot work", async () => {
   await create("Secret", "copy", { "validator.json": "e30=" });
   await create("ConfigMap", "app", { a: "1" });
   bench.fake.admission = ({ kind, spec }) =>
-    kind === "Pod" && spec?.["serviceAccountName"] === "missing" ? "no account missing" : undefined;
+    kind === "Pod" && JSON.stringify(spec).includes("banned:1") ? "the image is banned" : undefined;
   const before = templates();
   const nodeID = bench.object("TimeCoinNode", "demo-val-1")?.status?.["nodeID"];
   const cases: readonly (readonly [Additions, string])[] = [
@@ -74,7 +75,8 @@ it("restarts nobody for a setting or a part that cannot work", async () => {
       { env: [{ name: "A", valueFrom: { configMapKeyRef: { name: "app", key: "b" } } }] },
       "ConfigMap app has no key b",
     ],
-    [{ serviceAccountName: "missing" }, "no account missing"],
+    [{ serviceAccountName: "missing" }, "ServiceAccount missing does not exist"],
+    [{ sidecars: [{ name: "agent", image: "banned:1" }] }, "the image is banned"],
   ];
   for (const [ofGroup, text] of cases) {
     // The validators change too, and come first among the members.

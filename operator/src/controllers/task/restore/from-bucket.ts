@@ -180,7 +180,7 @@ async function pod(context: TaskContext, job: Job): Promise<Manifest> {
   const { options, view, task } = context;
   const bucket = bucketOfTask(view.facts.network, task.spec);
   if (bucket === undefined) throw new TerminalError("spec.backup, which names the bucket, is gone");
-  const access = await accessTo(options.http, task.namespace, bucket);
+  const access = await accessTo(options.http, view.facts.network, bucket);
   if ("fault" in access) throw new TerminalError(access.fault);
   return bucketWorkerPod(context, view.facts, job, access);
 }
