@@ -10,6 +10,7 @@ import type { ReconcileOptions } from "../shared/options.ts";
 import { stopKeyless } from "../shared/stop-keyless.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { keepStatePod } from "./copy/state-pod.ts";
+import { markEnd, recordSuccessor } from "./copy/succession.ts";
 import { closeBudget } from "./drain/close-budget.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { keepRpcLabels } from "./drift/rpc-labels.ts";
@@ -38,7 +39,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   const { uid, generation, spec } = facts.network;
   // A change of the genesis decision resets the backoff.
   const intent = `${uid}/${generation}/${decision.genesis.kind}`;
-  const attempt = (what: string, step: () => Promise<void>) =>
+  const attempt: Attempt = (what, step) =>
     refusals.isDone(options.backoff.run({ what: `${what} of network ${key}`, intent }, step));
   const isIdle = spec.paused || awaitsCrd(facts.network);
   if (isIdle || decision.findings.accepted.status !== "True")
@@ -46,6 +47,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   if (isIdle) await refusals.isDone(closeBudget(options, view, work));
   else {
     await attempt("remove restored pods", () => removeFirstStartPods(options, view, decision));
+    await attempt("record the end of the chain", () => markEnd(options, view));
     await attempt("limit pruning", () => keepArchivedHeights(options, view));
   }
   if (decision.isHeld || isIdle || facts.leftovers.length > 0) return;
@@ -58,6 +60,8 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
     );
   };
   await settle(decision.rules?.firstVersion);
+  const mayRun = await attempt("record the successor", () => recordSuccessor(options, view));
+  if (!mayRun && view.live.statefulSets.size === 0) return;
   await attempt("record a rotated key", () => followRotations(options, view, object));
   await attempt("reserve keys", () => keepReservations(options, view));
   const hasToken = await attempt("create the admin token", () => keepChaosSecret(options, view));
@@ -75,11 +79,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
     decision: { ...decision, applyWorkloads },
   });
   await growClaims(options, view, work);
-  await attempt("grant first starts", () => grantFirstStarts(options, view, decision));
-  await attempt("restore the labels of a pod", () => keepPodLabels(options, view, object));
-  await attempt("label the pods that serve RPC", () => keepRpcLabels(options, view));
-  await attempt("publish the entry", () => renewEntry(options, view, object));
-  await attempt("keep the groups", () => keepGroupObjects(options, view));
+  await keepBesideMembers(options, view, work, attempt);
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
     await attempt("evict a pod", () => evictAsDecided(options, view, work));
@@ -94,6 +94,22 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
       await settle(uncheckedVersion(facts.network));
   });
   await sendRequests(options, view, work, intent);
+}
+
+type Attempt = (what: string, step: () => Promise<void>) => Promise<boolean>;
+
+/** The steps that follow the members' objects, and stop no member. */
+async function keepBesideMembers(
+  options: ReconcileOptions,
+  view: NetworkView,
+  { decision, object }: Work,
+  attempt: Attempt,
+): Promise<void> {
+  await attempt("grant first starts", () => grantFirstStarts(options, view, decision));
+  await attempt("restore the labels of a pod", () => keepPodLabels(options, view, object));
+  await attempt("label the pods that serve RPC", () => keepRpcLabels(options, view));
+  await attempt("publish the entry", () => renewEntry(options, view, object));
+  await attempt("keep the groups", () => keepGroupObjects(options, view));
 }
 
 /** The steps that the treasury pays for. */

@@ -12,9 +12,10 @@ import { VAULT } from "../../../test/fake-signers.ts";
 import { ACTIVE_PARAMETERS, FakeStatePods, stateAfter } from "../../../test/fake-state-pods.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { TaskBench } from "../../../test/task-bench.ts";
+import { BEGIN_AGAIN_ANNOTATION } from "../../api/network.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import type { SuccessorSpec } from "../../api/task.ts";
-import { TASK_LABEL } from "../../desired/labels.ts";
+import { LAST_BLOCK_ANNOTATION, SUCCESSOR_ANNOTATION, TASK_LABEL } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import { sha256Of } from "../../observe/keys/genesis-reader.ts";
@@ -142,6 +143,15 @@ async function startSuccessor(spec = successorSpec()): Promise<GenesisFile> {
   return JSON.parse(text ?? "") as GenesisFile;
 }
 
+const OTHER_UID = "00000000-0000-4000-8000-000000000011";
+const RIVAL = /already has a successor with its coins: chain \w{64} of network next/;
+
+/** A second network from the successor's manifest, with a treasury of its own. */
+function applyOther(spec: Partial<NetworkSpecInput>): void {
+  const validators = { replicas: 4 };
+  bench.applyNetwork({ name: "other", uid: OTHER_UID, spec: { ...spec, validators } });
+}
+
 it("with signers, spares one that has a lost key, stops all, and founds the successor in Vault", async () => {
   bench.applyNetwork({ spec: { validators: { replicas: 4, signer: { vault: VAULT } } } });
   await tasks.turns(2);
@@ -167,7 +177,8 @@ describe("a chain that has lost two of four keys", () => {
     const kept = () =>
       (["Secret", "PersistentVolumeClaim"] as const)
         .flatMap((kind) => bench.fake.table.all(KINDS[kind]))
-        .concat(bench.object("ConfigMap", "demo-genesis") ?? []);
+        .concat(bench.object("ConfigMap", "demo-genesis") ?? [])
+        .map(({ metadata: { uid }, data, spec }) => ({ uid, data, spec }));
     const before = kept();
     claims = { "val-1": { ahead: 1 }, "val-3": { ahead: -2 } };
     ask();
@@ -289,6 +300,90 @@ describe("a chain that has lost two of four keys", () => {
     expect(state?.height).toBe(isListed ? undefined : stored.height);
     expect(statePods.reads.flat().includes(`--last-hash=${stored.blockHash}`)).toBe(!isListed);
     expect(parameters?.minFee).toBe("2500");
+  });
+
+  it("refuses a second successor, also from a copy of the last state", async () => {
+    await runUntil("Done");
+    const { chain, ...rest } = successorSpec();
+    await startSuccessor();
+    const { data = {} } = record() ?? {};
+    const metadata = { name: "copy", namespace: "chain" };
+    await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+    for (const source of ["demo-last-state", "copy"]) {
+      const changed = JSON.stringify(chain).replace("demo-last-state", source);
+      applyOther({ ...rest, chain: JSON.parse(changed) as NetworkSpecInput["chain"] });
+      await bench.converge("other");
+      expect(bench.condition("Accepted", "other").message).toMatch(RIVAL);
+    }
+    expect(bench.names("ConfigMap")).not.toContain("other-genesis");
+  });
+
+  it("starts only one of two successors that both have a genesis", async () => {
+    await runUntil("Done");
+    const spec = successorSpec();
+    applyOther(spec);
+    while (bench.object("ConfigMap", "other-genesis") === undefined) {
+      bench.cluster.turn();
+      await bench.reconcile("other");
+    }
+    await startSuccessor(spec);
+    await bench.converge("other");
+    expect(bench.condition("Accepted", "other").message).toMatch(RIVAL);
+    expect(bench.names("StatefulSet").filter((name) => name.startsWith("other-"))).toEqual([]);
+  });
+
+  it("replaces a successor only on request, and only once its genesis is gone", async () => {
+    await runUntil("Done");
+    await startSuccessor();
+    applyOther(successorSpec());
+    const annotate = (uid: string) =>
+      bench.patchForeign("TimeCoinNetwork", "other", {
+        metadata: { annotations: { [BEGIN_AGAIN_ANNOTATION]: uid } },
+      });
+    await annotate(OTHER_UID);
+    await bench.converge("other");
+    expect(bench.condition("Accepted", "other").message).toMatch(RIVAL);
+    await annotate("");
+    bench.remove("TimeCoinNetwork", "next");
+    bench.remove("ConfigMap", "next-genesis");
+    await bench.converge("other");
+    expect(bench.condition("Accepted", "other").message).toContain(`begin-again=${OTHER_UID}`);
+    await annotate(OTHER_UID);
+    await bench.converge("other");
+    expect(bench.condition("Ready", "other").status).toBe("True");
+  });
+
+  it("records an end and a successor that an earlier release has left unrecorded", async () => {
+    await runUntil("Done");
+    const spec = successorSpec();
+    await startSuccessor();
+    for (const kind of ["ConfigMap", "PersistentVolumeClaim"] as const)
+      for (const name of bench.names(kind)) {
+        const end = name === "demo-last-state" ? {} : { [LAST_BLOCK_ANNOTATION]: null };
+        const annotations = { ...end, [SUCCESSOR_ANNOTATION]: null };
+        await bench.patchForeign(kind, name, { metadata: { annotations } });
+      }
+    await bench.converge();
+    expect(bench.object("PersistentVolumeClaim", "demo-val-3-data")?.metadata.annotations).toEqual(
+      expect.objectContaining({ [LAST_BLOCK_ANNOTATION]: `${top}:${hashAt(top)}` }),
+    );
+    await bench.converge("next");
+    applyOther(spec);
+    await bench.converge("other");
+    expect(bench.condition("Accepted", "other").message).toMatch(RIVAL);
+    expect(bench.condition("Ready", "next").status).toBe("True");
+  });
+
+  it("stays ended without its ConfigMap, which a new task writes again", async () => {
+    await runUntil("Done");
+    bench.remove("TimeCoinTask", "a");
+    bench.remove("ConfigMap", "demo-last-state");
+    bench.restart();
+    await tasks.turns(6);
+    expect(memberPods()).toEqual([]);
+    expect(bench.condition("Ready").message).toContain("recover-quorum demo --successor NAME");
+    await runUntil("Done");
+    await startSuccessor();
   });
 
   it("ends no chain with an image that cannot read the state", async () => {

@@ -1,6 +1,6 @@
 /**
  * The ConfigMap that ends a chain, and what a successor takes from it (docs/design/backups.md#successors). It has no
- * owner, so it outlives the task and the network. While it exists, no member of that chain runs.
+ * owner, so it outlives the task and the network.
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";

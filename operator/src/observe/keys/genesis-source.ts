@@ -15,6 +15,7 @@ import type { Facts } from "../../plan/facts.ts";
 import { nodeKeyFault } from "../../plan/keys/imported.ts";
 import { hasNeverStarted } from "../../plan/validation/spec-checks.ts";
 import { readLastState } from "../backup/last-state.ts";
+import { readSuccession } from "../backup/succession.ts";
 import { checkAwaited } from "../consortium/founding.ts";
 import type { ObserveOptions } from "../observation.ts";
 import { sha256Of, validatorsIn } from "./genesis-reader.ts";
@@ -86,7 +87,10 @@ export async function sourceFaultOf(
 ): Promise<string | undefined> {
   const { from } = facts.network.spec.chain.genesis;
   if (!hasNeverStarted(facts)) return undefined;
-  if (from === undefined) return (await readLastState(options, facts.network)).fault;
+  if (from === undefined) {
+    const { fault } = await readLastState(options, facts.network);
+    return fault ?? (await readSuccession(options, facts.network)).fault;
+  }
   const source = await readSource(options, facts, from);
   return "fault" in source ? source.fault : undefined;
 }

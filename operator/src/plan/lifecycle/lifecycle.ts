@@ -76,9 +76,10 @@ const SUSPENDED: ConditionState = {
   message: "spec.suspend has stopped all members; their keys and data are kept",
 };
 
-function suspendedState({ name, lastBlock }: Facts["network"]): ConditionState {
+function suspendedState({ name, namespace, lastBlock }: Facts["network"]): ConditionState {
   if (lastBlock === undefined) return SUSPENDED;
-  const message = `the chain has ended with block ${lastBlock.height}. Its members stay stopped while ConfigMap ${lastStateName(name)} exists; their keys and data are kept`;
+  const lost = `. ConfigMap ${lastStateName(name)} is gone: if the chain has no successor yet, run kubectl timecoin recover-quorum ${name} --successor NAME -n ${namespace} to write it again`;
+  const message = `the chain has ended with block ${lastBlock.height}. Its members never start again; their keys and data are kept${lastBlock.hasLastState ? "" : lost}`;
   return { ...SUSPENDED, message };
 }
 

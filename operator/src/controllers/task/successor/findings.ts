@@ -36,7 +36,7 @@ export async function duringEnd({ options, view, task }: TaskContext): Promise<S
   const { facts } = view;
   const { namespace, lastBlock } = facts.network;
   const newest = newestOf(facts, reportsOf(facts, task) ?? []);
-  if (newest === undefined || lastBlock !== undefined) return {};
+  if (newest === undefined || lastBlock?.hasLastState === true) return {};
   const { blockHash: lastHash } = newest;
   const name = stateJobName(task);
   if (workerNamed(facts, name)?.hasPassed !== true) return { lastHash };

@@ -82,7 +82,7 @@ export function successorOf(
       `Write its hash and the manifest of network ${successor.name}, with chain id ${successor.chainId}, to ${record}. You apply that manifest, and the successor reads the coins from a claim with that block.`,
     ],
     risks: [
-      `Chain ${facts.network.spec.chain.id} ends: its members stay stopped while ${record} exists. Payments that are not final are dropped, and wallets must use the new chain.`,
+      `Chain ${facts.network.spec.chain.id} ends: its members never start again. Payments that are not final are dropped, and wallets must use the new chain.`,
       blockRisk(decidedHeight, acceptLostBlocks, unread),
       `Keep the genesis and the claims of network ${facts.network.name} until the successor is Ready. It gets every unspent output from them. Bonds return to their owners, and unpaid fees go to the validators' owners in equal shares. The current reward slot mints nothing.`,
       "The successor has new validator keys and the newest rules, and their bonds are new coins. Parameters and an admission key that a vote has changed carry over. A change that is not active yet does not.",
@@ -98,6 +98,8 @@ function obstacleOf(
 ): TaskState | undefined {
   const { network, members } = facts;
   if (taken !== undefined) return refused(taken);
+  // The successor's manifest would lack the refused fields.
+  if (network.grants?.refusal !== undefined) return waiting(network.grants.refusal);
   if (chainId === network.spec.chain.id) return refused("successor.chainId must be a new id");
   const unknown = skipMembers.find((name) => !namesOf(members).includes(name));
   if (unknown !== undefined) return refused(noSuchMember(network.name, unknown, namesOf(members)));

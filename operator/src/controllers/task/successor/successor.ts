@@ -71,9 +71,12 @@ function next(input: Input): Step {
   const { facts, task, plan, asked, planned } = input;
   const { name, lastBlock } = facts.network;
   // The network controller shares this cache, so it keeps the members stopped once the permit ends.
-  if (lastBlock !== undefined) {
-    const result = `the chain has ended with block ${lastBlock.height}, hash ${lastBlock.hash}. To start network ${asked.name}, apply ${SUCCESSOR_KEY} of ConfigMap ${lastStateName(name)}`;
-    return ended(input, { reason: "Done", message: result, fields: { lastBlock, result } });
+  if (lastBlock?.hasLastState === true) {
+    if (!lastBlock.isMarked) return running("the end is recorded on the genesis and the claims");
+    const { height, hash } = lastBlock;
+    const result = `the chain has ended with block ${height}, hash ${hash}. To start network ${asked.name}, apply ${SUCCESSOR_KEY} of ConfigMap ${lastStateName(name)}`;
+    const fields = { lastBlock: { height, hash }, result };
+    return ended(input, { reason: "Done", message: result, fields });
   }
   if (task.status.failure !== undefined) return ended(input, refused(task.status.failure));
   const subjects = subjectsOf(facts, task);
