@@ -66,7 +66,7 @@ export const MemberStatesSchema = z
         .boolean()
         .optional()
         .describe(
-          "Declares that no copy of this validator's key is left, or that a thief has replaced the key. The operator has the chain remove this validator permanently, and replaces it. It has no effect while the key works",
+          "Declares that no copy of this validator's key is left, or that a thief has replaced the key. The operator has the chain remove this validator permanently, and replaces it. It has no effect while the key exists, and is void once the validator signs with that key",
         ),
       image: text(
         512,

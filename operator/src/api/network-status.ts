@@ -96,6 +96,14 @@ export const NetworkStatusSchema = z.object({
   ),
   votes: VotesStatusSchema,
   votedOut: VotedOutSchema,
+  voidKeyLost: z
+    .array(z.string().max(32))
+    .max(300)
+    .optional()
+    .describe(
+      "Validators that have signed with an intact key since their keyLost was set. That declaration has no effect until it is removed and set again",
+    )
+    .meta(atomic),
   endpoints: z
     .object({
       rpc: z.string().max(200).describe("URL of JSON-RPC within the cluster"),

@@ -169,6 +169,8 @@ export interface SignerFacts {
   readonly problem?: string | undefined;
   /** Why a pod with a key file has not reached Vault yet. Neither its readiness nor its node shows that. */
   readonly vaultProblem?: string | undefined;
+  /** The public keys that it holds. Asked only while the key is declared lost; undefined if it or Vault has failed. */
+  readonly heldKeys?: readonly string[] | undefined;
   readonly claim: ClaimFacts | undefined;
   readonly workload: WorkloadFacts | undefined;
   /** Undefined while its keys are unknown, and if it is not to exist. */

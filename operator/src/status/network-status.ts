@@ -23,6 +23,7 @@ import { entriesForPartners } from "../plan/peers/peers.ts";
 import { isInVault, usesSigner } from "../plan/signers/signer-state.ts";
 import { pinnedImagesOf } from "../plan/upgrade/preparation.ts";
 import { isUpdated } from "../plan/upgrade/upgrade.ts";
+import { voidDeclarations } from "../plan/keys/lost-keys.ts";
 import { exemptReferencesOf } from "../plan/validation/grants.ts";
 import { accessStatus } from "./access-status.ts";
 import { bucketReport } from "./backup-status.ts";
@@ -211,9 +212,11 @@ function rulesStatus({ rules, findings: { vote } }: Assessment): Pick<NetworkSta
 }
 
 function votesStatus(
-  { genesis, members, network }: Facts,
+  facts: Facts,
   { votes: { status: votes } = { status: [] } }: Assessment,
-): Pick<NetworkStatus, "votes" | "votedOut"> {
+): Pick<NetworkStatus, "votes" | "votedOut" | "voidKeyLost"> {
+  const { genesis, members, network } = facts;
+  const voidKeyLost = [...voidDeclarations(facts)];
   const names = members.filter((each) => each.isVotedOut).map(({ member }) => member.name);
   const votedOut =
     genesis.state === "Present"
@@ -224,6 +227,7 @@ function votesStatus(
   return {
     ...(votes.length > 0 && { votes: [...votes] }),
     ...(votedOut.length > 0 && { votedOut }),
+    ...(voidKeyLost.length > 0 && { voidKeyLost }),
   };
 }
 

@@ -98,6 +98,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   rules: rest.rules && { ...rest.rules, waiting: rest.rules.waiting !== undefined },
   votes: rest.votes?.map((vote) => ({ ...vote, waiting: vote.waiting !== undefined })),
   votedOut: rest.votedOut,
+  voidKeyLost: rest.voidKeyLost,
   pinnedImages: rest.pinnedImages,
   exemptReferences: rest.exemptReferences,
   disruptions: rest.disruptions,

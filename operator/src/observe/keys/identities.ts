@@ -1,4 +1,5 @@
 /** The public keys in the members' Secrets, by member name. */
+import { isDeclaredLost } from "../../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { nextKeyNumberOf } from "../../api/task-permit.ts";
 import { NEXT_KEY_LABEL } from "../../desired/labels.ts";
@@ -31,7 +32,10 @@ export async function identitiesOf(
     const object = pods.get(podName(network.name, member.name));
     const pod = object && podFactsOf(object);
     const nowMs = clock.epochMs();
-    const maxAgeMs = maxKeyAgeMs({ network, members: members.length, place, member, pod, nowMs });
+    // A remembered key would make a true declaration void.
+    const maxAgeMs = isDeclaredLost(network.spec, member)
+      ? 0
+      : maxKeyAgeMs({ network, members: members.length, place, member, pod, nowMs });
     identities.set(member.name, await custody.identityOf(network, member, maxAgeMs));
     const next = withNextKey(member);
     if ([pod?.nextKey?.number, nextKeyNumberOf(network, member)].includes(next.keyNumber))

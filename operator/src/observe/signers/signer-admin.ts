@@ -129,6 +129,13 @@ export class SignerAdmin {
     return problem;
   }
 
+  /** Undefined if the signer or Vault fails, because a key may then exist without being listed. */
+  async keysHeldBy(target: SignerTarget): Promise<readonly string[] | undefined> {
+    const status = await this.request(target, { method: "status" });
+    if (!status.ok || status.value.problem !== null) return undefined;
+    return status.value.keys.map(({ publicKey }) => publicKey);
+  }
+
   /** Rejects only if the API server fails. */
   async request<R extends SignerRequest>(
     { network, member, pod }: SignerTarget,

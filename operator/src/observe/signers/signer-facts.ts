@@ -1,6 +1,7 @@
 /** The facts of a network's signers. A network that has none costs no request. */
 
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
+import { isDeclaredLost } from "../../api/lifecycle-spec.ts";
 import type { JsonObject, KubeObject } from "../../api/manifest.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { MEMBER_LABEL, TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
@@ -53,11 +54,15 @@ export async function readSigners(
   await eachLimited([...found], PARALLEL_READS, async ([name, signer]) => {
     const { pod } = signer;
     const maxAgeMs = pod?.running === true ? RUNNING_KEY_MS : YOUNG_KEY_MS;
+    const target = { network, member: name, pod };
+    // A signer without Vault's settings would list no key of Vault.
+    const isDeclared = isDeclaredLost(network.spec, { name }) && pod?.vaultKey !== undefined;
     const known =
       from === "Everything" && asked.includes(name)
         ? {
             ...(await signers.idsOf(network, name, maxAgeMs)),
-            vaultProblem: await signers.vaultProblemOf({ network, member: name, pod }),
+            vaultProblem: await signers.vaultProblemOf(target),
+            ...(isDeclared && { heldKeys: await signers.keysHeldBy(target) }),
           }
         : {};
     const worker = reflectors.Node.store.get(pod?.nodeName ?? "");

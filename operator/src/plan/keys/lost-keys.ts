@@ -1,6 +1,7 @@
 /**
  * Validators whose key is missing, or is declared lost (docs/design/custody.md#lost-keys). A declaration counts only
- * while the facts agree with it, so a mistaken one gives up no key.
+ * while the facts agree with it, and is void once the validator signs with an intact key. So a mistaken one gives up no
+ * key, neither at once nor at a later mishap.
  */
 
 import { isDeclaredLost } from "../../api/lifecycle-spec.ts";
@@ -32,18 +33,52 @@ export const hasNewerKey = (subject: MemberFacts): boolean =>
 export const newerKeyText = (member: string): string =>
   `the chain expects a newer key for ${member}, and no Secret has that key. If you did not rotate the key, a thief did (docs/incidents/stolen-key.md)`;
 
+export const isVoid = ({ status }: Facts["network"], member: string): boolean =>
+  status.voidKeyLost?.includes(member) === true;
+
+const isDeclared = ({ network }: Facts, { member }: MemberFacts): boolean =>
+  isDeclaredLost(network.spec, member) && !isVoid(network, member.name);
+
+/** Undefined unless the signer has just listed its keys, which it is asked to only for a declared key. */
+function isHeldByVault({ identity, signer }: MemberFacts): boolean | undefined {
+  if (identity.state !== "Present") return undefined;
+  return signer?.heldKeys?.includes(identity.identity.publicKey ?? "");
+}
+
+/** For the status: the validators whose declaration the facts have contradicted. Each stays until the spec drops it. */
+export function voidDeclarations(facts: Facts): readonly string[] {
+  const signsWithIntactKey = (subject: MemberFacts): boolean =>
+    subject.identity.state === "Present" &&
+    subject.identity.deleting !== true &&
+    !lacksSecret(facts, subject) &&
+    subject.isKeyCurrent === true &&
+    (!isInVault(subject.identity) || isHeldByVault(subject) === true) &&
+    healthOf(facts).signing.has(subject.member.name);
+  const { network, members } = facts;
+  return network.spec.validators.members
+    .filter(({ keyLost }) => keyLost === true)
+    .map(({ name }) => name)
+    .filter(
+      (name) =>
+        isVoid(network, name) ||
+        members.some((each) => each.member.name === name && signsWithIntactKey(each)),
+    );
+}
+
 /**
  * Whether the validator's next pod could not sign. A Secret does not show whether Vault still has its key, or whether
- * a newer key exists. In those cases the spec's declaration decides, unless the validator signs.
+ * a newer key exists. Those cases need both the spec's declaration and a report of the signer or the chain.
  */
 export function lacksKey(facts: Facts, subject: MemberFacts): boolean {
   const { member, identity } = subject;
   if (!isValidator(subject) || facts.genesis.state !== "Present") return false;
   if (lacksSecret(facts, subject)) return true;
-  if (!isDeclaredLost(facts.network.spec, member)) return false;
+  if (!isDeclared(facts, subject)) return false;
   const isReplaced = subject.isKeyCurrent === false && subject.chainState !== "New";
-  const isUnproven = identity.state === "Unknown" || isInVault(identity) || isReplaced;
-  return isUnproven && !healthOf(facts).signing.has(member.name);
+  const isDeleted = isInVault(identity) && isHeldByVault(subject) === false;
+  // Only the plugin, which reads no Secret, has an unknown identity.
+  const isReported = identity.state === "Unknown" || isDeleted || isReplaced;
+  return isReported && !healthOf(facts).signing.has(member.name);
 }
 
 /** Whether its container has ever started. Nothing can be copied from a pod that has not. */
@@ -64,8 +99,8 @@ export function podWithLastCopy(facts: Facts, subject: MemberFacts): string | un
 }
 
 /** The spec gives the key up: by `keyLost`, or by `state: Leave`, which a validator without a key cannot follow. */
-export const isGivenUp = ({ network: { spec } }: Facts, { member }: MemberFacts): boolean =>
-  isDeclaredLost(spec, member) || isToLeave(spec.validators, member);
+export const isGivenUp = (facts: Facts, subject: MemberFacts): boolean =>
+  isDeclared(facts, subject) || isToLeave(facts.network.spec.validators, subject.member);
 
 /** Whether the operator replaces this validator, and no longer waits for it. */
 export const isKeyLost = (facts: Facts, subject: MemberFacts): boolean =>
@@ -88,9 +123,12 @@ export function hasQuorumOfKeys(facts: Facts, alsoLost?: MemberFacts): boolean {
 /** What is left to do if the key of this validator cannot be restored. */
 export function stepWithoutKey(facts: Facts, subject: MemberFacts): NextStep {
   const { network } = facts;
-  if (hasQuorumOfKeys(facts, subject))
-    return nextStep(network, "DeclareKeyLost", { member: subject.member.name });
-  return nextStep(network, isShared(network) ? "AskPartners" : "StartSuccessor");
+  if (!hasQuorumOfKeys(facts, subject))
+    return nextStep(network, isShared(network) ? "AskPartners" : "StartSuccessor");
+  const member = subject.member.name;
+  const step = nextStep(network, "DeclareKeyLost", { member });
+  if (!isVoid(network, member)) return step;
+  return { ...step, message: `remove the void keyLost of ${member}, and then ${step.message}` };
 }
 
 /** The last steps for a validator that has its Secret and does not sign. Empty if a lost key cannot be the cause. */
@@ -98,7 +136,8 @@ export function stepsIfKeyIsLost(facts: Facts, subject: MemberFacts): readonly N
   if (isKeyLost(facts, subject)) return [];
   if (hasNewerKey(subject))
     return [nextStep(facts.network, "RestoreKeys"), stepWithoutKey(facts, subject)];
-  return isInVault(subject.identity) ? [stepWithoutKey(facts, subject)] : [];
+  const isUnknown = subject.response?.signerProblem?.code === "SIGNER_KEY_UNKNOWN";
+  return isInVault(subject.identity) && isUnknown ? [stepWithoutKey(facts, subject)] : [];
 }
 
 /** Whether restores and repair tasks may run. A lost key or PVC of one member does not block the others. */

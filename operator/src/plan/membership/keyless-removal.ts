@@ -14,9 +14,10 @@ import { partiesOf } from "../consortium/parties.ts";
 import { type ChainValidator, type Facts, isStopped, isVoter, type MemberFacts } from "../facts.ts";
 import { type Health, healthOf, quorateState } from "../health/health.ts";
 import { isShared } from "../keys/external-validators.ts";
-import { hasLostKey, isKeyLost, lacksKey } from "../keys/lost-keys.ts";
+import { hasLostKey, isKeyLost, isVoid, lacksKey } from "../keys/lost-keys.ts";
 import { newestOf } from "../rules/chain-rules.ts";
 import { stepToSetRules } from "../rules/parameters.ts";
+import { isInVault } from "../signers/signer-state.ts";
 
 /** A validator that is to leave without a signature of its own. */
 export interface Leaver {
@@ -274,6 +275,11 @@ export function staleDeclarations(facts: Facts): readonly string[] {
     .flatMap(({ name }) => {
       const subject = facts.members.find(({ member }) => member.name === name);
       if (subject === undefined) return [`${name} is not a member: remove its keyLost${undo}`];
-      return isKeyLost(facts, subject) ? [] : [`${name} has its key, so keyLost does nothing`];
+      if (isKeyLost(facts, subject)) return [];
+      if (isVoid(facts.network, name))
+        return [`${name} has signed since its keyLost, which is therefore void: remove it`];
+      return isInVault(subject.identity)
+        ? [`the keyLost of ${name} waits until its signer reports that Vault lacks the key`]
+        : [`${name} has its key, so keyLost does nothing`];
     });
 }

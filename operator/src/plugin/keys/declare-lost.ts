@@ -1,6 +1,6 @@
 /** `declare-lost`: sets `keyLost` for a validator, so that the operator removes and replaces it. */
 import { nextStep } from "../../api/next-steps.ts";
-import { newerKeyText } from "../../plan/keys/lost-keys.ts";
+import { isVoid, newerKeyText } from "../../plan/keys/lost-keys.ts";
 import { setMembers, storedMembers } from "../changes.ts";
 import type { Dialog } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
@@ -53,6 +53,11 @@ export async function declareLost(
     throw new PluginError(
       "PLUGIN_USAGE",
       `the key of ${name} is not lost: Secret ${key.secret} has it. If the key may be stolen, use rotate-key (docs/incidents/stolen-key.md)`,
+    );
+  if (isVoid(network, name))
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `${name} has signed since its earlier keyLost, which is therefore void. Remove that keyLost from spec.validators.members, and run this command again`,
     );
   const listed = await storedMembers(view);
   const entry = { ...listed.find((each) => each.name === name), name, keyLost: true };

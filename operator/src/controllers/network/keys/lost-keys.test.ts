@@ -2,7 +2,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { NEVER } from "@timecoin/protocol/types/validator-state";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { BackupBench } from "../../../../test/backup-bench.ts";
 import { BenchKubectl } from "../../../../test/bench-kubectl.ts";
 import { VAULT } from "../../../../test/fake-signers.ts";
@@ -16,6 +16,7 @@ import {
   runUntil,
   silenceKeyOf,
 } from "../../../../test/joint-chain.ts";
+import { VAULT } from "../../../../test/fake-signers.ts";
 import { GRANTED } from "../../../../test/kube-harness.ts";
 import type { OperatorBench } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
@@ -118,11 +119,9 @@ it("withdraws one of five with signers first, also after a suspension", async ()
 it("replaces a validator whose key was deleted in Vault, on a chain that admits by vote", async () => {
   const rules = { version: 3, admitByVote: true };
   await start({ rules, validators: { replicas: 4, signer: { vault: VAULT } } });
-  declareLost("val-0");
-  await runFor(bench, 3);
-  expect(hasEvent("ValidatorAdded")).toBe(false);
   const { vault } = bench.cluster.signers;
   vault.delete([...vault.keys()].find((name) => name.includes("val-0")) ?? "");
+  declareLost("val-0");
   await expectReplaced("val-0", 4);
 });
 
@@ -177,6 +176,32 @@ it("advises a limit of silence if the image lacks rules version 3", async () => 
   await passSilenceLimit();
   await expectReplaced("val-3", 4);
   expect(bench.condition("Progressing").message).toContain("back to 0");
+});
+
+describe("a mistaken declaration", () => {
+  it("removes no validator whose key is in Vault, whatever keeps it from signing", async () => {
+    await start({ validators: { replicas: 5, signer: { vault: VAULT } } });
+    bench.remove("Pod", "demo-val-1-0");
+    declareLost("val-1");
+    await bench.probe();
+    await bench.reconcile();
+    await runFor(bench, 8);
+    expect([withdrawals(), status().voidKeyLost]).toEqual([[], ["val-1"]]);
+  });
+
+  it("is void once the validator signs, so a later loss of its Secret needs a new one", async () => {
+    await start({ validators: { replicas: 5 } });
+    declareLost("val-1");
+    await runUntil(bench, () => status().voidKeyLost !== undefined);
+    loseKey("val-1");
+    await awaitStep("DeclareKeyLost");
+    expect(withdrawals()).toEqual([]);
+    expect(bench.condition("Accepted").message).toContain("remove the void keyLost of val-1");
+    apply({ validators: { replicas: 5 } });
+    await bench.reconcile();
+    declareLost("val-1");
+    await expectReplaced("val-1", 5);
+  });
 });
 
 it("keeps a validator whose key is found after the declaration", async () => {
