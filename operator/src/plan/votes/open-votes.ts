@@ -18,6 +18,8 @@ export interface OpenVote extends Proposal {
   readonly isWanted: boolean;
   /** Why this network gives it no further approval. */
   readonly hold?: string | undefined;
+  /** It is a removal that would halt the chain now, so this network also revokes its approvals. */
+  readonly isUnsafe?: boolean;
 }
 
 /** The wanted changes first. */
@@ -36,7 +38,9 @@ export function openVotesOf(facts: Facts, decision: Decision): readonly OpenVote
   const all = [...ranked(facts, wanted), ...others];
   const unsafe = unsafeRemovals(facts, decision, all);
   return all.map((each) =>
-    each.isWanted ? { ...each, hold: whyImpossible(facts, each) ?? unsafe.get(each) } : each,
+    each.isWanted
+      ? { ...each, hold: whyImpossible(facts, each) ?? unsafe.get(each), isUnsafe: unsafe.has(each) }
+      : each,
   );
 }
 
@@ -106,9 +110,13 @@ function unsafeRemovals(
     ({ kind, nodeId }) => kind === "Remove" && signers.some((each) => each.nodeId === nodeId),
   );
   const isDecided = ({ approvers }: OpenVote) => approvers.length >= quorumOn(facts);
-  let gone = removals.filter(isDecided).length;
+  let gone = removals.filter((each) => isDecided(each) && !each.isWanted).length;
   const unsafe = new Map<OpenVote, string>();
-  for (const vote of removals.filter((each) => each.isWanted && !isDecided(each))) {
+  // Every party sees the same order, so they all keep the same removals, and none pays to change sides again.
+  const wanted = removals
+    .filter(({ isWanted }) => isWanted)
+    .toSorted((a, b) => b.approvers.length - a.approvers.length || (a.nodeId < b.nodeId ? -1 : 1));
+  for (const vote of wanted) {
     const [total, signing] = [staying.length - gone - 1, signers.length - gone - 1];
     if (signing >= quorumOf(total)) gone++;
     else

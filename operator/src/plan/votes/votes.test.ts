@@ -28,7 +28,7 @@ class Chain {
   proposals: MemberProposalView[] = [];
   paid = 0;
   readonly size: number;
-  readonly down: readonly number[];
+  down: readonly number[];
 
   constructor(size: number, down: readonly number[] = []) {
     this.size = size;
@@ -174,6 +174,35 @@ describe("a removal", () => {
       if (isHeld) expect(approver).toBeUndefined();
     },
   );
+
+  it("that waits is revoked while it would halt the chain, and approved again afterwards", () => {
+    const chain = new Chain(4);
+    const specs = [removing(3), removing(3), removing(3)];
+    const approvalsIfDown = (...down: number[]): number => {
+      chain.down = down;
+      chain.settle(down.includes(2) ? specs.slice(0, 2) : specs);
+      return chain.proposals[0]?.power ?? 0;
+    };
+    expect([approvalsIfDown(), approvalsIfDown(2), approvalsIfDown(), approvalsIfDown(3)]).toEqual([
+      3, 1, 3, 3,
+    ]);
+    expect(chain.paid).toBe(7);
+  });
+
+  it("that would halt the chain is revoked even while the spec is refused", () => {
+    const chain = new Chain(4);
+    chain.settle([removing(3)]);
+    chain.down = [2];
+    const facts = { ...chain.factsOf(0, removing(3)), refusal: "a quota is full" };
+    expect(plan(facts).votes?.step).toMatchObject({ approves: false, nodeId: idOf(3) });
+  });
+
+  it("is the same for all parties if the quorum can spare only one of two", () => {
+    const chain = new Chain(5, [2]);
+    chain.settle([removing(3), removing(4)]);
+    chain.settle([removing(3, 4), removing(3, 4)]);
+    expect(chain.proposals.map(({ power }) => power)).toEqual([2]);
+  });
 
   it("that the spec no longer lists is revoked before a vote on the rules can let it happen", () => {
     const chain = new Chain(4);

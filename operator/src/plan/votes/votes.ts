@@ -40,8 +40,10 @@ export function withVotes(facts: Facts, decision: Decision): Decision {
   const obstacle = obstacleIn(facts, decision);
   const due = open.filter(isDue).filter((vote) => voters.some((by) => !approves(by, vote)));
   const steps = new Map(due.map((vote) => [vote, stepTowards(vote, open, voters)]));
-  const next = revocationIn(open, voters) ?? [...steps.values()].find(Boolean);
-  const step = obstacle === undefined ? next : undefined;
+  const unwanted = open.filter(({ isWanted }) => !isWanted);
+  const next = revocationIn(unwanted, voters) ?? [...steps.values()].find(Boolean);
+  const step =
+    urgentRevocation(open, voters, decision) ?? (obstacle === undefined ? next : undefined);
   const shown = open.map((vote) =>
     steps.has(vote) ? { ...vote, hold: steps.get(vote) === undefined ? NO_SLOT : obstacle } : vote,
   );
@@ -72,10 +74,25 @@ function stepOf(voter: Voter, vote: OpenVote, isApproval: boolean): VoteStep | u
 
 function revocationIn(open: readonly OpenVote[], voters: readonly Voter[]): VoteStep | undefined {
   for (const vote of open) {
-    const voter = vote.isWanted ? undefined : voters.find((each) => approves(each, vote));
+    const voter = voters.find((each) => approves(each, vote));
     if (voter !== undefined) return stepOf(voter, vote, false);
   }
   return undefined;
+}
+
+/**
+ * The chain carries out an approved removal as soon as its limits allow, and a halted chain can revoke nothing. So this
+ * waits for no refused spec and no experiment.
+ */
+function urgentRevocation(
+  open: readonly OpenVote[],
+  voters: readonly Voter[],
+  { findings: { pause, suspension, quorate } }: Decision,
+): VoteStep | undefined {
+  if (pause !== undefined || suspension !== undefined || quorate.status !== "True")
+    return undefined;
+  const unsafe = open.filter(({ isUnsafe }) => isUnsafe === true);
+  return revocationIn(unsafe, voters);
 }
 
 /** If no validator has a free slot, one gives up a change that comes later in `open`. */
