@@ -301,16 +301,21 @@ describe("vote-out", () => {
   it("counts a removal that waits for the next epoch as gone", async () => {
     start({ setChangesPerEpoch: 1 }, 2);
     await joinFor(OWNER);
-    const voteOut = `validator vote-out ${idOf(3)} --preview ${as(0)}`;
+    const voteOut = `validator vote-out ${idOf(3)} --allow-delay --preview ${as(0)}`;
     await done(voteOut);
-    for (const i of [0, 1, 2, 3]) await done(`validator vote-out ${CANDIDATE_ID} ${as(i)}`);
+    const ofCandidate = `validator vote-out ${CANDIDATE_ID}`;
+    expect(await failure(`${ofCandidate} ${as(0)}`)).toMatch(/^5 .*in the next epoch/s);
+    for (const i of [0, 1, 2, 3]) await done(`${ofCandidate} --allow-delay ${as(i)}`);
     expect(await done("validator candidates")).toContain("but it waits: the set has changed");
     expect(await failure(voteOut)).toContain("VALIDATOR_NEEDED");
   });
 
-  it("warns that minValidators delays the removal", async () => {
+  it("needs --allow-delay if minValidators delays the removal", async () => {
     start({ minValidators: 4 });
-    expect(await done(`validator vote-out ${idOf(3)} ${as(0)}`)).toContain("keeps at least 4");
+    const voteOut = `validator vote-out ${idOf(3)} ${as(0)}`;
+    expect(await failure(voteOut)).toMatch(/^5 .*keeps at least 4.*--allow-delay/s);
+    await done(`${voteOut} --allow-delay`);
+    await done(`${voteOut} --revoke`);
     expect(await failure(`validator withdraw ${idOf(3)} --key @founder-3`)).toMatch(
       /^5 .*--set minValidators=3/s,
     );

@@ -30,7 +30,12 @@ const MemberSchema = z
 export type Member = z.output<typeof MemberSchema>;
 
 /** The result of getvalidators under rules version 3. */
-export const MembersSchema = z.object({ members: z.array(MemberSchema), minValidators: z.int() });
+export const MembersSchema = z.object({
+  members: z.array(MemberSchema),
+  minValidators: z.int(),
+  setChanges: z.int(),
+  maxSetChanges: z.int(),
+});
 
 /** Whether its approval counts, and it stays in the set. */
 export const isVoter = ({ state }: Member): boolean => state === "active" || state === "joining";

@@ -46,6 +46,7 @@ import { addPayOptions, type CarriedRequest, type SendOptions } from "./send-com
 
 interface VoteOptions extends RequestOptions {
   readonly revoke?: true;
+  readonly allowDelay?: true;
   readonly force?: true;
 }
 interface WithdrawOptions extends SendOptions {
@@ -61,6 +62,8 @@ interface Context {
   readonly rules: Rules;
   readonly members: readonly Member[];
   readonly minValidators: number;
+  readonly setChanges: number;
+  readonly maxSetChanges: number;
 }
 
 async function contextOf(io: CliIo, command: Command): Promise<Context> {
@@ -221,17 +224,33 @@ async function approve(
   await vote(context, { kind: "admit", ...keys }, options);
 }
 
+/** The chain carries out a waiting removal as soon as it may, even if too few validators sign by then. */
+function refuseDelay(context: Context, member: Member): void {
+  const { minValidators, setChanges, maxSetChanges } = context;
+  const isEpochFull = isVoter(member) && setChanges >= maxSetChanges;
+  const isMinimum = isAtMinimum(context, member);
+  if (!isMinimum && !isEpochFull) return;
+  const [limit, remedy] = isMinimum
+    ? [
+        `the chain keeps at least ${minValidators} validators`,
+        `First let another validator join, or have the validators vote with \`time-cli governance propose --set minValidators=${minValidators - 1}\``,
+      ]
+    : ["the validator set may not change again in this epoch", "Try again in the next epoch"];
+  throw new CodedError(
+    "TX_MEMBERSHIP",
+    `${limit}, so this removal would wait. It would halt the chain if other validators fail meanwhile`,
+    { action: `${remedy}. To approve it now, add --allow-delay, and use --revoke if one fails.` },
+  );
+}
+
 async function voteOut(io: CliIo, typed: string, options: VoteOptions, command: Command) {
   const name = nameIn(typed);
   const context = await contextOf(io, command);
   const member = memberNamed(context, name);
-  if (options.revoke !== true && options.force !== true) await requireQuorumAfter(context, member);
-  if (options.revoke !== true && isAtMinimum(context, member))
-    warn(
-      io,
-      command,
-      `the chain keeps at least ${context.minValidators} validators, so this removal waits until a vote lowers minValidators, or another validator joins. The larger set may need more approvals`,
-    );
+  if (options.revoke !== true && options.force !== true) {
+    await requireQuorumAfter(context, member);
+    if (options.allowDelay !== true) refuseDelay(context, member);
+  }
   await vote(context, { kind: "remove", nodeKey: fromHex(member.nodeKey, 32) }, options);
 }
 
@@ -335,6 +354,7 @@ export function addMemberCommands(validator: Command, io: CliIo): void {
       .description(`vote to remove a validator. ${NAMED}`)
       .requiredOption(...VALIDATOR_KEY)
       .option(...REVOKE)
+      .option("--allow-delay", "approve it even if a limit of the chain makes the removal wait")
       .option(...FORCE),
   ).action((typed: string, options: VoteOptions, command: Command) =>
     voteOut(io, typed, options, command),
