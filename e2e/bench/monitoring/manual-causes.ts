@@ -52,6 +52,7 @@ export function absentPartner(stage: Stage): Promise<void> {
     cause: () =>
       network.apply({
         chain: { id: "demo", profile: "Devnet", genesis: { create } },
+        rules: { version: 3 },
         consortium: { party: "north" },
         validators: { replicas: 3 },
       }),

@@ -182,7 +182,7 @@ export const NETWORK_CONDITIONS = {
         "The network's validators have approved spec.rules, and external ones must too. The message has the command.",
       AwaitingActivation: "A quorum has approved spec.rules, and their height is not reached yet.",
       RulesRefused:
-        "The chain cannot get spec.rules: their version is too low, their height has passed, a later vote has overruled them, other parties have outvoted them, the treasury cannot pay, or the image of a new network lacks them.",
+        "The chain cannot get spec.rules: their version is too low, their height has passed, a later vote has overruled them, other parties have outvoted them, the treasury cannot pay, or the image of a new network lacks them. Or a new network needs spec.rules, because its images cannot be checked.",
       ...SPEC_FAULTS,
     },
   },

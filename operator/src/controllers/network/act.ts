@@ -89,7 +89,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   await attempt("replace signers", () => retireSigners(options, view, work));
   await attempt("prune", () => prune(options, view, work));
   await attempt("check the image", async () => {
-    // A namespace that admits no check pod still gets its network.
+    // A namespace that admits no check pod still gets a network whose spec names its rules.
     if (!(await keepCheckPods(options, view, decision)))
       await settle(uncheckedVersion(facts.network));
   });

@@ -240,6 +240,7 @@ describe("a new genesis with an external validator", () => {
     bench.applyNetwork({
       spec: {
         chain: { ...CHAIN, genesis: { create: { externalValidators: [...externalValidators] } } },
+        rules: { version: 1 },
         validators: { replicas: 3, ...more },
       },
     });

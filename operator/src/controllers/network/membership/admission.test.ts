@@ -28,8 +28,9 @@ afterEach(() => bench.close());
 
 function apply(create: object, validators: object = {}, profile: Profile = "Testnet"): void {
   const chain = { id: "demo-1", profile, genesis: { create } };
+  const rules = "externalValidators" in create ? { version: 1 } : undefined;
   bench.applyNetwork({
-    spec: { chain, allowNoBackup: true, validators: { replicas: 4, ...validators } },
+    spec: { chain, rules, allowNoBackup: true, validators: { replicas: 4, ...validators } },
   });
 }
 
@@ -77,6 +78,7 @@ it.each([
   bench.applyNetwork({
     spec: {
       chain: { id: "demo-1", profile: "Testnet", genesis },
+      rules: { version: 3 },
       validators: { replicas: 4, keys: { deletionPolicy: "Delete" } },
       template: { storage: { deletionPolicy } },
     },

@@ -66,21 +66,28 @@ describe("a new genesis", () => {
     expect([paid(), bench.names("Pod").length, rules()?.waiting]).toEqual([0, 4, undefined]);
   });
 
-  it.each<[string, Spec]>([
-    [
-      "one member's image is old",
-      { validators: { replicas: 4, members: [{ name: "val-1", image: `${repository}:old` }] } },
-    ],
-    ["no check is wanted", { upgrade: { prepare: false } }],
-  ])("is readable for the rules-1 build if %s", async (_, spec) => {
-    expect(await settle(spec)).toBe("Complete");
+  it("is readable for the rules-1 build if one member's image is old", async () => {
+    const members = [{ name: "val-1", image: `${repository}:old` }];
+    expect(await settle({ validators: { replicas: 4, members } })).toBe("Complete");
     expect(genesis()).not.toMatch(/rulesVersion|"type"/);
   });
 
-  it("has version 1 if the namespace rejects the check", async () => {
+  const create = { externalValidators: [entryOf(7)] };
+
+  it.each<[string, Spec]>([
+    ["no check is wanted", { upgrade: { prepare: false } }],
+    ["the namespace rejects the check", {}],
+    ["others run validators", { chain: { id: "demo-1", profile: "Testnet", genesis: { create } } }],
+  ])("waits for spec.rules if %s", async (_, spec) => {
     bench.fake.admission = ({ metadata }) =>
       metadata.name?.includes("-check-") ? "minimum cpu usage per Container is 50m" : undefined;
-    expect([await settle({}), rules()?.version]).toEqual(["Complete", 1]);
+    apply(spec);
+    await beats(6);
+    expect(genesis()).toBeUndefined();
+    expect(bench.condition("Stalled").message).toContain("Set spec.rules.version");
+    apply({ ...spec, ...V2 });
+    await beats(6);
+    expect(genesis()).toContain('"rulesVersion": 2');
   });
 
   it("waits for an image that can be pulled and has the spec's version", async () => {
@@ -152,7 +159,7 @@ describe("a chain of version 1", () => {
       profile: "Testnet",
       genesis: { create: { externalValidators } },
     } as const;
-    await settle({ chain });
+    await settle({ chain, rules: { version: 1 } });
     expect(rules()).toMatchObject({ version: 1, hasVotes: false });
     apply({ chain, ...V2 });
     await beats(14);

@@ -9,11 +9,12 @@ import { isAlreadyExists, isConflict, isNotFound } from "../../../kube/errors.ts
 import { KINDS } from "../../../kube/kinds.ts";
 import { isRefusal } from "../../../kube/refusal.ts";
 import type { Decision } from "../../../plan/decision.ts";
+import { needsVersion } from "../../../plan/rules/first-rules.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import { contextOf } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
-/** False if the API server refuses the check of a new network's image. */
+/** False if the API server refuses the check of a new network's image, and the spec names its rules. */
 export async function keepCheckPods(
   options: ReconcileOptions,
   view: NetworkView,
@@ -44,7 +45,10 @@ export async function keepCheckPods(
     } catch (error) {
       if (isAlreadyExists(error)) continue;
       if (!isRefusal(error)) throw error;
-      if (facts.genesis.state === "Missing") return false;
+      if (facts.genesis.state === "Missing") {
+        if (network.spec.rules !== undefined) return false;
+        throw new TerminalError(needsVersion(`the check pod is refused (${error.message})`));
+      }
       const or = check.isFirst ? "" : ", or set spec.upgrade.prepare to false";
       throw new TerminalError(`${error.message}. This pod checks ${subject}: allow it${or}`);
     }
