@@ -56,7 +56,11 @@ async function startNetwork({ checkout, cluster, store }: Stage, recipient: stri
   await cluster.bench.createForeign("Secret", {
     apiVersion: "v1",
     kind: "Secret",
-    metadata: { ...BUCKET.secretRef, namespace: NAMESPACE },
+    metadata: {
+      ...BUCKET.secretRef,
+      namespace: NAMESPACE,
+      labels: { "grant.timecoin.dev/demo": "true" },
+    },
     data: Object.fromEntries(
       Object.entries(store.credentials).map(([key, text]) => [key, btoa(text)]),
     ),

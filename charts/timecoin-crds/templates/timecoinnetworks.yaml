@@ -421,7 +421,7 @@ spec:
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
                                               message: must be the name of a Secret
-                                          description: Name of the Secret
+                                          description: Name of the Secret, which needs the label grant.timecoin.dev/NETWORK=true
                                       required:
                                         - name
                                     webIdentity:
@@ -1922,8 +1922,9 @@ spec:
                                     - name
                                   x-kubernetes-preserve-unknown-fields: true
                               serviceAccountName:
-                                description: An existing ServiceAccount for the members' pods. Its token is not mounted. If unset or
-                                  empty, NETWORK-node, which has no permissions
+                                description: An existing ServiceAccount for the members' pods, with the label
+                                  grant.timecoin.dev/NETWORK=true. Its token is not mounted. If
+                                  unset or empty, NETWORK-node, which has no permissions
                                 type: string
                                 maxLength: 253
                         required:
@@ -1968,7 +1969,8 @@ spec:
                           keyLost:
                             description: Declares that no copy of this validator's key is left, or that a thief has replaced the
                               key. The operator has the chain remove this validator permanently, and
-                              replaces it. It has no effect while the key works
+                              replaces it. It has no effect while the key exists, and is void once
+                              the validator signs with that key
                             type: boolean
                           image:
                             description: Overrides spec.image for this validator. The image is checked before the validator
@@ -3233,7 +3235,8 @@ spec:
                                 - name
                               x-kubernetes-preserve-unknown-fields: true
                           serviceAccountName:
-                            description: An existing ServiceAccount for the members' pods. Its token is not mounted. If unset or
+                            description: An existing ServiceAccount for the members' pods, with the label
+                              grant.timecoin.dev/NETWORK=true. Its token is not mounted. If unset or
                               empty, NETWORK-node, which has no permissions
                             type: string
                             maxLength: 253
@@ -4276,7 +4279,8 @@ spec:
                           - name
                         x-kubernetes-preserve-unknown-fields: true
                     serviceAccountName:
-                      description: An existing ServiceAccount for the members' pods. Its token is not mounted. If unset or
+                      description: An existing ServiceAccount for the members' pods, with the label
+                        grant.timecoin.dev/NETWORK=true. Its token is not mounted. If unset or
                         empty, NETWORK-node, which has no permissions
                       type: string
                       maxLength: 253
@@ -5332,7 +5336,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
                                   message: must be the name of a Secret
-                              description: Name of the Secret
+                              description: Name of the Secret, which needs the label grant.timecoin.dev/NETWORK=true
                           required:
                             - name
                         webIdentity:
@@ -5543,7 +5547,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
                                   message: must be the name of a Secret
-                              description: Name of the Secret
+                              description: Name of the Secret, which needs the label grant.timecoin.dev/NETWORK=true
                           required:
                             - name
                         webIdentity:
@@ -6332,6 +6336,15 @@ spec:
                     required:
                       - name
                       - nodeId
+                voidKeyLost:
+                  description: Validators that have signed with an intact key since their keyLost was set. That
+                    declaration has no effect until it is removed and set again
+                  x-kubernetes-list-type: atomic
+                  maxItems: 300
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 32
                 endpoints:
                   description: Addresses for clients and peers. The Ready condition says whether they are served
                   type: object
@@ -7183,6 +7196,15 @@ spec:
                   items:
                     type: string
                     maxLength: 512
+                exemptReferences:
+                  description: Objects that the spec named under an operator before 0.4.0, and still names. They need
+                    no label grant.timecoin.dev/NETWORK
+                  x-kubernetes-list-type: atomic
+                  maxItems: 4096
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 300
                 disruptions:
                   description: Open permits to stop a member. Only the operator writes them, always as a whole list
                   x-kubernetes-list-type: atomic

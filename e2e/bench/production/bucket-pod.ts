@@ -42,7 +42,7 @@ export async function startBucket(cluster: Cluster): Promise<object> {
   return {
     apiVersion: "v1",
     kind: "Secret",
-    metadata: { name: "production-bucket", labels: { "grant.timecoin.dev/production": "true" } },
+    metadata: { name: "production-bucket", labels: { "grant.timecoin.dev/demo": "true" } },
     stringData: env,
   };
 }

@@ -29,7 +29,7 @@ export interface Scene {
 const caConfigMap = (pem: string): object => ({
   apiVersion: "v1",
   kind: "ConfigMap",
-  metadata: { name: "vault", labels: { "grant.timecoin.dev/production": "true" } },
+  metadata: { name: "vault", labels: { "grant.timecoin.dev/demo": "true" } },
   data: { "ca.crt": pem },
 });
 

@@ -15,9 +15,11 @@ import {
   type Spec,
 } from "../../test/backup-bench.ts";
 import { BenchKubectl } from "../../test/bench-kubectl.ts";
+import { GRANTED } from "../../test/kube-harness.ts";
 import { OWNED } from "../../test/operator-bench.ts";
 import { STATEMENT } from "../api/backup-spec.ts";
 import { parseNetwork } from "../api/network.ts";
+import { portable } from "../desired/keys/saved-objects.ts";
 import { ROSTER_ANNOTATION } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
@@ -121,6 +123,28 @@ it("stores what save-keys saves, only with recipients, and again after each chan
   bench.applyNetwork({ spec: { backup: HOURLY } });
   await world.turns(2);
   expect([bucket.keys.files.length, world.status().storedKeys]).toEqual([3, undefined]);
+});
+
+it("stores no Secret that the spec only names, and labels one that it restores", async () => {
+  const { bench } = world;
+  const metadata = { name: "billing", namespace: "chain" };
+  const secret = { apiVersion: "v1", kind: "Secret", metadata, data: { password: btoa("a") } };
+  await bench.createForeign("Secret", secret);
+  const membership = { treasurySecretRef: { name: "billing" } };
+  apply([RECIPIENT], { validators: { replicas: 4, membership } });
+  await world.turns(10);
+  expect(world.bucket.keys.files).not.toEqual([]);
+  const file = await newest();
+  expect(file.items.map((each) => each.metadata.name)).not.toContain("billing");
+
+  // The file of an earlier release has no grants.
+  bench.remove("Secret", "billing");
+  const path = saved(
+    "old.json",
+    JSON.stringify({ ...file, items: [...file.items, portable("demo", secret)] }),
+  );
+  await kubectl.plugin(`restore-keys demo --file=${path}`);
+  expect(bench.object("Secret", "billing")?.metadata.labels).toEqual(GRANTED);
 });
 
 it("stores the keys again after each full backup and each day, in place of the same keys", async () => {

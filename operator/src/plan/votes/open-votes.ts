@@ -39,7 +39,11 @@ export function openVotesOf(facts: Facts, decision: Decision): readonly OpenVote
   const unsafe = unsafeRemovals(facts, decision, all);
   return all.map((each) =>
     each.isWanted
-      ? { ...each, hold: whyImpossible(facts, each) ?? unsafe.get(each), isUnsafe: unsafe.has(each) }
+      ? {
+          ...each,
+          hold: whyImpossible(facts, each) ?? unsafe.get(each),
+          isUnsafe: unsafe.has(each),
+        }
       : each,
   );
 }

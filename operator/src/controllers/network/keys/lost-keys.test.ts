@@ -16,7 +16,6 @@ import {
   runUntil,
   silenceKeyOf,
 } from "../../../../test/joint-chain.ts";
-import { VAULT } from "../../../../test/fake-signers.ts";
 import { GRANTED } from "../../../../test/kube-harness.ts";
 import type { OperatorBench } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
