@@ -4,8 +4,16 @@
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
-import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf, txidOf, validatorsHashOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
+import {
+  generateKeyPair,
+  type KeyPair,
+  keyHashOf,
+  nodeIdOf,
+  signWithSeed,
+} from "@timecoin/protocol/crypto/pure-keys";
 import {
   type Genesis,
   genesisHashOf,
@@ -78,6 +86,8 @@ export class FakeNode {
   monotonicMs = 0;
   /** Added to the time of new blocks. */
   delayMs = 0;
+  /** If set, new blocks name their validators and transactions, and this key signs them. */
+  blockSigner: KeyPair | undefined;
   /** The result of `submit`, which admits by default. */
   submit: (transaction: Transaction) => Result<Uint8Array> = (transaction) => {
     const txid = txidOf(transaction.body);
@@ -218,30 +228,29 @@ export class FakeNode {
   /** Puts `transactions` into a new block and notifies the listeners. */
   commit(transactions: readonly Transaction[]): void {
     const height = this.blocks.length + 1;
+    const { blockSigner, genesisHash } = this;
+    const validatorsHash = blockSigner ? validatorsHashOf(validatorSetOf(this.genesis)) : ZERO_HASH;
     const header = {
       version: 1,
       height,
       round: 0,
       parentHash: this.head().blockHash,
       lastCommitHash: ZERO_HASH,
-      validatorsHash: ZERO_HASH,
-      nextValidatorsHash: ZERO_HASH,
-      txRoot: ZERO_HASH,
+      validatorsHash,
+      nextValidatorsHash: validatorsHash,
+      txRoot: blockSigner ? merkleRoot(transactions.map(witnessIdOf)) : ZERO_HASH,
       evidenceRoot: ZERO_HASH,
       stateRoot: fakeHash(height),
       proposer: VALIDATOR.publicKey,
       timestampMs: GENESIS_TIME_MS + height * 1000 + this.delayMs,
     };
+    const vote = { type: 2, height, round: 0, blockHash: blockHashOf(header) } as const;
+    const signature = blockSigner
+      ? signWithSeed(blockSigner.seed, voteSignBytes(genesisHash, vote))
+      : new Uint8Array(64);
     const certified: CertifiedBlock = {
       block: { header, lastCommit: undefined, evidence: [], transactions },
-      certificate: {
-        type: 2,
-        height,
-        round: 0,
-        blockHash: blockHashOf(header),
-        signers: [true],
-        signatures: [new Uint8Array(64)],
-      },
+      certificate: { ...vote, signers: [true], signatures: [signature] },
     };
     this.blocks.push(certified);
     const txids = transactions.map(({ body }) => txidOf(body));

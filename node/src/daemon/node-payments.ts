@@ -135,7 +135,7 @@ async function deliver(
   earlier: WithBytes | undefined,
   tools: PaymentTools,
 ): Promise<SentPayment> {
-  const { client, dataDir, api, nowMs } = tools;
+  const { client, dataDir, api } = tools;
   const others = before.filter((sent) => sent !== earlier);
   // The call responds at once, so it submits once. Its caller repeats it.
   const route = {
@@ -144,7 +144,6 @@ async function deliver(
     isNodeTrusted: true,
     pause,
     leftMs: () => 0,
-    nowMs: () => nowMs,
     monotonicMs: () => performance.now(),
   };
   const journal = journalOf(dataDir, others, earlier);

@@ -14,7 +14,9 @@ import type { Delivered, OpenDelivery } from "./internal/payment-result.ts";
 import { routeOver } from "./internal/pool-route.ts";
 import { type Ancestry, maySubmit, withLostAncestors } from "./lost-ancestors.ts";
 import { type Budget, isOperatingError, isPassing, type NodePool } from "./node-pool.ts";
+import { unlessAborted } from "./pause.ts";
 import { errorOfPayment } from "./payment-errors.ts";
+import { proverOf } from "./payment-prover.ts";
 import { type BusyRetry, busyDelayMs } from "./retry-busy.ts";
 import { RemoteError } from "./rpc-client.ts";
 import { lineageOf, type SignedPayment } from "./signed-payment.ts";
@@ -28,6 +30,8 @@ export { isPaymentOpen } from "./payment-errors.ts";
 /** The network, and the time that a payment has on it. */
 export interface PaymentRoute extends ConflictSource, BusyRetry {
   readonly monotonicMs: () => number;
+  /** Ends the wait for a proof that another payment has begun. */
+  readonly signal?: AbortSignal | undefined;
   /** Makes the client use another node, if it has one. */
   readonly leaveNode?: () => void;
   /** Called with the height of the block that decides a payment, so that later reads include it. */
@@ -66,6 +70,8 @@ const MAX_PAUSE_MS = 1_000;
 /** A search for a conflict gets so long even if the time is over. */
 const MIN_SEARCH_MS = 500;
 const MAX_LASTING_PROBLEMS = 3;
+/** The pauses between them add up to 4.5 s, in which a node behind a load balancer gets the block. */
+const MAX_FAILED_PROOFS = 8;
 /** A later block, or another node, may remove the reason. */
 const PASSING_REJECTIONS = new Set([
   "TX_CONFLICT",
@@ -107,6 +113,7 @@ class DeliveryRun {
   #cancellation: SignedPayment | undefined;
   #submissions = 0;
   #lastingProblems = 0;
+  #failedProofs = 0;
   #problem: Error | undefined;
   #wasSeen = false;
   #wasKnown = false;
@@ -122,7 +129,8 @@ class DeliveryRun {
 
   open(thrown?: unknown): OpenDelivery {
     const problem = thrown === undefined ? this.#problem : errorOf(thrown);
-    const isStuck = !this.#wasSeen && this.#lastingProblems >= MAX_LASTING_PROBLEMS;
+    const isRefused = !this.#wasSeen && this.#lastingProblems >= MAX_LASTING_PROBLEMS;
+    const isStuck = isRefused || this.#failedProofs >= MAX_FAILED_PROOFS;
     const pruned = this.#prunedBelow !== undefined && { prunedBelow: this.#prunedBelow };
     return { status: "open", wasSeen: this.#wasSeen, problem, isStuck, ...pruned };
   }
@@ -255,12 +263,24 @@ class DeliveryRun {
     const mayBePruned = isAccepted || this.#terms.isResumed;
     const final =
       typeof seen === "object" ? seen : mayBePruned && (await finalIfPruned(client, txid));
-    if (final) return { status: "final", wasKnown: this.#wasKnown, ...final };
+    if (final) return await this.#proven(final);
     const { leftMs, monotonicMs } = this.#route;
     const leastUntilMs = monotonicMs() + MIN_SEARCH_MS;
     const mayGoOn = (): boolean => leftMs() > 0 || monotonicMs() < leastUntilMs;
     const conflict = await this.#conflict((search) => search.find(mayGoOn));
     return conflict && { status: "conflict", ...conflict };
+  }
+
+  /** Undefined if a proof is needed, and this node gives none. */
+  async #proven(claimed: FinalTransfer): Promise<Delivered | undefined> {
+    const route = this.#route;
+    const proof = proverOf(route)?.prove(route.client, { txid: this.#payment.txid, ...claimed });
+    const final = proof ? await unlessAborted(proof, route.signal).catch(operating) : claimed;
+    if (!(final instanceof Error)) return { status: "final", wasKnown: this.#wasKnown, ...final };
+    this.#problem = final;
+    if (isLasting(final)) this.#failedProofs++;
+    route.leaveNode?.();
+    return undefined;
   }
 
   async #cancelled(waitMs: number): Promise<Conflict | undefined> {

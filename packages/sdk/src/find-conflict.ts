@@ -11,14 +11,14 @@ import { outPointText } from "@timecoin/protocol/codec/out-point";
 import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
 import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf, type Genesis } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { Height, OutPoint, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { codeOf } from "./error-code.ts";
 import { blockAt, decodeShown } from "./follow-chain.ts";
 import { MAX_PARTIES, refuseOtherNetwork } from "./node/payment-schema.ts";
-import { anchorOfGenesis, proveFinality } from "./prove-finality.ts";
+import { type ProofTerms, proverOf } from "./payment-prover.ts";
 import { ask, boundedArray, type RpcClient } from "./rpc-client.ts";
 import { isSignedFor, lineageOf, type SignedPayment } from "./signed-payment.ts";
 
@@ -28,14 +28,9 @@ export interface Conflict {
   readonly conflictHeight: Height;
 }
 
-export interface ConflictSource {
+export interface ConflictSource extends ProofTerms {
   readonly client: RpcClient;
   readonly genesisHash: string;
-  /** If set, it anchors the proof of the other transaction's block. */
-  readonly genesis: Genesis | undefined;
-  /** Believe the node, although there is a genesis. */
-  readonly isNodeTrusted: boolean;
-  readonly nowMs: () => number;
 }
 
 /** A coin that the payment or one of its ancestors spends. */
@@ -236,11 +231,7 @@ export class ConflictSearch {
   }
 
   async #proven(txid: string, height: Height): Promise<Conflict> {
-    const { client, genesis, isNodeTrusted, nowMs } = this.#source;
-    if (genesis !== undefined && !isNodeTrusted) {
-      const anchor = anchorOfGenesis(genesis, undefined);
-      await proveFinality(client, { anchor, txid, oldTrust: true, nowMs: nowMs() });
-    }
+    await proverOf(this.#source)?.prove(this.#source.client, { txid, height });
     return { conflictTxid: txid, conflictHeight: height };
   }
 }

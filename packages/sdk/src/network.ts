@@ -56,6 +56,7 @@ import {
   type Wait,
   withOptions,
 } from "./payment-order.ts";
+import { PaymentProver } from "./payment-prover.ts";
 import { type PaymentStore, StoreArgument } from "./payment-store.ts";
 import {
   type Anchor,
@@ -83,13 +84,15 @@ export interface ConnectOptions extends Access {
   readonly faucet?: string | undefined;
   /** Nodes of another network are not used. Default: that of the first node that responds. */
   readonly genesisHash?: string | undefined;
-  /** genesis.json, as text or parsed. It sets genesisHash, proves the values of genesis coins, and anchors verify(). */
+  /** genesis.json, as text or parsed. It sets genesisHash, proves each receipt and the values of genesis coins, and anchors verify(). */
   readonly genesis?: string | object | undefined;
+  /** A block, or its HEIGHT:HASH, from which proofs begin in place of the genesis. It needs `genesis`. */
+  readonly trust?: TrustedBlock | string | undefined;
   /** How long an operation keeps trying. Default: 60,000. */
   readonly timeoutMs?: number | undefined;
   /** How long one node may take to respond, before the next is tried. Default: 10,000. */
   readonly requestTimeoutMs?: number | undefined;
-  /** Believe a node about the value of a coin whose transaction it has pruned. */
+  /** Believe a node that a payment is final, and about the value of a coin whose transaction it has pruned. */
   readonly trustNode?: boolean | undefined;
   /** Keeps the payments that have an idempotency key: fileStore(), browserStore(), or your own. */
   readonly store?: PaymentStore | undefined;
@@ -120,7 +123,7 @@ export interface VerifyOptions extends Wait {
   readonly ownAddresses?: readonly string[] | undefined;
   /** Without a txid, proves this block. Default: the newest. */
   readonly height?: number | undefined;
-  /** A block, or its HEIGHT:HASH. Default: the genesis that connect() got. */
+  /** A block, or its HEIGHT:HASH. Default: the trust or the genesis that connect() got. */
   readonly trust?: TrustedBlock | string | undefined;
   /** How old the trusted block may be. Default: what the genesis allows, and without it one hour. */
   readonly trustPeriodMs?: number | undefined;
@@ -140,6 +143,20 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 const functionOf = <T>() =>
   z.custom<T>((value) => typeof value === "function", "expected a function");
 
+/** Splits HEIGHT:HASH. Any other value stays. */
+function blockIn(value: unknown): unknown {
+  const [, height, hash] = (typeof value === "string" && /^\s*(\d+):(.*)$/s.exec(value)) || [];
+  return hash === undefined ? value : { height: Number(height), hash };
+}
+
+const TrustArgument = z.preprocess(
+  blockIn,
+  z.object(
+    { height: z.int().min(1), hash: HashArgument },
+    "expected {height, hash}, or HEIGHT:HASH",
+  ),
+);
+
 const Settings = z.strictObject({
   headers: z
     .custom<Access["headers"]>()
@@ -150,6 +167,7 @@ const Settings = z.strictObject({
   faucet: UrlArgument.optional(),
   genesisHash: HashArgument.optional(),
   genesis: z.unknown().optional(),
+  trust: TrustArgument.optional(),
   timeoutMs: TimeoutArgument.default(60_000),
   requestTimeoutMs: z.number().min(1).max(HOUR_MS).default(10_000),
   trustNode: z.boolean().default(false),
@@ -164,26 +182,12 @@ const paymentsAfter = (cursor: z.ZodString) =>
   );
 const [Payments, PaymentsOfList] = [paymentsAfter(AddressCursor), paymentsAfter(ListCursor)];
 
-/** Splits HEIGHT:HASH. Any other value stays. */
-function blockIn(value: unknown): unknown {
-  const [, height, hash] = (typeof value === "string" && /^\s*(\d+):(.*)$/s.exec(value)) || [];
-  return hash === undefined ? value : { height: Number(height), hash };
-}
-
 const Verify = Waiting.extend({
   txid: HashArgument.optional(),
   address: z.string().optional(),
   ownAddresses: z.array(z.string()).default([]),
   height: z.int().min(1).optional(),
-  trust: z
-    .preprocess(
-      blockIn,
-      z.object(
-        { height: z.int().min(1), hash: HashArgument },
-        "expected {height, hash}, or HEIGHT:HASH",
-      ),
-    )
-    .optional(),
+  trust: TrustArgument.optional(),
   trustPeriodMs: TimeoutArgument.optional(),
 }).refine(
   ({ txid, address }) => txid !== undefined || address === undefined,
@@ -217,6 +221,8 @@ export async function connect(
       "SDK_USAGE",
       `genesisHash is not the hash of genesis, which is ${genesisHash}`,
     );
+  if (settings.trust !== undefined && genesis === undefined)
+    throw new CodedError("SDK_USAGE", "the option trust needs the option genesis");
   const pool = new NodePool({ ...settings, urls: [...new Set(list)], genesisHash });
   const chain = await pool.run((node) => Promise.resolve(node.chain), budgetOf(0));
   return new Network({ ...settings, pool, chain, genesis });
@@ -226,6 +232,7 @@ interface Parts {
   readonly pool: NodePool;
   readonly chain: Chain;
   readonly genesis: Genesis | undefined;
+  readonly trust?: TrustedBlock | undefined;
   readonly faucet?: string | undefined;
   readonly timeoutMs: number;
   readonly trustNode: boolean;
@@ -238,14 +245,20 @@ export class Network {
   readonly profile: Chain["profile"];
   readonly #parts: Parts;
   readonly #payer: Payer;
+  /** Undefined if the nodes are believed. */
+  readonly #prover: PaymentProver | undefined;
   /** Settles when all iterators know their first height. Payments wait for it, so that those iterators see them. */
   #started: Promise<unknown> = Promise.resolve();
 
   /** Use connect(). */
   constructor(parts: Parts) {
     this.#parts = parts;
+    const { genesis, trust, trustNode } = parts;
+    this.#prover =
+      genesis === undefined || trustNode ? undefined : new PaymentProver(genesis, trust);
     this.#payer = new Payer({
       ...parts,
+      prover: this.#prover,
       store: parts.store,
       genesisHash: parts.chain.genesisHash,
       isNodeTrusted: parts.trustNode,
@@ -328,11 +341,15 @@ export class Network {
     // The faucet's node may be a block ahead of this one.
     const { txid } = funding;
     const params = { txid, timeoutMs: Math.min(Math.ceil(timeoutMs), FUND_WAIT_MS) };
-    await this.call("waitfortransaction", params, wait).catch((cause: unknown) => {
-      if (!isOperatingError(cause)) throw cause;
-      const reason = `the faucet has paid with ${txid}, but no node shows that (${cause.message}). It may serve another network`;
-      throw new CodedError("FAUCET_PENDING", reason, { cause });
-    });
+    const client = this.#parts.pool.client(this.#budget(wait));
+    const shown = client.call("waitfortransaction", params);
+    await shown
+      .then(() => this.#prover?.prove(client, funding))
+      .catch((cause: unknown) => {
+        if (!isOperatingError(cause)) throw cause;
+        const reason = `the faucet has paid with ${txid}, but no node shows that (${cause.message}). It may serve another network`;
+        throw new CodedError("FAUCET_PENDING", reason, { cause });
+      });
     return this.#final(funding);
   }
 
@@ -511,7 +528,12 @@ export class Network {
     );
     const receiver = address === undefined ? undefined : this.#keyHashOf(address);
     const own = ownAddresses.map((text) => this.#keyHashOf(text));
-    const request = { anchor: this.#anchor(trust, trustPeriodMs), txid, height, oldTrust: false };
+    const request = {
+      anchor: this.#anchor(trust ?? this.#parts.trust, trustPeriodMs),
+      txid,
+      height,
+      oldTrust: false,
+    };
     const client = this.#parts.pool.client(this.#budget(wait));
     return await proveFinality(client, { ...request, receiver, own, nowMs: Date.now() }).catch(
       rethrowAdvised,

@@ -13,7 +13,6 @@ import {
   draftCancellation,
   signAttempt,
 } from "./draft-attempt.ts";
-import type { DraftTerms } from "./draft-transfer.ts";
 import { codeOf } from "./error-code.ts";
 import type { FinalTransfer } from "./follow-transfer.ts";
 import { routeOver } from "./internal/pool-route.ts";
@@ -35,6 +34,7 @@ import type {
   SignedBytes,
   Wait,
 } from "./payment-order.ts";
+import type { ProofTerms } from "./payment-prover.ts";
 import { type PaymentStore, StoredPayment } from "./payment-store.ts";
 import { retryFor } from "./retry-busy.ts";
 import type { RpcClient } from "./rpc-client.ts";
@@ -55,7 +55,7 @@ export type Cancellation =
   | ({ readonly status: "paid"; readonly txid: string } & FinalTransfer)
   | { readonly status: "cancelled"; readonly txid: string; readonly conflictTxid: string };
 
-export interface PayerOptions extends Pick<DraftTerms, "genesis" | "isNodeTrusted"> {
+export interface PayerOptions extends ProofTerms {
   readonly pool: NodePool;
   readonly genesisHash: string;
   readonly timeoutMs: number;
@@ -236,12 +236,13 @@ export class Payer {
     plan: Omit<PaymentPlan<T>, "until">,
     onSubmitted?: () => void,
   ): Promise<PaymentResult<T>> {
-    const { pool, genesis, genesisHash, isNodeTrusted } = this.#options;
+    const { pool, genesis, genesisHash, isNodeTrusted, prover } = this.#options;
     const route: PaymentRoute = {
       ...routeOver(pool, call),
       genesis,
       genesisHash,
       isNodeTrusted,
+      prover,
       ...(onSubmitted && { onSubmitted }),
     };
     const onDelivery = (transfer: T): void => {

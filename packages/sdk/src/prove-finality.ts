@@ -14,7 +14,13 @@ import {
   type TrustedHeader,
   trustPeriodOf,
 } from "@timecoin/protocol/ledger/light-client";
-import type { BlockHeader, Height, Transaction, UnixMs } from "@timecoin/protocol/types/chain";
+import type {
+  BlockHeader,
+  Height,
+  Transaction,
+  UnixMs,
+  ValidatorSet,
+} from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { blockAt, followChain, followParents, lightBlockAt } from "./follow-chain.ts";
@@ -85,6 +91,8 @@ export interface FinalityProof {
   readonly blocksChecked: number;
 }
 
+type Trust = Pick<ProofRequest, "anchor" | "oldTrust" | "nowMs">;
+
 const Place = z.object({ finality: z.object({ height: z.int().min(1).optional() }).optional() });
 
 function refuseOtherBlock(
@@ -116,11 +124,7 @@ async function startOf(client: RpcClient, { start, genesisHash }: Anchor): Promi
   return { header, validators };
 }
 
-function refuseOld(
-  { header }: TrustedHeader,
-  { anchor, nowMs }: ProofRequest,
-  height: Height,
-): void {
+function refuseOld({ header }: TrustedHeader, { anchor, nowMs }: Trust, height: Height): void {
   const most = anchor.periodOf(header);
   if (height - header.height <= most.blocks && nowMs - header.timestampMs <= most.ms) return;
   const blocks = Number.isFinite(most.blocks) ? ` or ${most.blocks} blocks` : "";
@@ -138,14 +142,25 @@ async function targetOf(client: RpcClient, { txid, height }: ProofRequest): Prom
   throw new CodedError("PAYMENT_PENDING", `${txid} waits for a block at ${client.url}`);
 }
 
-/** @throws CodedError CHAIN_UNPROVEN if the proven block does not hold the transaction. */
-async function findIn(client: RpcClient, header: BlockHeader, txid: string): Promise<Transaction> {
+/** @throws CodedError CHAIN_UNPROVEN if the node shows other transactions than those of the proven header. */
+export async function transactionsOf(
+  client: RpcClient,
+  header: BlockHeader,
+): Promise<readonly Transaction[]> {
   const { transactions, ...block } = await blockAt(client, header.height);
   const isWhole =
     equalBytes(blockHashOf(block.header), blockHashOf(header)) &&
     equalBytes(merkleRoot(transactions.map(witnessIdOf)), header.txRoot);
+  if (isWhole) return transactions;
+  const reason = `${client.url} shows another block ${header.height} than the proven one`;
+  throw new CodedError("CHAIN_UNPROVEN", reason);
+}
+
+/** @throws CodedError CHAIN_UNPROVEN if the proven block does not hold the transaction. */
+async function findIn(client: RpcClient, header: BlockHeader, txid: string): Promise<Transaction> {
+  const transactions = await transactionsOf(client, header);
   const found = transactions.find(({ body }) => toHex(txidOf(body)) === txid);
-  if (isWhole && found !== undefined) return found;
+  if (found !== undefined) return found;
   throw new CodedError("CHAIN_UNPROVEN", `${client.url}: block ${header.height} lacks ${txid}`);
 }
 
@@ -169,6 +184,8 @@ function paidTo(
 
 interface Proof {
   readonly header: BlockHeader;
+  /** Both are absent if parent hashes prove the block. */
+  readonly validators?: ValidatorSet;
   readonly signedBy?: string;
   readonly blocksChecked: number;
 }
@@ -184,11 +201,7 @@ async function proveEarlier(
   return { header, blocksChecked: trust.height - height + 1 };
 }
 
-async function proveLater(
-  client: RpcClient,
-  height: Height,
-  request: ProofRequest,
-): Promise<Proof> {
+async function proveLater(client: RpcClient, height: Height, request: Trust): Promise<Proof> {
   const { anchor, oldTrust, nowMs } = request;
   if (height === 0) throw new CodedError("CLI_USAGE", `${client.url} has no block yet`);
   const start = await startOf(client, anchor);
@@ -198,7 +211,15 @@ async function proveLater(
   // Only now: a height that the node merely claims says nothing about the trusted block.
   if (!oldTrust) refuseOld(start, request, height);
   const signedBy = `${block.certificate.signatures.length} of ${block.validators.length} validators`;
-  return { header: block.header, signedBy, blocksChecked: steps };
+  return { header: block.header, validators: block.validators, signedBy, blocksChecked: steps };
+}
+
+/** @throws CodedError CHAIN_UNPROVEN, TRUST_MISMATCH, TRUST_OLD, and what the client throws. */
+export function proveHeader(client: RpcClient, height: Height, trust: Trust): Promise<Proof> {
+  const { start } = trust.anchor;
+  return "hash" in start && height > 0 && height <= start.height
+    ? proveEarlier(client, start, height)
+    : proveLater(client, height, trust);
 }
 
 /** @throws CodedError CHAIN_UNPROVEN, TRUST_MISMATCH, TRUST_OLD, PAYMENT_PENDING, and what the client throws. */
@@ -209,10 +230,7 @@ export async function proveFinality(
   const { anchor, txid, receiver, own = [], nowMs } = request;
   const trust = "hash" in anchor.start ? anchor.start : undefined;
   const height = await targetOf(client, request);
-  const { header, signedBy, blocksChecked } =
-    trust !== undefined && height > 0 && height <= trust.height
-      ? await proveEarlier(client, trust, height)
-      : await proveLater(client, height, request);
+  const { header, signedBy, blocksChecked } = await proveHeader(client, height, request);
   const found = txid === undefined ? undefined : await findIn(client, header, txid);
   return {
     ...(txid === undefined ? {} : { txid }),

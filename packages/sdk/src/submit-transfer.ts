@@ -63,7 +63,6 @@ class SubmissionRoute implements PaymentRoute {
     this.#pause = pause;
   }
 
-  readonly nowMs = (): number => Date.now();
   /** The caller's `pause` may run on a simulated clock, so each pause counts in full. */
   readonly monotonicMs = (): number => Math.max(performance.now() - this.#startMs, this.#pausedMs);
   readonly leftMs = (): number =>

@@ -175,7 +175,7 @@ export function addOpenPaymentCommands(program: Command, io: CliIo): void {
       `submit an open payment again, and wait until it is final or can never be. It cannot pay twice. ${PAYMENT_WORDS}`,
     )
     .option("--genesis <file>", "genesis.json: refuse any other network, and verify a conflict")
-    .option("--trust-node", "with --genesis, believe the node that a conflict is final", false)
+    .option("--trust-node", "with --genesis, believe the node that a transaction is final", false)
     .option(
       "--payments-dir <directory>",
       "the records of the key's other payments. Pass it after a restore, so that payments find the undone ones that they need",

@@ -148,12 +148,11 @@ export class PaymentSession {
 
   run<T extends SignedPayment>(plan: PaymentPlan<T>): Promise<PaymentResult<T>> {
     const { client, genesis, genesisHash } = this;
-    const { nowMs, monotonicMs, pause } = this.#io;
+    const { monotonicMs, pause } = this.#io;
     const route: PaymentRoute = {
       client,
       genesis,
       genesisHash,
-      nowMs,
       monotonicMs,
       pause,
       isNodeTrusted: this.#options.trustNode,

@@ -281,7 +281,7 @@ export const addTermOptions = (command: Command): Command =>
     .option("--genesis <file>", "genesis.json: refuse any other network")
     .option(
       "--trust-node",
-      "trust the node's value of a coin whose transaction it has pruned",
+      "trust the node's value of a coin whose transaction it has pruned, and with --genesis its report that a payment is final",
       false,
     );
 

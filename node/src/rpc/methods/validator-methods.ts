@@ -4,13 +4,15 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { encodeLightBlock } from "@timecoin/protocol/codec/light-block";
+import { validatorsHashOf } from "@timecoin/protocol/crypto/ids";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { validatorSetOf } from "@timecoin/protocol/genesis";
 import { mostChanges } from "@timecoin/protocol/ledger/block-members";
 import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
 import { oldestEvidenceHeight, releaseTimeOf } from "@timecoin/protocol/ledger/horizons";
 import { admitsByVote } from "@timecoin/protocol/ledger/params";
 import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
-import type { Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { BlockHeader, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import { TIERS, tierOfBond } from "@timecoin/protocol/types/tiers";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
@@ -147,13 +149,19 @@ function finalHeader(api: NodeApi, at: Height): CertifiedHeader {
   return certified;
 }
 
-/** The validators of a height, known for as long as evidence could convict them. */
-function setOf(api: NodeApi, at: Height): ValidatorSet {
+/**
+ * The validators of a block. The state has them for as long as evidence could convict them. An older block may still
+ * have the set of the genesis, or the oldest set of the state.
+ */
+function setOf(api: NodeApi, { height: at, validatorsHash }: BlockHeader): ValidatorSet {
   const head = api.head();
-  const known =
-    oldestEvidenceHeight(head.validatorState, head.height + 1, api.genesis.parameters) - 1;
-  if (at <= known) throw notFound(`validators are known only for heights above ${known}`);
-  return validatorsAt(head, at);
+  const oldest = oldestEvidenceHeight(head.validatorState, head.height + 1, api.genesis.parameters);
+  if (at >= oldest) return validatorsAt(head, at);
+  const set = [validatorsAt(head, oldest), validatorSetOf(api.genesis)].find((one) =>
+    equalBytes(validatorsHashOf(one), validatorsHash),
+  );
+  if (set !== undefined) return set;
+  throw notFound(`validators are known only for heights above ${oldest - 1}`);
 }
 
 const getCommit = defineMethod({
@@ -173,8 +181,8 @@ const getCommit = defineMethod({
     ),
   }),
   handle(api, params) {
-    const { certificate } = finalHeader(api, params.height);
-    const set = setOf(api, params.height);
+    const { header, certificate } = finalHeader(api, params.height);
+    const set = setOf(api, header);
     const signatures = certificate.signatures.values();
     return {
       height: params.height,
@@ -200,7 +208,7 @@ const getLightBlock = defineMethod({
   }),
   handle(api, params) {
     const { header, certificate } = finalHeader(api, params.height);
-    const validators = setOf(api, params.height);
+    const validators = setOf(api, header);
     return { hex: toHex(encodeLightBlock({ header, certificate, validators })) };
   },
 });

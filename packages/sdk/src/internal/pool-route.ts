@@ -10,7 +10,7 @@ export function routeOver(pool: NodePool, budget: Budget) {
     client,
     leftMs: budget.leftMs,
     pause: budget.pause,
-    nowMs: (): number => Date.now(),
+    signal: budget.signal,
     monotonicMs: (): number => performance.now(),
     onFinal: (height: number): void => pool.noteFinal(height),
     leaveNode: (): void => pool.leave(client.url),
