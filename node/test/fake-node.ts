@@ -106,6 +106,7 @@ export class FakeNode {
     uptimeMs: () => 90_500,
     missingRuleSupport: () => [],
     isCaughtUp: () => true,
+    isIndexChecked: () => true,
     stopping: this.stopping.signal,
     head: () => this.head(),
     utxoCount: () => this.utxos.length,

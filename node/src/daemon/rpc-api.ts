@@ -19,7 +19,7 @@ type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey" | "rem
 
 export interface RpcApiOptions
   extends Pick<NodeApi, About | "mempool" | "isCaughtUp" | "stopping" | "bans" | "blockHashAt"> {
-  readonly store: NodeApi["store"] & Pick<NodeApi, "utxoCount">;
+  readonly store: NodeApi["store"] & Pick<NodeApi, "utxoCount" | "isIndexChecked">;
   readonly chain: ChainState;
   readonly driver: Driver;
   readonly signer: Pick<DurableSigner, "publicKey" | "isLost"> | undefined;
@@ -64,6 +64,7 @@ export function rpcApi({
     uptimeMs: () => systemClock.monotonicMs() - startedAtMs,
     head: () => chain.head,
     utxoCount: () => options.store.utxoCount(),
+    isIndexChecked: () => options.store.isIndexChecked(),
     check: (transaction) => driver.check(transaction),
     missingRuleSupport: () => driver.missingRuleSupport,
     submit: (transaction) => driver.submit(transaction),

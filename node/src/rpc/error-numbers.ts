@@ -61,7 +61,7 @@ export interface RpcErrorObject {
     readonly action: string;
     /** Set if a payment or a whole request was refused with RPC_BUSY. */
     readonly retryAfterMs?: number;
-    readonly details?: { readonly replacedCode: ErrorCode };
+    readonly details?: { readonly replacedCode: ErrorCode } | { readonly preciseCode: ErrorCode };
   };
 }
 
@@ -78,6 +78,11 @@ export const errorObject = (code: ErrorCode, message: string): RpcErrorObject =>
 /** A code without a number of its own, such as STORE_DISK_FULL, takes the number of the code that it replaces. */
 export function errorObjectOf({ code, message, details }: CodedError): RpcErrorObject {
   const error = errorObject(code, message);
+  const preciseCode = details["preciseCode"] as ErrorCode | undefined;
+  if (preciseCode !== undefined) {
+    const { action } = ERRORS[preciseCode];
+    return { ...error, data: { code, action, details: { preciseCode } } };
+  }
   const replacedCode = details["replacedCode"] as ErrorCode | undefined;
   if (replacedCode === undefined) return error;
   const data = { ...error.data, details: { replacedCode } };

@@ -184,6 +184,8 @@ export interface NodeApi {
   /** The validators whose announcement the chain's first vote on the rules waits for. */
   missingRuleSupport(): ValidatorSet;
   isCaughtUp(): boolean;
+  /** False while damage to the store may hide a final transaction. */
+  isIndexChecked(): boolean;
   /** Validates, admits and passes on a transaction; the value is its txid. */
   submit(transaction: Transaction): Result<Uint8Array>;
   /** The fee of a transaction that `submit` would admit. It changes nothing. */

@@ -5,7 +5,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
-import { codeOf } from "./error-code.ts";
+import { isNotShown } from "./error-code.ts";
 import { lightBlockAt } from "./follow-chain.ts";
 import { type Chain, chainIn } from "./network-client.ts";
 import { type BlockMark, refuseUndone } from "./node/payment-schema.ts";
@@ -14,7 +14,7 @@ import { ask, type RpcClient } from "./rpc-client.ts";
 const Hash = z.string().regex(/^[0-9a-f]{64}$/);
 
 export function unlessNotFound(error: unknown): undefined {
-  if (codeOf(error) !== "RPC_NOT_FOUND") throw error;
+  if (!isNotShown(error)) throw error;
   return undefined;
 }
 

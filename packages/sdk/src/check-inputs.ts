@@ -12,7 +12,8 @@ import type { Satoshi, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import type { Coin } from "./build-transfer.ts";
-import { RemoteError, type RpcClient } from "./rpc-client.ts";
+import { isNotShown } from "./error-code.ts";
+import type { RpcClient } from "./rpc-client.ts";
 
 const Found = z.object({ hex: z.string() });
 
@@ -35,9 +36,7 @@ async function makerOf(coin: Coin, { client, isNodeTrusted }: InputTrust): Promi
   try {
     return await client.call("gettransaction", { txid });
   } catch (error) {
-    // A node that is its own client throws CodedError.
-    const isCoded = error instanceof RemoteError || error instanceof CodedError;
-    if (!isCoded || error.code !== "RPC_NOT_FOUND") throw error;
+    if (!isNotShown(error)) throw error;
     if (isNodeTrusted) return undefined;
     const reason = `${client.url} no longer has transaction ${txid}, which made one of the coins`;
     const details = { coinHeight: coin.height ?? 0 };

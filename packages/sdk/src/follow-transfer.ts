@@ -3,7 +3,7 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
-import { codeOf } from "./error-code.ts";
+import { codeOf, isNotShown } from "./error-code.ts";
 import { ask, RemoteError, type RpcClient } from "./rpc-client.ts";
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
@@ -39,7 +39,7 @@ export async function pollOnce(client: RpcClient, txid: string, waitMs: number):
     if (waited !== undefined && "finality" in waited) return waited.finality;
   }
   const found = await ask(client, "gettransaction", { txid }, schema).catch((error: unknown) =>
-    codeOf(error) === "RPC_NOT_FOUND" ? ("absent" as const) : noResponse(error),
+    isNotShown(error) ? ("absent" as const) : noResponse(error),
   );
   if (found === undefined) return "unknown";
   if (found === "absent" || found instanceof CodedError) return found;

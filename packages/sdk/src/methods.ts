@@ -441,7 +441,7 @@ export interface Methods {
     /** Transaction id */
     result: string;
   };
-  /** A transaction, pending or final, with its senders, amounts, fee and finality. */
+  /** A transaction, pending or final, with its senders, amounts, fee and finality. A node that cannot rule out that it is final fails with HISTORY_INCOMPLETE. A node that prunes sends that code in `details.preciseCode` of RPC_NOT_FOUND. */
   gettransaction: {
     params: {
       /** Transaction id */

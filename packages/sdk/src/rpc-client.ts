@@ -43,7 +43,10 @@ export interface RpcClient {
 
 const ID = 1;
 
-const Details = z.object({ replacedCode: z.string() }).optional().catch(undefined);
+const Details = z
+  .object({ replacedCode: z.string().exactOptional(), preciseCode: z.string().exactOptional() })
+  .optional()
+  .catch(undefined);
 
 /** A result or an error. The id is null if the node could not read the request. */
 const RpcResponse = z.union([
@@ -80,13 +83,14 @@ function remoteErrorIn(json: unknown, endpoint: Endpoint, fallback = ""): Remote
   if (error === undefined) return undefined;
   const { code = `RPC ${error.code}`, action = fallback, retryAfterMs } = error.data ?? {};
   const message = endpoint.hide(error.message);
+  const { preciseCode, ...details } = error.data?.details ?? {};
   const remote = new RemoteError(
-    code,
+    preciseCode ?? code,
     message,
     action,
     code === "RPC_BUSY" ? retryAfterMs : undefined,
   );
-  remote.details = error.data?.details ?? {};
+  remote.details = details;
   return remote;
 }
 

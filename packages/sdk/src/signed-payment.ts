@@ -11,7 +11,7 @@ import type { OutPoint, Transaction, Witness } from "@timecoin/protocol/types/ch
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import type { DraftInput } from "./draft-transfer.ts";
-import { codeOf } from "./error-code.ts";
+import { isNotShown } from "./error-code.ts";
 import { decodeShown } from "./follow-chain.ts";
 import { ask, type RpcClient } from "./rpc-client.ts";
 
@@ -92,7 +92,7 @@ async function lookUp(
   txid: string,
 ): Promise<z.output<typeof Found> | undefined> {
   const found = await ask(client, "gettransaction", { txid }, Found).catch((error: unknown) => {
-    if (codeOf(error) !== "RPC_NOT_FOUND") throw error;
+    if (!isNotShown(error)) throw error;
   });
   if (found === undefined) return undefined;
   if (toHex(txidOf(decodeShown(client, found.hex, decodeTransaction).body)) === txid) return found;

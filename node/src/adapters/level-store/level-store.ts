@@ -100,6 +100,8 @@ export class LevelStore implements Store {
   /** The last one, which may be closed. */
   #export: ChainExport | undefined;
   #failed = false;
+  /** audit() has not yet confirmed the index of this block, nor of those below it. */
+  #uncheckedHeight: Height;
   #pruning = false;
   /** Separate from the state, because they can advance during a commit. */
   #bases: Bases;
@@ -122,6 +124,7 @@ export class LevelStore implements Store {
     this.#db = options.db;
     this.#state = options.state;
     this.#holes = new Set(options.holes);
+    this.#uncheckedHeight = options.state?.head.height ?? 0;
     this.#stateAudit = options.stateAudit;
     this.#onClosed = options.onClosed;
     this.#onCorrupt = options.onCorrupt;
@@ -329,17 +332,27 @@ export class LevelStore implements Store {
     return this.#holes;
   }
 
+  /** Whether audit() has passed all blocks that were stored at the start, going down, and no block is lost. */
+  isIndexChecked(): boolean {
+    return this.#uncheckedHeight < this.base() && this.#holes.size === 0;
+  }
+
   audit(height: Height): StoredBlock | undefined {
     const certified = this.block(height);
-    if (certified === undefined) return undefined;
-    const stored = storedBlockOf(certified);
-    const isWhole =
-      this.heightOf(stored.blockHash) === height &&
-      stored.txids.every((txid, index) => {
+    const stored = certified && storedBlockOf(certified);
+    if (stored !== undefined && !this.#isIndexed(stored, height)) return stored;
+    if (height === this.#uncheckedHeight) this.#uncheckedHeight--;
+    return undefined;
+  }
+
+  #isIndexed({ blockHash, txids }: StoredBlock, height: Height): boolean {
+    return (
+      this.heightOf(blockHash) === height &&
+      txids.every((txid, index) => {
         const found = this.#indexed(KEYS.tx(txid), LocationRecord);
         return found?.height === height && found.index === index;
-      });
-    return isWhole ? undefined : stored;
+      })
+    );
   }
 
   restore(block: StoredBlock, done: (error?: Error) => void): void {

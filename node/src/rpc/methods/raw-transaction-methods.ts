@@ -13,9 +13,10 @@ import * as z from "zod";
 import { amountParam, satoshiIn } from "../amount-param.ts";
 import { feeRateFault, feeRateParam } from "../fee-rate.ts";
 import { addressParam, amountFields, defineMethod, hash, hashParam } from "../method.ts";
+import { finalHeightOf } from "../missing-transaction.ts";
 import { currentParams, type NodeApi } from "../node-api.ts";
 import { amounts, keyHashIn, TransactionView, transactionView } from "../views.ts";
-import { finalHeightOf, hexParam, transactionIn } from "./transaction-methods.ts";
+import { hexParam, transactionIn } from "./transaction-methods.ts";
 import { outputIndexParam } from "./unspent-methods.ts";
 
 /** As in bitcoind. */

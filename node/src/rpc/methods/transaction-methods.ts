@@ -10,7 +10,6 @@ import { MAX_TX_BYTES } from "@timecoin/protocol/types/limits";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import type { Inclusion } from "../commit-listeners.ts";
-import { notFound } from "../error-numbers.ts";
 import { feeRateFault, feeRateParam } from "../fee-rate.ts";
 import { feeOf, finalInputValues, pendingInputValues } from "../input-values.ts";
 import {
@@ -21,17 +20,13 @@ import {
   hash,
   hashParam,
 } from "../method.ts";
+import { finalHeightOf, missingTransaction, uncertainty } from "../missing-transaction.ts";
 import type { NodeApi } from "../node-api.ts";
-import { keptFrom, storedBlock } from "../stored-block.ts";
 import { amounts, InputView, TransactionView, transactionView } from "../views.ts";
 
 const MAX_WAIT_MS = 120_000;
 /** The original node's default. */
 const MAX_WAIT_SECONDS = 300;
-/**
- * How many outputs are probed when only a txid is known. Each costs a read, and a payment has two.
- */
-const PROBED_OUTPUTS = 8;
 
 const Finality = z.strictObject({
   final: z.boolean(),
@@ -83,7 +78,7 @@ function finalView(
 function storedInclusion(api: NodeApi, txid: Uint8Array): Inclusion | undefined {
   const location = api.store.transaction(txid);
   if (location === undefined) return undefined;
-  const certified = storedBlock(api, location.height);
+  const certified = api.store.block(location.height);
   return certified && { certified, index: location.index };
 }
 
@@ -103,40 +98,6 @@ function findTransaction(
   });
 }
 
-/**
- * The height of a transaction's block. A node without that block can still infer it from an unspent
- * output.
- */
-export function finalHeightOf(
-  { store }: NodeApi,
-  txid: Uint8Array,
-  outputs = PROBED_OUTPUTS,
-): Height | undefined {
-  const location = store.transaction(txid);
-  if (location !== undefined || store.base() <= 1) return location?.height;
-  for (let index = 0; index < outputs; index++) {
-    const utxo = store.utxo({ txid, index });
-    if (utxo !== undefined) return utxo.height;
-  }
-  return undefined;
-}
-
-/** Why a transaction unknown to this node may still be final; "" if that can be ruled out. */
-function uncertainty(api: NodeApi): string {
-  if (!api.isCaughtUp())
-    return "; this node has not caught up, so it may be final in a later block";
-  const kept = keptFrom(api);
-  return kept === "" ? "" : `${kept}, so it may be final in an earlier one`;
-}
-
-/** Explains why the lookup found nothing. */
-function whyNotShown(api: NodeApi, txid: string): string {
-  const height = finalHeightOf(api, fromHex(txid, 32), PROBED_OUTPUTS);
-  return height === undefined
-    ? `no transaction ${txid} is known here${uncertainty(api)}`
-    : `transaction ${txid} is final in block ${height}, but cannot be shown${keptFrom(api)}`;
-}
-
 const PricedTransaction = FoundTransaction.extend({
   vin: z.array(
     InputView.extend({
@@ -151,10 +112,10 @@ const PricedTransaction = FoundTransaction.extend({
   fee: z.strictObject(amountFields).optional().describe("Absent if an input has no amount"),
 });
 
-/** @throws CodedError RPC_NOT_FOUND. */
+/** @throws CodedError RPC_NOT_FOUND or HISTORY_INCOMPLETE. */
 function knownTransaction(api: NodeApi, txid: string): z.input<typeof FoundTransaction> {
   const transaction = findTransaction(api, fromHex(txid, 32));
-  if (transaction === undefined) throw notFound(whyNotShown(api, txid));
+  if (transaction === undefined) throw missingTransaction(api, fromHex(txid, 32));
   return transaction;
 }
 
@@ -173,10 +134,22 @@ function pricedTransaction(api: NodeApi, txid: string): z.input<typeof PricedTra
 
 const getTransaction = defineMethod({
   name: "gettransaction",
-  summary: "A transaction, pending or final, with its senders, amounts, fee and finality.",
+  summary:
+    "A transaction, pending or final, with its senders, amounts, fee and finality. A node that cannot rule out that it is final fails with HISTORY_INCOMPLETE. A node that prunes sends that code in `details.preciseCode` of RPC_NOT_FOUND.",
   params: z.strictObject({ txid: hashParam("Transaction id") }),
   result: PricedTransaction,
-  handle: (api, { txid }) => pricedTransaction(api, txid),
+  handle(api, { txid }) {
+    try {
+      return pricedTransaction(api, txid);
+    } catch (error) {
+      const isUnsure = error instanceof CodedError && error.code === "HISTORY_INCOMPLETE";
+      if (!isUnsure || api.store.base() <= 1) throw error;
+      // With any other code, clients of 0.3.0 cannot spend a coin of a pruned block.
+      throw new CodedError("RPC_NOT_FOUND", error.message, {
+        details: { preciseCode: error.code },
+      });
+    }
+  },
 });
 
 const getRawTransaction = defineMethod({
@@ -331,8 +304,8 @@ async function waitForFinality(
     // A block can be in the store a moment before its commit is announced.
     const transaction = typeof end === "string" ? findTransaction(api, id) : finalView(api, end);
     if (transaction?.status === "final") return transaction;
-    if (typeof end !== "string" || finalHeightOf(api, id, PROBED_OUTPUTS) !== undefined)
-      throw new CodedError("RPC_TIMEOUT", whyNotShown(api, params.txid));
+    if (typeof end !== "string" || finalHeightOf(api, id) !== undefined)
+      throw new CodedError("RPC_TIMEOUT", missingTransaction(api, id).message);
     throw endedEarly(api, end, params);
   } finally {
     release();
@@ -378,9 +351,9 @@ const getTransactionFinality = defineMethod({
   params: z.strictObject({ txid: hashParam("Transaction id") }),
   result: FinalityState,
   handle(api, { txid }) {
-    const height = finalHeightOf(api, fromHex(txid, 32), PROBED_OUTPUTS);
+    const height = finalHeightOf(api, fromHex(txid, 32));
     if (height !== undefined) return finalAt(api, txid, height);
-    if (api.mempool.getByTxid(txid) === undefined) throw notFound(whyNotShown(api, txid));
+    if (api.mempool.getByTxid(txid) === undefined) throw missingTransaction(api, fromHex(txid, 32));
     return {
       txid,
       finalized: false,
@@ -409,7 +382,7 @@ const waitTransactionFinality = defineMethod({
     const startMs = api.uptimeMs();
     const params = { txid, timeoutMs: Math.round(1_000 * timeoutSeconds) };
     const height =
-      finalHeightOf(api, fromHex(txid, 32), PROBED_OUTPUTS) ??
+      finalHeightOf(api, fromHex(txid, 32)) ??
       (await waitForFinality(api, params, context)).finality.height;
     invariant(height !== undefined, "a final transaction has a height");
     return {

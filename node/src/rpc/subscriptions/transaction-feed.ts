@@ -3,9 +3,8 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import type { CertifiedBlock, HashHex } from "@timecoin/protocol/types/chain";
 import type { EventOf } from "@timecoin/sdk/node/subscription-schema";
-import { finalHeightOf } from "../methods/transaction-methods.ts";
+import { finalHeightOf, missingTransaction } from "../missing-transaction.ts";
 import type { NodeApi } from "../node-api.ts";
-import { storedHeader } from "../stored-block.ts";
 import type { Feed, Pulled } from "./feed.ts";
 
 export class TransactionFeed implements Feed {
@@ -27,13 +26,16 @@ export class TransactionFeed implements Feed {
     return next;
   }
 
-  /** @throws CodedError RPC_NOT_FOUND if it is final in a block whose header is pruned or lost. */
+  /** @throws CodedError HISTORY_INCOMPLETE if it is final in a block whose header is pruned or lost. */
   load(): void {
     if (this.#next !== "load") return;
     this.#next = "wait";
-    const height = finalHeightOf(this.#api, fromHex(this.#txid, 32));
-    const certified = height === undefined ? undefined : storedHeader(this.#api, height);
-    if (certified !== undefined) this.#foundIn(certified);
+    const txid = fromHex(this.#txid, 32);
+    const height = finalHeightOf(this.#api, txid);
+    if (height === undefined) return;
+    const certified = this.#api.store.header(height);
+    if (certified === undefined) throw missingTransaction(this.#api, txid);
+    this.#foundIn(certified);
   }
 
   #foundIn({ certificate: { height, blockHash } }: Pick<CertifiedBlock, "certificate">): void {

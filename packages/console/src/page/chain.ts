@@ -27,7 +27,7 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
 /** Undefined if the member does not have it. */
 export const unlessMissing = <T>(call: Promise<T>): Promise<T | undefined> =>
   call.catch((error: unknown) => {
-    if (failureOf(error).code !== "RPC_NOT_FOUND") throw error;
+    if (!["RPC_NOT_FOUND", "HISTORY_INCOMPLETE"].includes(failureOf(error).code)) throw error;
     return undefined;
   });
 

@@ -8,6 +8,7 @@ import { formatTime } from "@timecoin/protocol/codec/amount";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { satoshiOf } from "@timecoin/sdk/arguments";
 import { coinLadder } from "@timecoin/sdk/coin-ladder";
+import { isNotShown } from "@timecoin/sdk/error-code";
 import { parseJson } from "@timecoin/sdk/http-request";
 import { listCoins } from "@timecoin/sdk/list-coins";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
@@ -127,7 +128,7 @@ export class Refill {
     const { client } = this.#work;
     const found = await ask(client, "gettransaction", { txid: closed.txid }, Found).catch(
       (error: unknown) => {
-        if (!isRemote(error, "RPC_NOT_FOUND")) throw error;
+        if (!isNotShown(error)) throw error;
       },
     );
     const isDue = this.#options.clock.epochMs() < closed.atMs + this.#work.terms.periodMs;

@@ -8,8 +8,8 @@ export const HISTORY_ERRORS = {
     "Use another node, or set history.enabled in this node's configuration.",
   ),
   HISTORY_INCOMPLETE: entry(
-    "The node's history of payments begins above the requested height.",
-    "Start at the height that the message names, or use a node that keeps all blocks.",
+    "The node lacks a part of the chain that the request needs. Its history of payments begins above the requested height, or it cannot rule out that a transaction is final: it prunes, is catching up, or is still checking its blocks after a start.",
+    "Use a caught-up node that keeps all blocks, or list payments from the height that the message names. Do not pay again: send the same bytes.",
   ),
   CURSOR_NETWORK: entry(
     "The cursor is from another network, such as a devnet before its reset. On a successor or a copy, so may be a cursor that names no network.",
