@@ -67,3 +67,20 @@ it("pays the minimum fee for both outputs", () => {
   const fee = 200_000_000n - outputs;
   expect(fee).toBeGreaterThanOrEqual((outputs + 999n) / 1000n);
 });
+
+it("reproduces the page's addresses, of which one needs the padding", () => {
+  const digits = /with the digits `(\w{58})`/.exec(page)?.[1] ?? "";
+  const rows = [...page.matchAll(/^\| `(\w{64})` \| `(TIME\w+)` \| `(TIME\w+)` \|$/gm)];
+  const unpadded = rows.map(([, key = "", ...addresses]) => {
+    const keyHash = sha256(Buffer.from(key, "hex")).subarray(0, 20);
+    const bytes = Buffer.concat([keyHash, sha256(sha256(keyHash)).subarray(0, 4)]);
+    let text = "";
+    for (let rest = BigInt(`0x${bytes.toString("hex")}`); rest > 0n; rest /= 58n)
+      text = digits.charAt(Number(rest % 58n)) + text;
+    expect(addresses).toEqual(["TIME0", "TIME1"].map((prefix) => prefix + text.padStart(33, "1")));
+    // Base58Check pads only for a leading zero byte.
+    expect(keyHash[0]).not.toBe(0);
+    return text.length;
+  });
+  expect(unpadded).toEqual([33, 32]);
+});

@@ -1,9 +1,10 @@
-// The section of docs/reference/rpc.md on building transactions: the encoding, the signed bytes and an
-// example. The node's code produces the example, and scripts/transaction-example.test.ts reproduces it independently.
+// The sections of docs/reference/rpc.md on building transactions: the encoding, the signed bytes, addresses and
+// examples. The node's code produces the examples, and scripts/transaction-example.test.ts reproduces them independently.
 
 import { encodeTransaction, encodeTransactionBody } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { addressOf } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
@@ -37,7 +38,7 @@ SSZ: numbers are little-endian, and an offset counts bytes from the start of the
 - The fee is the sum of the inputs minus the sum of the outputs. \`getmempoolinfo\` shows the rule: at least \`minFeeSatoshi\`, and at
   least \`feePermille\` thousandths of all outputs, rounded up. From \`rulesVersion\` 2 on that share is 0, and
   [more than two outputs may cost more](protocol.md#fees).
-- An address is "TIME", 0 (testnets) or 1 (mainnet), and Base58Check of the 20 bytes; \`validateaddress\` shows them.
+- [An address](#addresses) is the text of an output's 20 bytes.
 - The rules in full: [protocol.md](protocol.md#transactions).
 `;
 
@@ -76,6 +77,30 @@ function exampleRows(): readonly (readonly [string, string])[] {
   ];
 }
 
+const ADDRESSES = `## Addresses
+
+An address always has 38 characters. It is not Base58Check, whose length varies: a Base58Check library fails for about one address in 25.
+
+1. Take the first 20 bytes of SHA-256(public key).
+2. Append a checksum: the first 4 bytes of SHA-256(SHA-256(those 20 bytes)). No version byte is added.
+3. Read the 24 bytes as one big-endian number, and write it in base 58 with the digits \`123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz\`.
+4. **Pad the number on the left with \`1\` to 33 digits.**
+5. Put \`TIME1\` in front on Mainnet, and \`TIME0\` elsewhere. The checksum does not cover this prefix.
+
+To decode, write the number as exactly 24 bytes. \`validateaddress\` shows the 20 bytes of an address.
+`;
+
+/** The bytes that fill the seeds of an address without padding, and of one with it. */
+const ADDRESS_SEEDS = [1, 44];
+
+function addressRows(): readonly (readonly string[])[] {
+  return ADDRESS_SEEDS.map((byte) => {
+    const { publicKey } = generateKeyPair(new Uint8Array(32).fill(byte));
+    const texts = [addressOf(publicKey, "testnet"), addressOf(publicKey, "mainnet")];
+    return [toHex(publicKey), ...texts].map(code);
+  });
+}
+
 export function transactionFormat(): string {
   const rows = exampleRows().map(([name, value]) => [name, code(value)]);
   return [
@@ -83,5 +108,8 @@ export function transactionFormat(): string {
     "### An example\n",
     "A coin of 2 TIME pays 1.5 TIME; the rest less a fee of 199,801 satoshi is change.\n",
     `${table(["part", "value"], rows)}\n`,
+    ADDRESSES,
+    "The second of these examples needs the padding.\n",
+    `${table(["public key", "on testnets and devnets", "on Mainnet"], addressRows())}\n`,
   ].join("\n");
 }
