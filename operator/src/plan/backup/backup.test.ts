@@ -2,6 +2,7 @@ import { parseCron } from "@timecoin/chaos/plan/schedule";
 import { expect, it } from "vitest";
 import { healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
 import { quantityBytes, quantityText } from "../../api/quantity.ts";
+import { bucketUrlOf } from "../../desired/backup/bucket.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { claimSizeFor } from "./claim-size.ts";
 import { nextTimeOf } from "./cron.ts";
@@ -86,6 +87,29 @@ it("deletes no backup once every member has lost the old blocks, and says so", (
   const backedUp = { ...facts, network: { ...facts.network, status } };
   expect(planBackups(backedUp, { keep: 2, bucket }, []).condition.message).toContain(
     "no block below 500, so spec.backup.keep deletes nothing",
+  );
+});
+
+it.each([
+  [{}, "complete"],
+  [{ discardOldBlocksOf: "demo-1" }, undefined],
+])("with %j, the backup that still has block 1 is %s", (spec, id) => {
+  const bucket = { endpoint: "https://s3.example", name: "chains", secretRef: { name: "s3" } };
+  const time = "2027-01-01T00:00:00Z";
+  const complete = {
+    id: "complete",
+    height: 9,
+    hash: "",
+    blockTime: time,
+    firstHeight: 1,
+    sizeBytes: 1,
+  };
+  const last = { ...complete, id: "pruned", firstHeight: 5, verifiedAt: time };
+  const facts = healthyFacts({ spec });
+  const backup = { bucket: bucketUrlOf(bucket), last, lastComplete: complete };
+  const network = { ...facts.network, status: { ...facts.network.status, backup } };
+  expect(planBackups({ ...facts, network }, { keep: 1, bucket }, []).status.lastComplete?.id).toBe(
+    id,
   );
 });
 

@@ -56,8 +56,14 @@ export function planBackups(
   );
   // Any other hold counts towards Late, so that backups cannot stop unnoticed.
   const isExpected = !network.spec.suspend && !awaitsGenesis(network);
-  const { since = isExpected ? rfc3339(nowMs) : undefined, ...results } = recorded;
-  const record = { ...results, ...(spec.schedule && since && { since }) };
+  const { since = isExpected ? rfc3339(nowMs) : undefined, lastComplete, ...results } = recorded;
+  // With spec.discardOldBlocksOf, spec.backup.keep deletes that backup like any other.
+  const isKept = spec.keep === undefined || !discardsOldBlocks(network.spec);
+  const record = {
+    ...results,
+    ...(lastComplete && isKept && { lastComplete }),
+    ...(spec.schedule && since && { since }),
+  };
   const nextMs = nextRunMs(facts, spec, record);
   const isDue = nextMs !== undefined && nextMs <= nowMs && hold === undefined;
   const minute = rfc3339(nowMs).slice(0, 16).replaceAll(/\D/g, "");
