@@ -16,6 +16,7 @@ import {
   usableIdentity,
 } from "../facts.ts";
 import { healthOf } from "../health/health.ts";
+import { quorumOf } from "../health/quorum.ts";
 import { isToLeave } from "../membership/shares.ts";
 import { isInVault, signerHasKey } from "../signers/signer-state.ts";
 import { isShared } from "./external-validators.ts";
@@ -117,7 +118,11 @@ export function hasQuorumOfKeys(facts: Facts, alsoLost?: MemberFacts): boolean {
   const lacking = facts.members
     .filter(isVoter)
     .filter((each) => each === alsoLost || lacksKey(facts, each));
-  return total - lacking.length >= needed;
+  // Without any key, no member sees the chain, and the newest validator may never have joined.
+  const isBlind = isShared(facts.network) && facts.chain === undefined;
+  const mayLackVote =
+    isBlind && lacking.length > 1 && lacking.length === facts.members.filter(isValidator).length;
+  return total - lacking.length >= (mayLackVote ? quorumOf(total - 1) : needed);
 }
 
 /** What is left to do if the key of this validator cannot be restored. */
