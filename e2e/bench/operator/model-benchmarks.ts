@@ -169,6 +169,22 @@ export const RECOVERY_FAULTS: Faults = {
   "a restore leaves out the shipped blocks": [
     ["plan/backup/restore.ts", "untilHeight: backup.height", "untilHeight: backup.fullHeight"],
   ],
+  "the record of stored keys lacks a new validator": [
+    [
+      "controllers/network/backup/stored-keys.ts",
+      "keyHashesIn(network, items)",
+      'keyHashesIn(network, items.filter((item) => facts.members.some(({ member }) => item.metadata.name.includes("-" + member.name + "-"))))',
+    ],
+  ],
+  "keys that vanish from the bucket are not stored again": [
+    ["plan/backup/stored-keys.ts", " && isRecent(facts, upload)", ""],
+  ],
+  "an outdated manifest retires validators": [
+    ["plan/backup/outdated-spec.ts", "tooFewValidators(facts) ?? ", ""],
+  ],
+  "an outdated manifest brings back an older image": [
+    ["plan/backup/outdated-spec.ts", " ?? olderImage(facts, restore.image)", ""],
+  ],
 };
 
 /** The features that a planted fault needs. Its trial skips the seeds without them, which saves several minutes. */
@@ -184,6 +200,10 @@ const NEEDED_FEATURES: Readonly<Record<string, readonly string[]>> = {
   ],
   "a restore takes a partner's backup": ["restore=true", "bucket=shared"],
   "a restore leaves out the shipped blocks": ["restore=true", "others=none", "shipping=intact"],
+  "the record of stored keys lacks a new validator": ["storedKeys=true", "change=scaleUp"],
+  "keys that vanish from the bucket are not stored again": ["expiry=keys"],
+  "an outdated manifest retires validators": ["manifest=outdated", "rules=admitByKey"],
+  "an outdated manifest brings back an older image": ["manifest=outdated"],
 };
 
 interface Model {
@@ -272,8 +292,6 @@ interface RecoveryTrial {
 }
 
 const RECOVERIES = 2_000;
-/** Fewer histories may miss a pair of features. */
-const COVERING_RECOVERIES = 150;
 /** Fewer histories are not worth the start of another process. */
 const MIN_SHARE = 10;
 
@@ -328,7 +346,8 @@ async function exploreRecoveries(
   const failed = (kind: RegExp) => failures.filter(({ failure }) => kind.test(failure)).length;
   // An exception does not count, because it may only show that the replacement is invalid code.
   const noticed = planted.filter((text = "") => /^(safety|wait|advice):/.test(text));
-  const allPairs = count < COVERING_RECOVERIES ? undefined : exactly(pairs.valid);
+  // The rarest pairs have their effects in one of about 200 histories.
+  const allPairs = count < RECOVERIES ? undefined : exactly(pairs.valid);
   return {
     figures: [
       figure("histories", histories, atLeast(count)),
@@ -366,7 +385,7 @@ export const MODEL_BENCHMARKS: readonly Benchmark[] = [
     name: "operator.recovery",
     target:
       "2,000 histories that cover every valid pair of features: no violation of safety, no endless wait, no advice that fails, and each planted fault is noticed",
-    what: "the controllers against a model with signers, pruning, buckets, parties, and lost and stolen keys, whose user follows status.nextSteps",
+    what: "the controllers against a model with signers, pruning, buckets, stored keys, parties, planned changes, and lost and stolen keys, whose user follows status.nextSteps",
     measure: (say, scale) => exploreRecoveries(say, Math.ceil(RECOVERIES * scale)),
     small: (say) => exploreRecoveries(say, 3, ["a lost key blocks the other validators"]),
   },

@@ -3,9 +3,9 @@
 import { STATEMENT } from "../../src/api/backup-spec.ts";
 import { rfc3339 } from "../../src/api/rfc3339.ts";
 import { rotateAsThief } from "../joint-chain.ts";
-import { pick } from "./recovery-features.ts";
+import { imageWith, pick, TAGS } from "./recovery-features.ts";
 import { validatorKeysIn } from "./recovery-judge.ts";
-import { MINUTE_MS, type RecoveryRun } from "./recovery-run.ts";
+import { isAccepted, MINUTE_MS, type RecoveryRun } from "./recovery-run.ts";
 import { restoreKeys } from "./recovery-steps.ts";
 
 /** `member` is drawn at random, and not every fault uses it. */
@@ -64,7 +64,7 @@ export const FAULTS = {
   },
   async bucketOutage(run) {
     const { failing } = run.world.kubelet.commands.bucket;
-    for (const command of ["create", "ship", "genesis", "check", "restore", "mark"])
+    for (const command of ["create", "ship", "store-keys", "genesis", "check", "restore", "mark"])
       failing.set(command, "BUCKET_UNREACHABLE");
     await run.runFor(15_000);
     failing.clear();
@@ -75,8 +75,30 @@ const validatorFor = (member: string): string => (member.startsWith("val-") ? me
 
 function loseKey(run: RecoveryRun, member: string): void {
   const validator = validatorFor(member);
-  run.saved.delete(`demo-${validator}-keys`);
-  lose(run, `demo-${validator}-(keys|0|signer-0)`);
+  run.keys.destroy(new RegExp(`^demo-${validator}-keys`));
+  lose(run, `demo-${validator}-(keys(-\\d+)?|0|signer-0)`);
+}
+
+/** An expiry rule empties a part of the bucket, or all of it. */
+export async function expireObjects(run: RecoveryRun): Promise<void> {
+  const { bucket } = run.world.kubelet.commands;
+  run.note(`the bucket loses ${run.features.expiry}`);
+  bucket.keys.files = [];
+  if (run.features.expiry === "everything") {
+    bucket.stored = [];
+    bucket.shipped.timelines.length = 0;
+  }
+  run.hasUnnoticedLoss = true;
+  await run.keys.readBucket(run.judge.chain.genesisHash);
+  run.judge.acceptLosses();
+}
+
+function outdateManifest({ world }: RecoveryRun): void {
+  const { validators = { replicas: 0 } } = world.spec;
+  world.commit({
+    validators: { ...validators, replicas: Math.max(1, validators.replicas - 1) },
+    image: imageWith(TAGS.older),
+  });
 }
 
 /** The faults and tasks that a feature asks for. */
@@ -85,15 +107,16 @@ export const FEATURE_EVENTS = {
   loseKey,
   loseKeyAndTreasury(run, member) {
     loseKey(run, member);
-    run.saved.delete("demo-treasury");
+    run.keys.destroy(/^demo-treasury$/);
     lose(run, "demo-treasury");
   },
   /** The thief rotates the key, and runs no node. */
   async stealKey({ world, judge: { chain }, saved }, member) {
-    const secret = saved.get(`demo-${validatorFor(member)}-keys`);
-    const key = world.nodes.signingKeyOf(secret && validatorKeysIn(secret)[0]);
-    if (key === undefined) throw new Error(`${member} has no key to steal`);
-    await rotateAsThief(chain.ledgerAt(chain.newest), key);
+    const keys = [...saved]
+      .filter(([name]) => name.startsWith(`demo-${validatorFor(member)}-keys`))
+      .flatMap(([, secret]) => validatorKeysIn(secret));
+    const key = world.nodes.signingKeyOf(keys.find((each) => chain.newest.voters.has(each)));
+    if (key !== undefined) await isAccepted(rotateAsThief(chain.ledgerAt(chain.newest), key));
   },
   /** The user then follows docs/incidents/restore.md, and may leave out the keys or the statement. */
   async loseNamespace(run) {
@@ -105,6 +128,7 @@ export const FEATURE_EVENTS = {
     run.backUpPartner();
     judge.acceptLosses();
     await world.runNodes(2, () => false);
+    if (run.features.manifest === "outdated") outdateManifest(run);
     const hasStatement = random.chance(800);
     if (hasStatement) world.nodes.forgive(judge.top.height);
     const requestedAt = rfc3339(Date.now());
@@ -114,5 +138,9 @@ export const FEATURE_EVENTS = {
     world.applyFromGit();
     await world.runNodes(2, () => false);
     if (random.chance(500)) run.backUpPartner();
+    if (run.features.manifest !== "reapplied") return;
+    await run.runFor(random.below(20) * 1_000, () => run.status.restore?.backup !== undefined);
+    await run.runFor(random.below(30) * 1_000);
+    world.commit({ restore: undefined });
   },
 } satisfies Record<string, Fault>;

@@ -2,14 +2,16 @@
 
 import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
 import { reasonOf } from "@timecoin/protocol/types/errors";
-import { FAULTS, FEATURE_EVENTS } from "./recovery-faults.ts";
+import { CHANGES } from "./recovery-changes.ts";
+import { expireObjects, FAULTS, FEATURE_EVENTS } from "./recovery-faults.ts";
 import { drawFeatures, type Features, pick, RETAIN_BLOCKS, specOf } from "./recovery-features.ts";
 import { MINUTE_MS, RecoveryRun, type RunOptions } from "./recovery-run.ts";
 import { type Outcome, RecoveryUser } from "./recovery-user.ts";
 import { RestoreWorld } from "./restore-world.ts";
 
 export interface Recovery {
-  readonly features: Features;
+  /** Those that have had their effect. */
+  readonly features: Partial<Features>;
   /** The steps that the user has performed. */
   readonly steps: readonly string[];
   readonly outcome?: Outcome;
@@ -26,16 +28,13 @@ async function settle(run: RecoveryRun, holds = () => true): Promise<void> {
     throw new Error("wait: the network does not settle without a fault");
 }
 
-/** A rotation or a new validator, after which the user forgets to save the keys. */
-async function createUnsavedKey(run: RecoveryRun): Promise<void> {
-  const { world, random } = run;
-  const { validators = { replicas: 0 } } = world.spec;
-  if (random.chance(500)) {
-    world.commit({ validators: { ...validators, replicas: validators.replicas + 1 } });
-    return await settle(run);
-  }
-  const name = run.createTask({ action: "RotateKey", member: "val-0" });
-  await settle(run, () => world.tasks.state(name).startsWith("Done"));
+/** The operator is idle first, because other work might make up for a step that the change lacks. */
+async function beginChange(run: RecoveryRun): Promise<void> {
+  const { change } = run.features;
+  if (change === "none") return;
+  await run.runFor(MINUTE_MS);
+  run.note(`the user begins the change ${change}`);
+  run.isChangeDone = CHANGES[change](run);
 }
 
 async function liveWithoutFaults(run: RecoveryRun): Promise<void> {
@@ -43,12 +42,23 @@ async function liveWithoutFaults(run: RecoveryRun): Promise<void> {
   run.createBucketSecret();
   world.pin();
   await settle(run);
-  run.saveKeys();
+  if (features.change !== "none" && features.timing === "calm") {
+    await beginChange(run);
+    await settle(run, run.isChangeDone);
+  }
+  run.keys.saveToFile();
   if (features.retention) await run.runFor(1_300 * RETAIN_BLOCKS);
   // Each step is shorter than the trust period, so that a party's light client keeps up.
   for (const days of features.age === "old" ? [3, 3] : [1]) await run.passDays(days);
+  if (features.expiry !== "none") {
+    await expireObjects(run);
+    await run.passDays(1);
+  }
+  run.backUpPartner();
   if (features.keys !== "unsaved") return;
-  await createUnsavedKey(run);
+  // The user forgets to save the new key. The chain allows no second rotation so soon.
+  const isScaling = random.chance(500) || features.change === "rotate";
+  await settle(run, CHANGES[isScaling ? "scaleUp" : "rotate"](run));
   if (random.chance(700)) await run.passDays(1);
 }
 
@@ -70,6 +80,10 @@ function drawEvents({ features, random }: RecoveryRun): readonly EventName[] {
 async function sufferFaults(run: RecoveryRun): Promise<void> {
   const { world, random } = run;
   const members = world.bench.names("TimeCoinNode").map((name) => name.replace("demo-", ""));
+  if (run.features.timing === "amidFaults") {
+    await beginChange(run);
+    for (let left = random.below(12); left > 0; left--) await run.step();
+  }
   for (const name of drawEvents(run)) {
     const member = pick(random, members);
     run.note(`fault ${name} (${member})`);
@@ -82,8 +96,8 @@ async function sufferFaults(run: RecoveryRun): Promise<void> {
 
 /** Replaces the features and the faults that a seed would draw. */
 export interface Script {
-  readonly features: Features;
-  readonly faults: (run: RecoveryRun) => Promise<void> | void;
+  readonly features: Partial<Features>;
+  readonly faults?: (run: RecoveryRun) => Promise<void> | void;
 }
 
 async function start(
@@ -92,7 +106,7 @@ async function start(
   script?: Script,
 ): Promise<RecoveryRun> {
   const random = new SeededRandom(seed);
-  const features = script?.features ?? drawFeatures(random, seed);
+  const features = { ...drawFeatures(random, seed), ...script?.features };
   trace?.(JSON.stringify(features));
   const newestRules = features.rules === "oldImages" ? 2 : undefined;
   const options = { isOld: false, waitBlocks: 10, newestRules };
@@ -116,19 +130,25 @@ export async function runRecovery(
 ): Promise<Recovery> {
   const run = await start(seed, trace, script);
   const user = new RecoveryUser(run);
-  const history = { features: run.features, steps: user.performed };
+  const ended = (end: Pick<Recovery, "outcome" | "failure">): Recovery => {
+    const features = Object.entries(run.features).filter(
+      ([name]) => !run.withoutEffect.has(name as keyof Features),
+    );
+    trace?.(`without an effect: ${[...run.withoutEffect].join(", ") || "no feature"}`);
+    return { features: Object.fromEntries(features), steps: user.performed, ...end };
+  };
   try {
     await liveWithoutFaults(run);
     await (script?.faults ?? sufferFaults)(run);
     let outcome = await user.recover();
-    if (outcome !== "Ready") return { ...history, outcome };
+    if (outcome !== "Ready") return ended({ outcome });
     await run.passDays(1);
     // The operator may notice a deleted Secret only now.
     outcome = await user.recover();
-    return { ...history, outcome };
+    return ended({ outcome });
   } catch (error) {
     trace?.(String((error as Error).stack));
-    return { ...history, failure: `${reasonOf(error)}. ${run.summary}` };
+    return ended({ failure: `${reasonOf(error)}. ${run.summary}` });
   } finally {
     await run.world.close();
   }

@@ -8,6 +8,8 @@ import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import { VAULT_KEY_FILE } from "../../src/desired/keys/keys-secret.ts";
 import { KINDS } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/types.ts";
+import { runningTags } from "./recovery-changes.ts";
+import { TAGS } from "./recovery-features.ts";
 import { type Block, descendsFrom, quorumAfter, type RestoreChain } from "./restore-chain.ts";
 import { keyIn } from "./restore-kubelet.ts";
 import type { Copy } from "./restore-node.ts";
@@ -33,8 +35,10 @@ export class RecoveryJudge {
   readonly #world: RestoreWorld;
   readonly #saved: ReadonlyMap<string, KubeObject>;
   #held: Holdings;
+  /** The user has lowered the number of validators, and so many have yet to leave. */
+  #allowedExits = 0;
 
-  /** @param saved the objects in the user's file of keys. */
+  /** @param saved the objects that the user can restore. */
   constructor(world: RestoreWorld, chain: RestoreChain, saved: ReadonlyMap<string, KubeObject>) {
     this.chain = chain;
     this.#world = world;
@@ -50,6 +54,15 @@ export class RecoveryJudge {
   get hasQuorumOfKeys(): boolean {
     const { top, keys } = this.#held;
     return [...top.voters.keys()].filter((key) => keys.has(key)).length >= quorumAfter(top);
+  }
+
+  get hasVoterWithoutKey(): boolean {
+    const { top, keys } = this.#held;
+    return [...top.voters.keys()].some((key) => !keys.has(key));
+  }
+
+  allowExit(): void {
+    this.#allowedExits += 1;
   }
 
   /** A fault has destroyed something, for which neither the operator nor its advice is to blame. */
@@ -71,8 +84,11 @@ export class RecoveryJudge {
     const isRemoved = ([key, nodeId]: [string, string]) => keys.has(key) && !staying.has(nodeId);
     // Under earlier rules, the user may have accepted that the chain removes any silent validator.
     const isChosen = (this.#world.spec.rules?.version ?? 0) >= MEMBER_VOTES_RULES;
-    if (isChosen && [...before.top.voters].some(isRemoved))
+    if (isChosen) this.#allowedExits -= [...before.top.voters].filter(isRemoved).length;
+    if (this.#allowedExits < 0)
       throw new Error("safety: a validator is removed, although its key has a copy");
+    if (runningTags(this.#world).includes(TAGS.older))
+      throw new Error("safety: a member runs an older image than the chain has run");
   }
 
   /** The chain, or its successor, continues from this height. */

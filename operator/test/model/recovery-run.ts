@@ -9,14 +9,14 @@ import type { MemberChange } from "@timecoin/protocol/types/member-votes";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import type { Condition } from "../../src/api/condition.ts";
 import type { NetworkStatus } from "../../src/api/network-status.ts";
-import { NETWORK_LABEL } from "../../src/desired/labels.ts";
-import { KINDS } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/types.ts";
 import type { Mutation } from "../fake-apiserver/object-table.ts";
 import { voteOn } from "../joint-chain.ts";
 import { seedsOf } from "../key-holder.ts";
 import { GRANTED } from "../kube-harness.ts";
 import type { TaskFields } from "../task-bench.ts";
+import { checkClaims } from "./recovery-claims.ts";
+import { noteEffects } from "./recovery-effects.ts";
 import {
   BUCKET_SECRET,
   externalIdOf,
@@ -25,6 +25,7 @@ import {
   RETAIN_BLOCKS,
 } from "./recovery-features.ts";
 import { RecoveryJudge } from "./recovery-judge.ts";
+import { SavedKeys } from "./recovery-keys.ts";
 import { sourceOf } from "./restore-commands.ts";
 import { RestoreNode, Volume } from "./restore-node.ts";
 import type { RestoreWorld } from "./restore-world.ts";
@@ -46,8 +47,13 @@ export class RecoveryRun {
   readonly features: Features;
   readonly random: SeededRandom;
   readonly judge: RecoveryJudge;
-  /** The user's file of keys, by the objects' names. */
-  readonly saved = new Map<string, KubeObject>();
+  readonly keys: SavedKeys;
+  /** The features that have had no effect so far. */
+  readonly withoutEffect: Set<keyof Features>;
+  /** Set once the change has begun. */
+  isChangeDone = (): boolean => false;
+  /** The bucket has lost objects, and no backup has followed, so the status cannot know it. */
+  hasUnnoticedLoss = false;
   /** The node ids of the validators that the user has asked the partners to vote out. */
   readonly askedRemovals = new Set<string>();
   readonly #genesis: string;
@@ -63,6 +69,8 @@ export class RecoveryRun {
     this.random = random;
     this.#trace = trace;
     this.#genesis = world.bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"] ?? "";
+    this.keys = new SavedKeys(world);
+    this.withoutEffect = new Set(Object.keys(features) as (keyof Features)[]);
     this.judge = new RecoveryJudge(world, world.nodes.chainOf(this.#genesis), this.saved);
     world.nodes.external.push(...externalsOf(features).map((each) => this.#startExternal(each)));
     world.bench.fake.table.subscribe((mutation) => {
@@ -84,6 +92,11 @@ export class RecoveryRun {
     });
   }
 
+  /** The objects that the user can restore, by their names. */
+  get saved(): ReadonlyMap<string, KubeObject> {
+    return this.keys.objects;
+  }
+
   get status(): NetworkStatus {
     return this.world.network?.status ?? {};
   }
@@ -98,6 +111,18 @@ export class RecoveryRun {
     const isCurrent = this.status.observedGeneration === this.world.network?.metadata.generation;
     const isBusy = holds("Reconciling") || holds("Stalled") || this.status.task !== undefined;
     return isCurrent && holds("Ready") && !isBusy;
+  }
+
+  /** A task of the user that has not ended, although the network may be at rest. */
+  get openTask(): string | undefined {
+    const { bench, tasks } = this.world;
+    return bench
+      .names("TimeCoinTask")
+      .find((name) => name.startsWith("task-") && !("completionTime" in tasks.status(name)));
+  }
+
+  get areKeysStored(): boolean {
+    return this.condition("KeysSaved")?.reason === "Stored";
   }
 
   /** The conditions that explain a failure. */
@@ -120,7 +145,11 @@ export class RecoveryRun {
     await this.world.step(writes);
     await this.#letPartnerVote();
     if (this.#trace !== undefined) this.#traceChanges();
+    await this.keys.readBucket(this.judge.chain.genesisHash);
     this.judge.checkNothingLost();
+    // After a crash, the status is that of an earlier reconcile.
+    if (writes === undefined && !this.hasUnnoticedLoss) checkClaims(this);
+    noteEffects(this, this.withoutEffect);
   }
 
   /** The partners approve each candidate of this network, and a removal on request. One vote fits into a block. */
@@ -179,6 +208,10 @@ export class RecoveryRun {
       );
     if (!(await this.runFor(10 * MINUTE_MS, isBackedUp)))
       throw new Error(`wait: no backup is taken: ${this.condition("BackedUp")?.message}`);
+    if (features.storedKeys && !(await this.runFor(10 * MINUTE_MS, () => this.areKeysStored)))
+      throw new Error(`wait: the keys are not stored: ${this.condition("KeysSaved")?.message}`);
+    this.hasUnnoticedLoss = false;
+    checkClaims(this);
   }
 
   /** Another network of the chain writes a backup, with its own list of validators. */
@@ -200,15 +233,6 @@ export class RecoveryRun {
       metadata: { name: BUCKET_SECRET, labels: GRANTED },
       data,
     });
-  }
-
-  saveKeys(): void {
-    const { table } = this.world.bench.fake;
-    for (const object of [...table.all(KINDS.Secret), ...table.all(KINDS.ConfigMap)]) {
-      const { name = "", labels = {} } = object.metadata;
-      if (NETWORK_LABEL in labels && /-(keys(-\d+)?|treasury|genesis)$/.test(name))
-        this.saved.set(name, object);
-    }
   }
 
   /** Returns the task's name. */
@@ -235,8 +259,8 @@ export class RecoveryRun {
   }
 }
 
-/** The chain refuses a vote that it has already, or that another payment of the same coin precedes. */
-async function isAccepted(sending: Promise<void>): Promise<boolean> {
+/** The chain refuses a vote that it has already, a second rotation, and a coin that another payment spends. */
+export async function isAccepted(sending: Promise<unknown>): Promise<boolean> {
   try {
     await sending;
     return true;

@@ -7,10 +7,11 @@ import { rfc3339 } from "../../src/api/rfc3339.ts";
 import type { RulesSpec } from "../../src/api/rules-spec.ts";
 import { TREASURY_KEY_FILE } from "../../src/desired/keys/treasury-secret.ts";
 import { changeOfSpec } from "../../src/desired/rules/rule-change.ts";
+import { tagIn } from "../../src/desired/upgrade/member-image.ts";
 import type { KubeObject } from "../../src/kube/types.ts";
 import { approveOn, payOn } from "../joint-chain.ts";
 import type { TaskFields } from "../task-bench.ts";
-import { externalsOf } from "./recovery-features.ts";
+import { externalsOf, imageWith, TAGS } from "./recovery-features.ts";
 import type { RecoveryRun } from "./recovery-run.ts";
 import type { Spec } from "./restore-world.ts";
 
@@ -93,7 +94,6 @@ function recoverWithPartners({ world: { nodes }, judge }: RecoveryRun): boolean 
 
 export const STEPS: Readonly<Record<NextAction, Step>> = {
   CorrectSpec: nothingIsBroken,
-  ChangeImage: nothingIsBroken,
   RecreateService: nothingIsBroken,
   RepairStorage: nothingIsBroken,
   FreeDisk: nothingIsBroken,
@@ -110,6 +110,9 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   SaveKeys: nothingIsBroken,
   RejoinChain: nothingIsBroken,
 
+  // A fault may fail the canaries of an upgrade.
+  ChangeImage: (run) =>
+    run.world.spec.image?.tag === TAGS.newer && commit(run, { image: imageWith(TAGS.first) }),
   AddArchive(run) {
     const { fullNodes = [] } = run.world.spec;
     return commit(run, { fullNodes: [...fullNodes, { name: "old", replicas: 1, archive: true }] });
@@ -213,10 +216,7 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   GiveUpBlocks: (run, { value }) => changeRestore(run, { giveUpBlocksUntil: value }),
   KeepValidators: (run, { value }) =>
     commit(run, { validators: { ...run.world.spec.validators, replicas: Number(value) } }),
-  KeepImage(run, { value = "" }) {
-    const [repository = "", tag = ""] = value.split(":");
-    return commit(run, { image: { repository, tag } });
-  },
+  KeepImage: (run, { value = "" }) => commit(run, { image: imageWith(tagIn(value)) }),
   ReplaceImage: (run, { value }) => changeRestore(run, { replacesImage: value }),
   SetLastHash: (run) => changeRestore(run, { lastHash: newestOwnBackup(run)?.blockHash }),
   RestoreFromPartners: (run) =>

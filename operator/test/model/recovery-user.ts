@@ -47,7 +47,8 @@ export class RecoveryUser {
   async recover(): Promise<Outcome> {
     const run = this.#run;
     const { judge } = run;
-    const isHealthy = () => run.isSettled && judge.defect === undefined;
+    const isHealthy = () =>
+      run.isSettled && judge.defect === undefined && run.openTask === undefined;
     const needsUser = () => this.#steps.some(({ action }) => action !== "AwaitTask");
     for (let endMs = Date.now() + BOUND_MS; Date.now() < endMs; ) {
       await run.runFor(endMs - Date.now(), () => isHealthy() || needsUser());
@@ -60,7 +61,9 @@ export class RecoveryUser {
         throw new Error(`advice: no step is possible of ${textOf(this.#steps)}`);
       if (run.world.bench.object("ConfigMap", "demo-last-state") !== undefined) return "Ended";
     }
-    throw new Error(`wait: the user has no next step, and ${judge.defect ?? "all nodes work"}`);
+    const task = run.openTask && `${run.openTask} is ${run.world.tasks.state(run.openTask)}`;
+    const wait = judge.defect ?? task ?? "all nodes work";
+    throw new Error(`wait: the user has no next step, and ${wait}`);
   }
 
   #changesWithin(ms: number, shown = textOf(this.#steps)): Promise<boolean> {

@@ -2,7 +2,7 @@
 
 import { expect, it, vi } from "vitest";
 import { FAULTS, FEATURE_EVENTS } from "../../../../test/model/recovery-faults.ts";
-import type { Features } from "../../../../test/model/recovery-features.ts";
+import { type Features, NO_OPERATIONS } from "../../../../test/model/recovery-features.ts";
 import { runRecovery, type Script } from "../../../../test/model/recovery-histories.ts";
 import { MINUTE_MS } from "../../../../test/model/recovery-run.ts";
 import { approve, restoreKeys, STEPS } from "../../../../test/model/recovery-steps.ts";
@@ -10,6 +10,7 @@ import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 
 const PLAIN: Features = {
+  ...NO_OPERATIONS,
   shipping: "none",
   signers: "none",
   retention: false,
@@ -24,7 +25,10 @@ const PLAIN: Features = {
 };
 
 /** The steps with which the user reaches Ready. */
-async function stepsAfter(features: Partial<Features>, faults: Script["faults"]): Promise<string> {
+async function stepsAfter(
+  features: Partial<Features>,
+  faults: NonNullable<Script["faults"]>,
+): Promise<string> {
   const lines: string[] = [];
   const script = { features: { ...PLAIN, ...features }, faults };
   const { failure, outcome, steps } = await runRecovery(1, (line) => void lines.push(line), script);
@@ -85,6 +89,7 @@ it.each([
       const { shipped } = run.world.kubelet.commands.bucket;
       const [intact, damaged] = shipped.timelines[0]?.objects.slice(-3) ?? [];
       Object.assign(damaged ?? {}, { isDamaged: true });
+      run.hasUnnoticedLoss = true;
       run.judge.acceptLosses();
       const untilHeight = intact?.last.height;
       const name = run.createTask({ action: "Restore", source: "Bucket", untilHeight });

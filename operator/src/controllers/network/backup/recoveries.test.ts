@@ -1,7 +1,9 @@
 // Fixed histories of the model in test/model. The benchmark operator.recovery runs 2,000, and plants faults.
 
 import { expect, it } from "vitest";
-import { runRecovery } from "../../../../test/model/recovery-histories.ts";
+import { FEATURE_EVENTS } from "../../../../test/model/recovery-faults.ts";
+import { NO_OPERATIONS } from "../../../../test/model/recovery-features.ts";
+import { runRecovery, type Script } from "../../../../test/model/recovery-histories.ts";
 
 it.each([
   ["a party restores behind its pruned partners, from a shared bucket", 44, "SetTrustedBlock"],
@@ -15,8 +17,43 @@ it.each([
   ["the new volume of a move is lost", 687, "MoveMember"],
   ["a replaced validator has the last old blocks", 1004, "AddArchive"],
 ])("the next steps lead to Ready if %s", async (_, seed, action) => {
-  const { failure, outcome, steps } = await runRecovery(seed);
+  const { failure, outcome, steps } = await runRecovery(seed, undefined, {
+    features: NO_OPERATIONS,
+  });
   expect(failure).toBeUndefined();
   expect(outcome).toBe("Ready");
   expect(steps.join()).toContain(action);
+});
+
+it("replaces both validators of a party that loses its keys while the second one joins", async () => {
+  const features = { ...NO_OPERATIONS, change: "scaleUp", timing: "amidFaults" } as const;
+  const { failure, outcome, steps } = await runRecovery(129, undefined, { features });
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toContain("DeclareKeyLost val-0,DeclareKeyLost val-1");
+});
+
+it("restores a grown network from an outdated manifest, with keys that were stored again", async () => {
+  const features = {
+    signers: "none",
+    retention: false,
+    archive: false,
+    bucket: "own",
+    restore: true,
+    move: false,
+    others: "none",
+    age: "young",
+    keys: "saved",
+    rules: "admitByKey",
+    shipping: "intact",
+    storedKeys: true,
+    change: "scaleUp",
+    timing: "calm",
+    expiry: "everything",
+    manifest: "outdated",
+  } as const;
+  const faults: Script["faults"] = (run) => FEATURE_EVENTS.loseNamespace(run);
+  const history = await runRecovery(1, undefined, { features, faults });
+  expect(history.failure ?? history.outcome).toBe("Ready");
+  expect(history.features).toEqual(features);
+  expect(history.steps.join()).toMatch(/KeepValidators 5,KeepImage/);
 });
