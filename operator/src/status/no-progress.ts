@@ -179,6 +179,10 @@ function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
   const retired = failing.find(hasNewerKey);
   if (retired !== undefined)
     return advice(newerKeyText(retired.member.name), ...stepsIfKeyIsLost(facts, retired));
+  const [ofSigner] = failing
+    .filter(({ response }) => response?.signerProblem?.code === "SIGNER_KEY_UNKNOWN")
+    .flatMap((each) => diskOrSigner(facts, each) ?? []);
+  if (ofSigner !== undefined) return ofSigner;
   // spec.restore recovers the quorum by itself, and a member that is down may still have the missing blocks.
   const restore = assessment.bucket?.restore;
   const recoversItself = isRestoreOpen(restore) && !restore.awaitsNetwork;
