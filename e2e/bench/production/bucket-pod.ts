@@ -12,10 +12,25 @@ import { WAIT_MS } from "../clusters/steps.ts";
 
 const NAME = "bucket";
 const PORT = 8333;
+const BUCKET = "timecoin-backups";
 export const BUCKET_ENDPOINT = `http://${NAME}.${NAME}.svc:${PORT}`;
 
+export interface BucketSecret {
+  readonly stringData: Readonly<Record<string, string>>;
+  readonly [field: string]: unknown;
+}
+
+async function administer(kube: KubeAccess, command: string): Promise<void> {
+  const shell = ["exec", "-i", NAME, "--", "/weed", "shell", "-master=127.0.0.1:9333"];
+  await kube.run(shell, { input: `${command}\n` });
+}
+
+/** Deletes all stored keys of a chain, as an expiry rule would. */
+export const deleteStoredKeys = (cluster: Cluster, genesisHash: string): Promise<void> =>
+  administer(new KubeAccess(cluster, NAME), `fs.rm -r /buckets/${BUCKET}/${genesisHash}/keys`);
+
 /** Returns the Secret that the example names for the bucket. */
-export async function startBucket(cluster: Cluster): Promise<object> {
+export async function startBucket(cluster: Cluster): Promise<BucketSecret> {
   const kube = new KubeAccess(cluster, NAME);
   const image = await loadProgramImage(
     cluster,
@@ -36,9 +51,7 @@ export async function startBucket(cluster: Cluster): Promise<object> {
   await kube.run(["delete", "pods", "--all"]);
   await kube.apply({ apiVersion: "v1", kind: "List", items });
   await until(kube, `pod/${NAME}`, "Ready", WAIT_MS);
-  await kube.run(["exec", "-i", NAME, "--", "/weed", "shell", "-master=127.0.0.1:9333"], {
-    input: "s3.bucket.create -name timecoin-backups\n",
-  });
+  await administer(kube, `s3.bucket.create -name ${BUCKET}`);
   return {
     apiVersion: "v1",
     kind: "Secret",

@@ -1,8 +1,9 @@
-// cluster.production: the production example on kind, with signers, Vault, pruning and backups together. With
+// cluster.production: the production example on kind, with signers, Vault, pruning, backups and stored keys. With
 // BENCHMARK_KEEP_CLUSTER=1, a run that fails keeps its cluster, and the next run continues with the stage that failed.
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { newAgeIdentity } from "@timecoin/operator/test/age-identity";
 import { cachePath } from "../../tools/cluster/cache.ts";
 import { deleteCluster, ensureCluster } from "../../tools/cluster/cluster.ts";
 import { KubeAccess } from "../../tools/network/kube-access.ts";
@@ -16,23 +17,28 @@ import { atLeast, check, exactly, type Figure, figure } from "../figure.ts";
 import { BENCHMARK_CLUSTERS } from "../on-cluster.ts";
 import { startBucket } from "./bucket-pod.ts";
 import { Journal } from "./journal.ts";
-import { productionManifest, VALIDATORS } from "./manifest.ts";
+import { MANIFEST_FILE, productionManifest } from "./manifest.ts";
 import { isTrue, ProductionNetwork } from "./production-network.ts";
 import {
   addAuthority,
-  backUpAndCheckKeys,
+  backUp,
+  backUpAndCheck,
   createNetwork,
   drainWorker,
+  emptyStoredKeys,
   failOver,
-  loseKey,
+  finishChecklist,
+  loseAndRestoreSecret,
+  loseKeyInVault,
   loseNamespace,
   replaceValidator,
   restore,
   rotateKey,
   type Scene,
-  saveAndBackUp,
+  scaleTo,
   untilPruned,
 } from "./stages.ts";
+import { IDENTITY_FILE } from "./status-steps.ts";
 import { startVaultCluster } from "./vault-cluster.ts";
 import { Wallet } from "./wallet.ts";
 
@@ -40,8 +46,9 @@ const CLUSTER = BENCHMARK_CLUSTERS.production;
 
 interface Size {
   readonly workers: number;
-  /** The number of archives, which serve RPC. */
-  readonly groupSize: number;
+  /** At the start. One more joins. */
+  readonly validators: number;
+  readonly archives: number;
 }
 
 const underPayments = <T>(
@@ -50,20 +57,29 @@ const underPayments = <T>(
   work: (scene: Scene) => Promise<T>,
 ): Promise<T> => scene.journal.stage(name, () => scene.wallet.payDuring(() => work(scene)));
 
-async function operate(scene: Scene): Promise<readonly Figure[]> {
+async function operate(scene: Scene, { validators }: Size): Promise<readonly Figure[]> {
+  await underPayments(scene, "finish the checklist", finishChecklist);
   await underPayments(scene, "add a certificate authority", addAuthority);
   const pruned = await underPayments(scene, "wait for pruning", untilPruned);
   const evicted = await underPayments(scene, "drain a worker", drainWorker);
   await underPayments(scene, "seal the active Vault server", failOver);
   const isRotated = await underPayments(scene, "rotate a key", () => rotateKey(scene, "val-1"));
-  await underPayments(scene, "delete a key in Vault", () => loseKey(scene, "val-3"));
+  const voting = await underPayments(scene, "add a validator", () =>
+    scaleTo(scene, validators + 1),
+  );
+  const isRestored = await underPayments(scene, "lose a key and restore it", () =>
+    loseAndRestoreSecret(scene, "val-2"),
+  );
+  await underPayments(scene, "delete a key in Vault", () => loseKeyInVault(scene, "val-3"));
   await underPayments(scene, "replace the validator of that key", () =>
     replaceValidator(scene, "val-3"),
   );
   return [
-    figure("members that had pruned before the first fault", pruned, atLeast(VALIDATORS)),
+    figure("members that had pruned before the first fault", pruned, atLeast(validators)),
     figure("pods that the drain evicted", evicted, atLeast(1)),
     check("the rotated validator signs with a new key", isRotated),
+    figure("validators that vote after scaling up", voting, exactly(validators + 1)),
+    check("a validator whose Secret was lost signs with its key from the bucket", isRestored),
   ];
 }
 
@@ -72,7 +88,8 @@ const restoredBalances = (areRight: boolean): Figure =>
 
 async function recover(scene: Scene): Promise<SmallRun> {
   const { journal, wallet } = scene;
-  const unsaved = await underPayments(scene, "back up with one key unsaved", backUpAndCheckKeys);
+  const wasEmpty = await underPayments(scene, "empty the bucket's keys", emptyStoredKeys);
+  await underPayments(scene, "take the next backup", backUp);
   await journal.stage("delete the namespace", () => loseNamespace(scene));
   const height = await journal.stage("restore from the bucket", () => restore(scene));
   const balances = await journal.stage("compare the balances", async () => {
@@ -80,14 +97,16 @@ async function recover(scene: Scene): Promise<SmallRun> {
     const withOneLess = await wallet.hasRightBalances(wallet.paid.slice(0, -1));
     return { withOneLess, atBackup: await wallet.hasRightBalances() };
   });
-  for (const member of unsaved)
-    await underPayments(scene, `replace ${member}`, () => replaceValidator(scene, member));
-  const status = await underPayments(scene, "save the keys and back up", saveAndBackUp);
+  const status = await underPayments(scene, "back up the restored chain", backUpAndCheck);
   const backup = status.backup?.last;
-  await scene.network.untilSigning(VALIDATORS);
   return {
     figures: [
-      figure("unsaved keys when the namespace was lost", unsaved.length, exactly(1)),
+      check("the bucket had no keys before the last backup", wasEmpty),
+      figure(
+        "validators that vote after the restore",
+        status.validators?.active ?? 0,
+        exactly(scene.network.validators),
+      ),
       restoredBalances(balances.atBackup),
       figure("final payments", wallet.paid.length, atLeast(20)),
       check("the final balances match these payments", await wallet.hasRightBalances()),
@@ -101,7 +120,8 @@ async function recover(scene: Scene): Promise<SmallRun> {
   };
 }
 
-async function runStages(say: Say, { workers, groupSize }: Size): Promise<SmallRun> {
+async function runStages(say: Say, size: Size): Promise<SmallRun> {
+  const { workers } = size;
   const progress = new Progress();
   const images = [nodeImage().spec, operatorImage().spec];
   const cluster = await ensureCluster({ name: CLUSTER, workers, yes: true, progress, images });
@@ -118,12 +138,14 @@ async function runStages(say: Say, { workers, groupSize }: Size): Promise<SmallR
   const gateway = await KubeGateway.open(network);
   try {
     const scene = { network, journal, vault, wallet: new Wallet(journal, gateway.rpcUrl) };
-    writeFileSync(
-      join(journal.folder, "network.yaml"),
-      productionManifest(product, scene.wallet.address, groupSize),
-    );
+    await journal.stage("write the identity and the manifest", async () => {
+      const { identity, recipient } = await newAgeIdentity();
+      const values = { ...size, image: product, wallet: scene.wallet.address, recipient };
+      writeFileSync(join(journal.folder, IDENTITY_FILE), identity);
+      writeFileSync(join(journal.folder, MANIFEST_FILE), productionManifest(values));
+    });
     await journal.stage("create the network", () => createNetwork(scene, bucketSecret));
-    const operated = await operate(scene);
+    const operated = await operate(scene, size);
     const recovered = await recover(scene);
     return { ...recovered, figures: [...operated, ...recovered.figures] };
   } finally {
@@ -152,8 +174,8 @@ async function measure(say: Say, size: Size): Promise<SmallRun> {
 export const PRODUCTION_BENCHMARK: Benchmark = {
   name: "cluster.production",
   target:
-    "with documented commands alone, the network ends Ready, with the right balances and a new backup",
-  what: "the production example with four validators, three Vault servers, a bucket and pruning, under payments: a drain, a Vault failover, a rotation, a lost key, and a lost namespace with one key unsaved",
-  measure: (say) => measure(say, { workers: 4, groupSize: 2 }),
-  small: (say) => measure(say, { workers: 3, groupSize: 1 }),
+    "following only the status and the guides, the network ends Ready, with the right balances and a new backup",
+  what: "the production example with three Vault servers, pruning, and keys stored in a bucket, under payments: a drain, a Vault failover, a rotation, a new validator, a key restored from the bucket, a key lost permanently, and a namespace lost after the bucket's keys were deleted",
+  measure: (say) => measure(say, { workers: 7, validators: 7, archives: 2 }),
+  small: (say) => measure(say, { workers: 3, validators: 4, archives: 1 }),
 };

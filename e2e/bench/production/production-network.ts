@@ -1,16 +1,21 @@
 // The network as its administrator sees it: a shell with kubectl and the plugin, and the network's status.
 
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   type NetworkStatus,
   NetworkStatusSchema,
 } from "@timecoin/operator/internal/api/network-status";
+import type { NextAction } from "@timecoin/operator/internal/api/next-steps";
+import { type Document, parseDocument } from "yaml";
 import { runCommands } from "../../tools/network/guides.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { type Probe, waitWhileProgressing } from "../../tools/wait-for.ts";
 import type { Say } from "../benchmark.ts";
 import { WAIT_MS } from "../clusters/steps.ts";
-import { NETWORK, VALIDATORS } from "./manifest.ts";
+import { MANIFEST_FILE, NETWORK } from "./manifest.ts";
+import { commandFor } from "./status-steps.ts";
 
 const MAINNET_PORTS = { rpc: 24001, ops: 24003 };
 const POLL_MS = 3_000;
@@ -36,6 +41,30 @@ export class ProductionNetwork extends NetworkHandle {
     const output = await runCommands(this.kube, `cd "$FOLDER"\n${command}`, options);
     this.#say(output.trimEnd());
     return output;
+  }
+
+  #manifest(): Document {
+    return parseDocument(readFileSync(join(this.#folder, MANIFEST_FILE), "utf8"));
+  }
+
+  /** How many validators the manifest asks for. */
+  get validators(): number {
+    return Number(this.#manifest().getIn(["spec", "validators", "replicas"]));
+  }
+
+  /** Edits the manifest, which a restore needs later, and applies it. `path` is below `spec`. */
+  async change(path: string, value: string | number): Promise<void> {
+    const manifest = this.#manifest();
+    manifest.setIn(["spec", ...path.split(".")], value);
+    writeFileSync(join(this.#folder, MANIFEST_FILE), manifest.toString());
+    await this.shell(`kubectl apply -f ${MANIFEST_FILE}`);
+  }
+
+  /** Waits until the status offers this step, and runs the command that it names. */
+  async follow(action: NextAction): Promise<void> {
+    const offers = (status: NetworkStatus): boolean => commandFor(status, action) !== undefined;
+    const status = await this.untilStatus(`the status offers ${action}`, offers);
+    await this.shell(commandFor(status, action) ?? "");
   }
 
   /** Waits until the status of the current spec meets a condition. Prints each new report of the operator. */
@@ -76,7 +105,7 @@ export class ProductionNetwork extends NetworkHandle {
       "the network is Ready",
       (now) => isTrue(now, "Ready") && now.doing === "Complete",
     );
-    await this.untilSigning(VALIDATORS);
+    await this.untilSigning(this.validators);
     return status;
   }
 }

@@ -1,7 +1,7 @@
-// The events of cluster.production. The administrator responds only with commands of the guides. A stage that does not
+// The events of cluster.production. The administrator responds only with commands of the guides and of the status. A stage that does not
 // complete ends the run with an error.
 
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { STATEMENT } from "@timecoin/operator/internal/api/backup-spec";
 import type { NetworkStatus } from "@timecoin/operator/internal/api/network-status";
@@ -9,13 +9,16 @@ import { writeCertificate } from "../../tools/processes/vault.ts";
 import { sealActive } from "../../tools/processes/vault-admin.ts";
 import { WAIT_MS } from "../clusters/steps.ts";
 import { workerOf } from "../operator/workers.ts";
+import { type BucketSecret, deleteStoredKeys } from "./bucket-pod.ts";
 import type { Journal } from "./journal.ts";
-import { VALIDATORS } from "./manifest.ts";
+import { MANIFEST_FILE } from "./manifest.ts";
 import { isTrue, type ProductionNetwork } from "./production-network.ts";
+import { IDENTITY_FILE } from "./status-steps.ts";
 import { deleteKeyOf, type VaultAccess, withVaultServers } from "./vault-cluster.ts";
 import type { Wallet } from "./wallet.ts";
 
-const SAVE_KEYS = "kubectl timecoin save-keys demo --file keys.json";
+const CHECK_KEYS = `kubectl timecoin check-keys demo --identity ${IDENTITY_FILE}`;
+const CREDENTIALS_FOLDER = "credentials";
 /** In TIME: the bonds of two new validators, and all fees. */
 const TREASURY_PAYMENT = "2500";
 
@@ -34,14 +37,35 @@ const caConfigMap = (pem: string): object => ({
 });
 
 export async function createNetwork(
-  { network, vault }: Scene,
-  bucketSecret: object,
+  { network, vault, journal }: Scene,
+  bucketSecret: BucketSecret,
 ): Promise<void> {
+  mkdirSync(join(journal.folder, CREDENTIALS_FOLDER), { recursive: true });
+  for (const [name, text] of Object.entries(bucketSecret.stringData))
+    writeFileSync(join(journal.folder, CREDENTIALS_FOLDER, name), text);
   await network.kube.ensureNamespace();
   for (const object of [bucketSecret, caConfigMap(vault.authority)])
     await network.kube.apply(object);
-  await network.shell("kubectl apply -f network.yaml");
+  await network.shell(`kubectl apply -f ${MANIFEST_FILE}`);
   await network.untilHealthy();
+}
+
+const untilSaved = ({ network }: Scene): Promise<NetworkStatus> =>
+  network.untilStatus(
+    "the keys and the chain are saved",
+    (status) => isTrue(status, "KeysSaved") && isTrue(status, "BackedUp"),
+  );
+
+/** The steps of docs/start/production-checklist.md that follow the creation. */
+export async function finishChecklist(scene: Scene): Promise<void> {
+  const { network, wallet } = scene;
+  const { chain } = await untilSaved(scene);
+  await network.shell(CHECK_KEYS);
+  await network.change("expectedGenesisHash", chain?.genesisHash ?? "");
+  const shown = await network.shell(
+    "kubectl get secret demo-treasury -o jsonpath='{.data.treasury\\.json}' | base64 -d | time-cli keys show /dev/stdin --field mainnetAddress",
+  );
+  wallet.order({ to: shown.trim(), amount: TREASURY_PAYMENT });
 }
 
 /** Adds an authority to the ConfigMap, and waits until the running signers have it. */
@@ -49,7 +73,7 @@ export async function addAuthority({ network, journal, vault }: Scene): Promise<
   const made = await writeCertificate(join(journal.folder, "authority"), "DNS:next");
   const bundle = vault.authority + readFileSync(made.tls_cert_file, "utf8");
   await network.kube.apply(caConfigMap(bundle));
-  for (let index = 0; index < VALIDATORS; index++) {
+  for (let index = 0; index < network.validators; index++) {
     const pod = `demo-val-${index}-signer-0`;
     await network.until(`${pod} has the new CA file`, async () => {
       const { stdout } = await network.kube.run([
@@ -69,7 +93,7 @@ export function untilPruned({ network }: Scene): Promise<number> {
   return network.until("all members but the archives have pruned", async () => {
     const members = [...(await network.nodeStatuses())].filter(([pod]) => !pod.includes("archive"));
     const bases = members.map(([, { store }]) => store?.baseHeight ?? 1);
-    return bases.length >= VALIDATORS && bases.every((base) => base > 1)
+    return bases.length >= network.validators && bases.every((base) => base > 1)
       ? { done: bases.length }
       : { waiting: `the lowest blocks are ${bases.join()}` };
   });
@@ -88,7 +112,7 @@ export async function drainWorker({ network }: Scene): Promise<number> {
       ) ?? [];
   if (worker === undefined) throw new Error("no worker has the pods of exactly one validator");
   await network.shell(`kubectl drain ${worker} --ignore-daemonsets`);
-  await network.untilSigning(VALIDATORS - 1);
+  await network.untilSigning(network.validators - 1);
   await network.shell(`kubectl uncordon ${worker}`);
   await network.untilHealthy();
   const remaining = new Set((await list()).map(({ metadata }) => metadata.uid));
@@ -99,55 +123,53 @@ export async function drainWorker({ network }: Scene): Promise<number> {
 export function failOver({ network, vault }: Scene): Promise<void> {
   return withVaultServers(network.kube.cluster, vault, async (servers) => {
     const sealed = await sealActive(servers);
-    await network.untilSigning(VALIDATORS);
+    await network.untilSigning(network.validators);
     await sealed.unseal();
     await network.untilHealthy();
   });
 }
 
 /** Returns whether the validator signs with another key. */
-export async function rotateKey(
-  { network, journal, wallet }: Scene,
-  member: string,
-): Promise<boolean> {
+export async function rotateKey({ network, journal }: Scene, member: string): Promise<boolean> {
   const keyOf = async () => (await network.nodeStatus(`demo-${member}-0`)).self.publicKey;
-  const before = await journal.stage("request the rotation", async () => {
-    const key = await keyOf();
-    await network.shell(`kubectl timecoin rotate-key demo ${member} --no-wait`);
-    return key;
-  });
-  // A Mainnet's treasury is empty, so the task asks for its fee.
-  const { task, to } = await journal.stage("read the treasury's address", () =>
-    network.until("the rotation names the treasury", async () => {
-      const found = (await network.kube.list("tct")).find(
-        ({ spec }) => spec?.["action"] === "RotateKey",
-      );
-      const status = JSON.stringify(found?.status ?? {});
-      const address = /TIME1\w{33}/.exec(status)?.[0];
-      return found && address
-        ? { done: { task: found.metadata.name, to: address } }
-        : { waiting: status };
-    }),
-  );
-  wallet.order({ to, amount: TREASURY_PAYMENT });
-  await network.shell(`kubectl timecoin task ${task} --follow`);
+  const before = await journal.stage("read the key before its rotation", keyOf);
+  await network.shell(`kubectl timecoin rotate-key demo ${member}`);
   await network.untilHealthy();
-  await network.shell(SAVE_KEYS);
   return (await keyOf()) !== before;
 }
 
-export async function loseKey({ network, vault }: Scene, member: string): Promise<void> {
-  await withVaultServers(network.kube.cluster, vault, (servers) => deleteKeyOf(member, servers));
-  await network.untilStatus(`the network reports ${member}`, ({ conditions }) =>
-    JSON.stringify(conditions).includes(`the signer of ${member} `),
-  );
+/** Returns how many validators vote afterwards. */
+export async function scaleTo({ network }: Scene, replicas: number): Promise<number> {
+  await network.change("validators.replicas", replicas);
+  return (await network.untilHealthy()).validators?.active ?? 0;
 }
 
-/** Follows docs/incidents/lost-key.md, but does not save the new validator's key. */
-export async function replaceValidator({ network, journal }: Scene, member: string): Promise<void> {
-  await journal.stage(`declare the key of ${member} lost`, async () => {
-    await network.shell(`kubectl timecoin declare-lost demo ${member} --yes`);
+/** The pod goes too, because the key could be copied from it. Returns whether the same node signs again. */
+export async function loseAndRestoreSecret(
+  { network, journal }: Scene,
+  member: string,
+): Promise<boolean> {
+  const [secret, pod] = [`demo-${member}-keys`, `demo-${member}-0`];
+  const keyOf = async () => (await network.nodeStatus(pod)).self.publicKey;
+  const before = await journal.stage(`delete the Secret of ${member}`, async () => {
+    const key = await keyOf();
+    await network.shell(
+      `kubectl annotate --overwrite secret ${secret} timecoin.dev/confirm-deletion=true`,
+    );
+    await network.shell(`kubectl delete secret ${secret} && kubectl delete pod ${pod}`);
+    return key;
   });
+  await journal.stage(`restore the Secret of ${member}`, () => network.follow("RestoreKeys"));
+  await network.untilHealthy();
+  return (await keyOf()) === before;
+}
+
+/** The bucket has only the name of a key in Vault, so no copy is left. */
+export const loseKeyInVault = ({ network, vault }: Scene, member: string): Promise<void> =>
+  withVaultServers(network.kube.cluster, vault, (servers) => deleteKeyOf(member, servers));
+
+export async function replaceValidator({ network, journal }: Scene, member: string): Promise<void> {
+  await journal.stage(`declare the key of ${member} lost`, () => network.follow("DeclareKeyLost"));
   await journal.stage(`wait for the removal of ${member}`, async () => {
     await network.untilStatus(`${member} is removed`, ({ conditions }) =>
       JSON.stringify(conditions).includes(`${member} is not a member`),
@@ -158,11 +180,18 @@ export async function replaceValidator({ network, journal }: Scene, member: stri
   await network.untilHealthy();
 }
 
-/** Returns the validators whose keys `check-keys` does not find in the saved file. */
-export async function backUpAndCheckKeys({ network }: Scene): Promise<readonly string[]> {
-  await network.shell("kubectl timecoin backup demo");
-  const table = await network.shell("! kubectl timecoin check-keys demo --file keys.json --backup");
-  return table.match(/^val-\d+(?=.*Missing)/gm) ?? [];
+/** Returns whether the bucket then has no key. */
+export async function emptyStoredKeys(scene: Scene): Promise<boolean> {
+  const { network } = scene;
+  const { chain } = await untilSaved(scene);
+  await deleteStoredKeys(network.kube.cluster, chain?.genesisHash ?? "");
+  return (await network.shell(`${CHECK_KEYS} 2>&1 || true`)).includes("the bucket has no keys");
+}
+
+/** Returns once the status reports both the backup and the keys as saved. */
+export async function backUp(scene: Scene): Promise<void> {
+  await scene.network.shell("kubectl timecoin backup demo");
+  await untilSaved(scene);
 }
 
 export async function loseNamespace({ network: { kube } }: Scene): Promise<void> {
@@ -171,13 +200,13 @@ export async function loseNamespace({ network: { kube } }: Scene): Promise<void>
   });
 }
 
-/** Returns the height of the restored backup. */
+/** Returns the height of the last restored block. */
 export async function restore({ network }: Scene): Promise<number> {
   await network.kube.ensureNamespace();
   // After an interrupted run, the operator has continued the restore.
   if ((await network.object()) === undefined)
     await network.shell(
-      `kubectl timecoin restore demo --manifest network.yaml --file keys.json --statement ${STATEMENT}`,
+      `kubectl timecoin restore demo --manifest ${MANIFEST_FILE} --identity ${IDENTITY_FILE} --credentials-dir ${CREDENTIALS_FOLDER} --statement ${STATEMENT}`,
     );
   const status = await network.untilStatus(
     "the chain continues",
@@ -186,13 +215,9 @@ export async function restore({ network }: Scene): Promise<number> {
   return status.restore?.backup?.height ?? 0;
 }
 
-export async function saveAndBackUp({ network }: Scene): Promise<NetworkStatus> {
-  await network.shell(SAVE_KEYS);
-  await network.shell("kubectl timecoin backup demo");
-  await network.shell("kubectl timecoin check-keys demo --file keys.json --backup");
-  await network.untilStatus(
-    "the keys and the chain are saved",
-    (status) => isTrue(status, "KeysSaved") && isTrue(status, "BackedUp"),
-  );
-  return await network.untilHealthy();
+export async function backUpAndCheck(scene: Scene): Promise<NetworkStatus> {
+  await scene.network.untilHealthy();
+  await backUp(scene);
+  await scene.network.shell(`${CHECK_KEYS} --backup`);
+  return await scene.network.untilHealthy();
 }
