@@ -1,7 +1,7 @@
 /**
  * Validators whose key is missing, or is declared lost (docs/design/custody.md#lost-keys). A declaration counts only
  * while the facts agree with it, and is void once the validator signs with an intact key. So a mistaken one gives up no
- * key, neither at once nor at a later mishap.
+ * key, neither at once nor at a later failure.
  */
 
 import { isDeclaredLost } from "../../api/lifecycle-spec.ts";
