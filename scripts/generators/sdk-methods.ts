@@ -10,6 +10,8 @@ export const SDK_METHODS_PATH = "packages/sdk/src/methods.ts";
 
 const BANNER = `// The parameters and results of every RPC method. Generated from node/src/rpc/method-table.ts by \`npm run gen\`.
 // Do not edit.
+
+import type { SatoshiText } from "./node/payment-schema.ts";
 `;
 
 /** Bounds would turn a list into a union of tuples, and are not part of a type. */
@@ -43,7 +45,9 @@ export async function sdkMethods(): Promise<string> {
   const text = await compile(objectOf(Object.fromEntries(methods)), "Methods", options);
   const biome = fileURLToPath(new URL("../../node_modules/.bin/biome", import.meta.url));
   // The compiler spreads each comment over three lines.
-  const input = text.replaceAll(/\/\*\*\s+\* ([^\n]*)\s+\*\//g, "/** $1 */");
+  const input = text
+    .replaceAll(/\/\*\*\s+\* ([^\n]*)\s+\*\//g, "/** $1 */")
+    .replaceAll(/(satoshi\??): string/gi, "$1: SatoshiText");
   return execFileSync(biome, ["format", `--stdin-file-path=${SDK_METHODS_PATH}`], {
     input,
     encoding: "utf8",

@@ -11,7 +11,7 @@ import { advised, withAdvice } from "./advice.ts";
 import type { PayingKey, Signer } from "./signer.ts";
 
 /** TIME as a decimal string, such as "1.5", or satoshi as a bigint. */
-export type Amount = string | bigint;
+export type Amount = (string & { readonly unit?: "TIME" }) | bigint;
 
 /** @throws CodedError AMOUNT_INVALID */
 export function satoshiOf(amount: Amount): Satoshi {

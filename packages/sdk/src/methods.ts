@@ -1,6 +1,8 @@
 // The parameters and results of every RPC method. Generated from node/src/rpc/method-table.ts by `npm run gen`.
 // Do not edit.
 
+import type { SatoshiText } from "./node/payment-schema.ts";
+
 export interface Methods {
   /** The chain's identity and its newest block. */
   getblockchaininfo: {
@@ -38,14 +40,14 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       };
       /** Fees collected and not yet paid out */
       feePot: {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       };
     };
   };
@@ -136,7 +138,7 @@ export interface Methods {
                   /** TIME, decimal */
                   amount: string;
                   /** The same in satoshi (1 TIME = 100000000) */
-                  satoshi: string;
+                  satoshi: SatoshiText;
                 }[];
                 /** A vote or a validator request; absent for a payment */
                 request?: {
@@ -161,7 +163,7 @@ export interface Methods {
                     /** TIME, decimal */
                     amount: string;
                     /** The same in satoshi (1 TIME = 100000000) */
-                    satoshi: string;
+                    satoshi: SatoshiText;
                   };
                   /** register: the address that gets the bond back */
                   owner?: string;
@@ -287,7 +289,7 @@ export interface Methods {
       /** TIME, decimal */
       amount: string;
       /** The same in satoshi (1 TIME = 100000000) */
-      satoshi: string;
+      satoshi: SatoshiText;
     };
   };
   /** Unspent outputs of an address, the largest first. */
@@ -308,7 +310,7 @@ export interface Methods {
       /** TIME, decimal */
       amount: string;
       /** The same in satoshi (1 TIME = 100000000) */
-      satoshi: string;
+      satoshi: SatoshiText;
       /** Block that created it; 0 is genesis */
       height: number;
       confirmations: number;
@@ -351,7 +353,7 @@ export interface Methods {
       /** TIME, decimal */
       amount: string;
       /** The same in satoshi (1 TIME = 100000000) */
-      satoshi: string;
+      satoshi: SatoshiText;
     } | null;
   };
   /** Number and sum of all unspent outputs. The node keeps both, so the cost does not depend on them. */
@@ -369,7 +371,7 @@ export interface Methods {
       /** Their sum in TIME, decimal */
       total_amount: string;
       /** The same in satoshi */
-      total_satoshi: string;
+      total_satoshi: SatoshiText;
     };
   };
   /** A page of the final payments to and from an address. */
@@ -405,7 +407,7 @@ export interface Methods {
         /** Change of the address's balance in TIME: negative if it paid, fee included */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
         /** What a shop credits, in TIME: `amount` of a transaction that spends no coin of the address, and otherwise 0 */
         receivedFromOthers: string;
         /** The first 16 addresses whose coins it spends */
@@ -415,7 +417,7 @@ export interface Methods {
         /** The fee of the whole transaction; 0 for the other kinds */
         fee: {
           amount: string;
-          satoshi: string;
+          satoshi: SatoshiText;
         };
       }[];
       /** The `after` of the next page; null on the last page */
@@ -462,7 +464,7 @@ export interface Methods {
         /** TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read */
         amount?: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi?: string;
+        satoshi?: SatoshiText;
       }[];
       vout: {
         n: number;
@@ -470,7 +472,7 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       }[];
       /** A vote or a validator request; absent for a payment */
       request?: {
@@ -495,7 +497,7 @@ export interface Methods {
           /** TIME, decimal */
           amount: string;
           /** The same in satoshi (1 TIME = 100000000) */
-          satoshi: string;
+          satoshi: SatoshiText;
         };
         /** register: the address that gets the bond back */
         owner?: string;
@@ -566,7 +568,7 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       };
     };
   };
@@ -595,7 +597,7 @@ export interface Methods {
             /** TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read */
             amount?: string;
             /** The same in satoshi (1 TIME = 100000000) */
-            satoshi?: string;
+            satoshi?: SatoshiText;
           }[];
           vout: {
             n: number;
@@ -603,7 +605,7 @@ export interface Methods {
             /** TIME, decimal */
             amount: string;
             /** The same in satoshi (1 TIME = 100000000) */
-            satoshi: string;
+            satoshi: SatoshiText;
           }[];
           /** A vote or a validator request; absent for a payment */
           request?: {
@@ -628,7 +630,7 @@ export interface Methods {
               /** TIME, decimal */
               amount: string;
               /** The same in satoshi (1 TIME = 100000000) */
-              satoshi: string;
+              satoshi: SatoshiText;
             };
             /** register: the address that gets the bond back */
             owner?: string;
@@ -699,7 +701,7 @@ export interface Methods {
             /** TIME, decimal */
             amount: string;
             /** The same in satoshi (1 TIME = 100000000) */
-            satoshi: string;
+            satoshi: SatoshiText;
           };
         };
   };
@@ -730,7 +732,7 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       }[];
       /** A vote or a validator request; absent for a payment */
       request?: {
@@ -755,7 +757,7 @@ export interface Methods {
           /** TIME, decimal */
           amount: string;
           /** The same in satoshi (1 TIME = 100000000) */
-          satoshi: string;
+          satoshi: SatoshiText;
         };
         /** register: the address that gets the bond back */
         owner?: string;
@@ -914,7 +916,7 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       }[];
       /** A vote or a validator request; absent for a payment */
       request?: {
@@ -939,7 +941,7 @@ export interface Methods {
           /** TIME, decimal */
           amount: string;
           /** The same in satoshi (1 TIME = 100000000) */
-          satoshi: string;
+          satoshi: SatoshiText;
         };
         /** register: the address that gets the bond back */
         owner?: string;
@@ -1015,7 +1017,7 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       };
       /** Error code */
       "reject-reason"?: string;
@@ -1038,14 +1040,14 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       };
       /** Set while this node makes payments wait: the fee that would pass them now */
       priorityFee?: {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       };
       /** Bytes of the signed transaction */
       size: number;
@@ -1071,13 +1073,13 @@ export interface Methods {
       maxTxs: number;
       maxBytes: number;
       /** Minimum fee of a transaction */
-      minFeeSatoshi: string;
+      minFeeSatoshi: SatoshiText;
       /** Minimum fee in thousandths of its outputs; 0 from rules version 2 on */
       feePermille: number;
       /** From 2 on, many bytes or further outputs cost more than minFeeSatoshi */
       rulesVersion: number;
       /** Minimum value of an output */
-      dustSatoshi: string;
+      dustSatoshi: SatoshiText;
       /** The admission window: bytes of payments that may be pending */
       windowBytes: number;
       /** Bytes that count against the window */
@@ -1283,7 +1285,7 @@ export interface Methods {
           /** TIME, decimal */
           amount: string;
           /** The same in satoshi (1 TIME = 100000000) */
-          satoshi: string;
+          satoshi: SatoshiText;
         };
         /** Address that gets the bond back */
         owner?: string;
@@ -1299,7 +1301,7 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       };
       /** Exits that would leave fewer validators are rejected */
       minValidators: number;
@@ -1467,7 +1469,7 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
       };
       bonds: {
         /** Validator key */
@@ -1479,7 +1481,7 @@ export interface Methods {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: string;
+        satoshi: SatoshiText;
         /** Absent if its validator has not left */
         freeAt?: number;
         /** From rules version 2 on, the block time that must have passed too. Until a checkpoint follows the validator's last height, it is an estimate */
@@ -1751,7 +1753,7 @@ export interface Methods {
       /** TIME, decimal */
       amount: string;
       /** The same in satoshi (1 TIME = 100000000) */
-      satoshi: string;
+      satoshi: SatoshiText;
       message: string;
     };
   };

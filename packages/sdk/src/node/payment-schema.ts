@@ -106,6 +106,11 @@ export function compareCursors(first: string, second: string): number {
   return a.height - b.height || a.position - b.position || (a.party ?? whole) - (b.party ?? whole);
 }
 
+/** Satoshi as a decimal string. It is no Amount, because that would read it as TIME: convert it with BigInt(). */
+export type SatoshiText = string & { readonly unit?: "satoshi" };
+
+const Satoshi: z.ZodType<SatoshiText, string> = z.string().regex(/^-?\d{1,20}$/);
+
 export const PaymentSchema = z.object({
   cursor: Cursor.describe("Its position in the chain. The SDK and time-cli put `blockCursor` here"),
   networkCursor: cursorLike(PLACE + NETWORK).describe(
@@ -130,10 +135,7 @@ export const PaymentSchema = z.object({
   amount: z
     .string()
     .describe("Change of the address's balance in TIME: negative if it paid, fee included"),
-  satoshi: z
-    .string()
-    .regex(/^-?\d{1,20}$/)
-    .describe("The same in satoshi (1 TIME = 100000000)"),
+  satoshi: Satoshi.describe("The same in satoshi (1 TIME = 100000000)"),
   receivedFromOthers: z
     .string()
     .describe(
@@ -148,7 +150,7 @@ export const PaymentSchema = z.object({
     .max(MAX_PARTIES)
     .describe(`The first ${MAX_PARTIES} other addresses that it pays`),
   fee: z
-    .object({ amount: z.string(), satoshi: z.string() })
+    .object({ amount: z.string(), satoshi: Satoshi })
     .describe("The fee of the whole transaction; 0 for the other kinds"),
 });
 
