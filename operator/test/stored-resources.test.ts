@@ -105,17 +105,17 @@ describe.each(RECORDINGS)("the custom resources of %s", (source) => {
     let cluster: RecordedCluster;
     const all = (kind: string) => cluster.bench.fake.table.all(KINDS[kind as keyof typeof KINDS]);
 
+    /** A new operator may store the keys once more, and begin to ship blocks. */
+    const isNewForBucket = ({ metadata: { name = "", uid } }: KubeObject): boolean =>
+      /-(store-keys|backup-token)/.test(name) &&
+      !recording.objects.some(({ metadata }) => metadata.uid === uid);
+
     /** The chosen part of each object of a kind is as it was recorded, and the objects are the same ones. */
     function expectKept(kind: string, part: (object: KubeObject) => unknown): void {
       const view = (objects: readonly KubeObject[]) =>
-        Object.fromEntries(
-          objects
-            // A new operator may store the keys once more, with a temporary pod and ConfigMap.
-            .filter(({ metadata }) => !metadata.name?.includes("-store-keys"))
-            .map((each) => [each.metadata.name, part(each)]),
-        );
+        Object.fromEntries(objects.map((each) => [each.metadata.name, part(each)]));
       if (isExpected(kind)) expect(recorded(kind)).not.toEqual([]);
-      expect(view(all(kind))).toEqual(view(recorded(kind)));
+      expect(view(all(kind).filter((each) => !isNewForBucket(each)))).toEqual(view(recorded(kind)));
     }
 
     beforeAll(async () => {
