@@ -19,7 +19,7 @@ import type { Effect, HeightContext, Step } from "./api.ts";
 import { isAwaited } from "./fetch-polka.ts";
 import { returnedLocksAgainst } from "./returned-locks.ts";
 import { isQuorum } from "./round-certificate.ts";
-import { type ConsensusState, candidateOf, isKept, type Lock } from "./state.ts";
+import { type ConsensusState, candidateOf, isKept } from "./state.ts";
 import { certificateOf } from "./tally.ts";
 import { timeoutMs } from "./timeouts.ts";
 
@@ -104,9 +104,9 @@ export class CoreView {
     return this.#state().returnedLocks.length > 0;
   }
 
-  /** The locks of such precommits that forbid this vote. */
-  returnedLocksAgainst(vote: Extract<Effect, { type: "signVote" }>): readonly Lock[] {
-    return returnedLocksAgainst(this.#state(), vote);
+  /** The blocks of such precommits whose locks forbid this vote. */
+  lockedBlocksAgainst(vote: Extract<Effect, { type: "signVote" }>): readonly Uint8Array[] {
+    return returnedLocksAgainst(this.#state(), vote).map(({ hash }) => hash);
   }
 
   /** The valid value, which this node proposes if it leads. */

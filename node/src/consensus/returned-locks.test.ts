@@ -48,7 +48,7 @@ it.each<[string, readonly Input[], boolean]>([
   ],
   ["an own precommit and one for nil", [ownPrecommit(1), vote(0, PRECOMMIT, 1, NIL)], true],
   [
-    "an own precommit and so many for nil that it decided nothing",
+    "an own precommit and two for nil, which leave it no quorum",
     [ownPrecommit(1), vote(0, PRECOMMIT, 1, NIL), vote(1, PRECOMMIT, 1, NIL)],
     false,
   ],

@@ -36,7 +36,7 @@ export function returnedLocksAgainst(
   );
 }
 
-/** False if so many precommitted something else in the lock's round that its block had no quorum there. */
+/** False if the other precommits of the lock's round show that its block had no quorum there. */
 function mayHaveDecided(state: ConsensusState, { round, hash }: Lock): boolean {
   const values = state.rounds.get(round)?.precommits.values ?? [];
   let possiblePower = state.totalPower;

@@ -5,7 +5,6 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { HashHex } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
-import type { Lock } from "../../consensus/state.ts";
 import { comparePositions, type DurableSigner } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { type SignProposal, type SignVote, signPositionOf } from "../core/sign-position.ts";
@@ -13,7 +12,7 @@ import { signRequestOf } from "./signing.ts";
 
 export interface LockGuardOptions {
   readonly chain: Pick<ChainState, "verifyContext">;
-  readonly core: Pick<CoreView, "context" | "hasReturnedLock" | "returnedLocksAgainst">;
+  readonly core: Pick<CoreView, "context" | "hasReturnedLock" | "lockedBlocksAgainst">;
   readonly signer: DurableSigner | undefined;
   /** Returned precommits for this block lock nothing. */
   readonly abandonBlock?: HashHex | undefined;
@@ -30,9 +29,8 @@ export class LockGuard {
 
   /** Why the validator votes for no block; undefined if it does. */
   get refusal(): string | undefined {
-    const lock = this.#replaced && this.#lockAgainst(this.#replaced);
-    if (lock === undefined) return undefined;
-    const hash = toHex(lock.hash);
+    const hash = this.#replaced && this.#lockAgainst(this.#replaced);
+    if (hash === undefined) return undefined;
     return `it votes only for block ${hash}, which its key precommitted before the loss of its data, and which may be final. If the chain stays halted, start every node that may have that block. If none has it, set consensus.abandonBlock to its hash`;
   }
 
@@ -45,10 +43,14 @@ export class LockGuard {
     return isPermitted ? effect : { ...effect, blockHash: undefined };
   }
 
-  #lockAgainst(vote: SignVote): Lock | undefined {
+  /** The hash of a locked block that forbids this vote. */
+  #lockAgainst(vote: SignVote): HashHex | undefined {
     const { core, abandonBlock } = this.#options;
     if (vote.height !== core.context.height) return undefined;
-    return core.returnedLocksAgainst(vote).find(({ hash }) => toHex(hash) !== abandonBlock);
+    return core
+      .lockedBlocksAgainst(vote)
+      .map((hash) => toHex(hash))
+      .find((hash) => hash !== abandonBlock);
   }
 
   /**
