@@ -21,13 +21,6 @@ export interface Written {
 }
 
 async function useBucket(bench: OperatorBench, tasks: TaskBench): Promise<void> {
-  const data = { AWS_ACCESS_KEY_ID: btoa("id"), AWS_SECRET_ACCESS_KEY: btoa("secret") };
-  const metadata = {
-    name: "s3",
-    namespace: "chain",
-    labels: { "grant.timecoin.dev/demo": "true" },
-  };
-  await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
   const bucket = new FakeBucket(bench);
   const restore = { action: "Restore", source: "Bucket", member: "val-1" } as const;
   for (const fields of [{ action: "Backup" } as const, restore]) {
@@ -54,6 +47,13 @@ export async function writtenObjects(): Promise<Written[]> {
     if (isOurs && !written.has(uid)) written.set(uid, { kind, object: { ...rest, metadata } });
   });
   try {
+    const data = { AWS_ACCESS_KEY_ID: btoa("id"), AWS_SECRET_ACCESS_KEY: btoa("secret") };
+    const metadata = {
+      name: "s3",
+      namespace: "chain",
+      labels: { "grant.timecoin.dev/demo": "true" },
+    };
+    await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
     const genesis = { create: { faultInjection: true } };
     bench.applyNetwork({
       spec: { ...EVERY_PART, chain: { id: "demo-1", profile: "Testnet", genesis } },

@@ -16,6 +16,7 @@ import {
 } from "@timecoin/operator/internal/desired/backup/bucket-pods";
 import { KEYS_FILE, keysPod } from "@timecoin/operator/internal/desired/backup/keys-pod";
 import { parseSavedMembers } from "@timecoin/operator/internal/desired/backup/saved-members";
+import { searchPod } from "@timecoin/operator/internal/desired/backup/search-pod";
 import { shippingPod } from "@timecoin/operator/internal/desired/backup/shipping";
 import { type StateSource, statePod } from "@timecoin/operator/internal/desired/copy/state-pod";
 import { MEMBERS_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
@@ -244,6 +245,18 @@ it("gives the mark of a statement to one task, and to none if the chain went on"
     mark("copy", time, scope("north")),
   ];
   expect(new Set(await Promise.all(late))).toEqual(new Set(["BACKUP_MARK_TAKEN"]));
+});
+
+it("finds the chain that has the id of a new network", async () => {
+  const { context, access } = partsOf();
+  await backUp("first");
+  const { chainId } = JSON.parse(readFileSync(chain.genesisFile, "utf8")) as { chainId: string };
+  const found = [chainId, "other"].map(async (id) => {
+    const { spec } = context.network;
+    const network = { ...context.network, spec: { ...spec, chain: { ...spec.chain, id } } };
+    return (await runPod(searchPod({ ...context, network }, access))).chains;
+  });
+  expect(await Promise.all(found)).toMatchObject([[{ genesisHash: chain.genesisHash }], []]);
 });
 
 it("records with a mark where the chain continues", async () => {

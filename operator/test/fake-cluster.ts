@@ -40,6 +40,10 @@ export class FakeCluster implements NodeProbe {
   readonly #fake: FakeApiServer;
   /** Images that never start. */
   readonly brokenTags = new Set<string>();
+  /** How the pod ends that looks for an earlier chain. Without a FakeBucket, the bucket is empty. */
+  searchBucket = (_pod: KubeObject): JsonObject => ({
+    terminated: { exitCode: 0, message: '{"chains":[]}' },
+  });
   /** Images that pass their check and crash as members. */
   readonly crashingTags = new Set<string>();
   /** Pods that do not respond. */
@@ -103,7 +107,14 @@ export class FakeCluster implements NodeProbe {
       if (row !== undefined && !isWanted) this.#fake.table.remove(row);
     }
     for (const pod of this.#fake.table.all(KINDS.Pod)) {
-      // fake-bucket.ts runs it.
+      if (
+        pod.metadata.name?.includes("-find-chain-") === true &&
+        !pod.status?.["containerStatuses"]
+      ) {
+        const containerStatuses = [{ name: "timed", state: this.searchBucket(pod) }];
+        this.#put("Pod", { ...pod, status: { containerStatuses } });
+      }
+      // fake-bucket.ts runs the others.
       if (pod.metadata.labels?.[BUCKET_LABEL] !== undefined) continue;
       if (isCheck(pod)) {
         this.#runCheck(pod);

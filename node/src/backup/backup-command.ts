@@ -1,4 +1,4 @@
-// `timed backup create|ship|list|check|genesis|restore|prune|mark|token`, for backups in an S3 bucket.
+// `timed backup create|ship|list|check|genesis|find-chain|restore|prune|mark|token`, for backups in an S3 bucket.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { printable } from "@timecoin/runtime/pure/print";
@@ -24,6 +24,7 @@ import {
   hexOf,
   openRepository,
 } from "./bucket-options.ts";
+import { addFindChainCommand } from "./chains.ts";
 import { createBackup } from "./create.ts";
 import { takeMark } from "./mark.ts";
 import { type Outcome, reporting } from "./reporting.ts";
@@ -97,12 +98,8 @@ export function addBackupCommands(program: Command): void {
     "create",
     "copy a running node's chain to the bucket, and verify the copy",
     create,
-  )
-    .requiredOption("--from <url>", "the node's operations port, such as http://127.0.0.1:24103")
-    .option("--node-key-file <file>", "the node's node key, from which the token is derived")
-    .option("--token-file <file>", "the node's backup token. Also read from TIMED_BACKUP_TOKEN")
-    .option("--note-file <file>", "a text of up to 32 KiB to store with the backup; never a key")
-    .addOption(keepOption());
+  );
+  addCreateOptions(creating);
   const shipping = addShipOptions(
     add(
       "ship",
@@ -135,12 +132,21 @@ export function addBackupCommands(program: Command): void {
   for (const command of [checking, printing, restoring]) addChoiceOptions(command);
   for (const command of [checking, restoring]) addTrustOptions(command);
   addKeysCommands(add);
+  addFindChainCommand(backup);
   backup
     .command("token")
     .description("print the token with which `backup create` may read a node's chain")
     .requiredOption("--node-key-file <file>", "the node's node key")
     .action((flags: Flags) => void process.stdout.write(`${tokenOf(flags)}\n`));
 }
+
+const addCreateOptions = (command: Command): Command =>
+  command
+    .requiredOption("--from <url>", "the node's operations port, such as http://127.0.0.1:24103")
+    .option("--node-key-file <file>", "the node's node key, from which the token is derived")
+    .option("--token-file <file>", "the node's backup token. Also read from TIMED_BACKUP_TOKEN")
+    .option("--note-file <file>", "a text of up to 32 KiB to store with the backup; never a key")
+    .addOption(keepOption());
 
 export const addChoiceOptions = (command: Command): Command =>
   command

@@ -18,10 +18,9 @@ import { type Env, proxyOf } from "./proxy-options.ts";
 import type { ReportOptions } from "./reporting.ts";
 import { Repository } from "./repository.ts";
 
-export interface BucketFlags extends ReportOptions {
+export interface StoreFlags extends ReportOptions {
   readonly bucket: string;
   readonly endpoint: string;
-  readonly genesisHash: string;
   readonly region?: string;
   readonly addressStyle?: string;
   readonly caFile?: string;
@@ -35,6 +34,10 @@ export interface BucketFlags extends ReportOptions {
   readonly sseKmsKeyId?: string;
 }
 
+export interface BucketFlags extends StoreFlags {
+  readonly genesisHash: string;
+}
+
 /** What the bucket and STS share. */
 type Connection = Pick<BucketOptions, "trust"> & Required<Pick<BucketOptions, "proxyFor">>;
 
@@ -46,13 +49,17 @@ const MAX_CONNECT_SECONDS = 60;
 const AWS_HOST = /\.amazonaws\.com(\.cn)?$/;
 
 export const addBucketOptions = (command: Command): Command =>
+  addStoreOptions(
+    command.requiredOption(
+      "--genesis-hash <hex>",
+      "the chain's genesis hash, from a source that you trust",
+    ),
+  );
+
+export const addStoreOptions = (command: Command): Command =>
   command
     .requiredOption("--bucket <url>", "s3://NAME or s3://NAME/PREFIX")
     .requiredOption("--endpoint <url>", "the S3 server, such as https://s3.eu-west-1.amazonaws.com")
-    .requiredOption(
-      "--genesis-hash <hex>",
-      "the chain's genesis hash, from a source that you trust",
-    )
     .option(
       "--region <name>",
       "the bucket's region (default: that of an AWS endpoint, else AWS_REGION, else us-east-1)",
@@ -92,11 +99,11 @@ export const addBucketOptions = (command: Command): Command =>
     .option("--json", "print the result or the error as one line of JSON")
     .option("--report-file <file>", "also write that JSON to this file");
 
-export const waitMsOf = ({ connectTimeout = CONNECT_SECONDS }: BucketFlags): number =>
+export const waitMsOf = ({ connectTimeout = CONNECT_SECONDS }: StoreFlags): number =>
   msOfSeconds(connectTimeout);
 
 /** Each server needs its own. */
-export const firstConnectionOf = (flags: BucketFlags): FirstConnection =>
+export const firstConnectionOf = (flags: StoreFlags): FirstConnection =>
   new FirstConnection({ waitMs: waitMsOf(flags) });
 
 const misconfigured = (reason: string): CodedError =>
@@ -116,6 +123,16 @@ export function openRepository(
   env: Env = process.env,
 ): Repository {
   const genesisHash = hexOf("--genesis-hash", flags.genesisHash, 32);
+  const { bucket, root } = openBucket(flags, signal, env);
+  return new Repository(bucket, root, genesisHash);
+}
+
+/** `root` is the prefix. @throws as openRepository. */
+export function openBucket(
+  flags: StoreFlags,
+  signal: AbortSignal,
+  env: Env = process.env,
+): { readonly bucket: Bucket; readonly root: string } {
   const { root, ...address } = addressOf(flags, env);
   const connection = connectionOf(flags, env);
   const { endpoint, name } = address;
@@ -134,10 +151,10 @@ export function openRepository(
     firstConnection: firstConnectionOf(flags),
     signal,
   });
-  return new Repository(bucket, root, genesisHash);
+  return { bucket, root };
 }
 
-function connectionOf({ caFile, proxy: flag, credentialsDir }: BucketFlags, env: Env): Connection {
+function connectionOf({ caFile, proxy: flag, credentialsDir }: StoreFlags, env: Env): Connection {
   const secret = (name: string) => savedSecret(name, credentialsDir, env);
   const logins = new Reloading({
     read: () => ({ username: secret("PROXY_USERNAME"), password: secret("PROXY_PASSWORD") }),
@@ -153,7 +170,7 @@ function connectionOf({ caFile, proxy: flag, credentialsDir }: BucketFlags, env:
   };
 }
 
-function accessKeyOf(flags: BucketFlags, env: Env): BucketOptions["credentials"] {
+function accessKeyOf(flags: StoreFlags, env: Env): BucketOptions["credentials"] {
   if ((flags.roleArn ?? flags.webIdentityTokenFile) !== undefined)
     throw misconfigured("--role-arn and --web-identity-token-file need --sts-endpoint");
   const credentials = new Reloading({ read: () => credentialsOf(flags.credentialsDir, env) });
@@ -162,7 +179,7 @@ function accessKeyOf(flags: BucketFlags, env: Env): BucketOptions["credentials"]
 }
 
 function webIdentityOf(
-  flags: BucketFlags,
+  flags: StoreFlags,
   connection: Connection,
   env: Env,
 ): BucketOptions["credentials"] {
@@ -202,7 +219,7 @@ function tokenIn(path: string): string {
   throw misconfigured(`${path} must hold only a web identity token, on one line`);
 }
 
-function encryptionOf({ sse, sseKmsKeyId }: BucketFlags): Record<string, string> {
+function encryptionOf({ sse, sseKmsKeyId }: StoreFlags): Record<string, string> {
   const algorithm = ["AES256", "aws:kms"].find(
     (each) => each.toLowerCase() === sse?.trim().toLowerCase(),
   );
@@ -227,7 +244,7 @@ function serverOf(flag: string, typed: string): URL {
 
 /** Where the requests go. @throws CodedError BUCKET_MISCONFIGURED. */
 export function addressOf(
-  flags: BucketFlags,
+  flags: StoreFlags,
   env: Env,
 ): Pick<BucketOptions, "endpoint" | "name" | "region" | "isVirtualHosted"> & {
   readonly root: string;

@@ -30,7 +30,7 @@ async function admitsAfter(seconds: number) {
 }
 
 function byDefault() {
-  const waitMs = waitMsOf({ bucket: "", endpoint: "", genesisHash: "" });
+  const waitMs = waitMsOf({ bucket: "", endpoint: "" });
   const firstConnection = new FirstConnection({ waitMs, pauseMs: 0 });
   return { firstConnection, backoffMs: 0, signal };
 }

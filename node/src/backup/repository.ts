@@ -67,6 +67,10 @@ const STATE_OF_CODE: Readonly<Partial<Record<string, ListedBackup["state"]>>> = 
   FORMAT_VERSION: "Unsupported",
 };
 
+/** Whether the error concerns one backup, and not the bucket. */
+export const isFaultOfBackup = (error: unknown): boolean =>
+  error instanceof CodedError && error.code in STATE_OF_CODE;
+
 /** Whether a restore may take it without being asked to. */
 const isCandidate = (folder: Folder, cuts: readonly Cut[]): boolean =>
   folder.names.has(VERIFIED) && cutWith(cuts, "given-up", folder) === undefined;
@@ -187,7 +191,7 @@ export class Repository {
       try {
         return (await this.open(folder)).manifest;
       } catch (error) {
-        if (!(error instanceof CodedError && error.code in STATE_OF_CODE)) throw error;
+        if (!isFaultOfBackup(error)) throw error;
       }
     }
     return undefined;

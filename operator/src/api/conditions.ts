@@ -114,6 +114,8 @@ export const NETWORK_CONDITIONS = {
         "A claim or key of a member that has never started is being deleted. The member starts once it is gone.",
       GenesisMismatch:
         "The genesis is missing, unreadable or not that of spec.expectedGenesisHash, or it or a claim belongs to another chain. The message says what to restore, or how to begin a new chain.",
+      BucketUnchecked:
+        "A new network with spec.backup begins its chain only if the bucket has no chain with the same id. A pod is looking for one, or the bucket cannot be read.",
       DuplicateKey:
         "Two members hold the same key, in this network or in two networks of one chain. The message names both.",
       KeyMissing:

@@ -33,6 +33,7 @@ import { mustAwaitTrust, needsLightClient, trustedBlocksOf } from "../plan/healt
 import { findsNoData } from "../plan/keys/custody.ts";
 import { mustHoldPruning } from "../plan/storage/copies.ts";
 import { withTestedImage } from "../plan/upgrade/tested-image.ts";
+import { chainSearchOf } from "./backup/chain-search.ts";
 import { withEnd } from "./backup/last-state.ts";
 import { backupsOf, claimsOf, genesisObjectOf } from "./by-name.ts";
 import { copyFactsOf } from "./copy/copy-facts.ts";
@@ -94,7 +95,11 @@ export async function observeForPlan(
   from: "Stores" | "Everything",
 ): Promise<Observation | undefined> {
   const observation = await observe(options, network, from);
-  const { key, facts } = observation;
+  const { key } = observation;
+  // The caches know no key, and so not every trace that makes the search needless.
+  const chainSearch =
+    from === "Stores" ? undefined : await chainSearchOf(options, observation.facts);
+  const facts = { ...observation.facts, chainSearch };
   options.collector.track(key, targetsOf(observation), votesToFollow(facts));
   if (!options.collector.hasAsked(key) || awaitsCordons(options, network)) return undefined;
   const reservations = await reservationsOf(options, observation);

@@ -15,6 +15,7 @@ import type { TimeCoinTask } from "../api/task.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
 import type { SignerIds } from "../desired/signers/signer-pod.ts";
+import type { ChainSearch } from "./backup/facts.ts";
 import type { CopyFacts } from "./copy/facts.ts";
 
 /** A key Secret: present, missing, unusable, or not read. */
@@ -418,6 +419,8 @@ export interface Facts {
   readonly genesis: GenesisState;
   /** The name of a claim with a backup of this network. Looked for only if a new chain might begin. */
   readonly backup?: string | undefined;
+  /** Set while a new chain would begin, unless the bucket has an earlier one. */
+  readonly chainSearch?: ChainSearch | undefined;
   readonly chain: ChainFacts | undefined;
   /** HEIGHT:HASH of the newest block that the light client has proven. Absent in the plugin and the task controller. */
   readonly provenBlock?: string | undefined;

@@ -6,6 +6,7 @@
 
 import type { ConditionState } from "../api/condition.ts";
 import { imageName } from "../desired/upgrade/member-image.ts";
+import { awaitsSearch } from "./backup/chain-search.ts";
 import { withTurnBudget } from "./consortium/turn-budget.ts";
 import { withCopy } from "./copy/copy.ts";
 import type { Decision, UpgradeDecision } from "./decision.ts";
@@ -100,7 +101,8 @@ function planRunning(all: Facts): Decision {
       ? rolloutBeside(facts, scaling, chainHealth.quorate, upgrade)
       : withheld(facts);
   const change = fault ?? changeInProgress(facts, { rollout, upgrade, scaling });
-  const awaitsRestore = awaitsRestoredGenesis(facts) || foundingKeysPresent(facts) !== undefined;
+  const awaitsRestore =
+    awaitsRestoredGenesis(facts) || awaitsSearch(facts) || foundingKeysPresent(facts) !== undefined;
   const awaitsUser =
     awaitsKeys(facts, accepted) || awaitsRestore || change.reason === "AwaitingGenesis";
   const isBusy = !awaitsUser && (change.status === "True" || quorate.status !== "True");

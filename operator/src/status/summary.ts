@@ -27,7 +27,12 @@ export const SLOW = "Slow";
 const MEMBER_DOWN = "MemberDown";
 
 /** Reasons of Accepted with which no member starts. */
-const NO_START: ReadonlySet<string> = new Set(["GenesisMismatch", "StateLost", "KeysNotSaved"]);
+const NO_START: ReadonlySet<string> = new Set([
+  "GenesisMismatch",
+  "StateLost",
+  "KeysNotSaved",
+  "BucketUnchecked",
+]);
 
 /** Scaling continues during these changes, but not during a task or a suspension. */
 const BESIDE_SCALING: ReadonlySet<string> = new Set([

@@ -5,7 +5,7 @@ import { rfc3339 } from "../../src/api/rfc3339.ts";
 import { rotateAsThief } from "../joint-chain.ts";
 import { imageWith, pick, TAGS } from "./recovery-features.ts";
 import { validatorKeysIn } from "./recovery-judge.ts";
-import { isAccepted, MINUTE_MS, type RecoveryRun } from "./recovery-run.ts";
+import { createBucketSecret, isAccepted, MINUTE_MS, type RecoveryRun } from "./recovery-run.ts";
 import { restoreKeys } from "./recovery-steps.ts";
 
 /** `member` is drawn at random, and not every fault uses it. */
@@ -133,7 +133,7 @@ export const FEATURE_EVENTS = {
     if (hasStatement) world.nodes.forgive(judge.top.height);
     const requestedAt = rfc3339(Date.now());
     world.commit({ restore: { requestedAt, ...(hasStatement && { statement: STATEMENT }) } });
-    run.createBucketSecret();
+    createBucketSecret(world);
     if (random.chance(800)) restoreKeys(run);
     world.applyFromGit();
     await world.runNodes(2, () => false);

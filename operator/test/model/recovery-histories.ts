@@ -5,7 +5,7 @@ import { reasonOf } from "@timecoin/protocol/types/errors";
 import { CHANGES } from "./recovery-changes.ts";
 import { expireObjects, FAULTS, FEATURE_EVENTS } from "./recovery-faults.ts";
 import { drawFeatures, type Features, pick, RETAIN_BLOCKS, specOf } from "./recovery-features.ts";
-import { MINUTE_MS, RecoveryRun, type RunOptions } from "./recovery-run.ts";
+import { createBucketSecret, MINUTE_MS, RecoveryRun, type RunOptions } from "./recovery-run.ts";
 import { type Outcome, RecoveryUser } from "./recovery-user.ts";
 import { RestoreWorld } from "./restore-world.ts";
 
@@ -39,7 +39,6 @@ async function beginChange(run: RecoveryRun): Promise<void> {
 
 async function liveWithoutFaults(run: RecoveryRun): Promise<void> {
   const { world, features, random } = run;
-  run.createBucketSecret();
   world.pin();
   await settle(run);
   if (features.change !== "none" && features.timing === "calm") {
@@ -116,6 +115,7 @@ async function start(
   const keys = new SeededRandom(random.uint32());
   bench.randomBytes = (sizeBytes) => keys.bytes(sizeBytes);
   bench.cluster.signers.randomBytes = bench.randomBytes;
+  createBucketSecret(world);
   for (let i = 0; bench.object("ConfigMap", "demo-genesis") === undefined; i++) {
     if (i === 30) throw new Error(`no genesis: ${bench.condition("Ready").message}`);
     await world.step();

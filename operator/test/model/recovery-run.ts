@@ -225,16 +225,6 @@ export class RecoveryRun {
     bucket.add(sourceOf(partner), "partner", { genesis: this.#genesis, note });
   }
 
-  createBucketSecret(): void {
-    const data = { AWS_ACCESS_KEY_ID: btoa("id"), AWS_SECRET_ACCESS_KEY: btoa("secret") };
-    this.world.create({
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata: { name: BUCKET_SECRET, labels: GRANTED },
-      data,
-    });
-  }
-
   /** Returns the task's name. */
   createTask(fields: TaskFields): string {
     const name = `task-${++this.#taskCount}`;
@@ -283,4 +273,14 @@ function stageOf({ metadata, status }: KubeObject): string {
   const { conditions, task, disruptions, restore }: NetworkStatus = status ?? {};
   const reasons = conditions?.map(({ reason }) => reason);
   return JSON.stringify([metadata.generation, reasons, task, disruptions, restore?.hasData]);
+}
+
+export function createBucketSecret(world: RestoreWorld): void {
+  const data = { AWS_ACCESS_KEY_ID: btoa("id"), AWS_SECRET_ACCESS_KEY: btoa("secret") };
+  world.create({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: BUCKET_SECRET, labels: GRANTED },
+    data,
+  });
 }

@@ -9,6 +9,7 @@ import { awaitsCrd } from "../shared/old-crd.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { stopKeyless } from "../shared/stop-keyless.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
+import { keepSearchPod } from "./backup/chain-search.ts";
 import { keepStatePod } from "./copy/state-pod.ts";
 import { markEnd, recordSuccessor } from "./copy/succession.ts";
 import { closeBudget } from "./drain/close-budget.ts";
@@ -50,7 +51,9 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
     await attempt("record the end of the chain", () => markEnd(options, view));
     await attempt("limit pruning", () => keepArchivedHeights(options, view));
   }
-  if (decision.isHeld || isIdle || facts.leftovers.length > 0) return;
+  if (isIdle || facts.leftovers.length > 0) return;
+  await attempt("search the bucket", () => keepSearchPod(options, view, work));
+  if (decision.isHeld) return;
   const hasKeys = await attempt("make keys", () => createKeys(options, view, decision));
   if (!hasKeys && hasNeverStarted(facts)) return;
   const settle = async (rulesVersion: number | undefined): Promise<void> => {
@@ -70,14 +73,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   const mayStop = (await keepPeers(options, view, work)) && hasShared && hasToken;
   await refusals.isDone(keepSigners(options, view, work));
   if (mayStop) await refusals.isDone(takeDown(options, view, work));
-  // A member that was not taken down keeps its replica: its eviction may have failed, and anyone may write a status.
-  const applyWorkloads = decision.applyWorkloads.filter(
-    (name) => !heldDown(facts.network).includes(name),
-  );
-  const unwritten = await applyMembers(options, view, {
-    ...work,
-    decision: { ...decision, applyWorkloads },
-  });
+  const unwritten = await applyMembers(options, view, withoutHeldDown(view, work));
   await growClaims(options, view, work);
   await keepBesideMembers(options, view, work, attempt);
   if (!mayStop) return;
@@ -110,6 +106,13 @@ async function keepBesideMembers(
   await attempt("label the pods that serve RPC", () => keepRpcLabels(options, view));
   await attempt("publish the entry", () => renewEntry(options, view, object));
   await attempt("keep the groups", () => keepGroupObjects(options, view));
+}
+
+/** A member that was not taken down keeps its replica: its eviction may have failed, and anyone may write a status. */
+function withoutHeldDown({ facts }: NetworkView, work: Work): Work {
+  const held = heldDown(facts.network);
+  const applyWorkloads = work.decision.applyWorkloads.filter((name) => !held.includes(name));
+  return { ...work, decision: { ...work.decision, applyWorkloads } };
 }
 
 /** The steps that the treasury pays for. */

@@ -64,7 +64,7 @@ export function bucketArgs(command: string, access: BucketAccess, genesisHash: s
   return ["backup", command, ...bucketFlags(access, genesisHash)];
 }
 
-export function bucketFlags({ bucket, hasCa }: BucketAccess, genesisHash: string): string[] {
+export function bucketFlags({ bucket, hasCa }: BucketAccess, genesisHash?: string): string[] {
   const { region, addressStyle } = bucket;
   return [
     `--bucket=s3://${pathOf(bucket)}`,
@@ -74,7 +74,7 @@ export function bucketFlags({ bucket, hasCa }: BucketAccess, genesisHash: string
     `--credentials-dir=${CREDENTIALS_FOLDER}`,
     ...(hasCa ? [`--ca-file=${CREDENTIALS_FOLDER}/${CA_KEY}`] : []),
     ...storeArgs(bucket),
-    `--genesis-hash=${genesisHash}`,
+    ...(genesisHash === undefined ? [] : [`--genesis-hash=${genesisHash}`]),
     `--report-file=${REPORT_FILE}`,
   ];
 }

@@ -1,6 +1,6 @@
 /** Reads the pods that run `timed backup`, and the one line of JSON that each leaves as its termination message. */
 import { parseJson } from "@timecoin/sdk/http";
-import { Backup, BackupFailed, LastBlock, Pruned } from "@timecoin/sdk/node/backup";
+import { Backup, BackupFailed, ChainsFound, LastBlock, Pruned } from "@timecoin/sdk/node/backup";
 import { z } from "zod";
 import type { StoredBackup } from "../../api/backup-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
@@ -36,6 +36,7 @@ const Report = z.object({
   oldChain: z.string().max(200).optional(),
   leftOut: LastBlock.optional(),
   pruned: Pruned.optional(),
+  chains: ChainsFound.shape.chains.optional(),
 });
 
 const oneLine = (text: string): string =>
@@ -56,7 +57,8 @@ export function endOf(
   if (!("exitCode" in end) && pod.status?.["phase"] !== "Failed") return undefined;
   const atMs = Date.parse(textIn(end, "finishedAt") || (pod.metadata.creationTimestamp ?? ""));
   const text = textIn(end, "message");
-  const { error, backup, oldChain, leftOut, pruned } = Report.safeParse(parseJson(text)).data ?? {};
+  const { error, backup, oldChain, leftOut, pruned, chains } =
+    Report.safeParse(parseJson(text)).data ?? {};
   if (error !== undefined) return { atMs, failure: { code: error.code, message: describe(error) } };
   if (backup !== undefined)
     return {
@@ -66,6 +68,7 @@ export function endOf(
       ...(leftOut && { leftOutHeight: leftOut.height }),
       ...(pruned?.failure && { deletionFailure: describe(pruned.failure) }),
     };
+  if (chains !== undefined) return { atMs, chains };
   if (end["exitCode"] === 0) return { atMs };
   const reason = textIn(pod.status, "reason") || textIn(end, "reason");
   const isStopped =

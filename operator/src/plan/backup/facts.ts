@@ -1,6 +1,8 @@
-/** The facts of backups. They are not part of a network's facts, so no decision about a member depends on them. */
+/** The facts of backups. No decision about a running member depends on them. */
+import type { ChainsFound } from "@timecoin/sdk/node/backup";
 import type { StoredBackup } from "../../api/backup-spec.ts";
 import type { TaskSpec, TaskStatus } from "../../api/task.ts";
+import type { BucketAccess } from "../../desired/backup/bucket.ts";
 
 /** A task of the network, finished or not. */
 export interface TaskRun {
@@ -51,8 +53,17 @@ export interface BucketPodEnd {
   /** The last of the shipped blocks that it has left out. */
   readonly leftOutHeight?: number;
   readonly deletionFailure?: string;
+  /** The chains that it has found. */
+  readonly chains?: ChainsFound["chains"];
   /** The folder in which a restore has set the old chain aside. */
   readonly oldChain?: string | undefined;
+}
+
+/** The search of chain-search.ts. One of the two fields is set. */
+export interface ChainSearch {
+  readonly pod?: BucketPodFacts;
+  /** What a new pod needs, or why none can start. */
+  readonly access?: BucketAccess | { readonly fault: string };
 }
 
 /** How `timed backup` ends the message about a missing or damaged shipped object. */

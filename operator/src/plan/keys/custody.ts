@@ -10,6 +10,7 @@
  */
 
 import { isRestoreOpen } from "../../api/backup-spec.ts";
+import { chainInBucket } from "../backup/chain-search.ts";
 import type { GenesisDecision } from "../decision.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
@@ -183,8 +184,16 @@ function mayBeginAgain(facts: Facts): boolean {
   // An external genesis is only copied again.
   if (spec.chain.genesis.from !== undefined) return true;
   if (asksToBeginAgain === true && mayAskToBeginAgain(facts)) return true;
-  return spec.chain.profile === "Devnet" && facts.backup === undefined;
+  return spec.chain.profile === "Devnet" && (facts.backup ?? spec.backup) === undefined;
 }
+
+/** Whether the operator would begin a chain unasked, because the cluster has no trace of an earlier one. */
+export const mayRepeatChain = (facts: Facts): boolean =>
+  facts.genesis.state === "Missing" &&
+  mayAskToBeginAgain(facts) &&
+  !hasLostGenesis(facts) &&
+  !mayBeginAgain(facts) &&
+  !awaitsGenesis(facts.network);
 
 /** A party keeps its genesis while a key is lost, because a new copy would need every key. */
 const hasEnded = (facts: Facts): boolean =>
@@ -200,6 +209,8 @@ export function traceOfGenesis(facts: Facts): string | undefined {
   if (expectedGenesisHash !== undefined)
     return `spec.expectedGenesisHash names chain ${expectedGenesisHash}`;
   if (backup !== undefined) return `claim ${backup} holds a backup of a chain`;
+  const inBucket = chainInBucket(facts);
+  if (inBucket !== undefined) return inBucket;
   // With this policy the genesis is meant to go with its network, and the keys to stay.
   if (template.storage.deletionPolicy === "Delete") return undefined;
   const { genesisHash } = network.status.chain ?? {};

@@ -8,6 +8,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import { advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { counted } from "../../api/wording.ts";
 import { claimName, genesisName, keysName } from "../../desired/names.ts";
+import { bucketSearched } from "../backup/chain-search.ts";
 import { type Facts, isValidator } from "../facts.ts";
 import { stepsForLostClaims } from "../health/repairs.ts";
 import {
@@ -161,6 +162,7 @@ const CHECKS: readonly Check[] = [
   signStatePresent,
   claimsOfThisChain,
   specFault,
+  bucketSearched,
   keysImported,
   foundingKeysPresent,
   nothingTerminating,

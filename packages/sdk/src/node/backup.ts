@@ -165,5 +165,24 @@ export const remarksOn = ({ problem, shipped, abandonedAfter }: ListedBackup): s
 export const BackupList = z.object({ backups: z.array(ListedBackup) });
 export type BackupList = z.infer<typeof BackupList>;
 
+/** This many fit into a pod's termination message. */
+export const MAX_FOUND_CHAINS = 10;
+
+/** The result of `find-chain`, the newest first. It is what the bucket says. */
+export const ChainsFound = z.object({
+  chains: z
+    .array(
+      z.object({
+        genesisHash: Hash,
+        /** Absent if its genesis cannot be read. */
+        chainId: z.string().optional(),
+        /** Of the last block of its newest backup. */
+        blockTime: z.iso.datetime(),
+      }),
+    )
+    .max(MAX_FOUND_CHAINS),
+});
+export type ChainsFound = z.infer<typeof ChainsFound>;
+
 export const BackupFailed = z.object({ error: Failure });
 export type BackupFailed = z.infer<typeof BackupFailed>;

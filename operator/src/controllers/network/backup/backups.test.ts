@@ -130,6 +130,8 @@ it("delays no rollout or scaling, and begins again after its source has restarte
 it("reports a missing Secret, wrong credentials, a failed deletion and a late backup, and stays healthy", async () => {
   const { bench, bucket } = world;
   bench.remove("Secret", "s3");
+  bench.applyNetwork();
+  await bench.converge();
   await begin();
   await world.reach("Failed");
   expect(world.state()).toContain("Secret s3 with the bucket's credentials does not exist");

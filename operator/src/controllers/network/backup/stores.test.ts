@@ -64,6 +64,10 @@ it("backs up and lists without a Secret, once the ServiceAccount agrees", async 
   bench.applyNetwork({ spec: { backup: { ...HOURLY, bucket: KEYLESS } } });
   await bench.converge();
   const advice = `annotate it with timecoin.dev/sts-endpoint=${STS}`;
+  await world.until(() => world.state("Accepted").includes(advice));
+  bench.applyNetwork();
+  await bench.converge();
+  bench.applyNetwork({ spec: { backup: { ...HOURLY, bucket: KEYLESS } } });
   await world.until(() => world.state().includes(advice));
   const kubectl = new BenchKubectl(world);
   expect(await kubectl.plugin("backups demo")).toContain(advice);
