@@ -14,7 +14,7 @@ import type { LevelStore } from "../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../adapters/level-store/open.ts";
 import { readSignState, signStatePath } from "../adapters/signer/sign-state-file.ts";
 import type { Log, Store } from "../ports.ts";
-import { hashesOf, type Reading, readGenesis } from "./genesis-file.ts";
+import { type GenesisReadings, hashesOf, type Reading, readGenesis } from "./genesis-file.ts";
 
 export interface OpenChain {
   readonly genesis: Genesis;
@@ -48,6 +48,19 @@ export async function openChain(config: NodeConfig): Promise<OpenChain> {
     audit: config.store.audit,
     singleCertificate: config.store.singleCertificate,
   });
+  try {
+    return await openWithStore(config, readings, store);
+  } catch (error) {
+    await finished((done) => store.close(done));
+    throw error;
+  }
+}
+
+async function openWithStore(
+  { dataDir, genesisFile }: NodeConfig,
+  readings: GenesisReadings,
+  store: LevelStore,
+): Promise<OpenChain> {
   const { untyped } = readings;
   // A validator that has lost its chain still knows for which genesis it has signed.
   const recorded =

@@ -35,9 +35,10 @@ export function storeError(error: unknown, directory: string): CodedError {
     const details = { replacedCode: "STORE_IO" };
     return new CodedError("STORE_DISK_FULL", `${at}: ${message}`, { cause: error, details });
   }
-  // "No such file" means that a database file is missing: the directory itself was just found or
-  // created.
-  if (code === "LEVEL_CORRUPTION" || /corrupt|no such file/i.test(message)) {
+  // LevelDB's "no such file" means that a database file is missing. ENOENT is about the directory,
+  // which may be on a disk that is not mounted.
+  const isMissingFile = code !== "ENOENT" && /no such file/i.test(message);
+  if (code === "LEVEL_CORRUPTION" || isMissingFile || /corrupt/i.test(message)) {
     return new CodedError("STORE_CORRUPT", `${at}: ${message}`, { cause: error });
   }
   return new CodedError("STORE_IO", `${at}: ${message}`, { cause: error });

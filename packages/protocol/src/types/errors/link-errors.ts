@@ -164,7 +164,7 @@ export const LINK_ERRORS = {
   ),
   SIGN_STATE_OLD: entry(
     "The chain has a signature by this key that is newer than its sign state. The sign state is an old copy, or the key is in use elsewhere.",
-    "Make sure that no other process uses the key. Then set keys.signAboveHeight to at least the network's current height, or start with an empty data directory.",
+    "Make sure that no other process uses the key. If you have this node's latest sign state, put it back. Otherwise set keys.signAboveHeight to at least the network's current height, or start with an empty data directory.",
   ),
   SIGN_STATE_UNKNOWN: entry(
     "The node was started without a sign state, so what its key has signed is unknown.",
