@@ -400,7 +400,9 @@ it("restores an empty namespace with one command, and takes nothing from a forge
   bucket.failing.clear();
   const all = bucket.keys.files;
   bucket.keys.files = all.slice(1);
-  expect(await plugin(restore)).toMatch(/^1 [^]*PLUGIN_STORED_KEYS: .*may be forged/);
+  expect(await plugin(restore)).toMatch(
+    /^1 [^]*PLUGIN_STORED_KEYS: .*may be forged.*with --node-id/,
+  );
   expect([...bench.names("Secret"), ...bench.names("TimeCoinNetwork")]).toEqual(["s3"]);
 
   bucket.keys.files = all;

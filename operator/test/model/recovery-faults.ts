@@ -89,7 +89,7 @@ export async function expireObjects(run: RecoveryRun): Promise<void> {
     bucket.shipped.timelines.length = 0;
   }
   run.hasUnnoticedLoss = true;
-  await run.keys.readBucket(run.judge.chain.genesisHash);
+  await run.keys.readBucket(run.judge.chain);
   run.judge.acceptLosses();
 }
 

@@ -9,6 +9,7 @@ import { PluginError } from "../../src/plugin/errors.ts";
 import { openStoredKeys } from "../../src/plugin/keys/stored-keys.ts";
 import { networkObject } from "../facts-fixture.ts";
 import { AGE } from "./recovery-features.ts";
+import type { RestoreChain } from "./restore-chain.ts";
 import type { RestoreWorld } from "./restore-world.ts";
 
 const contentOf = ({ metadata, data }: KubeObject): string => JSON.stringify([metadata.name, data]);
@@ -22,7 +23,7 @@ export class SavedKeys {
   readonly #decrypter = new Decrypter();
   /** By the file's bytes, because decrypting is slow. */
   readonly #texts = new Map<string, Promise<string>>();
-  #fileNames = "";
+  #inputs = "";
 
   constructor(world: RestoreWorld) {
     this.#world = world;
@@ -56,22 +57,42 @@ export class SavedKeys {
   }
 
   /** Decrypts the bucket's files as `restore-keys --identity` does, if they have changed. */
-  async readBucket(genesisHash: string): Promise<void> {
+  async readBucket(chain: RestoreChain): Promise<void> {
     const { files } = this.#world.kubelet.commands.bucket.keys;
-    const fileNames = files.map(({ name }) => name).join();
-    if (fileNames === this.#fileNames) return;
-    this.#fileNames = fileNames;
+    const nodeId = this.#replacementOf(chain);
+    const inputs = files.length === 0 ? "" : [nodeId, ...files.map(({ name }) => name)].join();
+    if (inputs === this.#inputs) return;
+    this.#inputs = inputs;
+    const items = await this.#open(chain, undefined);
+    const vouched = nodeId === undefined ? [] : await this.#open(chain, nodeId);
+    this.objects.clear();
+    for (const item of [...items, ...vouched])
+      if (!this.#destroyed.has(contentOf(item))) this.objects.set(item.metadata.name ?? "", item);
+  }
+
+  /** No file links the replacement of a party's only key to the genesis, so the user passes its --node-id. */
+  #replacementOf({ root, newest }: RestoreChain): string | undefined {
+    if (this.#destroyed.size === 0 || this.#world.spec.consortium === undefined) return undefined;
+    const first = new Set(root.voters.values());
+    return [...newest.voters.values()].find((nodeId) => !first.has(nodeId));
+  }
+
+  /** Empty if the plugin finds no keys, which the judge notices if the status says otherwise. */
+  async #open(
+    { genesisHash }: RestoreChain,
+    nodeId: string | undefined,
+  ): Promise<readonly KubeObject[]> {
+    const { files } = this.#world.kubelet.commands.bucket.keys;
     const parsed = parseNetwork(networkObject({ spec: this.#world.spec }));
     if (!parsed.ok) throw new Error(parsed.reason);
     const decrypt = (bytes: Uint8Array) => this.#decrypt(bytes);
-    const opened = await openStoredKeys({ network: parsed.network, genesisHash, files, decrypt })
-      // The user then has no keys, which the judge notices if the status says otherwise.
-      .catch((error: unknown) =>
-        error instanceof PluginError ? undefined : Promise.reject(error),
-      );
-    this.objects.clear();
-    for (const item of opened?.file.items ?? [])
-      if (!this.#destroyed.has(contentOf(item))) this.objects.set(item.metadata.name ?? "", item);
+    try {
+      const input = { network: parsed.network, genesisHash, files, decrypt, nodeId };
+      return (await openStoredKeys(input)).file.items;
+    } catch (error) {
+      if (error instanceof PluginError) return [];
+      throw error;
+    }
   }
 
   #decrypt(bytes: Uint8Array): Promise<string> {

@@ -145,7 +145,7 @@ export class RecoveryRun {
     await this.world.step(writes);
     await this.#letPartnerVote();
     if (this.#trace !== undefined) this.#traceChanges();
-    await this.keys.readBucket(this.judge.chain.genesisHash);
+    await this.keys.readBucket(this.judge.chain);
     this.judge.checkNothingLost();
     // After a crash, the status is that of an earlier reconcile.
     if (writes === undefined && !this.hasUnnoticedLoss) checkClaims(this);

@@ -163,7 +163,10 @@ export async function openStoredKeys(input: StoredKeysInput): Promise<OpenedKeys
     ...unopened.flatMap(({ path, problem }) => (problem ? `${path} is ignored: ${problem}` : [])),
     ...opened
       .filter((each) => !trusted.includes(each))
-      .map(({ path }) => `${path} is ignored: it lacks the key of ${anchor}, so it may be forged`),
+      .map(
+        ({ path }) =>
+          `${path} is ignored: it lacks the key of ${anchor}, so it may be forged. After the loss of all earlier keys, pass the node id of a current one with --node-id`,
+      ),
   ];
   if (trusted.length === 0) throw new PluginError("PLUGIN_STORED_KEYS", whyNone(input, ignored));
   let file: KeysFile = { path: "the bucket", genesisHash, items: [], others: [] };
