@@ -15,7 +15,7 @@ const moduleUrl = (name: string): string => JSON.stringify(import.meta.resolve(`
 function runLimited(code: string): string {
   const script = 'ulimit -f 4 && exec "$0" --input-type=module --eval "$1" > out';
   const options = { cwd: folder.path, encoding: "utf8", env: {} } as const;
-  return spawnSync("/bin/sh", ["-c", script, process.execPath, code], options).stderr;
+  return spawnSync("sh", ["-c", script, process.execPath, code], options).stderr;
 }
 
 it("reports a new file that does not fit, and leaves none", () => {
