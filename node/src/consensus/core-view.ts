@@ -114,6 +114,11 @@ export class CoreView {
     return this.#state().valid?.block;
   }
 
+  /** The hash of the valid value. */
+  get validHash(): Uint8Array | undefined {
+    return this.#state().valid?.hash;
+  }
+
   /** The leader's first proposal of this round, if it is held. */
   proposalIn(round: Round): ProposalMessage | undefined {
     return this.#state().rounds.get(round)?.proposal;

@@ -81,7 +81,7 @@ export class Effects {
     this.releaseSigns();
   }
 
-  /** The clock guard may have ended its pause. */
+  /** The clock guard or the lock guard may have ended its pause. */
   onTick(): void {
     this.releaseSigns();
   }

@@ -142,6 +142,13 @@ describe("a precommit that peers have returned", () => {
     for (const { node } of [a, b]) expect(node.driver.signing.refusal).toBeUndefined();
   });
 
+  it("fails few rounds while the chain is halted, so that no log fills up", () => {
+    const { network, d } = committedByOne();
+    network.run(100_000);
+    expect(d.node.driver.core.round).toBeGreaterThan(3);
+    expect(d.node.driver.core.round).toBeLessThan(20);
+  });
+
   it("is given up only by the hash of its block", () => {
     const { network, a, b, d, hash } = committedByOne();
     const restartWith = (abandonBlock: string | undefined): void => {
@@ -152,11 +159,14 @@ describe("a precommit that peers have returned", () => {
       }
     };
     restartWith("ab".repeat(32));
-    network.run(30_000);
+    network.run(5_000);
     expect(d.height).toBe(HEIGHT - 1);
     // A's last vote is a prevote for nil that its log lacks, so the next start requests it again.
     const { core } = a.node.driver;
-    const hasPrevoted = () => core.step === "prevote" && core.proposalIn(core.round) !== undefined;
+    const hasPrevoted = () =>
+      core.step === "prevote" &&
+      core.proposalIn(core.round) !== undefined &&
+      core.hasVoted(network.setIndexOf(0), PREVOTE);
     network.until("A prevotes on a proposal", hasPrevoted);
     restartWith(hash);
     network.untilHeight(HEIGHT + 3);

@@ -50,6 +50,7 @@ export class SignQueue {
       this.#logChange(refusal, first.height);
       if (refusal !== undefined) return;
       const effect = this.#locks.permitted(first);
+      if (effect === undefined) return;
       const fetched = this.#remote?.fetch(effect) ?? "ready";
       if (fetched === "waiting") return;
       this.#waiting.shift();
