@@ -101,8 +101,9 @@ export class SpreadCoins {
     return parts;
   }
 
+  /** With any fee: 1 % of a large coin is above a node's default limit. */
   async send(tx: Transaction, node = 0): Promise<void> {
-    await this.#network.node(node).rpc("sendrawtransaction", [toHex(encodeTransaction(tx))]);
+    await this.#network.node(node).rpc("sendrawtransaction", [toHex(encodeTransaction(tx)), 0]);
   }
 
   /** Waits until a node's mempool is empty. */
