@@ -126,6 +126,15 @@ describe("a cursor", () => {
   };
   const network = `@${toHex(GENESIS_HASH).slice(0, 16)}`;
 
+  it("of a node keeps the short forms, which clients of 0.3.0 require", async () => {
+    const { url } = await openShop();
+    const client = createRpcClient(url, { timeoutMs: 60_000 });
+    expect(await client.call("listpayments", { address: textOf(FIRST), limit: 1 })).toMatchObject({
+      payments: [{ cursor: "1:0", networkCursor: `1:0${network}` }],
+      next: "1:0",
+    });
+  });
+
   it("of the SDK names its block in every field, and holds for another address", async () => {
     const shop = await openShop(state);
     const address = textOf(FIRST);

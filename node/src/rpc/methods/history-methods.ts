@@ -1,7 +1,7 @@
 // The RPC method that pages through the payments of an address.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { AddressCursor, Cursor, PaymentSchema } from "@timecoin/sdk/node/payment-schema";
+import { AddressCursor, PaymentSchema } from "@timecoin/sdk/node/payment-schema";
 import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
 import { addressParam, defineMethod, height } from "../method.ts";
@@ -27,7 +27,7 @@ const listPayments = defineMethod({
   }),
   result: z.strictObject({
     payments: z.array(PaymentSchema),
-    next: Cursor.nullable().describe("The `after` of the next page; null on the last page"),
+    next: AddressCursor.nullable().describe("The `after` of the next page; null on the last page"),
     completeFrom: height("The node has no payments below this height; 0 if it has all"),
     completeTo: height("Nor above this one. It is below `height` while the history is built"),
     height: height("Height of the newest block"),

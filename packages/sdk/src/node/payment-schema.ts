@@ -112,8 +112,10 @@ export type SatoshiText = string & { readonly unit?: "satoshi" };
 const Satoshi: z.ZodType<SatoshiText, string> = z.string().regex(/^-?\d{1,20}$/);
 
 export const PaymentSchema = z.object({
-  cursor: Cursor.describe("Its position in the chain. The SDK and time-cli put `blockCursor` here"),
-  networkCursor: cursorLike(PLACE + NETWORK).describe(
+  cursor: AddressCursor.describe(
+    "Its position in the chain. The SDK and time-cli put `blockCursor` here",
+  ),
+  networkCursor: cursorLike(PLACE + CHAIN).describe(
     "The same with the network. The SDK and time-cli put `blockCursor` here too",
   ),
   blockCursor: cursorLike(PLACE + CHAIN)
