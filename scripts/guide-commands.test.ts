@@ -24,6 +24,8 @@ const EXEMPT: Readonly<Record<string, string>> = {
     "the benchmark start.paths runs `npm start`, and the tutorial's test reads the same env.sh",
   "guides/kubernetes/drain.md: Signers":
     "it needs several workers; operator/src/controllers/network/signers/signers.test.ts evicts a signer on the fake API server",
+  "guides/kubernetes/store-keys.md: Change the recipients":
+    "operator/src/plugin/stored-keys.test.ts runs reencrypt-keys on the fake API server",
   "start/install.md: Install": SETS_VARIABLES,
   "incidents/lost-key.md: Steps":
     "operator/src/controllers/network/keys/lost-keys.test.ts makes these changes on the fake API server",

@@ -74,7 +74,9 @@ it("copies a backup to a devnet, and that devnet to a standalone node, whose own
     JSON.stringify(genesisValidatorOf("copy-1", "v", seeds)),
   );
   const tester = network.plan.accounts[0]?.address ?? "";
-  await reader.type(block("Or start standalone nodes", 2, 0).replace("$TESTER", tester));
+  const createGenesis = block("Or start standalone nodes", 2, 0).replace("$TESTER", tester);
+  // The guide asks for this flag, because the original has rules version 2.
+  await reader.type(`${createGenesis.trim()} --admission-key anyone`);
   const genesisFile = inFolder("genesis.json");
   const options = ["--genesis-file", genesisFile, "--profile", "Testnet"];
   rmSync(node.dataDirectory, { recursive: true });

@@ -132,7 +132,7 @@ export const RESTORE_FAULTS: Faults = {
   ],
   "a copy of a pod runs timed init": [["desired/task/bound-pod.ts", "process.exit(1);", ""]],
   "any profile begins again": [[CUSTODY, 'spec.chain.profile === "Devnet" && ', ""]],
-  "a backup is ignored": [[CUSTODY, " && facts.backup === undefined", ""]],
+  "a backup is ignored": [[CUSTODY, " && (facts.backup ?? spec.backup) === undefined", ""]],
   "keys that have served a chain are ignored": [
     [CUSTODY, "identity.signsFor !== undefined", "false"],
   ],

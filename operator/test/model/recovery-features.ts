@@ -122,7 +122,7 @@ export function pairsOf(features: Partial<Features>): readonly string[] {
   return values.flatMap((first, i) => values.slice(i + 1).map((second) => `${first} ${second}`));
 }
 
-/** By default, so many seeds that each valid pair is among them many times. */
+/** By default, enough seeds that each valid pair is among them many times. */
 export const sampleOfFeatures = (length = 4_000): readonly Features[] =>
   Array.from({ length }, (_, seed) => drawFeatures(new SeededRandom(seed), seed));
 

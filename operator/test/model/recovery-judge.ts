@@ -35,7 +35,7 @@ export class RecoveryJudge {
   readonly #world: RestoreWorld;
   readonly #saved: ReadonlyMap<string, KubeObject>;
   #held: Holdings;
-  /** The user has lowered the number of validators, and so many have yet to leave. */
+  /** The user has lowered the number of validators, and this many have yet to leave. */
   #allowedExits = 0;
 
   /** @param saved the objects that the user can restore. */

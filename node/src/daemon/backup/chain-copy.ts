@@ -20,7 +20,6 @@ import { refuseIfHalted } from "../../adapters/halt-marker.ts";
 import { copyDurably, linkOrCopy } from "../../adapters/level-store/file-copies.ts";
 import { copyWithNewIndices, openLevelStore } from "../../adapters/level-store/open.ts";
 import {
-  markName,
   moveTo,
   realDirectory,
   refuseUnfinishedMigration,
@@ -242,7 +241,7 @@ export async function whileDown<T>(dataDir: string, work: () => Promise<T>): Pro
 }
 
 function removeCopy(copy: string): void {
-  for (const name of [copy, markName(copy)]) rmSync(name, { recursive: true, force: true });
+  rmSync(copy, { recursive: true, force: true });
 }
 
 /** A failed copy is removed. */

@@ -59,7 +59,9 @@ function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.
         ) : (
           isTransaction && (
             <>
-              <span class="soft">{isOut ? "to " : kind === "transfer" ? "own transfer from " : "from "}</span>
+              <span class="soft">
+                {isOut ? "to " : kind === "transfer" ? "own transfer from " : "from "}
+              </span>
               <Addresses open={open} addresses={isOut ? to : from} />
             </>
           )
