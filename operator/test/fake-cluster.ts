@@ -50,6 +50,8 @@ export class FakeCluster implements NodeProbe {
   readonly mute = new Set<string>();
   /** Pods whose sign state is lost: they respond, but do not sign. */
   readonly lostStates = new Set<string>();
+  /** By pod: the block on which it is locked. The chain is halted until the pod's settings abandon that block. */
+  readonly lockedBlocks = new Map<string, string>();
   /** Pods without peers: they respond, but do not sign. */
   readonly alone = new Set<string>();
   /** By pod name: the source of RPC connections that its node has limited. */
@@ -268,7 +270,9 @@ export class FakeCluster implements NodeProbe {
     const withoutSigner = this.#fake.table
       .all(KINDS.Pod)
       .filter((each) => this.signers.problemOf(each));
-    const isHalted = this.lostStates.size + withoutSigner.length >= chain.voters.length / 3;
+    const isLocked = this.#fake.table.all(KINDS.Pod).some((each) => this.#lockOf(each));
+    const isHalted =
+      isLocked || this.lostStates.size + withoutSigner.length >= chain.voters.length / 3;
     const newest = this.#newestRulesOf(pod);
     return {
       ...(newest === 0 ? {} : { rules: { ...chain.rules, newest } }),
@@ -276,8 +280,9 @@ export class FakeCluster implements NodeProbe {
       height,
       blockHash: toHex(chain.head.blockHash),
       lastCommitAtMs: height === 0 || isHalted ? undefined : Date.now(),
-      lastSignedHeight: votes && height > 0 && !isStateLost ? height : undefined,
+      lastSignedHeight: votes && height > 0 && !isStateLost && !isLocked ? height : undefined,
       isStateLost,
+      lockedBlock: this.#lockOf(pod),
       ...(this.tagsWithoutGrant.has(imageTag(pod.spec ?? {}))
         ? {}
         : { firstStartNonce: isStateLost ? nonceOf(pod) : null }),
@@ -290,6 +295,11 @@ export class FakeCluster implements NodeProbe {
       membersHash: await chain.membersHash(),
       signedRecently: chain.voters.filter((key) => this.outsiders.get(key) !== false),
     };
+  }
+
+  #lockOf({ metadata }: KubeObject): string | undefined {
+    const hash = this.lockedBlocks.get(metadata.name ?? "");
+    return hash && !JSON.stringify(metadata.annotations).includes(hash) ? hash : undefined;
   }
 
   #isLost(pod: KubeObject): boolean {

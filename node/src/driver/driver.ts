@@ -84,7 +84,8 @@ export class Driver implements DriverCallbacks {
     const advised = held === undefined || advice === undefined ? held : `${held}; ${advice}`;
     const refusal = advised ?? loop.refusal ?? locks.refusal;
     const { signsFrom: fromHeight, elsewhereHeight } = hold;
-    return { fromHeight, elsewhereHeight, refusal, clockOffsetMs: safety.clocks.offsetMs };
+    const [{ lockedBlock }, clockOffsetMs] = [locks, safety.clocks.offsetMs];
+    return { fromHeight, elsewhereHeight, refusal, lockedBlock, clockOffsetMs };
   }
 
   /** Replays the current height, then opens the links. */

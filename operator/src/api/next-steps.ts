@@ -275,6 +275,13 @@ export const NEXT_STEPS = {
     text: (network) =>
       `run ${plugin(network, `recover-quorum ${network.name}`)}, and read the risks in its plan`,
   },
+  AbandonBlock: {
+    meaning:
+      "If no node has the block `value`, set `consensus.abandonBlock` to that hash in `spec.template.settings`. Then suspend and resume the network.",
+    guide: "incidents/recover-quorum.md#if-the-chain-stays-halted",
+    text: (_, { value }) =>
+      `if no node has that block, give it up with its payments: set consensus.abandonBlock to "${value}" in spec.template.settings, and then suspend and resume the network`,
+  },
   StartSuccessor: {
     meaning:
       "End the chain, and start a new chain with its last balances. If `value` is `acceptLostBlocks`, final payments are undone.",

@@ -397,6 +397,7 @@ export function responseFactsOf(
             rules: status.rules,
             turn: status.turn,
             signerProblem: status.signerProblem,
+            lockedBlock: status.lockedBlock,
             ...status.storage,
             finality: collected.finality,
           },

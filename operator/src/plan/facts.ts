@@ -252,6 +252,8 @@ export interface ResponseFacts extends StorageFacts {
   readonly firstHeight: number;
   /** How long its responses have shown no peer; undefined while it has one. */
   readonly aloneMs?: number | undefined;
+  /** It votes only for this block, which its key precommitted before it lost its sign state. */
+  readonly lockedBlock?: string | undefined;
   /** Why its signer does not sign. */
   readonly signerProblem?: { readonly code: string; readonly reason: string } | undefined;
   /** The source of RPC connections that it has limited lately. */

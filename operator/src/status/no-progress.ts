@@ -19,6 +19,7 @@ import {
   takesPart,
   whatFails,
 } from "../plan/health/failing.ts";
+import { lockedBlockAdvice } from "../plan/health/locked-block.ts";
 import { hasNoPeers } from "../plan/health/no-peers.ts";
 import { lostQuorumAdvice, noSnapshotAdvice } from "../plan/health/repairs.ts";
 import { provenOf } from "../plan/health/trusted-block.ts";
@@ -170,8 +171,13 @@ const failingOf = (facts: Facts, { health }: Assessment): readonly MemberFacts[]
 /** Members come before the quorum, because RecoverQuorum needs their blocks. */
 function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
   const ofTask = taskThatNeedsUser(facts);
-  if (ofTask !== undefined || facts.network.status.task !== undefined) return ofTask;
+  if (ofTask !== undefined) return ofTask;
   const failing = failingOf(facts, assessment);
+  // A member that is down may still have the missing blocks.
+  const areAllUp = failing.every(({ pod }) => pod?.running === true);
+  // The RecoverQuorum task keeps waiting for its validators to sign.
+  const ofLock = areAllUp ? lockedBlockAdvice(facts) : undefined;
+  if (ofLock !== undefined || facts.network.status.task !== undefined) return ofLock;
   const [ofMember] = failing.flatMap(
     (each) => noSnapshotAdvice(facts, each) ?? repairOf(facts, each) ?? [],
   );
@@ -183,10 +189,10 @@ function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
     .filter(({ response }) => response?.signerProblem?.code === "SIGNER_KEY_UNKNOWN")
     .flatMap((each) => diskOrSigner(facts, each) ?? []);
   if (ofSigner !== undefined) return ofSigner;
-  // spec.restore recovers the quorum by itself, and a member that is down may still have the missing blocks.
+  // spec.restore recovers the quorum by itself.
   const restore = assessment.bucket?.restore;
   const recoversItself = isRestoreOpen(restore) && !restore.awaitsNetwork;
-  if (recoversItself || failing.some(({ pod }) => pod?.running !== true)) return undefined;
+  if (recoversItself || !areAllUp) return undefined;
   return lostQuorumAdvice(facts, assessment.conditions.Quorate.message);
 }
 

@@ -103,6 +103,8 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   PutObjectBack: nothingIsBroken,
   Investigate: nothingIsBroken,
   StopDuplicate: nothingIsBroken,
+  // The model's nodes keep no votes.
+  AbandonBlock: nothingIsBroken,
   // The chain began with rule changes, and no key is imported.
   AssumeRuleSupport: nothingIsBroken,
   ImportKey: nothingIsBroken,

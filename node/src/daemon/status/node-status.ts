@@ -134,6 +134,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
       firstStartNonce: lifecycle.firstStartNonce ?? null,
       ...(options.remoteKeys && { signer: options.remoteKeys.status }),
       notSigning: notSigning(options),
+      ...(signing.lockedBlock && { lockedBlock: signing.lockedBlock }),
       clockOffsetMs: signing.clockOffsetMs ?? null,
     },
     peers: peersOf(options),

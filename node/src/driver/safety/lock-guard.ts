@@ -37,9 +37,14 @@ export class LockGuard {
     this.#options = options;
   }
 
+  /** The block whose lock has replaced the validator's last vote for a block. */
+  get lockedBlock(): HashHex | undefined {
+    return this.#replaced && this.#lockAgainst(this.#replaced);
+  }
+
   /** Why the validator votes for no block; undefined if it does. */
   get refusal(): string | undefined {
-    const hash = this.#replaced && this.#lockAgainst(this.#replaced);
+    const hash = this.lockedBlock;
     if (hash === undefined) return undefined;
     return `it votes only for block ${hash}, which its key precommitted before the loss of its data, and which may be final. If the chain stays halted, start every node that may have that block. If none has it, set consensus.abandonBlock to its hash`;
   }

@@ -136,6 +136,7 @@ describe("a precommit that peers have returned", () => {
     const { network, a, b, c, d, hash } = committedByOne();
     expect(d.height).toBe(HEIGHT - 1);
     for (const { node } of [a, b]) expect(node.driver.signing.refusal).toContain(hash);
+    expect(a.node.driver.signing.lockedBlock).toBe(hash);
     c.start();
     network.untilHeight(HEIGHT + 3);
     network.checkSafety();

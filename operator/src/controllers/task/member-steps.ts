@@ -14,6 +14,7 @@ import {
   STALE_MS,
 } from "../../plan/facts.ts";
 import { healthOf, quorateState, signingMembers, validResponse } from "../../plan/health/health.ts";
+import { lockedBlockOf } from "../../plan/health/locked-block.ts";
 import { lacksKey } from "../../plan/keys/lost-keys.ts";
 import { isGoingDown, isReportedHalted, subjectsOf, whyNotStop } from "../../plan/permits/tasks.ts";
 import { signerTrouble } from "../../plan/signers/signer-state.ts";
@@ -143,6 +144,7 @@ function awaiting(facts: Facts, subject: MemberFacts): Step {
     pod?.noNode ||
     pod?.waiting ||
     signerTrouble(facts, member.name, subject) ||
+    lockedBlockOf(facts)?.cause ||
     (response?.aloneMs === undefined ? undefined : "it has no peers");
   const message = `${member.name} does not take part yet (${cause ?? "it starts or catches up"}). If it never does, read its log; deleting the task lets other changes continue`;
   const awaitsBlocks = response !== undefined && (pod?.ready === false || response.isStateLost);

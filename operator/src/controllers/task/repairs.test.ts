@@ -95,6 +95,37 @@ it("continues a chain that has lost two claims and another key, and gives up no 
   await tasks.until(() => bench.object("Pod", "demo-val-3-0") !== undefined);
 });
 
+it("leads out of the halt if a recovered validator is locked on a lost block", async () => {
+  const { bench, tasks } = world;
+  const hash = "ab".repeat(32);
+  await lose({ keys: [], claims: ["val-0", "val-1"] });
+  for (const member of ["val-0", "val-1"]) {
+    await approve({ ...RESTORE, member });
+    await tasks.finish();
+  }
+  await approve({ action: "RecoverQuorum" });
+  await tasks.until(() => world.overrides().length > 0);
+  bench.cluster.lockedBlocks.set("demo-val-0-0", hash);
+  await tasks.until(() => tasks.state().includes(`val-0 votes only for block ${hash}`));
+  const { height = 0 } = bench.cluster.chainOf("demo")?.head ?? {};
+  for (const member of MEMBERS) bench.cluster.behind.set(`demo-${member}-0`, height);
+  await tasks.turns(2);
+  bench.elapse(MINUTE_MS);
+  await tasks.turns(2);
+  expect(world.status().nextSteps).toMatchObject([
+    { action: "RestoreVolumes" },
+    { action: "AbandonBlock", value: hash },
+  ]);
+
+  const spec = { template: { settings: { consensus: { abandonBlock: hash } } } };
+  bench.applyNetwork({ spec: { ...spec, suspend: true } });
+  await world.reach("Suspended", "Ready");
+  bench.applyNetwork({ spec });
+  for (const waits of [bench.cluster.behind, bench.cluster.lostStates]) waits.clear();
+  await world.reach("Ready", "Ready");
+  expect(tasks.state()).toMatch(/^Done/);
+});
+
 it("fills every claim from the bucket without any key, so that a successor can read them", async () => {
   const { bench, tasks } = world;
   await world.createSecret();

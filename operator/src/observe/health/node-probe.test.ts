@@ -66,6 +66,17 @@ describe("/status", () => {
     expect(await askStatus(await answering(200, alone), options)).toMatchObject({ isAlone: true });
   });
 
+  it("shows the block on which a validator is locked, if that is a hash", async () => {
+    const lockOf = async (lockedBlock: string) => {
+      const locked: NodeStatus = { ...STATUS, self: { ...STATUS.self, lockedBlock } };
+      const response = await askStatus(await answering(200, locked), options);
+      server?.close();
+      return response?.lockedBlock;
+    };
+    expect(await lockOf("ab".repeat(32))).toBe("ab".repeat(32));
+    expect(await lockOf('"; rm')).toBeUndefined();
+  });
+
   it("of the node's own schema is understood", async () => {
     expect(await askStatus(await answering(200, STATUS), options)).toEqual({
       genesisHash: STATUS.genesisHash,

@@ -33,6 +33,7 @@ export interface NodeResponse {
   readonly joining?: ResponseFacts["joining"];
   /** It does not know what its key has signed. */
   readonly isStateLost: boolean;
+  readonly lockedBlock?: ResponseFacts["lockedBlock"];
   /** Null if it refuses a first start. Undefined from a node that is too old to be granted one. */
   readonly firstStartNonce?: string | null | undefined;
   /** The validator key that it holds beside its own; null for none. Undefined from a node that is too old to hold two. */
@@ -83,14 +84,12 @@ const whole = z.int().min(0);
 /** Null, or anything else that does not fit, counts as absent. */
 const orAbsent = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
 
+const optionalHash = orAbsent(z.string().regex(/^[0-9a-f]{64}$/));
+
 const StatusSchema = z.object({
   genesisHash: z.string(),
   height: z.int().min(0),
-  blockHash: z
-    .string()
-    .regex(/^[0-9a-f]{64}$/)
-    .optional()
-    .catch(undefined),
+  blockHash: optionalHash,
   lastCommitAtMs: z.number().nullish(),
   validators: z
     .object({
@@ -107,6 +106,7 @@ const StatusSchema = z.object({
     publicKey: orAbsent(z.string()),
     lastSignedHeight: z.int().min(0).nullish(),
     signState: z.string().nullish(),
+    lockedBlock: optionalHash,
     firstStartNonce: z
       .string()
       .regex(/^[0-9a-f]{32}$/)
@@ -165,6 +165,7 @@ export async function askStatus(
     ...(parsed.data.peers?.connected === 0 ? { isAlone: true } : {}),
     ...(parsed.data.limitedPeer && { limitedPeer: parsed.data.limitedPeer }),
     isStateLost: self.signState === "lost",
+    lockedBlock: self.lockedBlock,
     firstStartNonce: self.firstStartNonce,
     nextKey: self.nextPublicKey,
     ...(self.signer && { signerProblem: self.signer.problem }),

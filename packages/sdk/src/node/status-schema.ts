@@ -139,6 +139,12 @@ export const NodeStatusSchema = z.object({
       .describe(
         "Why the validator key is not signing, and until when; null if it may sign or there is no key",
       ),
+    lockedBlock: z
+      .string()
+      .optional()
+      .describe(
+        "Hash of the only block that the validator votes for, because it precommitted that block before it lost its data; absent otherwise",
+      ),
     clockOffsetMs: z
       .int()
       .nullable()
