@@ -47,6 +47,11 @@ export const NEXT_STEPS = {
     guide: "incidents/troubleshooting.md",
     text: () => "correct the spec, or undo its last change",
   },
+  GrantObjects: {
+    meaning: "Create and label the objects that the message of `Stalled` names.",
+    guide: "reference/security.md#grants",
+    text: () => "grant those objects to the network, or remove them from the spec",
+  },
   ChangeImage: {
     meaning: "Set `spec.image` to an image that works.",
     guide: "guides/kubernetes/upgrading.md",

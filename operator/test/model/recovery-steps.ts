@@ -94,6 +94,7 @@ function recoverWithPartners({ world: { nodes }, judge }: RecoveryRun): boolean 
 
 export const STEPS: Readonly<Record<NextAction, Step>> = {
   CorrectSpec: nothingIsBroken,
+  GrantObjects: nothingIsBroken,
   RecreateService: nothingIsBroken,
   RepairStorage: nothingIsBroken,
   FreeDisk: nothingIsBroken,

@@ -35,6 +35,7 @@ import { needsLightClient, provenOf } from "../health/trusted-block.ts";
 import { findsNoData } from "../keys/custody.ts";
 import { isShared, othersOf } from "../keys/external-validators.ts";
 import { allowsRepairs, hasQuorumOfKeys } from "../keys/lost-keys.ts";
+import { missingGrants } from "../validation/grants.ts";
 import { originOf } from "./choice.ts";
 import {
   type BucketPodFacts,
@@ -125,11 +126,11 @@ export function nextRestoreStep(input: RestoreInput): RestoreStep {
   const isOver = hasContinued(input, backup) || network.lastBlock !== undefined;
   const hasBegun = before?.hasData === true || started !== undefined || isFilled;
   if (!isChosen && !isOver && !hasBegun && !hasBlocks(facts, backup)) return choosing(input);
-  const outdated = whySpecIsOutdated(facts);
-  if (outdated !== undefined) {
+  const fault = whySpecIsOutdated(facts) ?? (isOver ? undefined : missingGrants(network));
+  if (fault !== undefined) {
     // The bucket's mark may name this task already.
     const task = input.runs.find(isUnstarted)?.name;
-    return { ...failed(facts, outdated), ...(task !== undefined && { task }) };
+    return { ...failed(facts, fault), ...(task !== undefined && { task }) };
   }
   if (isOver) return restored(facts, backup);
   if (before?.hasData === true) return continuing(input, backup);
@@ -301,8 +302,8 @@ function commandStep(input: RestoreInput, command: RestoreCommand, doing: string
 
 function choosing(input: RestoreInput): RestoreStep {
   const { facts, request } = input;
-  const expired = whyExpired(facts, request);
-  if (expired !== undefined) return failed(facts, expired);
+  const fault = whyExpired(facts, request) ?? missingGrants(facts.network);
+  if (fault !== undefined) return failed(facts, fault);
   if (facts.genesis.state === "Invalid") return notAccepted(input);
   const choice = choiceOf(facts, request);
   // A newer image may report more, so it gets a new pod.

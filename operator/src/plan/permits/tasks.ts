@@ -181,6 +181,8 @@ export function whyNotAdopted(
   if (!allowsRepairs(Accepted) && !isEnding)
     return `network ${network.name} is not accepted: ${Accepted.message}`;
   if (hasStarted(task)) return undefined;
+  // Accepted names a loss first, and the task's pods would lack the refused objects.
+  if (network.grants?.refusal !== undefined) return network.grants.refusal;
   const subjects = subjectsOf(facts, task);
   const { changesKey, repairs, onlyReads } = traitsOf(task.spec);
   const isDown = subjects.every(({ pod }) => pod?.ready !== true);

@@ -10,6 +10,7 @@ import type { BucketSpec } from "../../api/backup-spec.ts";
 import type { KubeObject } from "../../api/manifest.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
+import { type Advice, nextStep } from "../../api/next-steps.ts";
 import { PodPartsSchema } from "../../api/pod-parts.ts";
 import { grantLabel, NETWORK_LABEL } from "../../desired/labels.ts";
 import { type GroupRef, podPartsOf } from "../../desired/member/additions.ts";
@@ -138,6 +139,14 @@ export function whyNotGranted(network: Grantee, object: KubeObject): string | un
   if (isGranted(network, object)) return undefined;
   const command = grantCommand(network, [{ kind: object.kind, name: object.metadata.name ?? "" }]);
   return `is not granted to this network. To grant it, run: ${command}`;
+}
+
+/** Undefined if the network may use all that its spec names. Otherwise a new pod would lack the refused objects. */
+export function missingGrants(network: Grantee): Advice | undefined {
+  // The message ends with a command, which no sentence must follow.
+  const { refusal: message } = network.grants ?? {};
+  if (message === undefined) return undefined;
+  return { message, nextSteps: [nextStep(network, "GrantObjects")] };
 }
 
 function withoutParts<Template extends Additions>(template: Template): Template {

@@ -27,6 +27,7 @@ import { signerSpecFault } from "../signers/signer-state.ts";
 import { storageFault } from "../storage/spec-faults.ts";
 import { settingsCheckFault } from "../upgrade/settings-check.ts";
 import { additionsFault } from "./addition-checks.ts";
+import { missingGrants } from "./grants.ts";
 
 /** The network has no genesis, and no trace of a lost one. */
 export const hasNeverStarted = (facts: Facts): boolean =>
@@ -76,8 +77,8 @@ const withSpecFieldNames = (reason: string): string =>
 
 /** Why the spec cannot be acted on; undefined if it can. */
 export function specFault(facts: Facts): ConditionState | undefined {
-  const { refusal: ofGrants } = facts.network.grants ?? {};
-  if (ofGrants !== undefined) return refused("Refused", ofGrants);
+  const ofGrants = missingGrants(facts.network);
+  if (ofGrants !== undefined) return { status: "False", reason: "Refused", ...ofGrants };
   if (hasNeverStarted(facts)) {
     const ofEntry = awaitedFault(facts.network);
     if (ofEntry !== undefined) return refused("InvalidSpec", `${ofEntry}; correct it in place`);

@@ -152,6 +152,8 @@ async function applyShipping(
 ): Promise<void> {
   const { network, genesis } = view.facts;
   const deployment = deploymentOf(options, view);
+  // A new pod would lack a refused pull Secret.
+  if (deployment !== undefined && network.grants?.refusal !== undefined) return;
   const current = parseSources(annotationOf(deployment, SOURCES_ANNOTATION));
   const sources = shippingSourcesOf(view.facts, current);
   if (genesis.state !== "Present" || sources.length === 0) return;

@@ -59,10 +59,12 @@ interface Subject extends Omit<Work, "refusals"> {
   readonly idle: string | undefined;
 }
 
+const NOT_ACCEPTED = "the network is not Accepted";
+
 export function whyIdle({ facts }: NetworkView, { decision }: Work): string | undefined {
   if (facts.network.spec.paused) return "spec.paused is set";
   const isHeld = decision.isHeld || awaitsCrd(facts.network) || facts.leftovers.length > 0;
-  return isHeld ? "the network is not Accepted" : undefined;
+  return isHeld ? NOT_ACCEPTED : undefined;
 }
 
 /** Never throws. Returns the faucet's status, or undefined if the spec has no faucet. */
@@ -74,7 +76,9 @@ export async function keepFaucet(
   const { reflectors, faucetChecks, pace } = options;
   const { network, genesis } = view.facts;
   const { faucet } = network.spec;
-  const idle = whyIdle(view, work);
+  // A new pod would lack a refused pull Secret.
+  const isRefused = network.grants?.refusal !== undefined && !network.spec.suspend;
+  const idle = whyIdle(view, work) ?? (isRefused ? NOT_ACCEPTED : undefined);
   const children = KINDS_OF_FAUCET.flatMap((kind) => {
     const child = childOf(reflectors[kind], network, faucetName(network.name));
     return child === undefined ? [] : [{ kind, child }];

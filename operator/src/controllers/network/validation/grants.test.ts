@@ -2,11 +2,13 @@
 
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { BackupBench, BUCKET, CREDENTIALS, type Spec } from "../../../../test/backup-bench.ts";
+import { BackupBench, BUCKET, CREDENTIALS, HOURLY, type Spec } from "../../../../test/backup-bench.ts";
 import { VAULT } from "../../../../test/fake-signers.ts";
 import { GRANTED, NAMESPACE } from "../../../../test/kube-harness.ts";
 import type { OperatorBench } from "../../../../test/operator-bench.ts";
 import type { Additions } from "../../../api/additions-spec.ts";
+import { STATEMENT } from "../../../api/backup-spec.ts";
+import { rfc3339 } from "../../../api/rfc3339.ts";
 import { grantLabel } from "../../../desired/labels.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { SpecReference } from "../../../plan/validation/grants.ts";
@@ -196,5 +198,55 @@ describe("a running network", () => {
     await apply({});
     await apply(part(SIDECAR));
     expect(bench.condition("Accepted").message).toContain(command("Secret"));
+  });
+});
+
+describe("a network that loses the grant of its pull Secret", () => {
+  const image = { repository: "timed", tag: "1", pullSecrets: [{ name }] };
+  const spec = { image, backup: { ...HOURLY, continuous: {} }, faucet: {} };
+
+  beforeEach(async () => {
+    await create("Secret", GRANTED);
+    await world.createSecret();
+    await apply(spec);
+    await world.reach("Verified");
+    await world.turns(3);
+    await setLabel("Secret", null);
+  });
+
+  it("keeps the pods that ship its blocks and run its faucet", async () => {
+    const deployments = () => bench.fake.table.all(KINDS.Deployment).map((each) => each.spec);
+    const before = deployments();
+    world.skip(60_000);
+    await world.turns(3);
+    expect(world.nextActions()).toEqual(["GrantObjects"]);
+    expect([before.length, deployments()]).toEqual([2, before]);
+  });
+
+  it("names the label in a repair, although Accepted names the lost claim", async () => {
+    const { tasks } = world;
+    bench.remove("PersistentVolumeClaim", "demo-val-2-data");
+    const state = { waiting: { reason: "ContainerCreating" } };
+    const status = { containerStatuses: [{ name: "timed", state }] };
+    bench.change("Pod", "demo-val-2-0", (pod) => ({ ...pod, status }));
+    tasks.apply({ action: "Restore", member: "val-2", source: "Peers" });
+    await tasks.reach("AwaitingApproval");
+    tasks.approve();
+    await tasks.turns(5);
+    expect(world.state("Accepted")).toMatch(/^StateLost/);
+    expect(tasks.state()).toContain(command("Secret"));
+    await setLabel("Secret", "true");
+    await tasks.finish();
+  });
+
+  it("names the label in a restore, and starts no pod that cannot pull its image", async () => {
+    const expectedGenesisHash = world.status().chain?.genesisHash;
+    const restore = { requestedAt: rfc3339(Date.now()), statement: STATEMENT } as const;
+    await world.applyInNewCluster(world.savedKeys(), { ...spec, expectedGenesisHash, restore });
+    await world.turns(5);
+    expect(world.state("Stalled")).toContain(command("Secret"));
+    expect([world.nextActions(), bench.names("Pod")]).toEqual([["GrantObjects"], []]);
+    await setLabel("Secret", "true");
+    await world.until(() => world.status().restore?.state === "Restored");
   });
 });
