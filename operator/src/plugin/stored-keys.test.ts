@@ -265,7 +265,8 @@ it("leaves no file that a removed recipient opens, and loses no key of those fil
   bench.change("Secret", "demo-treasury", (each) => ({ ...each, data }));
   bench.remove("Secret", "demo-val-3-keys");
   const ofPartner = bucket.keys.add("partner", Buffer.from("not ours"));
-  apply([await identityToRecipient(OTHER)]);
+  const externalPeers = [`${"ab".repeat(20)}@partner.example:24100`];
+  apply([await identityToRecipient(OTHER)], { externalPeers });
   expect(await plugin("reencrypt-keys demo")).toMatch(/^1 .*must be stored first/);
   await nextUpload();
   expect(world.state("KeysSaved")).toMatch(/^FormerRecipients: .*reencrypt-keys demo --identity/);
@@ -309,6 +310,18 @@ it("reports each removal of a recipient, and deletes unread files only on reques
     await world.reach("Stored", "KeysSaved");
     expect(await plugin("check-keys demo")).toContain("opens none");
   }
+});
+
+it("leaves a removed recipient no file from before the network was applied again", async () => {
+  await world.reach("Verified");
+  apply([RECIPIENT]);
+  await nextUpload();
+  await plant(await newest(), "earlier-uid");
+  apply([await identityToRecipient(OTHER)]);
+  await nextUpload();
+  expect(await plugin("reencrypt-keys demo", OTHER)).toContain("2 files cannot be read");
+  expect(await plugin("reencrypt-keys demo --delete-unread", OTHER)).toMatch(/^0 /);
+  expect(await plugin("check-keys demo")).toContain("opens none");
 });
 
 it("names the pod, and no task, if the bucket is not read in time", async () => {

@@ -340,7 +340,7 @@ function awaitingVolume(facts: Facts, task: TaskRun): RestoreStep | undefined {
   return { ...failed(facts, lostVolumeDeletion(facts, lost)), task: task.name };
 }
 
-export const hasPeersOutside = ({ network }: Facts): boolean =>
+export const hasPeersOutside = ({ network }: Pick<Facts, "network">): boolean =>
   isShared(network) ||
   (network.spec.externalPeers ?? []).length > 0 ||
   network.spec.expose.p2p !== undefined;

@@ -10,6 +10,7 @@ import { REENCRYPTED_ANNOTATION, reencryptionOf } from "../../api/stored-keys.ts
 import { counted } from "../../api/wording.ts";
 import { keysFileOf, storeKeysCommand } from "../../desired/backup/keys-pod.ts";
 import { listText } from "../../desired/keys/saved-objects.ts";
+import { hasPeersOutside } from "../../plan/backup/restore.ts";
 import { fetchFiles } from "../backup/fetch-keys.ts";
 import { bucketChainOf, readBucket } from "../backup/read-bucket.ts";
 import type { Dialog } from "../dialog.ts";
@@ -101,9 +102,11 @@ export async function reencryptKeys(
   };
   const bytes = await encrypt(listText(opened.file.items, header), recipients, decrypt);
 
-  // Any other series may be that of a partner.
+  // Any other series may be that of a partner. Without partners, it is from before a restore or a deletion.
   const ownSeries = new Set([network.uid, ...opened.names.map(seriesOf)]);
-  const own = files.map(({ name }) => name).filter((name) => ownSeries.has(seriesOf(name)));
+  const isOwn = (name: string): boolean =>
+    ownSeries.has(seriesOf(name)) || !hasPeersOutside({ network });
+  const own = files.map(({ name }) => name).filter(isOwn);
   const unread = own.filter((name) => !opened.names.includes(name));
   if (unread.length > 0 && !deleteUnread)
     throw new PluginError(
