@@ -11,6 +11,7 @@ import { argsOf } from "../../../test/fake-bucket.ts";
 import { VAULT } from "../../../test/fake-signers.ts";
 import { ACTIVE_PARAMETERS, FakeStatePods, stateAfter } from "../../../test/fake-state-pods.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
+import { saveFirstKeys } from "../../../test/saved-keys.ts";
 import { TaskBench } from "../../../test/task-bench.ts";
 import { BEGIN_AGAIN_ANNOTATION } from "../../api/network.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
@@ -216,6 +217,19 @@ describe("a chain that has lost two of four keys", () => {
     expect(statePods.pods()).toEqual([]);
     expect(successorSpec().validators?.membership?.treasurySecretRef?.name).toBe("demo-treasury");
     expect(bench.names("Secret")).not.toContain("next-treasury");
+  });
+
+  it("starts a successor that is a Mainnet once its keys are saved, even a day later", async () => {
+    await runUntil("Done");
+    const { chain } = successorSpec();
+    const mainnet = { id: "next-1", ...chain, profile: "Mainnet" } as const;
+    const spec = { ...successorSpec(), chain: mainnet, allowNoBackup: true };
+    bench.applyNetwork({ name: "next", spec });
+    await bench.converge("next");
+    expect(bench.condition("Accepted", "next").reason).toBe("KeysNotSaved");
+    bench.later(86_400_000);
+    await saveFirstKeys(bench, "next");
+    await startSuccessor(spec);
   });
 
   it("passes admission by vote on, as a rule of the spec and without the old votes", async () => {
