@@ -2,7 +2,13 @@
 
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { BackupBench, BUCKET, CREDENTIALS, HOURLY, type Spec } from "../../../../test/backup-bench.ts";
+import {
+  BackupBench,
+  BUCKET,
+  CREDENTIALS,
+  HOURLY,
+  type Spec,
+} from "../../../../test/backup-bench.ts";
 import { VAULT } from "../../../../test/fake-signers.ts";
 import { GRANTED, NAMESPACE } from "../../../../test/kube-harness.ts";
 import type { OperatorBench } from "../../../../test/operator-bench.ts";
