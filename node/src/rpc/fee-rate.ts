@@ -26,14 +26,15 @@ const sumOf = (outputs: readonly TxOutput[]): Satoshi =>
   outputs.reduce((sum, { value }) => sum + value, 0n);
 
 /** It allows whatever the SDK pays by default, and change that is too small to be returned. */
-function defaultLimit(api: NodeApi, { body, witnesses }: Transaction): Satoshi {
+function defaultLimit(api: NodeApi, { body, witnesses }: Transaction, fee: Satoshi): Satoshi {
   const rules = currentParams(api);
   const senders = new Set(witnesses.map(({ publicKey }) => toHex(keyHashOf(publicKey))));
   const amount = sumOf(body.outputs.filter(({ address }) => !senders.has(toHex(address))));
   const feeFor = (outputsSum: Satoshi): Satoshi =>
     requiredFee({ inputs: body.inputs.length, outputs: body.outputs.length, outputsSum }, rules);
   const excess = usualFeeLimit({ amount, leastFee: URGENT_FACTOR * feeFor(0n) });
-  return feeFor(sumOf(body.outputs)) + excess + rules.dust;
+  // Rules version 1 charge a share of the outputs, which a client may estimate from the inputs.
+  return feeFor(sumOf(body.outputs) + fee) + excess + rules.dust;
 }
 
 /**
@@ -51,7 +52,7 @@ export function feeRateFault(
   if (fee === undefined || (rate === undefined && fee <= SMALL_FEE)) return undefined;
   const limit =
     rate === undefined
-      ? defaultLimit(api, transaction)
+      ? defaultLimit(api, transaction, fee)
       : (rate * BigInt(transactionSizeBytes(transaction))) / 1_000n;
   if (fee <= limit) return undefined;
   const allowed =

@@ -126,7 +126,11 @@ it.each([
   "reports the image %s with %j, and recovers",
   async (tag, settings, [blame, cause = ""], stopped) => {
     bench.cluster.newestRules.set("ancient", 0);
-    const state = await upgradeTo(tag, { upgrade: { canary: 0, onDegraded: "Hold", ...settings } });
+    const state = await upgradeTo(tag, {
+      // Without checks, the operator does not know which rules the first image supports.
+      ...("prepare" in settings && { rules: { version: 2 } }),
+      upgrade: { canary: 0, onDegraded: "Hold", ...settings },
+    });
     expect(state?.failure).toEqual({ blame, cause: expect.stringContaining(cause) });
     expect([state?.hasBegun, bench.cluster.evicted.length]).toEqual([stopped > 0, stopped]);
     await endRun();
