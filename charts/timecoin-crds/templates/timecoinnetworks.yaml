@@ -5236,7 +5236,8 @@ spec:
                   properties:
                     schedule:
                       description: 'When full backups are taken: minute, hour, day of the month, month and day of the
-                        week, in UTC. Defaults to "0 2 * * *". With Never, only on request'
+                        week, in UTC. Defaults to "0 2 * * *" unless keep is set. With Never, only
+                        on request'
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:

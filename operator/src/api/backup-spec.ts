@@ -37,7 +37,7 @@ export const BackupSpecSchema = z
     )
       .optional()
       .describe(
-        `When full backups are taken: minute, hour, day of the month, month and day of the week, in UTC. Defaults to "${DEFAULT_SCHEDULE}". With ${NEVER}, only on request`,
+        `When full backups are taken: minute, hour, day of the month, month and day of the week, in UTC. Defaults to "${DEFAULT_SCHEDULE}" unless keep is set. With ${NEVER}, only on request`,
       ),
     keep: z
       .int()
@@ -71,7 +71,8 @@ export function shippingOf(spec: BackupSpec | undefined): ContinuousSpec | undef
 
 /** In the result, `schedule` and `continuous` are set exactly if they are on. */
 export function withBackupDefaults(spec: BackupSpec): BackupSpec {
-  const { schedule = DEFAULT_SCHEDULE } = spec;
+  // With `keep`, backups that nobody asked for would delete those that were taken on request.
+  const { schedule = spec.keep === undefined ? DEFAULT_SCHEDULE : NEVER } = spec;
   return {
     ...spec,
     schedule: schedule === NEVER ? undefined : schedule,

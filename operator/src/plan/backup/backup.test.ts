@@ -1,6 +1,7 @@
 import { parseCron } from "@timecoin/chaos/plan/schedule";
 import { expect, it } from "vitest";
 import { healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
+import { withBackupDefaults } from "../../api/backup-spec.ts";
 import { quantityBytes, quantityText } from "../../api/quantity.ts";
 import { bucketUrlOf } from "../../desired/backup/bucket.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
@@ -121,6 +122,14 @@ it("takes no backup of a copy whose validators do not sign", () => {
   expect(whyNoBackups(changed(PRUNING, "val", lose))).toBe(
     "all validators have lost their sign states",
   );
+});
+
+it("takes no backup by default that would delete one taken on request", () => {
+  expect(withBackupDefaults({ bucket }).schedule).toBe("0 2 * * *");
+  expect(withBackupDefaults({ bucket, keep: 3 })).toMatchObject({
+    schedule: undefined,
+    continuous: {},
+  });
 });
 
 it("gives a restored archive a claim for the whole backup, and a pruning member one for its share", () => {
