@@ -125,6 +125,7 @@ it("takes no backup of a copy whose validators do not sign", () => {
 });
 
 it("takes no backup by default that would delete one taken on request", () => {
+  const bucket = { endpoint: "https://s3.example", name: "chains", secretRef: { name: "s3" } };
   expect(withBackupDefaults({ bucket }).schedule).toBe("0 2 * * *");
   expect(withBackupDefaults({ bucket, keep: 3 })).toMatchObject({
     schedule: undefined,
