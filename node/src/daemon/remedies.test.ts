@@ -24,6 +24,7 @@ import { type TestDaemon, writeDaemons } from "../../test/daemon-network.ts";
 import { close, initialise } from "../../test/store-commits.ts";
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import { openLevelStore } from "../adapters/level-store/open.ts";
+import { devnetPaths } from "../devnet/devnet-plan.ts";
 import type { PortClaim } from "../devnet/devnet-ports.ts";
 import { addRunCommands } from "./run-command.ts";
 
@@ -371,6 +372,43 @@ it.each(CASES)("$code after $problem: $advice", { timeout: 3 * WAIT.timeout }, a
   await start();
   await signs();
   expect(tables()).not.toEqual(before);
+});
+
+it("continues a chain whose last blocks no node has", { timeout: 3 * WAIT.timeout }, async () => {
+  const guide = "docs/guides/standalone/restore-node.md#if-every-node-was-lost";
+  const backup = ["--backup", join(root, "backup"), "--genesis-file", devnetPaths(root).genesis];
+  const startAll = () => Promise.all(daemons.map((daemon) => daemon.start(SETTINGS)));
+  const stopAll = () => Promise.all(daemons.map((daemon) => daemon.stop()));
+  const restore = async (daemon: TestDaemon, ...flags: readonly string[]): Promise<void> =>
+    timed("chain", "restore", "-d", daemon.dataDir, ...backup, ...flags);
+  const statuses = await Promise.all(daemons.map((daemon) => daemon.status()));
+  await witness.stop();
+  await timed("chain", "save", "-d", witness.dataDir, ...backup);
+  await witness.start(SETTINGS);
+  for (let count = 0; count < 2; count++) await signs();
+  await stopAll();
+  for (const daemon of daemons) await restore(daemon);
+  await startAll();
+  await vi.waitFor(
+    async () => expect((await node.status()).self.notSigning).toContain(guide),
+    WAIT,
+  );
+  const last = `${await height()}`;
+  const init = ({ configFile }: TestDaemon): Promise<void> =>
+    timed("init", "-c", configFile, "--signed-up-to", last);
+  await stopAll();
+  await expect(init(node)).rejects.toMatchObject({
+    code: "SIGN_STATE_KEPT",
+    action: expect.stringContaining(guide),
+  });
+
+  for (const [index, daemon] of daemons.entries()) {
+    renameSync(daemon.dataDir, `${daemon.dataDir}.old`);
+    await restore(daemon, "--public-key", statuses[index]?.self.publicKey ?? "");
+    await init(daemon);
+  }
+  await startAll();
+  await signs();
 });
 
 /** Codes whose problem needs another process, release or disk, with the test that follows their advice. */
