@@ -480,5 +480,7 @@ it("the guide's command ships a validator's blocks, and leaves a branch that a r
   const { backup } = await checkInBucket(to, {});
   expect(await validator.rpc("getblockhash", [backup.height])).toBe(backup.blockHash);
   const named = { id: before.fullBackup?.id, untilHeight: before.shipped?.height };
-  expect((await checkInBucket(to, named)).backup).toMatchObject(before.shipped ?? {});
+  await expect(checkInBucket(to, named)).rejects.toMatchObject({ code: "BACKUP_LEFT_OUT" });
+  const proven = { ...named, lastHash: before.shipped?.blockHash };
+  expect((await checkInBucket(to, proven)).backup).toMatchObject(before.shipped ?? {});
 });

@@ -305,7 +305,7 @@ async function check(repository: Repository, flags: Flags): Promise<Outcome> {
 
 async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
   const folders = await repository.folders();
-  const { manifest, point, cuts, earlierEnd } = await chooseEnd(
+  const { manifest, point, cuts, earlierEnd, needsLastHash } = await chooseEnd(
     repository,
     folders,
     choiceOf(flags),
@@ -314,7 +314,14 @@ async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
   const { backup, note } = point;
   const series = await repository.series(folders, cuts);
   const report = { backup, newestBlockTime: series[0]?.newestBlockTime ?? backup.blockTime };
-  const result: BackupGenesis = { ...report, genesis: text, note, series, earlierEnd };
+  const result: BackupGenesis = {
+    ...report,
+    genesis: text,
+    note,
+    series,
+    earlierEnd,
+    ...(needsLastHash && { needsLastHash }),
+  };
   return { result, report, text };
 }
 

@@ -1,6 +1,7 @@
 // What a second restore takes after a first one has ended before the newest block.
 
 import { readFileSync } from "node:fs";
+import { remarksOn, shownStateOf } from "@timecoin/sdk/node/backup";
 import { expect, it } from "vitest";
 import { backedUpChain } from "../../test/backed-up-chain.ts";
 import { memoryBucket } from "../../test/memory-bucket.ts";
@@ -89,6 +90,50 @@ it("asks for the last block if it is unknown whether the chain continued", async
   expect([await end({ id: early, untilHeight: 4 }), await end({ untilHeight: 9 })]).toEqual([4, 9]);
   addLaterBackup();
   expect(await end()).toBe(15);
+});
+
+it("lists the backups that a restore has left out", async () => {
+  const { repository, addLaterBackup } = start();
+  await recordLeftOut(repository, blockAt(4));
+  addLaterBackup();
+  const backups = await repository.list();
+  expect(backups.map(shownStateOf)).toEqual(["Verified", "LeftOut", "Verified"]);
+  const remark = "a restore left out the blocks after 4";
+  expect(backups.map((each) => remarksOn(each).includes(remark))).toEqual([false, true, true]);
+});
+
+it.each(["left-out", "given-up"])(
+  "needs the hash of a %s block once the bucket has later blocks",
+  async (kind) => {
+    const { repository, continueAfter, end, addLaterBackup } = start();
+    const { backup } = await checkInBucket(repository, { untilHeight: 7 });
+    await (kind === "left-out" ? recordLeftOut(repository, blockAt(4)) : continueAfter(4));
+    addLaterBackup();
+    const expectRefusals = async (): Promise<void> => {
+      for (const options of [
+        { id: early, untilHeight: 5 },
+        { id: late, untilHeight: 6 },
+        { id: late },
+      ])
+        await expect(end(options)).rejects.toMatchObject({
+          code: "BACKUP_LEFT_OUT",
+          action: expect.stringContaining("--last-hash"),
+        });
+    };
+    await expectRefusals();
+    expect(await end({ id: early, untilHeight: 4 })).toBe(4);
+    expect(await end({ id: late, untilHeight: 7, lastHash: backup.blockHash })).toBe(7);
+    // This cut covers both branches, and no block follows it.
+    await recordLeftOut(repository, blockAt(4));
+    await expectRefusals();
+  },
+);
+
+it("advises an older backup for a height below the newest one", async () => {
+  await expect(start().end({ untilHeight: 4 })).rejects.toMatchObject({
+    code: "BACKUP_NOT_FOUND",
+    action: expect.stringContaining("an older backup as --id"),
+  });
 });
 
 it("writes the names of the fixture once, and refuses those of a later release", async () => {

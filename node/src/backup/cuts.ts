@@ -32,15 +32,15 @@ interface Place {
 export const isBefore = (a: BlockPosition, b: BlockPosition): boolean =>
   idPrefixOf(a) < idPrefixOf(b);
 
+export const isInCut = ({ after, until }: Cut, block: BlockPosition): boolean =>
+  isBefore(after, block) && !isBefore(until, block);
+
 /** The newest cut of this kind that has the block. */
 export const cutWith = (
   cuts: readonly Cut[],
   kind: Cut["kind"],
   block: BlockPosition,
-): Cut | undefined =>
-  cuts.findLast(
-    (cut) => cut.kind === kind && isBefore(cut.after, block) && !isBefore(cut.until, block),
-  );
+): Cut | undefined => cuts.findLast((cut) => cut.kind === kind && isInCut(cut, block));
 
 const folderOf = ({ prefix }: Place): string => `${prefix}cuts/`;
 

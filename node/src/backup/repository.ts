@@ -138,11 +138,15 @@ export class Repository {
       const last = backup.state === "Verified" ? lastAfter(ends, backup) : undefined;
       const own = cutWith(cuts, "given-up", backup);
       const cut = own ?? (last && cutWith(cuts, "given-up", last));
+      const ownLeftOut = cutWith(cuts, "left-out", backup);
+      const leftOut = ownLeftOut ?? (last && cutWith(cuts, "left-out", last));
       backups.push({
         ...backup,
         ...(last && { shipped: lastBlockOf(last) }),
         ...(own && { isAbandoned: true }),
         ...(cut && { abandonedAfter: cut.after.height }),
+        ...(ownLeftOut && { isLeftOut: true }),
+        ...(leftOut && { leftOutAfter: leftOut.after.height }),
       });
     }
     return backups;

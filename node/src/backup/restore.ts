@@ -25,7 +25,7 @@ import type { OldChainOptions } from "../daemon/backup/old-chain.ts";
 import { readGenesis } from "../daemon/genesis-file.ts";
 import { finished, walPath } from "../daemon/open-chain.ts";
 import { forgetTrust } from "../daemon/sync/pending-trust.ts";
-import { cutWith, isBefore, readCuts, recordCut } from "./cuts.ts";
+import { cutWith, isBefore, isInCut, readCuts, recordCut } from "./cuts.ts";
 import type { Folder, Repository } from "./repository.ts";
 import { type AppendOptions, appendBlocks } from "./shipped/append-blocks.ts";
 import { type EndChoice, restorePointOf } from "./shipped/restore-point.ts";
@@ -51,7 +51,8 @@ export interface RestoreOptions
 
 /**
  * The backup and the last block that the options select. `earlierEnd` is set if an earlier restore has left out that
- * block.
+ * block. `needsLastHash` is set if the bucket also has blocks from after that restore: they may be of another branch,
+ * which has the same heights.
  * @param folders those of the backups to choose from.
  */
 export async function chooseEnd(
@@ -62,7 +63,21 @@ export async function chooseEnd(
   const cuts = await readCuts(repository);
   const { manifest } = await repository.open(repository.choose(folders, options.id, cuts));
   const point = await restorePointOf(repository.shipped, manifest, options, cuts);
-  return { manifest, point, cuts, earlierEnd: cutWith(cuts, "left-out", point.backup)?.after };
+  // The oldest cut, because a later one may also cover the blocks that followed it.
+  const cut = cuts.find((each) => isInCut(each, point.backup));
+  const needsLastHash =
+    cut !== undefined && (await newestAfter(repository, cut.until)) !== undefined;
+  const earlierEnd = (needsLastHash ? cut : cutWith(cuts, "left-out", point.backup))?.after;
+  return { manifest, point, cuts, earlierEnd, needsLastHash };
+}
+
+/** The newest block in the bucket, if it is later than `block`. */
+async function newestAfter(
+  repository: Repository,
+  block: BlockPosition,
+): Promise<BlockPosition | undefined> {
+  const [newest] = await repository.newestBlocks(await repository.folders());
+  return newest !== undefined && isBefore(block, newest) ? newest : undefined;
 }
 
 /**
@@ -70,21 +85,30 @@ export async function chooseEnd(
  * @throws what the bucket does.
  */
 export async function recordLeftOut(repository: Repository, after: BlockPosition): Promise<void> {
-  const [until] = await repository.newestBlocks(await repository.folders());
-  if (until !== undefined && isBefore(after, until))
-    await recordCut(repository, { kind: "left-out", after, until });
+  const until = await newestAfter(repository, after);
+  if (until !== undefined) await recordCut(repository, { kind: "left-out", after, until });
 }
 
 async function openChosen(repository: Repository, options: CheckOptions) {
   const { id, signers, lastHash, untilHeight } = options;
   const folders = await repository.folders(id);
-  const { manifest, point, earlierEnd } = await chooseEnd(repository, folders, options);
+  const { manifest, point, earlierEnd, needsLastHash } = await chooseEnd(
+    repository,
+    folders,
+    options,
+  );
   const isEndNamed = (untilHeight ?? lastHash ?? (point.shipped ? undefined : id)) !== undefined;
-  if (earlierEnd !== undefined && !isEndNamed)
+  const reason = `${manifest.id} would be restored up to block ${point.backup.height}, but an earlier restore ended at block ${earlierEnd?.height}`;
+  if (needsLastHash && lastHash === undefined)
     throw new CodedError(
       "BACKUP_LEFT_OUT",
-      `${manifest.id} would be restored up to block ${point.backup.height}, but an earlier restore ended at block ${earlierEnd.height}`,
+      `${reason}, and the bucket has blocks from after that restore. These may be of another branch, so only its hash identifies the last block`,
+      {
+        action:
+          "Choose a backup that `timed backup list` shows as Verified, and end at a block that no restore has left out. If you do want this block, pass its hash as --last-hash.",
+      },
     );
+  if (earlierEnd !== undefined && !isEndNamed) throw new CodedError("BACKUP_LEFT_OUT", reason);
   const reading = await repository.genesis(manifest.id);
   const params = ledgerParamsOf(reading.genesis, reading.genesisHash);
   return { manifest, ...reading, point, params, signers, isHashTrusted: lastHash !== undefined };

@@ -44,6 +44,12 @@ export async function restorePointOf(
     throw new CodedError(
       "BACKUP_NOT_FOUND",
       `backup ${full.id} can be restored up to a block from ${full.height} to ${newest.height}, but not up to ${height}`,
+      {
+        action:
+          height < full.height
+            ? `Pass an older backup as --id: one that \`timed backup list\` shows with no block above ${height}.`
+            : "Pass a lower --until-height, or a newer backup from `timed backup list` as --id.",
+      },
     );
   const point =
     last === undefined || height === full.height

@@ -77,18 +77,25 @@ it("does not guess without any key", () => {
 });
 
 it("brings back the blocks that an earlier restore left out only if the request names the last one", () => {
-  const stepsFor = (height: number, fields: Partial<RestoreSpec> = {}, fullHeight?: number) => {
+  const stepsFor = (
+    height: number,
+    fields: Partial<RestoreSpec> = {},
+    fullHeight?: number,
+    needsLastHash?: true,
+  ) => {
     const backup = { ...EAST.backup, blockHash: "last", fullHeight };
     const earlierEnd = { height, blockTime: NORTH.newestBlockTime };
     const choice = chooseBackup({
       facts: PARTY,
       request: { requestedAt: "2027-03-01T10:00:00Z", ...fields },
-      found: { ...EAST, backup, genesis: "", series: [EAST], earlierEnd },
+      found: { ...EAST, backup, genesis: "", series: [EAST], earlierEnd, needsLastHash },
       nodeIDs: new Set(validator(3).map(({ nodeID }) => nodeID)),
     });
     return "nextSteps" in choice ? choice.nextSteps.map(({ action }) => action) : [];
   };
   expect(stepsFor(4)).toEqual(["ChooseBackup", "SetLastHash"]);
+  expect(stepsFor(4, { untilHeight: 9 }, 2, true)).toEqual(["SetUntilHeight", "SetLastHash"]);
+  expect(stepsFor(4, { lastHash: "last" }, 2, true)).toEqual([]);
   expect(stepsFor(4, { backupId: "9-east" }, 2)).toEqual(["SetUntilHeight", "SetLastHash"]);
   expect([stepsFor(4, { backupId: "9-east" }), stepsFor(4, { lastHash: "last" }, 2)]).toEqual([
     [],

@@ -155,8 +155,8 @@ function notOurs({ facts, found, nodeIDs }: ChoiceInput, own: readonly BackupSer
 function whyNotThisEnd({ facts, request, found }: ChoiceInput): Advice | undefined {
   const { earlierEnd, backup } = found;
   const { id, height, fullHeight, blockHash } = backup;
-  const named =
-    request.lastHash ?? request.untilHeight ?? (fullHeight ? undefined : request.backupId);
+  const byHeight = request.untilHeight ?? (fullHeight ? undefined : request.backupId);
+  const named = request.lastHash ?? (found.needsLastHash ? undefined : byHeight);
   if (earlierEnd === undefined || named !== undefined) return undefined;
   return advice(
     `an earlier restore ended at block ${earlierEnd.height}, and backup ${id} reaches block ${height} with the hash ${blockHash}. If the chain continued after that restore, the later blocks must not come back`,

@@ -124,6 +124,8 @@ export const BackupGenesis = z.object({
   series: z.array(BackupSeries).max(MAX_REPORTED_SERIES).optional(),
   /** Set if an earlier restore left out the last block of `backup`, and may have given it up: where that restore ended. */
   earlierEnd: BlockPosition.optional(),
+  /** The bucket has blocks from after that restore, so only its hash selects the last block of `backup`. */
+  needsLastHash: z.literal(true).optional(),
 });
 export type BackupGenesis = z.infer<typeof BackupGenesis>;
 
@@ -147,18 +149,31 @@ export const ListedBackup = Backup.partial()
     isAbandoned: z.literal(true).optional(),
     /** A restore has given up its blocks, or its shipped blocks, above this height. */
     abandonedAfter: z.int().min(1).optional(),
+    /** A restore has left out its last block, and the chain may have continued without it. */
+    isLeftOut: z.literal(true).optional(),
+    /** A restore has left out its blocks, or its shipped blocks, above this height. */
+    leftOutAfter: z.int().min(1).optional(),
   });
 export type ListedBackup = z.infer<typeof ListedBackup>;
 
 /** The state that a listing shows to people. */
-export const shownStateOf = ({ state, isAbandoned }: ListedBackup): string =>
-  state === "Verified" && isAbandoned === true ? "Abandoned" : state;
+export function shownStateOf({ state, isAbandoned, isLeftOut }: ListedBackup): string {
+  if (state !== "Verified") return state;
+  if (isAbandoned === true) return "Abandoned";
+  return isLeftOut === true ? "LeftOut" : state;
+}
 
 /** The lines that a listing adds to a backup. They may quote the bucket's content. */
-export const remarksOn = ({ problem, shipped, abandonedAfter }: ListedBackup): string[] => [
+export const remarksOn = ({
+  problem,
+  shipped,
+  abandonedAfter,
+  leftOutAfter,
+}: ListedBackup): string[] => [
   ...(problem ? [problem.message] : []),
   ...(shipped ? [`shipped blocks follow, up to ${shipped.height} of ${shipped.blockTime}`] : []),
   ...(abandonedAfter ? [`a restore gave up the blocks after ${abandonedAfter}`] : []),
+  ...(leftOutAfter ? [`a restore left out the blocks after ${leftOutAfter}`] : []),
 ];
 
 /** The newest first. */
