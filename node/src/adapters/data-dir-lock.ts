@@ -121,12 +121,14 @@ function damagedError(dataDir: string, cause: unknown): CodedError {
   return new CodedError("DATA_DIR_LOCK_DAMAGED", `${path} is damaged: ${reason}`, { cause });
 }
 
+export const isDataDir = (path: string): boolean => existsSync(join(path, LOCK_DIRECTORY));
+
 /** @throws CodedError DATA_DIR_MISSING if no node has used the directory. */
 export function requireDataDir(dataDir: string): void {
   const refused = (reason: string): CodedError =>
     new CodedError("DATA_DIR_MISSING", `${dataDir} ${reason}`, { details: { path: dataDir } });
   if (!existsSync(dataDir)) throw refused("does not exist");
-  if (!existsSync(join(dataDir, LOCK_DIRECTORY))) throw refused("is not a node's data directory");
+  if (!isDataDir(dataDir)) throw refused("is not a node's data directory");
 }
 
 function lockedError(dataDir: string): CodedError {

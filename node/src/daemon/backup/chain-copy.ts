@@ -6,15 +6,15 @@
 //   meanwhile.
 // - No signature covers the indexes, so a restore rebuilds them.
 
-import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, rmSync } from "node:fs";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { writeNewFile } from "@timecoin/runtime/local-files";
-import { lockDataDir, requireDataDir } from "../../adapters/data-dir-lock.ts";
+import { isDataDir, lockDataDir, requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { systemDisk } from "../../adapters/disk.ts";
 import { refuseIfHalted } from "../../adapters/halt-marker.ts";
 import { copyDurably, linkOrCopy } from "../../adapters/level-store/file-copies.ts";
@@ -36,7 +36,7 @@ import { signStatePath, writeSignState } from "../../adapters/signer/sign-state-
 import type { Store } from "../../ports.ts";
 import { BACKUP_MANIFEST, checkBackupFormat, checkDataFormats } from "../data-formats.ts";
 import { hashesOf, type Reading, readGenesis } from "../genesis-file.ts";
-import { chainDirectory, finished } from "../open-chain.ts";
+import { chainDirectory, finished, walPath } from "../open-chain.ts";
 import { forgetTrust } from "../sync/pending-trust.ts";
 import { writingTo } from "./full-disk.ts";
 import { asideFor, asideName, type OldChainOptions } from "./old-chain.ts";
@@ -81,6 +81,7 @@ export async function saveChain({
   backup,
 }: ChainCopyOptions): Promise<Audited> {
   requireDataDir(dataDir);
+  refuseOverlap(dataDir, backup);
   const [from, to] = [chainDirectory(dataDir), chainDirectory(backup)];
   return await whileDown(dataDir, async () => {
     checkBackupFormat(backup);
@@ -102,12 +103,36 @@ export async function saveChain({
   });
 }
 
+/** The path with its links resolved, as far as it exists. */
+const realPathOf = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));
+
+/** Such a backup would be deleted with the node's chain. */
+function refuseOverlap(dataDir: string, backup: string): void {
+  const chainIn = (directory: string): string =>
+    `${realPathOf(resolve(chainDirectory(directory)))}${sep}`;
+  if (chainIn(backup).startsWith(chainIn(dataDir)))
+    throw new CodedError(
+      "BACKUP_REFUSED",
+      `the chain of a backup in ${backup} would be within the node's own, ${chainDirectory(dataDir)}`,
+      { action: "Keep the backup in a directory of its own, outside the node's chain directory." },
+    );
+}
+
+/** A copy of a backup becomes a data directory when a node runs in it. */
+function refuseBackup(dataDir: string): void {
+  const hasRun = [walPath(dataDir), signStatePath(dataDir)].some((path) => existsSync(path));
+  if (!hasRun && existsSync(join(dataDir, BACKUP_MANIFEST)))
+    throw new CodedError("DATA_DIR_MISSING", `${dataDir} is a backup, not a node's data directory`);
+}
+
 /**
  * Replaces the node's chain with the backup, which is only read.
  * @throws as saveChain, and BACKUP_UNPROVEN.
  */
 export async function restoreChain(options: ChainCopyOptions): Promise<string> {
   const { dataDir, genesisFile, backup, lastHash } = options;
+  refuseOverlap(dataDir, backup);
   return await replaceChain(options, async (to) => {
     const from = chainOfBackup(backup);
     const view = `${to}-from`;
@@ -151,12 +176,23 @@ export const signStateWarning = ({ dataDir }: Pick<ChainCopyOptions, "dataDir">)
     : `warning: ${dataDir} has no sign state, and --public-key is missing. A validator will refuse to start there (SIGN_STATE_MISSING). For a validator, run this command again with --public-key. A full node can ignore this.\n`;
 
 /**
- * Leaves the node without blocks. It needs no free space unless the old chain is kept.
+ * Leaves the node without blocks. It needs no free space unless the old chain is kept. A directory without a
+ * chain is no error, because the operator also drops the chain of a new claim, and may repeat the command.
  * @throws CodedError DATA_DIR_*, NODE_HALTED, STORE_*.
  */
 export async function dropChain({ dataDir, keepOld }: ChainCopyOptions): Promise<string> {
+  const none = `nothing to drop: ${dataDir} has no chain`;
+  refuseBackup(dataDir);
+  if (!isDataDir(dataDir) && !existsSync(chainDirectory(dataDir))) return none;
+  requireDataDir(dataDir);
   return await whileDown(dataDir, async () => {
     const target = realDirectory(chainDirectory(dataDir));
+    // A link whose target is missing needs a new, empty one.
+    const isLink = lstatSync(chainDirectory(dataDir), { throwIfNoEntry: false }) !== undefined;
+    if (existsSync(target) ? readdirSync(target).length === 0 : !isLink) {
+      removeUnfinished(target);
+      return none;
+    }
     const aside = keepOld === true && existsSync(target) ? asideName(target) : undefined;
     if (aside !== undefined) moveTo(target, aside);
     emptyDatabase(target);
@@ -224,9 +260,10 @@ export async function swapChain<T>(
 
 /**
  * Runs `work` under the data directory lock. Refuses a halted node, whose chain may be wrong and is
- * evidence.
+ * evidence, and a backup that was passed as the data directory.
  */
 export async function whileDown<T>(dataDir: string, work: () => Promise<T>): Promise<T> {
+  refuseBackup(dataDir);
   const lock = await lockDataDir(dataDir);
   try {
     refuseIfMoved(dataDir);

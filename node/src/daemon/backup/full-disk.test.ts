@@ -1,7 +1,7 @@
 // The commands that write a copy of a chain, when the disk of that copy is full.
 
 import { execFileSync } from "node:child_process";
-import fs from "node:fs";
+import fs, { rmSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -52,6 +52,8 @@ it.each<[string, (paths: Paths) => Promise<unknown>]>([
   );
   for (const directory of [source, full, free]) fs.mkdirSync(directory);
   execFileSync("tar", ["-xzf", FIXTURE, "-C", source]);
+  // The backup also serves as a data directory.
+  rmSync(join(source, "backup.json"));
   await (await lockDataDir(source)).release();
   failBelow(full);
   const genesisFile = join(source, "genesis.json");
