@@ -3,6 +3,7 @@
 import type { AddressNetwork } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 
@@ -76,13 +77,20 @@ export interface Search {
   readonly hasHistory: boolean;
 }
 
-/** The search ends after `gap` unused addresses in a row, or at a used one beyond `most`. */
+/**
+ * The search ends after `gap` unused addresses in a row, or at a used one beyond `most`. The first `known` addresses
+ * count as used.
+ */
 export async function searchUsed(
   client: RpcClient,
   addressAt: (index: number) => string,
-  { gap, most }: { readonly gap: number; readonly most: number },
+  {
+    gap,
+    most,
+    known = 0,
+  }: { readonly gap: number; readonly most: number; readonly known?: number },
 ): Promise<Search> {
-  let [used, searched, hasHistory] = [0, 0, true];
+  let [used, searched, hasHistory] = [known, known, true];
   while (searched < used + gap && used <= most) {
     const length = Math.min(used + gap - searched, PARALLEL_ADDRESSES);
     const next = Array.from({ length }, (_, at) => addressAt(searched + at));
@@ -92,4 +100,16 @@ export async function searchUsed(
     searched += length;
   }
   return { used, searched, hasHistory };
+}
+
+/** For a search whose gap the user has not chosen. @throws CodedError HISTORY_INCOMPLETE */
+export function requireHistory(client: RpcClient, chain: ChainFacts, search: Search): void {
+  if (!chain.inheritsState && search.hasHistory) return;
+  throw new CodedError(
+    "HISTORY_INCOMPLETE",
+    `${client.url} lacks ${chain.inheritsState ? "the history of the chain that it continues" : "the full history"}, so emptied addresses look unused, and coins after them may be missed`,
+    {
+      action: `Give --gap with more addresses than you have ever used, such as --gap ${SEARCH_GAP}.`,
+    },
+  );
 }

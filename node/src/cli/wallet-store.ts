@@ -161,11 +161,17 @@ export async function changeWallet(
 
 export type UnlockedKey = KeyPair | ValidatorKey;
 
+export interface OpenKeyring {
+  readonly keys: readonly UnlockedKey[];
+  /** Only a wallet file has one. */
+  readonly phrase?: string;
+}
+
 /** The keys of a wallet file, or the one of a plain key file or a key reference. */
 export interface Keyring {
   readonly publicKeys: readonly [Uint8Array, ...Uint8Array[]];
   /** Asks for the passphrase, if there is one. */
-  unlock(io: CliIo, options: PassphraseOptions & IdentityOptions): Promise<readonly UnlockedKey[]>;
+  unlock(io: CliIo, options: PassphraseOptions & IdentityOptions): Promise<OpenKeyring>;
 }
 
 export function wipeKeys(keys: readonly PayingKey[]): void {
@@ -178,7 +184,7 @@ export function readKeyring(path: string): Keyring {
     const key = readStoredKey(path, text);
     return {
       publicKeys: [key.publicKey],
-      unlock: (_io, options) => Promise.resolve([key.open(options)]),
+      unlock: (_io, options) => Promise.resolve({ keys: [key.open(options)] }),
     };
   }
   const file = parseWallet(text, path);
@@ -186,6 +192,6 @@ export function readKeyring(path: string): Keyring {
   invariant(first !== undefined, "a wallet has a key");
   return {
     publicKeys: [first, ...others],
-    unlock: async (io, options) => (await unlockWallet(io, path, options, file)).keys,
+    unlock: (io, options) => unlockWallet(io, path, options, file),
   };
 }

@@ -165,7 +165,7 @@ async function signPayment(
   if (options.dryRun) return show(io, command, summary);
   // Before the prompt, so that the user can still decline.
   if (!isJson(command)) io.out(formatForPeople(summary));
-  const keys = await keyring.unlock(io, options);
+  const { keys } = await keyring.unlock(io, options);
   const { hex } = await signWithKeys(review.draft, keys).finally(() => wipeKeys(keys));
   if (out !== undefined) writeNewFile(out, `${hex}\n`, FILE_MODE);
   const signed = out === undefined ? { hex } : { file: out };

@@ -6,6 +6,7 @@ import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { MAX_COINS } from "@timecoin/sdk/build-transfer";
+import { MAX_ADDRESSES } from "@timecoin/sdk/wallet-file";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { spendingOf } from "../receivers.ts";
@@ -101,6 +102,12 @@ export function addPaymentCommands(program: Command, io: CliIo): void {
       return pay(io, { spending: spendingOf(words, options.csv, warnInPreview) }, options, command);
     },
   );
+  for (const command of [one, many])
+    command.option(
+      "--gap <addresses>",
+      "for `all` from a wallet file: end the search for coins at later addresses after this many unused ones in a row. A node without the full history needs it",
+      wholeNumber(1, MAX_ADDRESSES),
+    );
   const coins = wholeNumber(2, 1_000_000);
   const merging = program
     .command("merge-utxos")

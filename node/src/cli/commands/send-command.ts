@@ -28,7 +28,8 @@ import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
 import { type IdentityOptions, identityOption } from "../stored-key.ts";
-import { readKeyring, type UnlockedKey, wipeKeys } from "../wallet-store.ts";
+import { refuseUnlistedCoins } from "../unlisted-coins.ts";
+import { type OpenKeyring, readKeyring, type UnlockedKey, wipeKeys } from "../wallet-store.ts";
 import { amountOf, show, warn } from "./command-tools.ts";
 import { forPeople, PaymentSession } from "./payment-session.ts";
 
@@ -53,6 +54,7 @@ export interface SendOptions extends KeyOptions {
   readonly preview?: true;
   readonly dryRun?: true;
   readonly signOnly?: true;
+  readonly gap?: number;
 }
 
 /** @throws CodedError CLI_USAGE */
@@ -74,7 +76,7 @@ export class Payer implements Disposable {
   readonly #io: CliIo;
   readonly #keyring: ReturnType<typeof readKeyring>;
   readonly #fees: Pick<AttemptTerms, "leastFee" | "maxFee">;
-  #keys: readonly UnlockedKey[] | undefined;
+  #open: OpenKeyring | undefined;
 
   constructor(io: CliIo, options: KeyOptions) {
     const { key, fee, maxFee } = options;
@@ -95,6 +97,18 @@ export class Payer implements Disposable {
     this.stored = new StoredPayment(fileStore(paymentsDir), idempotencyKey);
   }
 
+  async #unlock(): Promise<OpenKeyring> {
+    this.#open ??= await this.#keyring.unlock(this.#io, this.options);
+    return this.#open;
+  }
+
+  /** @throws CodedError if the file's phrase has coins that the file's keys cannot spend. */
+  async requireAllKeys({ client }: PaymentSession, gap: number | undefined): Promise<void> {
+    const { keys, phrase } = await this.#unlock();
+    if (phrase === undefined) return;
+    await refuseUnlistedCoins(client, { file: this.options.key, phrase, known: keys.length }, gap);
+  }
+
   async termsOf({
     client,
     genesis,
@@ -102,12 +116,12 @@ export class Payer implements Disposable {
   }: PaymentSession): Promise<
     Omit<AttemptTerms, "keys"> & { readonly keys: readonly UnlockedKey[] }
   > {
-    this.#keys ??= await this.#keyring.unlock(this.#io, this.options);
+    const { keys } = await this.#unlock();
     return {
       client,
       genesis,
       genesisHash,
-      keys: this.#keys,
+      keys,
       ...this.#fees,
       isNodeTrusted: this.options.trustNode,
       randomBytes: this.#io.randomBytes,
@@ -152,7 +166,7 @@ export class Payer implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    wipeKeys(this.#keys ?? []);
+    wipeKeys(this.#open?.keys ?? []);
   }
 }
 
@@ -200,7 +214,9 @@ export async function pay(
   using payer = new Payer(io, options);
   const { stored } = payer;
   const session = await PaymentSession.resume(io, command, payer.options, stored);
+  let searched: Promise<void> | undefined;
   const sign = async () => {
+    if (spending.kind === "all") await (searched ??= payer.requireAllKeys(session, options.gap));
     const terms = await payer.termsOf(session);
     const keys = payingAmong(terms.keys, order);
     const claim = stored?.claim.bind(stored);

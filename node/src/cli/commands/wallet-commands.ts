@@ -22,6 +22,7 @@ import {
   balanceOf,
   chainAt,
   findLastUsed,
+  requireHistory,
   SEARCH_GAP,
   type Search,
   searchUsed,
@@ -105,10 +106,11 @@ async function extentOf({ io, options, command }: Call, phrase: string): Promise
   const client = clientOf(io, command);
   const action =
     "Restore with a node that has caught up, or name the number of addresses with --count.";
-  const { network, caughtUp, inheritsState } = await chainAt(client).catch((cause: unknown) => {
+  const chain = await chainAt(client).catch((cause: unknown) => {
     if (!(cause instanceof CodedError) || cause.code !== "RPC_UNREACHABLE") throw cause;
     throw new CodedError(cause.code, cause.message, { cause, action });
   });
+  const { network, caughtUp } = chain;
   if (!caughtUp)
     throw new CodedError("HISTORY_INCOMPLETE", `${client.url} is still catching up`, { action });
   const keyAt = keysOfPhrase(phrase);
@@ -119,14 +121,7 @@ async function extentOf({ io, options, command }: Call, phrase: string): Promise
       "CLI_USAGE",
       `the address with index ${search.used - 1} is used, and a wallet has at most ${MAX_ADDRESSES}. Restore those with --count ${MAX_ADDRESSES}, and derive later keys with the SDK`,
     );
-  if ((inheritsState || !search.hasHistory) && command.getOptionValueSource("gap") === "default")
-    throw new CodedError(
-      "HISTORY_INCOMPLETE",
-      `${client.url} lacks ${inheritsState ? "the history of the chain that it continues" : "the full history"}, so emptied addresses look unused, and coins after them may be missed`,
-      {
-        action: `Give --gap with more addresses than you have ever used, such as --gap ${SEARCH_GAP}.`,
-      },
-    );
+  if (command.getOptionValueSource("gap") === "default") requireHistory(client, chain, search);
   warn(io, command, limitOfSearch(search));
   return { count: Math.max(search.used, 1), network, searched: search.searched };
 }
