@@ -4,11 +4,11 @@
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { Reloading, readCompleteText } from "@timecoin/runtime/internal/reloading";
-import { readText } from "@timecoin/runtime/local-files";
+import { readText, reasonWithoutPath } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
 import { originOf, trustIn } from "../adapters/http/endpoint-flags.ts";
 import { FirstConnection } from "../adapters/http/first-connection.ts";
@@ -213,7 +213,7 @@ function tokenIn(path: string): string {
   try {
     token = readCompleteText(path);
   } catch (cause) {
-    throw misconfigured(`the web identity token cannot be read: ${reasonOf(cause)}`);
+    throw misconfigured(`the web identity token cannot be read: ${reasonWithoutPath(cause)}`);
   }
   if (/^[\w.~+/=|-]+$/.test(token)) return token;
   throw misconfigured(`${path} must hold only a web identity token, on one line`);

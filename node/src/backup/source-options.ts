@@ -2,7 +2,7 @@
 
 import { getPriority, setPriority } from "node:os";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { readText } from "@timecoin/runtime/local-files";
+import { readSecretFile, readText } from "@timecoin/runtime/local-files";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { BACKUP_SERIES, backupToken, MAX_NOTE_BYTES } from "@timecoin/sdk/node/backup";
 import { Option } from "commander";
@@ -41,7 +41,10 @@ export function tokenOf({ nodeKeyFile, tokenFile }: TokenFlags): string {
   if (nodeKeyFile !== undefined && tokenFile !== undefined)
     throw usage("pass either --node-key-file or --token-file");
   if (nodeKeyFile !== undefined) return backupToken(readSeedFile(nodeKeyFile).seed);
-  const saved = tokenFile === undefined ? process.env["TIMED_BACKUP_TOKEN"] : readText(tokenFile);
+  const saved =
+    tokenFile === undefined
+      ? process.env["TIMED_BACKUP_TOKEN"]
+      : readSecretFile(tokenFile, "--token-file");
   const token = saved?.trim().toLowerCase() ?? "";
   // Any other text could be a key, which must not be sent.
   if (/^[0-9a-f]{64}$/.test(token)) return token;

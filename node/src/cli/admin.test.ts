@@ -177,7 +177,7 @@ it("changes the other nodes of a devnet if one fails, and names that one", async
   reply = { level: "debug" };
   const { code, out, err } = await run(`--json log-level debug --devnet ${folder}`);
   expect(JSON.parse(out)).toEqual([
-    { node: "node-1", error: expect.stringContaining("admin-token") },
+    { node: "node-1", error: expect.stringContaining("the admin token") },
     { node: "node-2", level: "debug" },
   ]);
   expect([code, err]).toEqual([3, expect.stringContaining("not confirmed on node-1")]);

@@ -246,6 +246,9 @@ type Warn = (message: string) => void;
 function receiversIn(path: string, warn?: Warn): readonly Receiver[] {
   const text = readText(path);
   try {
+    // The file may hold a secret, which other errors would quote.
+    if (!/TIME[01]\w{20}/i.test(text))
+      throw new CodedError("RECEIVERS_INVALID", "it lists no receiver: no line has an address");
     const { receivers, ignoredColumns } = parseReceivers(text);
     if (ignoredColumns.length > 0)
       warn?.(`${path}: these columns are ignored: ${ignoredColumns.map(quoted).join(", ")}`);

@@ -2,9 +2,9 @@
 // argument, and no error quotes them or the name of their file.
 
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { readSecretFile } from "@timecoin/runtime/local-files";
 import { checkedHeaders } from "@timecoin/sdk/endpoint";
 import type { CliIo } from "./cli-io.ts";
-import { readSecretFile } from "./secrets.ts";
 
 const MAX_HEADER_BYTES = 16 * 1024;
 

@@ -2,9 +2,9 @@
 // argument, which other users and the shell's history would see. No error quotes a secret, nor the name of its file,
 // because a user may have put the secret in its place.
 
-import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
-import { readUpTo } from "@timecoin/runtime/bounded-read";
+import { readSecretFile, unreadableSecret } from "@timecoin/runtime/local-files";
 import { printable } from "@timecoin/runtime/pure/print";
 import { plainPhrase } from "@timecoin/sdk/phrase";
 import type { Command } from "commander";
@@ -37,20 +37,6 @@ interface Source {
   readonly file: string | undefined;
 }
 
-function unreadable(option: string, cause: unknown): CodedError {
-  const reason = (cause as NodeJS.ErrnoException).code ?? reasonOf(cause);
-  return new CodedError("CLI_FILE", `the file of ${option} cannot be read: ${reason}`);
-}
-
-/** @throws CodedError CLI_FILE. */
-export function readSecretFile(file: string, option: string, maxBytes: number): string {
-  try {
-    return decodeText(readUpTo(file, maxBytes));
-  } catch (cause) {
-    throw unreadable(option, cause);
-  }
-}
-
 /** Undefined if the terminal has to ask. */
 async function given(io: CliIo, { option, file = "" }: Source): Promise<string | undefined> {
   if (file !== "" && file !== "-") return readSecretFile(file, option, MAX_SECRET_BYTES);
@@ -58,7 +44,7 @@ async function given(io: CliIo, { option, file = "" }: Source): Promise<string |
   try {
     return decodeText(await io.readInput(MAX_SECRET_BYTES));
   } catch (cause) {
-    throw unreadable(option, cause);
+    throw unreadableSecret(option, cause);
   }
 }
 

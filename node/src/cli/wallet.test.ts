@@ -80,6 +80,15 @@ const piping = (text: string): Partial<CliIo> => ({
   readInput: () => Promise.resolve(Buffer.from(text)),
 });
 
+/** These addresses have had payments. The history begins with block `completeFrom`. */
+function withHistory(indexes: readonly number[], completeFrom = 0): void {
+  const [paid, page] = [indexes.map(addressAt), { completeFrom, completeTo: 9, height: 9 }];
+  intercept = (method, { address }) =>
+    method === "listpayments"
+      ? { ...page, payments: paid.filter((each) => each === address) }
+      : undefined;
+}
+
 describe("a wallet file", () => {
   it("is private, is never overwritten, and shows its phrase on a terminal only", async () => {
     expect(await failure("wallet create @new", typing("12345678", "12345679"))).toMatch(
@@ -118,6 +127,23 @@ describe("a wallet file", () => {
     expect(await failure(`send ${TO} 1 --key @w`, typing("wrong"))).toMatch(/^2 PASSPHRASE_WRONG/);
   });
 
+  it("repeats no secret that is given in place of its file, or as a list of receivers", async () => {
+    const [token, key] = ["sausage".repeat(6), formatSeed(NODE.seed)];
+    write("phrase", PHRASE);
+    write("key", key);
+    for (const args of [
+      ["get-balance", "--token-file", token],
+      ["send", TO, "1", "--key", key],
+      ["send", TO, "1", "--key", PHRASE],
+      ["send-many", "--csv", path("phrase"), "--key", path("w")],
+      ["send-many", "--csv", path("key"), "--key", path("w")],
+    ]) {
+      const { err } = await runInMemory(args, { node });
+      expect(err).toMatch(/^error (CLI_FILE|RECEIVERS_INVALID)/);
+      expect(err).not.toMatch(new RegExp(`sausage|${toHex(NODE.seed).slice(0, 8)}|seed`));
+    }
+  });
+
   it("loses no address to commands that run at once, or to a new passphrase", async () => {
     symlinkSync(path("w"), path("link"));
     const added = await Promise.all(
@@ -148,15 +174,6 @@ describe("a wallet file", () => {
   });
 
   describe("that is restored", () => {
-    /** These addresses have had payments. The history begins with block `completeFrom`. */
-    function withHistory(indexes: readonly number[], completeFrom = 0): void {
-      const [paid, page] = [indexes.map(addressAt), { completeFrom, completeTo: 9, height: 9 }];
-      intercept = (method, { address }) =>
-        method === "listpayments"
-          ? { ...page, payments: paid.filter((each) => each === address) }
-          : undefined;
-    }
-
     async function restore(flags: string, more?: Partial<CliIo>) {
       const line = `--json wallet restore @r --phrase-file -${flags}`;
       const { out, err } = await run(line, { ...piping(PHRASE.toUpperCase()), ...more });
@@ -245,13 +262,32 @@ describe("a payment from a wallet", () => {
       amount: "3.5",
       receivers: 2,
     });
-    await json(`send ${TO} ALL ${PAY}`);
+    await json(`send ${TO} ALL --gap 5 ${PAY}`);
     node.settle();
     expect(await json("wallet balance @w", { env: {} })).toMatchObject({ amount: "0" });
     write("key", formatSeed(NODE.seed));
     expect(await json("wallet balance @key")).toMatchObject({
       amount: expect.stringMatching(/^9\.97/),
     });
+  });
+
+  it("of `all` leaves no coins at addresses that the file does not list", async () => {
+    for (const index of [0, 30]) node.reward(keyAt(index), 10n * TIME);
+    withHistory([0, 30]);
+    const all = `send ${TO} all ${PAY}`;
+    const refusal = await failure(all);
+    expect(refusal).toMatch(/^2 CLI_USAGE: nothing was sent: 10 TIME /);
+    expect(refusal).toContain(`wallet new-address ${path("w")} --count 28`);
+    await json("wallet new-address @w --count 28");
+    expect(await json(`${all} --gap 5`)).toMatchObject({ inputs: 2 });
+  });
+
+  it("of `all` ignores emptied addresses, and needs --gap at a node that lacks history", async () => {
+    node.reward(keyAt(0), 10n * TIME);
+    withHistory([0, 4], 5);
+    const all = `send ${TO} all ${PAY}`;
+    expect(await failure(all)).toMatch(/HISTORY_INCOMPLETE.*--gap/s);
+    expect(await json(`${all} --gap 5`)).toMatchObject({ inputs: 1 });
   });
 
   it("merges the smallest coins, of one address or of all", async () => {
@@ -349,6 +385,13 @@ describe("signing offline", () => {
     write("draft", (await draft()).replace(toHex(node.genesisHash), "ab".repeat(32)));
     expect(await sign()).toMatch(/CLI_CHAIN_MISMATCH/);
     expect(await failure("sign-payment @draft --key @w")).toMatch(/^2 CLI_USAGE: give --genesis/);
+  });
+
+  it("builds no transaction from outputs that name an address twice", async () => {
+    const inputs = JSON.stringify([{ txid: "ab".repeat(32), vout: 0 }]);
+    expect(await failure(`create-raw-transaction ${inputs} {"${TO}":"1","${TO}":"2"}`)).toMatch(
+      /^2 .*twice/,
+    );
   });
 
   it("signs a transaction that was built elsewhere", async () => {

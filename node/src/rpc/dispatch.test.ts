@@ -204,6 +204,13 @@ describe("JSON-RPC 2.0", () => {
     expect(await send('[{"jsonrpc":"2.0","method":"uptime"}]')).toBeUndefined();
   });
 
+  it("refuses outputs that name an address twice, of which JSON would keep one", async () => {
+    const body = '{"id":1,"method":"createrawtransaction","params":[[],{"A":"1","A":"2"}]}';
+    expect(await send(body)).toMatchObject({
+      error: { code: -32600, message: expect.stringContaining("a name twice") },
+    });
+  });
+
   it("refuses what is not JSON, and what is not a request", async () => {
     for (const body of ["", "{", '{"jsonrpc":"2.0","method":"getblockcount","id":1}x']) {
       expect(await send(body)).toMatchObject({ id: null, error: { code: -32700 } });

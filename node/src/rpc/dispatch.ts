@@ -82,6 +82,10 @@ const REFUSED_BODIES = {
     "RPC_INVALID_REQUEST",
     `the body holds more than ${MAX_BODY_VALUES} values`,
   ),
+  repeatedName: refusal(
+    "RPC_INVALID_REQUEST",
+    "an object has a name twice. To pay an address twice, give a list with one object for each output",
+  ),
 } as const;
 
 function unknownMethod(name: string): Outcome {

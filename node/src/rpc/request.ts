@@ -1,6 +1,7 @@
 // Parses JSON-RPC 2.0 requests, and the 1.x requests of older Bitcoin wallets. A body is one
 // request or a batch. Ids are echoed unchanged.
 
+import { hasRepeatedName } from "@timecoin/protocol/types/repeated-name";
 import { isFields, parseKeepingIds, type RawNumber } from "./raw-ids.ts";
 
 export type RequestId = string | number | RawNumber | null;
@@ -39,9 +40,15 @@ function versionOf(jsonrpc: unknown): Version | undefined {
 /** The body's JSON, or why it is rejected. */
 export function readBody(
   text: string,
-): { readonly value: unknown } | { readonly refused: "notJson" | "tooManyValues" } {
+):
+  | { readonly value: unknown }
+  | { readonly refused: "notJson" | "tooManyValues" | "repeatedName" } {
   try {
-    return parseKeepingIds(text) ?? { refused: "tooManyValues" };
+    const read = parseKeepingIds(text);
+    if (read === undefined) return { refused: "tooManyValues" };
+    // Only this method has addresses as names, so no other request pays for the scan.
+    const dropsOutput = text.includes('"createrawtransaction"') && hasRepeatedName(text);
+    return dropsOutput ? { refused: "repeatedName" } : read;
   } catch {
     return { refused: "notJson" };
   }

@@ -10,8 +10,31 @@ import { readUpTo } from "./bounded-read.ts";
 
 const MAX_TEXT_BYTES = 8 * 1024 * 1024;
 
-const fileError = (path: string, cause: unknown): CodedError =>
-  new CodedError("CLI_FILE", `${path}: ${reasonOf(cause)}`, { cause });
+/** The content of a key file, or a recovery phrase. */
+const LIKE_SECRET = /^\s*\{|^\s*(\p{L}+\s+){11}/u;
+
+/** Why a file cannot be read, without its path, which is in the message of a system error. */
+export const reasonWithoutPath = (cause: unknown): string =>
+  (cause as NodeJS.ErrnoException).code ?? reasonOf(cause);
+
+function fileError(path: string, cause: unknown): CodedError {
+  if (!LIKE_SECRET.test(path))
+    return new CodedError("CLI_FILE", `${path}: ${reasonOf(cause)}`, { cause });
+  const reason = `a file's content seems to be given in place of its path: ${reasonWithoutPath(cause)}`;
+  return new CodedError("CLI_FILE", reason);
+}
+
+export const unreadableSecret = (option: string, cause: unknown): CodedError =>
+  new CodedError("CLI_FILE", `the file of ${option} cannot be read: ${reasonWithoutPath(cause)}`);
+
+/** Its error names the option, because a user may have given the secret in place of the path. */
+export function readSecretFile(path: string, option: string, maxBytes = MAX_TEXT_BYTES): string {
+  try {
+    return decodeText(readUpTo(path, maxBytes));
+  } catch (cause) {
+    throw unreadableSecret(option, cause);
+  }
+}
 
 /** The text of a file of at most 8 MiB. */
 export function readText(path: string): string {

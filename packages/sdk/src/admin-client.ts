@@ -4,7 +4,7 @@
 import { connect, type TLSSocket } from "node:tls";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { readText } from "@timecoin/runtime/local-files";
+import { readSecretFile } from "@timecoin/runtime/local-files";
 import { request } from "@timecoin/runtime/node-http";
 import * as z from "zod";
 import { boundedText, parseJson, responseTo } from "./http.ts";
@@ -101,7 +101,8 @@ async function exchange(socket: TLSSocket, call: AdminCall, token: string): Prom
  * ADMIN_UNREACHABLE or RPC_BAD_ANSWER.
  */
 export async function callAdmin(target: AdminTarget, call: AdminCall): Promise<unknown> {
-  const token = "token" in target ? target.token : readText(target.tokenFile).trim();
+  const token =
+    "token" in target ? target.token : readSecretFile(target.tokenFile, "the admin token").trim();
   const socket = await connectTo(target);
   let text: string;
   try {

@@ -3,6 +3,7 @@
 
 import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { hasRepeatedName } from "@timecoin/protocol/types/repeated-name";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { millisecondsOption, secondsOption } from "@timecoin/runtime/duration-option";
 import { printable } from "@timecoin/runtime/pure/print";
@@ -51,13 +52,19 @@ function heightOrHash(value: string): string | number {
 }
 
 function json(text: string): unknown {
+  const plain = plainJson(text);
+  let value: unknown;
   try {
-    return JSON.parse(plainJson(text));
+    value = JSON.parse(plain);
   } catch (cause) {
     throw new InvalidArgumentError(
       `expected JSON, in single quotes for the shell: ${reasonOf(cause)}.`,
     );
   }
+  if (!hasRepeatedName(plain)) return value;
+  throw new InvalidArgumentError(
+    "an object has a name twice. To pay an address twice, give a list with one object for each output.",
+  );
 }
 
 /** A CLI call may not wait as long as the node allows: `fetch` gives up after 300 s. */

@@ -102,6 +102,8 @@ function credentialsOf(flags: VaultFlags): Pick<VaultSettings, "credentialFile" 
       /^auth\//,
       "",
     );
+    if (/^eyJ[\w-]+\.[\w-]+\./.test(vaultJwtFile?.trim() ?? ""))
+      throw usage("--vault-jwt-file takes the path of a file, not the token itself");
     const login = { role: nameOf("--vault-role", vaultRole), mount };
     return { credentialFile: vaultJwtFile ?? SERVICE_ACCOUNT_TOKEN, login };
   }
