@@ -14,6 +14,8 @@ const PATCHES_PARTY =
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
   "guides/standalone/bucket.md: Prerequisites": SETS_VARIABLES,
+  "guides/standalone/restore-node.md: If every node was lost":
+    "node/src/daemon/remedies.test.ts follows the steps, and node/src/cli/signer.test.ts runs the rewind as it is printed",
   "guides/consortium/consortium-founding.md: Accept the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Assemble the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Publish your entry": FOUNDS,

@@ -181,10 +181,14 @@ describe("signer", () => {
     ])
       expect(await json(`signer serve ${chain}`)).toMatchObject({ changed });
     expect((await run(`signer status ${at}`)).out).toContain("precommit in round 0 of height 9");
-    expect(await run(`signer rewind ${own} --height 5 --force`)).toMatchObject({
-      code: 0,
-      err: risk,
-    });
+    const guide = readFileSync("docs/guides/standalone/restore-node.md", "utf8");
+    const printed = (/time-cli (signer rewind [^`]*)/.exec(guide)?.[1] ?? "")
+      .replaceAll(/[\s\\]+/g, " ")
+      .replace("$SIGNER", at.split(" ")[1] ?? "")
+      .replace("admin-key.json", "./admin")
+      .replace("$GENESIS_HASH", toHex(node.genesisHash))
+      .replace("$HEIGHT", "5");
+    expect(await run(printed.trim())).toMatchObject({ code: 0, err: risk });
     expect(await json(`signer status ${at}`)).toMatchObject({ last: null });
   });
 });
