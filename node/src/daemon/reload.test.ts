@@ -108,7 +108,7 @@ it("does not wait for a pipe that nobody writes to", () => {
   written = ok(configOf({ admin: { tokenFile: pipe } }));
   expect(reload.reload()).toMatchObject({
     code: "ADMIN_TOKEN_FILE",
-    reason: `${pipe}: it is not a plain file`,
+    reason: "the file of admin.tokenFile cannot be read: it is not a plain file",
   });
 });
 

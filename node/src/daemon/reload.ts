@@ -3,10 +3,11 @@
 // reported and waits for the next start. An invalid configuration is logged and changes nothing.
 // The token is valid only while its file holds it, so replacing or deleting the file needs no reload.
 
-import { fail, ok, orThrow, type Result, reasonOf } from "@timecoin/protocol/types/errors";
+import { fail, ok, orThrow, type Result } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
 import type { LevelControl } from "@timecoin/runtime/level-control";
+import { unreadableSecret } from "@timecoin/runtime/local-files";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { valueAt } from "@timecoin/sdk/node/config-layer";
 import { CONFIG_LEAVES } from "@timecoin/sdk/node/config-leaves";
@@ -115,7 +116,7 @@ function readToken(path: string): Result<BearerToken, "ADMIN_TOKEN_FILE"> {
   try {
     text = decodeText(readPlainFile(path, MAX_TOKEN_FILE_BYTES));
   } catch (cause) {
-    return fail("ADMIN_TOKEN_FILE", `${path}: ${reasonOf(cause)}`);
+    return fail("ADMIN_TOKEN_FILE", unreadableSecret(TOKEN, cause).message);
   }
   const token = BearerToken.read(text);
   return token.ok ? token : fail(token.code, `${path}: ${token.reason}`);
