@@ -366,10 +366,10 @@ describe("the operator", () => {
         timeoutMs: 120_000,
       });
       expect(printed).toContain(`${name} serverside-applied (server dry run)`);
-      // No pod runs here, so a Mainnet's keys are never stored.
+      // No pod runs here, so the operator cannot search the bucket of a valid spec.
       const path = '--output=jsonpath={.status.conditions[?(@.type=="Accepted")].reason}';
       const reason = async () => (await kube.run(["-n", name, "get", "tcn", name, path])).stdout;
-      await expect.poll(reason, { timeout: 100_000 }).toMatch(/^(Valid|KeysNotSaved)$/);
+      await expect.poll(reason, { timeout: 100_000 }).toMatch(/^(Valid|BucketUnchecked)$/);
       await kube.run(["-n", name, "delete", "tcn", name]);
     });
   });
@@ -386,6 +386,9 @@ describe("the operator", () => {
     });
     // Under these rules, no pod has to check the image first.
     const spec = { ...EVERY_PART, rules: { version: 1 } };
+    // Nor does a pod have to search the bucket, if that is added once the chain has begun.
+    await kube.apply(smallNetwork("whole", product, { ...spec, backup: undefined }));
+    await kube.run(["wait", "tcn/whole", "--for=jsonpath={.status.chain}", "--timeout=100s"]);
     await kube.apply(smallNetwork("whole", product, spec));
     const kinds = "cm,secret,svc,sa,pvc,sts,deploy,pdb,netpol,ing,tcg,tcnode,tckey";
     const args = ["get", kinds, "-l", "timecoin.dev/network=whole", "-o=jsonpath={.items[*].kind}"];
