@@ -9,7 +9,6 @@ import { operatorFiles } from "../operator/gen/generate.ts";
 import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";
-import { FORWARDING_PAGES } from "./generators/forwarding-pages.ts";
 import { openRpcReference } from "./generators/openrpc-reference.ts";
 import { metricsReference, statusReference } from "./generators/ops-reference.ts";
 import { rpcReference } from "./generators/rpc-reference.ts";
@@ -36,7 +35,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/rpc.md", render: rpcReference },
   { path: "docs/reference/status.md", render: statusReference },
   { path: SDK_METHODS_PATH, render: sdkMethods },
-  ...[...operatorFiles(), ...FORWARDING_PAGES].map(({ path, text }) => ({
+  ...operatorFiles().map(({ path, text }) => ({
     path,
     render: () => text,
   })),

@@ -13,21 +13,26 @@ const PATCHES_PARTY =
   "operator/src/controllers/network/membership/party.test.ts makes this change on the fake API server";
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
-  "guides/standalone/bucket.md: Prerequisites": SETS_VARIABLES,
-  "guides/standalone/restore-node.md: If every node was lost":
+  "guides/standalone/bucket.md: Back up a node to a bucket": SETS_VARIABLES,
+  "guides/standalone/bucket.md: If every node was lost":
     "node/src/daemon/remedies.test.ts follows the steps, and node/src/cli/signer.test.ts runs the rewind as it is printed",
   "guides/consortium/consortium-founding.md: Accept the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Assemble the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Publish your entry": FOUNDS,
-  "guides/consortium/consortium-standalone.md: Join without Kubernetes":
+  "guides/consortium/consortium-founding.md: Join without Kubernetes":
     "it only unpacks a file; e2e/process/joining-guide.test.ts starts a node with --trust",
-  "guides/consortium/consortium-leave.md: Leave": PATCHES_PARTY,
+  "guides/consortium/consortium-membership.md: Leave": PATCHES_PARTY,
   "guides/consortium/consortium-tutorial.md: Tutorial: four parties, one chain":
     "the benchmark start.paths runs `npm start`, and the tutorial's test reads the same env.sh",
   "guides/kubernetes/drain.md: Signers":
     "it needs several workers; operator/src/controllers/network/signers/signers.test.ts evicts a signer on the fake API server",
-  "guides/kubernetes/store-keys.md: Change the recipients":
+  "guides/kubernetes/keys.md: Change the recipients":
     "operator/src/plugin/stored-keys.test.ts runs reencrypt-keys on the fake API server",
+  "guides/standalone/validators.md: By RPC": "e2e/process/admin.test.ts makes the same calls",
+  "guides/standalone/validators.md: With a key in a signer":
+    "node/src/cli/signer.test.ts writes and uses a key reference",
+  "guides/production/sizing.md: Many validators on one machine":
+    "the benchmarks devnet.hundred and stress.hundred-validators start these networks",
   "start/install.md: Install": SETS_VARIABLES,
   "incidents/lost-key.md: Steps":
     "operator/src/controllers/network/keys/lost-keys.test.ts makes these changes on the fake API server",
@@ -40,7 +45,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "examples/README.md: Start the service": "it needs a machine that systemd has booted",
   "start/quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
   "guides/testing/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,
-  "guides/testing/chaos-mesh.md: Remove a failed fault":
+  "guides/testing/experiments.md: Remove a failed fault":
     "it needs Chaos Mesh; e2e/bench/chaos/mesh.ts cleans up the same way",
 };
 
@@ -60,7 +65,7 @@ const pages = globSync([
 const sections = pages.flatMap((path) =>
   read(path)
     .replace(/^# /, "")
-    .split(/^## /m)
+    .split(/^##+ /m)
     .filter((text) => /^ *```(sh|bash|shell|console)$/m.test(text))
     .map((text) => ({ page: relative("docs", path), heading: text.slice(0, text.indexOf("\n")) })),
 );

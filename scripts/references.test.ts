@@ -1,13 +1,12 @@
 // Checks that references resolve: links and anchors in documents, file names in comments and documents,
 // and sections. `§` must follow an RFC, or a document of this repository that has the section.
-// The pages that programs name must exist too, also for released programs.
+// The pages that programs name must exist too.
 
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { FORWARDING_PAGES } from "./generators/forwarding-pages.ts";
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 
@@ -18,16 +17,13 @@ const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclud
   .split("\n")
   .filter((path) => path !== "" && existsSync(join(ROOT, path)));
 
-/** Only released programs may name a forwarding page. Everything else names the current page. */
-const forwarding = new Set(FORWARDING_PAGES.map(({ path }) => path));
-const current = files.filter((path) => !forwarding.has(path));
-const known = new Set(current);
+const known = new Set(files);
 /** Every suffix of every path, since a mention may omit leading folders such as "node/src". */
 const tails = new Set(
-  current.flatMap((path) => path.split("/").map((_, i, parts) => parts.slice(i).join("/"))),
+  files.flatMap((path) => path.split("/").map((_, i, parts) => parts.slice(i).join("/"))),
 );
 const folders = new Set(
-  current.flatMap((path) => path.split("/").map((_, i, parts) => parts.slice(0, i).join("/"))),
+  files.flatMap((path) => path.split("/").map((_, i, parts) => parts.slice(0, i).join("/"))),
 );
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const isDocument = (path: string): boolean => path.endsWith(".md");
@@ -74,7 +70,7 @@ function target(line: Line, mention: string): string | undefined {
   const near = join(dirname(line.path), mention);
   if (known.has(mention)) return mention;
   if (known.has(near)) return near;
-  return tails.has(mention) ? current.find((path) => path.endsWith(`/${mention}`)) : undefined;
+  return tails.has(mention) ? files.find((path) => path.endsWith(`/${mention}`)) : undefined;
 }
 
 const where = ({ path, number }: Line, what: string): string => `${path}:${number}: ${what}`;
@@ -89,7 +85,7 @@ function brokenLinks(line: Line): string[] {
   const links = [...line.text.matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)\s]*))?/g)];
   return links.flatMap(([, path = "", anchor]) => {
     const file = path === "" ? line.path : join(dirname(line.path), path);
-    if (!existsSync(join(ROOT, file)) || forwarding.has(file)) return [where(line, path)];
+    if (!existsSync(join(ROOT, file))) return [where(line, path)];
     if (anchor === undefined || anchorsOf(file).has(anchor)) return [];
     return [where(line, `${path}#${anchor}`)];
   });
@@ -112,7 +108,7 @@ function brokenMentions(line: Line): string[] {
   const documents = [...text.matchAll(/(?<![\w/-])(docs\/[\w/-]*[\w])(?![\w./-])/g)];
   const lost = documents
     .map((match) => match[1] ?? "")
-    .filter((path) => !folders.has(path) && !current.some((file) => file.startsWith(path)));
+    .filter((path) => !folders.has(path) && !files.some((file) => file.startsWith(path)));
   return [...broken, ...lost.map((path) => where(line, path))];
 }
 
@@ -141,30 +137,18 @@ describe("references", () => {
 });
 
 describe("the pages that programs name", () => {
-  const released = read("fixtures/released-doc-links.txt").trim().split(/\s+/);
-  const pageOf = (link: string): string => link.replace(/#.*/, "");
-
   function resolves(link: string): boolean {
     const [page = "", anchor] = link.split("#");
     return files.includes(page) && (anchor === undefined || anchorsOf(page).has(anchor));
   }
 
-  it("are current pages in today's sources, charts and manifests", () => {
+  it("exist, in sources, charts and manifests", () => {
     const links = files
       .filter((path) => /^(?!fixtures\/).*\.(tsx?|json|yaml|txt|tpl)$/.test(path))
       // A unit test may invent a page for its own temporary folder.
       .filter((path) => !path.endsWith(".test.ts") || /^e2e\/(cluster|image|process)\//.test(path))
       .flatMap((path) => read(path).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []);
     expect(links.length).toBeGreaterThan(50);
-    expect(links.filter((link) => !resolves(link) || forwarding.has(pageOf(link)))).toEqual([]);
-  });
-
-  it("still exist for every release, if only as forwarding pages", () => {
-    expect(released.filter((link) => !resolves(link))).toEqual([]);
-  });
-
-  it("have a forwarding page only if a release names them", () => {
-    const named = new Set(released.map(pageOf));
-    expect([...forwarding].filter((page) => !named.has(page))).toEqual([]);
+    expect(links.filter((link) => !resolves(link))).toEqual([]);
   });
 });

@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createMarkdownRenderer } from "vitepress";
-import { FORWARDING_PAGES } from "../scripts/generators/forwarding-pages.ts";
 import { brokenLinks } from "./links.ts";
 import { htmlOf, MARKDOWN } from "./markdown.ts";
 import { PAGES } from "./paths.ts";
@@ -44,15 +43,11 @@ await test("the sidebar has the headings of the index, and its links to whole pa
   ]);
 });
 
-await test("the search leaves out forwarding pages and source files", () => {
+await test("the search leaves out source files", () => {
   const pages = ["docs/glossary.md", "CHANGELOG.md", "source/node/Dockerfile.md"];
   assert.deepEqual(
-    pages.filter((page) => isSearched(page, "# Title")),
+    pages.filter((page) => isSearched(page)),
     pages.slice(0, 2),
-  );
-  assert.deepEqual(
-    FORWARDING_PAGES.filter(({ path, text }) => isSearched(path, text)),
-    [],
   );
 });
 

@@ -1,4 +1,4 @@
-# The ClusterRoles timecoin:view, timecoin:edit and timecoin:tasks (docs/reference/kubernetes-operator.md).
+# The ClusterRoles timecoin:view, timecoin:edit and timecoin:tasks (docs/guides/kubernetes/operator.md#operator-installation).
 userRoles:
   # Whoever installs them needs their permissions, or the verb escalate on ClusterRoles.
   enabled: true

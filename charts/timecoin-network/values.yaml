@@ -2,7 +2,7 @@
 name: ""
 
 # Whether an upgrade keeps a field that was changed by hand and not in these values. If unset, Helm keeps such a change,
-# and Flux reverts it: docs/reference/kubernetes-gitops.md#changes-by-hand.
+# and Flux reverts it: docs/guides/kubernetes/gitops.md#changes-by-hand.
 # keepManualChanges: false
 
 # The whole spec of the TimeCoinNetwork: docs/reference/crd.md lists every field. The API server validates it.
@@ -13,7 +13,7 @@ spec:
     profile: Testnet
   validators:
     replicas: 4
-  # Node settings and added parts of the members' pods: docs/reference/kubernetes-pods.md. The operator validates these, so
+  # Node settings and added parts of the members' pods: docs/guides/kubernetes/configure.md#member-pods. The operator validates these, so
   # install with --wait, or read the condition Accepted.
   # template:
   #   settings: {mempool: {maxTxs: 50000}}

@@ -30,7 +30,7 @@ workers: 2
 # to create admission policies.
 deletionGuard: true
 
-# Allow `via: ChaosMesh` in experiments (docs/guides/testing/chaos-mesh.md). This lets the operator create NetworkChaos objects
+# Allow `via: ChaosMesh` in experiments (docs/guides/testing/experiments.md#inject-faults-with-chaos-mesh). This lets the operator create NetworkChaos objects
 # in the watched namespaces. It does not install Chaos Mesh.
 chaosMesh: false
 

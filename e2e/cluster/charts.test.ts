@@ -4,6 +4,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { chartRules, plainRules, rulesOf } from "../tools/monitoring/shipped.ts";
@@ -159,7 +160,7 @@ describe("the charts", () => {
     });
 
     it("take the changes that the guide shows", async () => {
-      const guide = readFileSync(fromRoot("docs/guides/production/tune-alerts.md"), "utf8");
+      const guide = readSection("docs/guides/production/monitoring.md#tune-the-alerts");
       const changed = await rules(parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? ""));
       const byName = Object.fromEntries(changed.map((rule) => [rule.alert, rule]));
       expect(changed).toHaveLength(plainRules().length - 1);
@@ -190,7 +191,7 @@ describe("the charts", () => {
     });
 
     it("become a rules file by the guide's command", async () => {
-      const [block = ""] = blocksOf("tune-alerts", "Change an alert");
+      const [block = ""] = blocksOf("guides/production/monitoring.md", "Change an alert");
       const helmPath = fixture().kube.cluster.helmPath;
       const commands = `helm() { command '${helmPath}' "$@"; }; echo '{}' > values.yaml
 ${block}cat rules.yaml`;

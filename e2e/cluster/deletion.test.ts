@@ -78,7 +78,7 @@ describe("deleting a network", () => {
     await expect
       .poll(async () => (await kube.run(["get", "tcn", "kept", "-o", reason])).stdout)
       .toBe("StateLost");
-    const [request] = blocksOf("begin-again", "Steps");
+    const [request] = blocksOf("incidents/halted-chain.md", "Begin again");
     await runCommands(kube, `NETWORK=kept\n${request}`, { member: "val-0", timeoutMs: WAIT_MS });
     await network().waitForCondition("Quorate", "True", WAIT_MS);
     await network().waitForHeight(1, WAIT_MS);
@@ -122,7 +122,7 @@ describe("deleting a network", () => {
     const refusalOf = async (name: string) =>
       (await kube.run(["delete", "secret", name, "--dry-run=server"], { allowFailure: true }))
         .stderr;
-    await follow("treasury", "Use your own key");
+    await follow("guides/kubernetes/scaling.md", "Use your own key");
     await kube.run(["create", "secret", "generic", "unrelated"]);
     const membership = { treasurySecretRef: { name: "bank" } };
     const validators = { ...SINGLE, membership };
@@ -133,12 +133,14 @@ describe("deleting a network", () => {
     expect(await refusalOf("bank")).toContain("bank is in use by TimeCoinNetwork demo");
     expect(await refusalOf("demo-val-0-keys")).toContain("is in use");
     expect(await refusalOf("unrelated")).toBe("");
-    expect(await follow("save-keys", "Steps")).toContain("added Secret bank");
+    expect(await follow("guides/kubernetes/keys.md", "Save the keys")).toContain(
+      "added Secret bank",
+    );
     const keyOf = (byte: number) => toHex(publicKeyOf(new Uint8Array(32).fill(byte)));
     const keys = { VALIDATOR_KEY: keyOf(1), NODE_KEY: keyOf(2) };
-    expect(await follow("admit-validator", "Admit an external validator", keys)).toMatch(
-      /^[0-9a-f]{128}$/m,
-    );
+    expect(
+      await follow("guides/production/admission.md", "Admit an external validator", keys),
+    ).toMatch(/^[0-9a-f]{128}$/m);
     await kube.run(["annotate", "secret/bank", "timecoin.dev/confirm-deletion=true"]);
     expect(await refusalOf("bank")).toBe("");
   });

@@ -123,7 +123,7 @@ describe("a network with groups", () => {
 
   it("replaces a validator within its group, and touches nobody else", async () => {
     const { "demo-val-1-0": _, ...others } = await network().lives();
-    await follow("replace-validator", "Replace a validator");
+    await follow("guides/kubernetes/scaling.md", "Replace a validator");
     // The network is at rest while the pod of val-1 still stops.
     await network().waitForMembers(5, WAIT_MS);
     expect(await podsOf("timecoin.dev/group=us")).toEqual(["demo-val-3-0", "demo-val-4-0"]);
@@ -152,7 +152,7 @@ describe("a network with groups", () => {
     const height = (await network().nodeStatus("demo-val-0-0")).height + LEAD_BLOCKS;
     const [output] = await Promise.all([
       // No pod changes while the chain runs up to the height.
-      follow("upgrade-at-height", "Upgrade at a height", {
+      follow("guides/kubernetes/upgrading.md", "Upgrade at a height", {
         tag,
         height,
         timeoutMs: 1_000 * LEAD_BLOCKS,
@@ -205,7 +205,7 @@ describe("a network with groups", () => {
     await kubectl(...patch({ fullNodes: [RPC] }));
     await network().waitForRest(WAIT_MS);
     expect(await scale(0)).toContain("keeps one full node");
-    await follow("scale-full-nodes", "Scale full nodes");
+    await follow("guides/kubernetes/scaling.md", "Scale full nodes");
     const selector = await kubectl(
       "get",
       "tcg/demo-rpc",

@@ -1,4 +1,4 @@
-// The commands of docs/guides/kubernetes/keys.md and external-chain.md, on one chain. Three members and a bare
+// The commands of docs/guides/kubernetes/keys.md#import-and-export-keys and external-chain.md, on one chain. Three members and a bare
 // pod begin it in another namespace. The bare validator moves into a network of its own. A copy of that gets no pod.
 
 import { createHash } from "node:crypto";
@@ -127,7 +127,7 @@ describe("keys and chains from elsewhere", () => {
   it("begins a chain with a validator that somebody else runs", async () => {
     const { product } = fixture();
     const entry: unknown = JSON.parse(
-      await follow("external-validators", "A new chain with validators of others"),
+      await follow("guides/kubernetes/external-chain.md", "A new chain with validators of others"),
     );
     await far().apply(
       smallNetwork("home", product, {

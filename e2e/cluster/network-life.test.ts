@@ -129,7 +129,7 @@ describe("the network of a pipeline", () => {
     const before = await network().lives();
     const address = encodeAddress(new Uint8Array(20).fill(7), "testnet");
     const run = {
-      page: "guides/applications/faucet-kubernetes.md",
+      page: "guides/applications/faucet.md",
       member: "",
       variables: { ADDRESS: address },
       timeoutMs: WAIT_MS,

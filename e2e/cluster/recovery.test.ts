@@ -1,4 +1,4 @@
-// The procedures that docs/incidents/recovery.md lists, each run as printed on a network that has lost
+// The procedures that docs/incidents/README.md#recover-a-part-of-a-network lists, each run as printed on a network that has lost
 // just that. And what an edit or a deletion of a child comes to on a real API server.
 
 import { randomUUID } from "node:crypto";
@@ -74,11 +74,13 @@ describe("a network that loses parts of itself", () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-keys-"));
     const variables = { KEYS: join(folder.path, "keys.json") };
     await kubectl("annotate", "secret/demo-treasury", CONFIRMED);
-    expect(await follow("save-keys", "Steps", "", variables)).toContain("4 of 4 validator keys");
-    await kubectl("delete", "secret/demo-treasury");
-    expect(await follow("restore-key", "From your saved keys", "", variables)).toContain(
-      "created Secret demo-treasury",
+    expect(await follow("guides/kubernetes/keys.md", "Save the keys", "", variables)).toContain(
+      "4 of 4 validator keys",
     );
+    await kubectl("delete", "secret/demo-treasury");
+    expect(
+      await follow("incidents/deleted-objects.md", "From your saved keys", "", variables),
+    ).toContain("created Secret demo-treasury");
     const { stderr } = await kubectl("delete", "secret/demo-treasury", "--dry-run=server");
     expect(stderr).toContain("is in use");
   });
@@ -101,7 +103,11 @@ describe("a network that loses parts of itself", () => {
       for (const pod of await restarted()) await signsAgain(pod);
       expect(await restarted()).toEqual(["demo-val-0-0", "demo-val-1-0", "demo-val-3-0"]);
       const { height } = await network().nodeStatus("demo-val-2-0");
-      await follow("pvc-terminating", "Steps", "val-2");
+      await follow(
+        "incidents/volumes.md",
+        "Keep the volume of a PVC that is being deleted",
+        "val-2",
+      );
       return height;
     };
     const restart = { page: "configure", member: "", timeoutMs: WAIT_MS };
@@ -121,7 +127,7 @@ describe("a network that loses parts of itself", () => {
     await kubectl("delete", "secret/demo-val-1-keys");
     const refused = await network().waitForCondition("Accepted", "False", WAIT_MS);
     expect(refused.reason).toBe("KeyMissing");
-    await follow("restore-key", "From a running pod", "val-1");
+    await follow("incidents/deleted-objects.md", "From a running pod", "val-1");
     const secret = await kubectl("get", "secret/demo-val-1-keys", "-o=jsonpath={.immutable}");
     expect(secret.stdout).toBe("true");
     const { stderr } = await kubectl("delete", "secret/demo-val-1-keys", "--dry-run=server");
@@ -145,7 +151,7 @@ describe("a network that loses parts of itself", () => {
     // An operator that is at work puts the genesis back by itself.
     await pause(true);
     await kubectl("delete", "configmap/demo-genesis");
-    await follow("restore-genesis", "Steps", "val-0");
+    await follow("incidents/deleted-objects.md", "Restore the genesis", "val-0");
     await pause(false);
     expect(await genesisOf()).toEqual(before);
     // The new pod also mounts the key that the previous test has restored.
@@ -159,15 +165,15 @@ describe("a network that loses parts of itself", () => {
     await kubectl("delete", "pod/demo-val-3-0");
     const refused = await network().waitForCondition("Accepted", "False", WAIT_MS);
     expect(refused.reason).toBe("StateLost");
-    await follow("pvc-gone", "Steps", "val-3");
+    await follow("incidents/volumes.md", "Give a validator a new PVC", "val-3");
     await signsAgain("demo-val-3-0");
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
   // operator.drain runs both on several workers, the second with one that is switched off.
   it.each([
-    ["drain-stuck", "Steps"],
-    ["worker-gone", "With local disks"],
+    ["incidents/workers.md", "Finish a drain that does not end"],
+    ["incidents/workers.md", "With local disks"],
   ])("gives a validator an empty claim: %s", async (page, heading) => {
     const claimUid = async () =>
       (await fixture().kube.find("pvc", "demo-val-2-data"))?.metadata.uid;

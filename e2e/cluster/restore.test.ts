@@ -1,4 +1,4 @@
-// The commands of docs/incidents/restore-from-files.md, and of the guides that prepare for it.
+// The commands of docs/incidents/restore.md#restore-a-lost-network-from-files, and of the guides that prepare for it.
 
 import { expect, it } from "vitest";
 import { Faucet } from "../tools/network/faucet.ts";

@@ -98,7 +98,7 @@ describe("a network of four validators", () => {
     const first = await kube.find("secret", "demo-treasury");
     await kube.run(["annotate", "secret/demo-treasury", "timecoin.dev/confirm-deletion=true"]);
     await kube.run(["delete", "secret/demo-treasury"]);
-    await follow("treasury", "Use your own key");
+    await follow("guides/kubernetes/scaling.md", "Use your own key");
     await patch({ replicas: 5, membership: { treasurySecretRef: { name: "bank" } } });
     const [, VALIDATOR_KEY, NODE_KEY] = await shown(/Scaling .*val-4 needs .* admit (\w+) (\w+)/);
     await kube.apply({
@@ -108,13 +108,18 @@ describe("a network of four validators", () => {
       metadata: { name: "demo-treasury" },
     });
     await shown(/Scaling .*4 of 5 validators vote; the treasury cannot pay/);
-    const printed = await follow("treasury", "Pay into the treasury", { SECRET: "bank" });
+    const printed = await follow("guides/kubernetes/scaling.md", "Pay into the treasury", {
+      SECRET: "bank",
+    });
     const { stdout } = await kube.run(["describe", "tcn/demo"]);
     expect(stdout).toContain(`Pay to ${/testnetAddress: +(\w+)/.exec(printed)?.[1]}`);
     const ADMISSION = (
-      await follow("admit-validator", "Admit an external validator", { VALIDATOR_KEY, NODE_KEY })
+      await follow("guides/production/admission.md", "Admit an external validator", {
+        VALIDATOR_KEY,
+        NODE_KEY,
+      })
     ).trim();
-    await follow("admit-validator", "Admit a member", { ADMISSION });
+    await follow("guides/production/admission.md", "Admit a member", { ADMISSION });
     await patch({ membership: { treasurySecretRef: null, admissions: null } });
   });
 

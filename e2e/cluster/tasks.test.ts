@@ -54,11 +54,11 @@ describe("tasks on a network of four", () => {
 
   it("rotates a key, and guards both Secrets", async () => {
     const [before, lives] = [await self("val-2"), await network().lives()];
-    await follow("rotate-key", "Steps", { member: "val-2" });
+    await follow("guides/kubernetes/keys.md", "Rotate a validator's key", { member: "val-2" });
     // A second run must not report the success of the first.
-    await expect(follow("rotate-key", "Steps", { member: "val-2" })).rejects.toThrow(
-      "has changed its key before",
-    );
+    await expect(
+      follow("guides/kubernetes/keys.md", "Rotate a validator's key", { member: "val-2" }),
+    ).rejects.toThrow("has changed its key before");
     await fixture().kube.waitFor("val-2 drops its old key", WAIT_MS, async () => {
       const now = await self("val-2").catch(() => undefined);
       return now?.nextPublicKey === null ? { done: undefined } : { waiting: JSON.stringify(now) };
@@ -119,9 +119,9 @@ describe("tasks on a network of four", () => {
 
   it("backs up one member and restores another, which keeps its sign state", async () => {
     const saved = /saved (blocks 1 to \d+)/.exec(
-      await follow("backup-to-files", "Back up the chain", { member: "val-0" }),
+      await follow("guides/kubernetes/backup.md", "Back up the chain", { member: "val-0" }),
     );
-    const output = await follow("restore-member", "Steps", {
+    const output = await follow("incidents/volumes.md", "Restore a member", {
       member: "val-2",
       variables: { SOURCE: "Backup" },
     });
@@ -154,7 +154,7 @@ describe("tasks on a network of four", () => {
     await kubectl("delete", "pod/demo-val-1-0", "pod/demo-val-3-0");
     await kubectl("wait", "--for=delete", ...claims, "--timeout=60s");
     await create("recover", { action: "RecoverQuorum" });
-    await follow("pvc-gone", "Create an empty PVC by hand", { member: "val-1" });
+    await follow("incidents/volumes.md", "Create an empty PVC by hand", { member: "val-1" });
     await create("refill", { action: "Restore", member: "val-3", source: "PeerSnapshot" });
     const state = "jsonpath={.status.conditions[0].reason}=Unsafe";
     expect((await kubectl("wait", "tct/recover", `--for=${state}`, "--timeout=60s")).exitCode).toBe(
@@ -163,7 +163,9 @@ describe("tasks on a network of four", () => {
     await approve("tct/refill");
     const { height } = await network().nodeStatus("demo-val-0-0");
     // The command continues the task that is waiting.
-    expect(await follow("recover-quorum", "Steps", {})).toContain(`above height ${height}`);
+    expect(await follow("incidents/halted-chain.md", "Recover the quorum", {})).toContain(
+      `above height ${height}`,
+    );
     await network().waitForHeight(height + 3, WAIT_MS);
   });
 
@@ -173,7 +175,11 @@ describe("tasks on a network of four", () => {
     await kubectl("delete", ...keys);
     await kubectl("delete", "pod/demo-val-0-0", "pod/demo-val-1-0");
     const { height } = await network().nodeStatus("demo-val-2-0");
-    const output = await follow("successor", "Steps", {});
+    const output = await follow(
+      "incidents/halted-chain.md",
+      "Start a new chain from the last balances",
+      {},
+    );
     expect(output).toContain("uses the treasury in Secret demo-treasury");
     const task = `tct/${/^task (\S+): Done/m.exec(output)?.[1]}`;
     const last = await kubectl("get", task, "-o=jsonpath={.status.lastBlock.height}");

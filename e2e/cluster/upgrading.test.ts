@@ -68,7 +68,10 @@ describe("a network of four validators", () => {
   });
 
   it("votes for rules version 3 without a restart", async () => {
-    const { output, ...rest } = await follow("vote-on-rules", "Change the rules");
+    const { output, ...rest } = await follow(
+      "guides/production/rules.md",
+      "Change the rules on Kubernetes",
+    );
     expect(rest).toMatchObject({ touched: [], doing: "Complete" });
     expect(output).toMatch(/^rules +version 3, with the current parameters since height \d+$/m);
   });

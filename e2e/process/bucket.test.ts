@@ -1,5 +1,5 @@
 // `timed backup` against a real SeaweedFS, through a proxy with faults. Most tests run its code in this process, on
-// stored chains. The last ones run the commands of docs/guides/standalone/bucket.md against a validator.
+// stored chains. The last ones run the commands of docs/guides/standalone/bucket.md#back-up-a-node-to-a-bucket against a validator.
 
 import { once } from "node:events";
 import {
@@ -1171,7 +1171,7 @@ describe("the commands, on a validator that prunes and takes payments,", () => {
     const before = signState();
     const { backup } = BackupChecked.parse((await timed(restoring)).printed);
     expect(signState()).toEqual(before);
-    expect(await type(blocksOf("restore-node", "Restore").join(""))).toContain(
+    expect(await type(blocksOf("guides/standalone/bucket.md", "Restore").join(""))).toContain(
       `restored ${backup.id}`,
     );
     expect(readFileSync(at("genesis.json"), "utf8")).toBe(network.genesisText);

@@ -16,6 +16,7 @@ import {
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { startPrometheus } from "../tools/monitoring/prometheus.ts";
@@ -44,7 +45,7 @@ const ODD_NAME = 'Down "for" good\\ (.*|é)';
 
 /** A Prometheus that scrapes the devnet of the run that reports to `out`, configured as the guide shows. */
 function prometheusFor(out: string) {
-  const guide = readFileSync(fromRoot("docs/guides/testing/alerts.md"), "utf8");
+  const guide = readSection("docs/guides/testing/experiments.md#test-your-alerts");
   const [, config = ""] = /^```yaml\n(# prometheus\.yml\n.*?)^```$/ms.exec(guide) ?? [];
   const down = "up == 0";
   const rules = [
@@ -109,7 +110,9 @@ const reportIn = (out: string): Report =>
 
 /** Saves the guide's program where it finds the SDK. */
 function savedApplication(): string {
-  const guide = readFileSync(fromRoot("docs/guides/testing/application.md"), "utf8");
+  const guide = readSection(
+    "docs/guides/testing/experiments.md#test-your-application-under-faults",
+  );
   writeFileSync(join(directory, "pay.js"), /^```js\n(.*?)^```$/ms.exec(guide)?.[1] ?? "");
   symlinkSync(fromRoot("node_modules"), join(directory, "node_modules"));
   return join(directory, "pay.js");
@@ -117,7 +120,7 @@ function savedApplication(): string {
 
 it.concurrent("passes the tutorial's experiment, which kills the leader three times, with the guide's application", async () => {
   const [block = ""] = blocksOf("guides/testing/tutorial.md", "Run an experiment on a devnet");
-  expect(blocksOf("guides/testing/application.md", "On a devnet")).toEqual([
+  expect(blocksOf("guides/testing/experiments.md", "On a devnet")).toEqual([
     `${block.trim()} -- node pay.js\n`,
   ]);
   const { status, stdout, stderr } = await shell(
@@ -264,7 +267,7 @@ function upgrade(text: string, out: string, prelude: string) {
   const [file, program] = [join(directory, `${out}.yaml`), join(directory, `${out}.mjs`)];
   writeFileSync(file, text);
   writeFileSync(program, `${prelude};\nawait import(${JSON.stringify(TIMED)});\n`);
-  const [block = ""] = blocksOf("guides/testing/upgrade.md", "Run it on a devnet");
+  const [block = ""] = blocksOf("guides/testing/builds.md", "Run it on a devnet");
   const words = {
     "time-cli": CLI,
     "upgrade.yaml": `'${file}'`,
@@ -303,7 +306,7 @@ function followComparing(name: string, candidate: string) {
   writeFileSync(join(cwd, "short.yaml"), text);
   const env = { EXPERIMENT: "short.yaml", OLD: TIMED, NEW: candidate };
   const follow = (heading: string, flags: string, interruptAt = "no line has this") => {
-    const [block = ""] = blocksOf("guides/testing/compare.md", heading);
+    const [block = ""] = blocksOf("guides/testing/builds.md", heading);
     return runCommand("bash", ["-euc", `exec ${block.trim().replace("time-cli", CLI)} ${flags}`], {
       cwd,
       env,

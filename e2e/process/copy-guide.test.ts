@@ -1,4 +1,4 @@
-// Runs the commands of copy-locally.md on a stored backup, with real nodes. shipping.test.ts runs its command for a bucket.
+// Runs the commands of copies.md on a stored backup, with real nodes. shipping.test.ts runs its command for a bucket.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +22,7 @@ import { Reader } from "../tools/processes/reader.ts";
 const WAIT_MS = 60_000;
 const signal = new AbortController().signal;
 const block = (heading: string, count: number, index: number): string =>
-  blocksOf("copy-locally", heading, count)[index] ?? "";
+  blocksOf("guides/testing/copies.md", heading, count)[index] ?? "";
 
 let reader: Reader;
 const inFolder = (name: string): string => join(reader.directory, name);

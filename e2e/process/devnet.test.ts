@@ -152,7 +152,7 @@ describe("the devnet", () => {
   describe("with shared processes, in the same directory", () => {
     const paths = devnetPaths(directory);
     const guide = (heading: string): string =>
-      blocksOf("guides/testing/large-devnet.md", heading)
+      blocksOf("guides/testing/devnet.md", heading)
         .join("")
         .replaceAll("/tmp/large-devnet", directory)
         .replaceAll("node node/dist/timed.js", `'${process.execPath}' '${programPath("timed")}'`)

@@ -1,4 +1,4 @@
-// docs/guides/applications/faucet.md outside a cluster, on a real devnet: its own faucet, and one that `timed faucet` runs.
+// docs/guides/applications/faucet.md#get-test-coins-from-a-faucet outside a cluster, on a real devnet: its own faucet, and one that `timed faucet` runs.
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -151,7 +151,7 @@ it("pays only for pages that are listed, and checks the Host header", async () =
 
 it("runs from a key file, and keeps its limits under concurrent requests", async () => {
   copyFileSync(running.accounts[0]?.keyFile ?? "", join(folder, "funded.json"));
-  const [command = ""] = blocksOf("guides/applications/faucet-standalone.md", "Start the faucet");
+  const [command = ""] = blocksOf("guides/applications/faucet.md", "Start the faucet");
   const { child, lines } = await start(command.replace("24200", String(BASE_PORT + 6)));
   const { url } = JSON.parse(lines[0] ?? "") as { readonly url: string };
   const address = newAddress();

@@ -1,4 +1,4 @@
-// Four parties without Kubernetes found a chain and vote one out, with the commands of docs/guides/consortium/consortium-standalone.md.
+// Four parties without Kubernetes found a chain and vote one out, with the commands of docs/guides/consortium/consortium-founding.md#take-part-in-a-consortium-without-kubernetes.
 
 import { cpSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,7 @@ import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
 const [makeEntry = "", init = "", start = ""] = blocksOf(
-  "consortium-standalone",
+  "guides/consortium/consortium-founding.md",
   "A party without Kubernetes",
   3,
 );

@@ -1,4 +1,4 @@
-// Runs the commands of joining-a-network.md, verify-payment.md and node-problems.md against a local network.
+// Runs the commands of joining-a-network.md, receive-payments.md#verify-a-payment and node-problems.md against a local network.
 // The node's configuration is docs/examples/node.yaml.
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -79,7 +79,7 @@ it("proves a payment without running a node", async () => {
     `${node} send ${network.plan.accounts[1]?.address} 1 --key ${payer}`,
   );
   const { txid } = JSON.parse(sent) as { txid: string };
-  const verify = section("verify-payment", "Without a node of your own").replace("TXID", txid);
+  const verify = section("receive-payments", "Without a node of your own").replace("TXID", txid);
   expect(await reader.type(verify)).toMatch(/final.*true/);
 });
 

@@ -16,6 +16,7 @@ import { delimiter, dirname, join } from "node:path";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { FakeApiServer } from "@timecoin/operator/test/fake-apiserver/server";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { blocksOf } from "../tools/network/guides.ts";
@@ -224,7 +225,7 @@ describe("the tarballs of a clone", () => {
   it("type-check and run an experiment that imports the builder", async () => {
     const [example = ""] =
       /^import \{ ExperimentBuilder.*?(?=^```)/ms.exec(
-        readFileSync(fromRoot("docs/guides/testing/faults.md"), "utf8"),
+        readSection("docs/guides/testing/tutorial.md#write-an-experiment"),
       ) ?? [];
     writeFileSync(join(project, "guide.ts"), example);
     writeFileSync(

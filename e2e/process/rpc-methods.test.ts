@@ -8,6 +8,7 @@ import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { methodNamed, RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
 import { OpenRpcDocument } from "@timecoin/node/internal/rpc/open-rpc";
 import { documentFaults, valueFaults } from "@timecoin/node/test/open-rpc-checks";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { ERRORS } from "@timecoin/protocol/types/errors";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { blocksOf } from "../tools/network/guides.ts";
@@ -22,7 +23,7 @@ import { LocalNetwork } from "../tools/processes/local-network.ts";
 import { ensureOpenRpcGenerator } from "../tools/processes/openrpc-generator.ts";
 import { run } from "../tools/run-command.ts";
 
-const GUIDE = "guides/applications/generated-client.md";
+const GUIDE = "guides/applications/own-client.md";
 const inDocs = (path: string): URL => new URL(`../../docs/${path}`, import.meta.url);
 const published = OpenRpcDocument.parse(
   JSON.parse(readFileSync(inDocs("reference/openrpc.json"), "utf8")),
@@ -265,7 +266,8 @@ it("serves the client that OpenRPC's generator builds from the document in the d
   const env = { TIME_RPC_URL: rpcUrlOf(chain.open.node.plan) };
   const options = { cwd: join(folder.path, "client/typescript"), env, timeoutMs: 120_000 };
   await run("sh", ["-ec", ...blocksOf(GUIDE, "Generate")], { ...options, cwd: folder.path });
-  const [, example = ""] = /^```ts\n(.*?)^```$/ms.exec(readFileSync(inDocs(GUIDE), "utf8")) ?? [];
+  const [, example = ""] =
+    /^```ts\n(.*?)^```$/ms.exec(readSection(`docs/${GUIDE}#call-a-node`)) ?? [];
   writeFileSync(join(options.cwd, "src/example.ts"), example);
   const { stdout } = await run("sh", ["-ec", ...blocksOf(GUIDE, "Call a node")], options);
   expect(stdout).toContain(`is at block ${chain.height}: ${chain.bestHash}`);
@@ -294,9 +296,8 @@ it("has a tested result and command for every method", () => {
 });
 
 it("has the 26 methods and 22 commands that the docs list for the original node", async () => {
-  const page = readFileSync(
-    new URL("../../docs/reference/original-node.md", import.meta.url),
-    "utf8",
+  const page = readSection(
+    "docs/guides/applications/own-client.md#differences-from-the-original-node",
   );
   const rows = [...page.matchAll(/^\| `(\w+)` \| (?:`([\w-]+)` )?\|/gm)];
   const methods = new Set(rows.map(([, method = ""]) => method));

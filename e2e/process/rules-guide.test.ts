@@ -1,4 +1,4 @@
-// Runs the commands of docs/guides/standalone/rules.md on four daemons that begin with rules version 1.
+// Runs the commands of docs/guides/production/rules.md#change-the-rules-without-kubernetes on four daemons that begin with rules version 1.
 
 import { once } from "node:events";
 import { cpSync } from "node:fs";
@@ -21,7 +21,7 @@ import { LocalNetwork } from "../tools/processes/local-network.ts";
 import { Reader } from "../tools/processes/reader.ts";
 
 const WAIT_MS = 60_000;
-const [propose = "", approve = ""] = blocksOf("rules", "Vote", 2);
+const [propose = "", approve = ""] = blocksOf("guides/production/rules.md", "Vote", 2);
 const section = (page: string, heading: string) => blocksOf(page, heading).join("");
 
 let network: LocalNetwork;
@@ -105,7 +105,7 @@ it("leads to version 3, under which a new user's first payment costs the minimum
 it("convicts the signer of a forged header", async () => {
   const { height } = await rules();
   const variables = `FORGER=${await forger(height)} HEIGHT=${height}`;
-  await reader.type(`${variables}\n${section("report-forged-header", "Report a forged header")}`);
+  await reader.type(`${variables}\n${section("trusted-blocks", "Report a forged header")}`);
   const publicKey = toHex(readKeyFile(network.paths.validatorKey("node-4")).publicKey);
   expect(await network.node(0).rpc("getevidence")).toMatchObject([
     { publicKey, report: expect.any(String) },

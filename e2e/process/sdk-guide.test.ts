@@ -185,8 +185,6 @@ it("does the same from a page in Chromium, verifies and logs in there, and serve
 
 it("pays once by the listings of the guides, and signs with Web Crypto", async () => {
   const PAGE = "guides/applications/payments.md";
-  const OPEN = "guides/applications/open-payments.md";
-  const SIGNER = "guides/applications/external-signer.md";
   const key = devnet.accounts[0]?.key ?? expect.unreachable();
   const [address, ALICE] = [generateKey(), generateKey()].map((one) =>
     devnet.network.addressOf(one),
@@ -196,14 +194,14 @@ it("pays once by the listings of the guides, and signs with Web Crypto", async (
     const [urls, address, genesisHash] = ${JSON.stringify([devnet.nodes[0]?.rpcUrl, address, devnet.network.genesisHash])};
     const key = parseKey(readFileSync("my.wallet", "utf8"));\n`;
   const keyed = given + listingOf(PAGE, "Use an idempotency key");
-  writeFileSync(join(project, "once.mjs"), keyed + listingOf(OPEN, "Cancel an open payment"));
+  writeFileSync(join(project, "once.mjs"), keyed + listingOf(PAGE, "Cancel an open payment"));
   const signing = keyed.replace("{ genesisHash,", `{ faucet: "${devnet.faucetUrl}",`);
-  writeFileSync(join(project, "signer.mjs"), signing + listingOf(SIGNER, "Sign elsewhere"));
+  writeFileSync(join(project, "signer.mjs"), signing + listingOf(PAGE, "Sign elsewhere"));
   expect((await bash("node once.mjs; node once.mjs; node signer.mjs")).stdout).toMatch(/^too late/);
   writeFileSync(join(project, "salaries.csv"), `${ALICE},10\n`);
   const commands = [`ALICE=${ALICE}\n`, ...blocksOf(PAGE, "Use an idempotency key")];
-  await type([...commands, ...commands, ...blocksOf(OPEN, "Resume an open payment")].join(""));
-  const late = await type(`set +e\n${blocksOf(OPEN, "Cancel an open payment").join("")}echo $?`);
+  await type([...commands, ...commands, ...blocksOf(PAGE, "Resume an open payment")].join(""));
+  const late = await type(`set +e\n${blocksOf(PAGE, "Cancel an open payment").join("")}echo $?`);
   expect(late.stdout).toMatch(/status: +paid.*status: +paid.*5$/s);
   await expect.poll(() => devnet.network.balance(`${ALICE}`)).toBe("13");
   expect(await devnet.network.balance(`${address}`)).toBe("3");

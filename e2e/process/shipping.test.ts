@@ -1,5 +1,5 @@
 // `timed backup ship` against a real SeaweedFS. Most tests run its code in this process, on a stored chain that grows
-// step by step. The last one runs the commands of docs/guides/standalone/ship-blocks.md against a validator.
+// step by step. The last one runs the commands of docs/guides/standalone/bucket.md#ship-new-blocks-to-a-bucket against a validator.
 
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -378,7 +378,7 @@ it("the command of copy-locally.md only reads the bucket, and includes the shipp
     return pass();
   };
   installPrograms(scratch);
-  const [create = ""] = blocksOf("copy-locally", "Read the backup", 2);
+  const [create = ""] = blocksOf("guides/testing/copies.md", "Read the backup", 2);
   const place = {
     BUCKET: `s3://${NAME}/copied`,
     ENDPOINT: proxy.url,
@@ -408,8 +408,9 @@ it("the guide's command ships a validator's blocks, and leaves a branch that a r
   installPrograms(scratch);
   cpSync(network.paths.nodeKey("node-1"), join(scratch, "node-key.json"));
   const port = `${await freePort()}`;
-  const [ship = "", ask = ""] = blocksOf("ship-blocks", "Ship blocks", 2).map((block) =>
-    block.replace("http://127.0.0.1:24103", opsUrlOf(validator.plan)).replace("24110", port),
+  const [ship = "", ask = ""] = blocksOf("guides/standalone/bucket.md", "Ship blocks", 2).map(
+    (block) =>
+      block.replace("http://127.0.0.1:24103", opsUrlOf(validator.plan)).replace("24110", port),
   );
   const place = { BUCKET: `s3://${NAME}/guide`, ENDPOINT: proxy.url, GENESIS_HASH: genesisHash };
   const PATH = `${scratch}:${process.env["PATH"]}`;

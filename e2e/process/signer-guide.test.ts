@@ -1,4 +1,4 @@
-// Runs the commands of docs/guides/standalone/signer.md, vault-key.md and vault.md. One of the four validators never
+// Runs the commands of docs/guides/standalone/signer.md and vault.md. One of the four validators never
 // starts, so each block needs the votes of the one that moves to a signer, back, and into Vault.
 
 import { cpSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -21,7 +21,7 @@ const [makeKeys = "", withFile = "", refer = ""] = blocksOf(
   3,
 );
 const [withVault = "", create = "", rotate = ""] = blocksOf(
-  "vault-key",
+  "guides/standalone/signer.md",
   "Rotate to a key in Vault",
   3,
 );

@@ -36,7 +36,11 @@ it("stores keys that age opens, and restores a lost namespace with the identity"
     return new BenchKubectl(world).plugin(line.trim(), "yes");
   };
 
-  const [generate, check] = blocksOf("store-keys", "Steps", 2);
+  const [generate, check] = blocksOf(
+    "guides/kubernetes/keys.md",
+    "Store the keys in the bucket",
+    2,
+  );
   const recipients = [(await shell(generate)).stdout.trim()];
   await world.createSecret();
   bench.applyNetwork({ spec: { backup: { ...HOURLY, keys: { recipients } } } });
@@ -46,7 +50,7 @@ it("stores keys that age opens, and restores a lost namespace with the identity"
   expect(await plugin(check)).toMatch(/^0 [^]*the bucket has 4 of 4 validator keys/);
 
   writeFileSync(inFolder("stored.age"), bucket.keys.files.at(-1)?.base64 ?? "", "base64");
-  await shell(blocksOf("store-keys", "Open a file with age")[0]);
+  await shell(blocksOf("guides/kubernetes/keys.md", "Open a file with age")[0]);
   expect(JSON.parse(readFileSync(inFolder("keys.json"), "utf8"))).toHaveProperty("kind", "List");
   expect(await plugin("check-keys $NETWORK --file $KEYS")).toMatch(/^0 [^]*4 of 4/);
 
@@ -62,6 +66,6 @@ it("stores keys that age opens, and restores a lost namespace with the identity"
   for (const kind of [...OWNED, "Pod", "TimeCoinTask", "TimeCoinNetwork"] as const)
     for (const name of bench.names(kind)) bench.remove(kind, name);
   bench.restart();
-  const [restore] = blocksOf("restore-from-bucket", "With the keys in the bucket");
+  const [restore] = blocksOf("incidents/restore.md", "With the keys in the bucket");
   expect(await plugin(restore)).toMatch(/^0 [^]*the chain is restored/);
 });

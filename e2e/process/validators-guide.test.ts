@@ -14,11 +14,13 @@ import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 120_000;
 const RUN = "timed run --config node.yaml";
-const pages = ["validators", "rotate-validator-key"]
-  .map((name) => readFileSync(fromRoot(`docs/guides/standalone/${name}.md`), "utf8"))
-  .join("");
+const pages = readFileSync(fromRoot("docs/guides/standalone/validators.md"), "utf8");
 const [makeKey = "", joining = ""] = blocksOf("validators", "Joining", 2);
-const [makeNextKey = "", rotate = ""] = blocksOf("rotate-validator-key", "Changing the key", 2);
+const [makeNextKey = "", rotate = ""] = blocksOf(
+  "guides/standalone/validators.md",
+  "Changing the key",
+  2,
+);
 const section = (page: string, heading: string) => blocksOf(page, heading).join("");
 
 interface Member {
@@ -91,7 +93,7 @@ it("leads to a validator that signs, and out again, while the chain continues", 
 
   const trust = (await cli("trusted-block")).trim();
   const firstKey = await publicKeyBy("show", "validator-key.json");
-  const admit = section("admit-validators", "A network that admits its validators")
+  const admit = section("admission", "A network that admits its validators")
     .replace("VALIDATOR_PUBLIC_KEY", firstKey)
     .replace("NODE_PUBLIC_KEY", nodeKey);
   const admission = (await reader.type(admit)).trim();
@@ -112,7 +114,7 @@ it("leads to a validator that signs, and out again, while the chain continues", 
 
   // From here on the page's command means the new key.
   cpSync(join(directory, "new-validator-key.json"), join(directory, "validator-key.json"));
-  await reader.type(section("validator-exit", "Leaving"));
+  await reader.type(section("validators", "Leaving"));
   const { until = 0 } = (await members()).find((member) => member.publicKey === publicKey) ?? {};
   await network.node(0).waitForHeight(until + 3, WAIT_MS);
   expect(await cli("validator status --validator-key validator-key.json")).toContain("left");
@@ -148,7 +150,7 @@ const statesOf = async (): Promise<string[]> => (await members()).map(({ state }
 const activeCount = async () => (await statesOf()).filter((state) => state === "active").length;
 
 it("adopts admission by vote, admits a candidate, and withdraws it after a theft", async () => {
-  const [adopt = "", check = ""] = blocksOf("adopt-admission-by-vote", "Vote", 2);
+  const [adopt = "", check = ""] = blocksOf("guides/production/admission.md", "Vote", 2);
   await asQuorum(adopt);
   await expect.poll(() => network.node(0).rpc("getvalidators")).toHaveProperty("admitsByVote");
   expect(await reader.type(check)).toContain("\n  admission by vote\n");
@@ -161,7 +163,11 @@ it("adopts admission by vote, admits a candidate, and withdraws it after a theft
   const publicKey = await publicKeyBy("generate", "validator-key.json");
   const keys = `VALIDATOR_KEY=${publicKey} NODE_KEY=${await publicKeyBy("generate", "node-key.json")}`;
   await reader.start(RUN);
-  const [approve = "", candidates = ""] = blocksOf("admit-by-vote", "Approve the candidate", 2);
+  const [approve = "", candidates = ""] = blocksOf(
+    "guides/production/admission.md",
+    "Approve the candidate",
+    2,
+  );
   expect(await asQuorum(`${keys}\n${approve}`)).toContain("it has 1 of the 3 approvals");
   expect(await reader.type(candidates)).toContain("a quorum approves it");
   await reader.type(joining);
@@ -169,7 +175,7 @@ it("adopts admission by vote, admits a candidate, and withdraws it after a theft
 
   await cli("keys generate thief.json");
   await reader.type(rotate.replace("new-validator-key.json", "thief.json --skip-node-check"));
-  const withdraw = section("withdraw-validator", "Withdraw");
+  const withdraw = section("validators", "Withdraw");
   expect(await reader.type(`{ ${withdraw}} 2>&1`)).toContain("has no vote from height");
   await expect.poll(statesOf).not.toContain("leaving");
   expect(await activeCount()).toBe(4);
@@ -178,7 +184,7 @@ it("adopts admission by vote, admits a candidate, and withdraws it after a theft
 
 it("votes a running founder out, and continues without it", async () => {
   const { nodeId } = await network.node(3).rpc<{ nodeId: string }>("getnetworkinfo");
-  await asQuorum(`NODE_ID=${nodeId}\n${section("vote-out-validator", "Remove the validator")}`);
+  await asQuorum(`NODE_ID=${nodeId}\n${section("vote-out", "Remove the validator")}`);
   const own = async () => (await members()).find((member) => member.nodeId === nodeId);
   await expect.poll(own).toMatchObject({ state: "left" });
   const { until = 0 } = (await own()) ?? {};

@@ -1,4 +1,4 @@
-// Runs the commands of docs/guides/applications/wallet.md and the other wallet guides on two daemons.
+// Runs the commands of docs/guides/applications/wallet.md#keep-coins-in-a-wallet and the other wallet guides on two daemons.
 
 import { once } from "node:events";
 import { cpSync, writeFileSync } from "node:fs";
@@ -13,9 +13,6 @@ import { LocalNetwork } from "../tools/processes/local-network.ts";
 import { Reader } from "../tools/processes/reader.ts";
 
 const PAGE = "guides/applications/wallet.md";
-const OFFLINE = "guides/applications/offline-signing.md";
-const RESTORE = "guides/applications/restore-wallet.md";
-const NODE_WALLET = "guides/applications/node-wallet.md";
 const [create = "", assumed = ""] = blocksOf(PAGE, "Create a wallet", 2);
 const newAddress = (): string => addressOf(generateKey().publicKey, "testnet");
 const [ALICE, BOB] = [newAddress(), newAddress()];
@@ -62,13 +59,13 @@ it("leads from a new wallet to an empty one", async () => {
   // A preview needs no passphrase.
   await type(`unset TIME_PASSPHRASE_FILE; time-cli send ${BOB} 1 --key my.wallet --preview`);
   expect(await follow(PAGE, "Merge coins")).toMatch(/inputs: +2\n/);
-  await follow(OFFLINE, "Sign offline", 3);
+  await follow(PAGE, "Sign offline", 3);
   expect([await balanceOf(ALICE), await balanceOf(BOB)]).toEqual(["3.5", "5.25"]);
   await follow(PAGE, "Change the passphrase");
-  expect(await follow(RESTORE, "Restore")).toContain(
+  expect(await follow(PAGE, "Restore")).toContain(
     await type("time-cli wallet addresses my.wallet"),
   );
-  await follow(RESTORE, "Empty a wallet");
+  await follow(PAGE, "Empty a wallet");
   expect(await balanceOf(ALICE)).toMatch(/^54\.749/);
 });
 
@@ -136,7 +133,7 @@ it("lets the node pay, only with the token and once if a response is lost", asyn
   await expect(network.node(0).rpc("sendtoaddress", [BOB, 1])).rejects.toMatchObject({
     code: "WALLET_NEEDS_TOKEN",
   });
-  expect(await follow(NODE_WALLET, "Let the node pay")).toMatch(/merged_count: +10\n/);
+  expect(await follow(PAGE, "Let the node pay")).toMatch(/merged_count: +10\n/);
   expect(await balanceOf(BOB)).toBe("8.25");
   const lossy = `--token-file admin-token --admin-url ${await lossyRelay()}`;
   const printed = await type(`time-cli send-to-address ${BOB} 1 ${lossy} 2>&1`);

@@ -7,6 +7,7 @@ import { experimentOf, parseExperiment } from "@timecoin/chaos/plan/parse-experi
 import { predict } from "@timecoin/chaos/plan/prediction";
 import { inRegions } from "@timecoin/chaos/plan/targets";
 import { twinMembers } from "@timecoin/chaos/test/chaos-twin";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { expect, it } from "vitest";
 import { experiment as everything } from "./everything.ts";
@@ -41,7 +42,7 @@ it.each(files)("%s is predicted as in the catalogue", (file) => {
   const stays = spec.steps.every(
     (step) => predict(orThrow(hitsOf(step, 1, draw)), members) === "SafeAndLive",
   );
-  const rows = readFileSync("docs/guides/testing/scenarios.md", "utf8").split("\n");
+  const rows = readSection("docs/guides/testing/tutorial.md#pick-a-scenario").split("\n");
   expect(rows.find((row) => row.startsWith(`| \`${file}\``))).toMatch(
     stays ? / yes \|$/ : / no \|$/,
   );

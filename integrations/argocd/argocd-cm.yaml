@@ -1,5 +1,5 @@
 # Health checks of Argo CD for networks, tasks and experiments: a merge patch for its ConfigMap argocd-cm.
-# docs/guides/kubernetes/gitops.md explains it. The script needs none of Lua's optional libraries.
+# docs/guides/kubernetes/gitops.md#deploy-with-flux-or-argo-cd explains it. The script needs none of Lua's optional libraries.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -187,7 +187,7 @@ export function cliReference(): string {
   ].join("\n");
 }
 
-const PLUGIN_INTRO = `[The guide](../guides/kubernetes/plugin.md) explains how to install it. The exit code is 0 for success, 1 for an [error](errors.md#plugin), and 2 for an invalid command line. \`chaos run\` has [its own](verdicts.md#what-the-verdict-means), and \`chaos validate\` exits with 2 for an invalid experiment and 3 for an unreadable file.`;
+const PLUGIN_INTRO = `[The guide](../guides/kubernetes/plugin.md) explains how to install it. The exit code is 0 for success, 1 for an [error](errors.md#plugin), and 2 for an invalid command line. \`chaos run\` has [its own](../guides/testing/report.md#what-the-verdict-means), and \`chaos validate\` exits with 2 for an invalid experiment and 3 for an unreadable file.`;
 
 export function pluginReference(): string {
   const ignore = (): void => undefined;

@@ -21,19 +21,19 @@ const ENDPOINTS: readonly (readonly [string, string, string])[] = [
   [
     "/safe-to-stop",
     "200, 409",
-    "Without this node, the [validators that sign](../design/rollouts.md#who-counts-as-signing) still have a quorum, plus one in reserve if there are 7 or more validators. With `ops.takeTurns`, it is also the validator's [turn](../guides/consortium/consortium-turns.md).",
+    "Without this node, the [validators that sign](../design/rollouts.md#who-counts-as-signing) still have a quorum, plus one in reserve if there are 7 or more validators. With `ops.takeTurns`, it is also the validator's [turn](../guides/consortium/consortium-peers.md#restart-validators-in-your-partys-turn).",
   ],
   ["/status", "200", "The fields below."],
   ["/metrics", "200", "See [metrics.md](metrics.md)."],
   [
     "/backup",
     "200, 401, 429, 503",
-    "The chain at one height, for [`timed backup create`](../guides/standalone/bucket.md). It needs a bearer token that is derived from the node key, and serves one request at a time.",
+    "The chain at one height, for [`timed backup create`](../guides/standalone/bucket.md#back-up-a-node-to-a-bucket). It needs a bearer token that is derived from the node key, and serves one request at a time.",
   ],
   [
     "/backup/blocks",
     "200, 400, 401, 429, 503",
-    "About 1 MiB of the blocks above the height in `?after=`, for [`timed backup ship`](../guides/standalone/ship-blocks.md). It needs the same token as `/backup`, and also serves one request at a time.",
+    "About 1 MiB of the blocks above the height in `?after=`, for [`timed backup ship`](../guides/standalone/bucket.md#ship-new-blocks-to-a-bucket). It needs the same token as `/backup`, and also serves one request at a time.",
   ],
   [
     "/genesis-state/HEIGHT",

@@ -19,7 +19,7 @@ const MIB = 1024 * 1024;
 
 const INTRO = `JSON-RPC 2.0 by HTTP POST to \`/\` on the RPC port (24001, testnets 24101), with single requests or batches, and parameters by position or by name. This port has no authentication. Calls that use the node's wallet or stop the node are served only at \`/rpc\` of the [admin API](admin.md), which requires a token and also changes a running node. Hashes are 64 lowercase hex digits. Amounts are strings: \`amount\` in TIME, \`satoshi\` in 10^-8 TIME. Every committed block is final. A null in a position stands for an omitted parameter.
 
-The method \`rpc.discover\` and [openrpc.json](openrpc.json) describe the same methods for programs. To [generate a client](../guides/applications/generated-client.md), use the file. [Coming from the original node](../guides/applications/original-node.md) lists what differs from it.
+The method \`rpc.discover\` and [openrpc.json](openrpc.json) describe the same methods for programs. To [generate a client](../guides/applications/own-client.md#generate-an-rpc-client), use the file. [Coming from the original node](../guides/applications/own-client.md#port-a-client-of-the-original-node) lists what differs from it.
 
 A request whose \`jsonrpc\` is missing, 1.0 or 1.1 gets a JSON-RPC 1.x response, with both \`result\` and \`error\` and one of them null. So do batches from python-bitcoinrpc (User-Agent \`AuthServiceProxy/\`), which reads no other form. An id is returned digit for digit, however large.
 
@@ -51,7 +51,7 @@ A node that joins by snapshot opens the RPC port only afterwards.
 
 const LIMITS = `## Limits
 
-Limits that name a key can be [configured](config.md). The others are fixed. [RPC behind a proxy](kubernetes-rpc.md) explains who counts as one client, and how its share shrinks beside others.
+Limits that name a key can be [configured](config.md). The others are fixed. [RPC behind a proxy](../guides/kubernetes/public-rpc.md#rpc-behind-a-proxy) explains who counts as one client, and how its share shrinks beside others.
 
 | what | limit |
 | --- | --- |
@@ -132,7 +132,7 @@ export function rpcReference(): string {
     STATUS,
     LIMITS,
     "## Errors\n",
-    "`error.data` holds the stable `code` and the `action` to take; see [errors.md](errors.md). A payment that gets `RPC_BUSY` also has `retryAfterMs` there; see [A busy network](../guides/applications/busy-network.md).\n",
+    "`error.data` holds the stable `code` and the `action` to take; see [errors.md](errors.md). A payment that gets `RPC_BUSY` also has `retryAfterMs` there; see [A busy network](../guides/applications/own-client.md#retry-on-a-busy-network).\n",
     `${table(["number", "codes"], numbers)}\n`,
   ].join("\n");
 }

@@ -107,7 +107,7 @@ async function checkEndings({ kube, run, list: { check } }: Trial): Promise<void
   checkEnd(check, "without an operator its duration ends it", alone, "was stopped");
 }
 
-/** A kernel without netem cannot delay. Chaos Mesh then never releases the object, so it is removed as docs/guides/testing/chaos-mesh.md describes. */
+/** A kernel without netem cannot delay. Chaos Mesh then never releases the object, so it is removed as docs/guides/testing/experiments.md#inject-faults-with-chaos-mesh describes. */
 async function checkDelay({ kube, run, list: { check } }: Trial): Promise<void> {
   const slow = await run("slow", experiment(SLOW));
   if (slow.outcome === "Passed") return checkEnd(check, "a delay", slow);

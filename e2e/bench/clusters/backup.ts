@@ -1,5 +1,5 @@
 // ops.backup: a network on kind writes a backup each minute to a real SeaweedFS while it receives payments. It then
-// loses its namespace, and comes back by docs/incidents/restore-from-bucket.md. backup-growth.ts measures ten times the data.
+// loses its namespace, and comes back by docs/incidents/restore.md#restore-a-lost-network-from-a-bucket. backup-growth.ts measures ten times the data.
 
 import { NetworkStatusSchema } from "@timecoin/operator/internal/api/network-status";
 import { bridgeAddress } from "../../tools/cluster/kind/bridge-address.ts";

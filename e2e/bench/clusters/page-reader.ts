@@ -8,9 +8,9 @@ import { run } from "../../tools/run-command.ts";
 
 /** By heading. Every other heading is on the install page, and has one block. */
 const SECTIONS: Readonly<Record<string, { readonly page: string; readonly blocks: number }>> = {
-  "Use your own registry": { page: "mirror", blocks: 3 },
-  "Upgrade the operator": { page: "upgrade-operator", blocks: 2 },
-  Uninstall: { page: "uninstall", blocks: 4 },
+  "Use your own registry": { page: "guides/kubernetes/operator.md", blocks: 3 },
+  "Upgrade the operator": { page: "guides/kubernetes/operator.md", blocks: 2 },
+  Uninstall: { page: "guides/kubernetes/operator.md", blocks: 4 },
 };
 
 export interface PageReaderOptions {

@@ -1,7 +1,6 @@
 // release.rehearsal: a signed release into a registry on loopback, and then the commands of docs/start/install.md
 // on a new cluster, first with Helm and then with plain YAML. The small form stops after Helm.
-// Each round ends with docs/guides/kubernetes/upgrade-operator.md, docs/guides/kubernetes/mirror.md and
-// docs/guides/kubernetes/uninstall.md.
+// Each round ends with the upgrade, the mirror and the uninstall of docs/guides/kubernetes/operator.md.
 
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";

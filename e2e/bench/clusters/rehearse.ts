@@ -146,7 +146,7 @@ const countOfCopies = async (kube: KubeAccess, kinds: string): Promise<number> =
 async function rehearse(trial: Trial, which: Case): Promise<Result> {
   const { kube, product, address, say } = trial;
   const image = `${product.repository}:${await loadVariant(kube.cluster, VARIANTS[which])}`;
-  const [block = ""] = blocksOf("guides/testing/rehearse.md", "Rehearse an upgrade");
+  const [block = ""] = blocksOf("guides/testing/builds.md", "Rehearse an upgrade");
   const words = block
     .replace('"$NETWORK"', NAME)
     .replace("registry.example/timed:1.5.0", image)

@@ -18,7 +18,8 @@ export function deletedKey(network: WatchedNetwork): Promise<void> {
       await network.kube.run(["annotate", secret, "timecoin.dev/confirm-deletion=true"]);
       await network.kube.run(["delete", secret]);
     },
-    fix: () => network.follow("restore-key", "From a running pod", { member: "val-2" }),
+    fix: () =>
+      network.follow("incidents/deleted-objects.md", "From a running pod", { member: "val-2" }),
   });
 }
 

@@ -71,7 +71,7 @@ async function accidents(stage: Stage): Promise<void> {
       network.prove({
         alerts: ["KeysNotSaved"],
         cause: () => network.start(spec),
-        fix: () => network.follow("save-keys", "Steps"),
+        fix: () => network.follow("guides/kubernetes/keys.md", "Save the keys"),
       }),
     fix: async () => {
       const { deletedKey, missingImage, restoredVolume, divergedState, lostBlock } = manual;

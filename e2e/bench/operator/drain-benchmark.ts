@@ -84,7 +84,11 @@ async function drainPair(network: SpreadNetwork, refusedMs: number): Promise<boo
   const [, member = ""] = await network.waitForReport("Ready", /(val-\d) finds no node/);
   const [isDrained] = await Promise.all([
     network.drain(worker, SETTLED_MS),
-    followGuide(network.kube, "Steps", { page: "drain-stuck", member, timeoutMs: SETTLED_MS }),
+    followGuide(network.kube, "Finish a drain that does not end", {
+      page: "incidents/workers.md",
+      member,
+      timeoutMs: SETTLED_MS,
+    }),
   ]);
   await network.uncordon(worker);
   await network.waitUntilHealthy();
@@ -97,7 +101,7 @@ async function loseWorker(network: SpreadNetwork): Promise<void> {
   try {
     await network.waitForReport("Ready", new RegExp(`on worker ${worker}, which does not report`));
     const guide = { member: memberIn(pod), timeoutMs: SETTLED_MS };
-    await followGuide(network.kube, "With local disks", { ...guide, page: "worker-gone" });
+    await followGuide(network.kube, "With local disks", { ...guide, page: "incidents/workers.md" });
     await network.waitUntilHealthy();
   } finally {
     await docker(["start", worker], { timeoutMs: DRAINED_MS });

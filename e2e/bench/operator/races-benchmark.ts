@@ -34,7 +34,7 @@ function lossesOf(network: SpreadNetwork): readonly ((member: string) => Promise
     async (member) => {
       const took = await remove(`secret/demo-${member}-keys`, "Accepted", /^KeyMissing/);
       await followGuide(kube, "From a running pod", {
-        page: "restore-key",
+        page: "incidents/deleted-objects.md",
         member,
         timeoutMs: SETTLED_MS,
       });
@@ -42,7 +42,11 @@ function lossesOf(network: SpreadNetwork): readonly ((member: string) => Promise
     },
     async (member) => {
       const took = await remove(`pvc/demo-${member}-data`, "DisruptionBlocked", /^DataAtRisk/);
-      await followGuide(kube, "Steps", { page: "pvc-terminating", member, timeoutMs: SETTLED_MS });
+      await followGuide(kube, "Keep the volume of a PVC that is being deleted", {
+        page: "incidents/volumes.md",
+        member,
+        timeoutMs: SETTLED_MS,
+      });
       return took;
     },
     async (member) => {

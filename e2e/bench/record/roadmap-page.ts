@@ -7,7 +7,7 @@ import { type RecordedFigure, type RecordedRun, versionsOf } from "./runs.ts";
 
 const INTRODUCTION = `# The roadmap's checklist
 
-The roadmap of the [original node](guides/applications/original-node.md) sets performance targets, and a checklist for the launch of a main network. This page judges each goal by the roadmap's own number, and gives the conditions under which the result holds. The [benchmarks](benchmarks/figures.md) have further and stricter targets, and miss some of them. In every benchmark, all nodes share one machine.
+The roadmap of the [original node](guides/applications/own-client.md) sets performance targets, and a checklist for the launch of a main network. This page judges each goal by the roadmap's own number, and gives the conditions under which the result holds. The [benchmarks](benchmarks/figures.md) have further and stricter targets, and miss some of them. In every benchmark, all nodes share one machine.
 
 - *Met:* all cited figures are on record, and are within the roadmap's number. If the goal has no number, they meet their benchmark's targets.
 - *Missed:* a cited figure is outside that number or target.

@@ -36,12 +36,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   {
     name: "release.rehearsal",
     minutes: 20,
-    guides: [
-      "start/install.md",
-      "guides/kubernetes/upgrade-operator.md",
-      "guides/kubernetes/mirror.md",
-      "guides/kubernetes/uninstall.md",
-    ],
+    guides: ["start/install.md", "guides/kubernetes/operator.md"],
   },
   { name: "net.discovery", minutes: 4 },
   { name: "chaos.mutation", minutes: 15 },
@@ -51,12 +46,12 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
   {
     name: "operator.drain",
     minutes: 20,
-    guides: ["incidents/drain-stuck.md", "incidents/worker-gone.md", "guides/kubernetes/drain.md"],
+    guides: ["incidents/workers.md", "guides/kubernetes/drain.md"],
   },
   {
     name: "operator.races",
     minutes: 25,
-    guides: ["incidents/restore-key.md", "incidents/pvc-terminating.md"],
+    guides: ["incidents/deleted-objects.md", "incidents/volumes.md"],
   },
   { name: "cluster.production", minutes: 35, guides: ["examples/production.yaml"] },
   { name: "operator.recovery", minutes: 60 },
@@ -66,8 +61,8 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
     name: "ops.alerts",
     minutes: 25,
     guides: [
-      "incidents/restore-key.md",
-      "guides/kubernetes/save-keys.md",
+      "incidents/deleted-objects.md",
+      "guides/kubernetes/keys.md",
       "guides/kubernetes/lifecycle.md",
       "guides/kubernetes/tasks.md",
       ...globSync("runbooks/*.md", { cwd: fromRoot("docs") }).toSorted(),
@@ -75,7 +70,7 @@ const TESTS: readonly Omit<ReleaseCheck, "kind">[] = [
     knownMisses: ["p99 of a scrape"],
   },
   { name: "chaos.mesh", minutes: 25 },
-  { name: "cluster.rehearse", minutes: 12, guides: ["guides/testing/rehearse.md"] },
+  { name: "cluster.rehearse", minutes: 12, guides: ["guides/testing/builds.md"] },
   { name: "chain.pauses", minutes: 10 },
   { name: "chain.takeover", minutes: 12 },
   { name: "sim.plants", minutes: 30 },

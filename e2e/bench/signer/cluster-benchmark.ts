@@ -83,8 +83,8 @@ async function growRotateAndVote({ network, say }: Scene): Promise<readonly stri
   await network.patch({ validators: { replicas: MEMBERS.length } });
   const before = await settledKeys();
   say(`${ROTATED} rotates its key`);
-  await followGuide(network.kube, "Steps", {
-    page: "rotate-key",
+  await followGuide(network.kube, "Rotate a validator's key", {
+    page: "guides/kubernetes/keys.md",
     member: ROTATED,
     timeoutMs: WAIT_MS,
   });

@@ -24,10 +24,10 @@ function pathOf(page: string): string {
   return fromRoot("docs", ...paths);
 }
 
-/** The command blocks below a heading of a guide. Those above its first heading belong to its title. */
+/** The command blocks between a heading of any level and the next heading. */
 function blocksBelow(page: string, heading: string): readonly string[] {
   const guide = readFileSync(pathOf(page), "utf8");
-  const sections = guide.replace(/^# /, "").split(/^## /m);
+  const sections = guide.replace(/^# /, "").split(/^##+ /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
   const found = [...section.matchAll(/^```sh\n(.*?)^```$/gms)];
   if (found.length === 0) throw new Error(`no commands below ${heading}`);

@@ -33,7 +33,7 @@ export class RestoreGuide implements Disposable {
 
   /** Returns the manifest with the genesis pinned, which is from then on the reader's `network.yaml`. */
   async pinGenesis(manifest: object): Promise<object> {
-    const expectedGenesisHash = await this.#follow("save-keys", "Pin the genesis");
+    const expectedGenesisHash = await this.#follow("guides/kubernetes/keys.md", "Pin the genesis");
     const { spec } = manifest as { readonly spec: object };
     const pinned = { ...manifest, spec: { ...spec, expectedGenesisHash } };
     writeFileSync(join(this.#atHand, "network.yaml"), JSON.stringify(pinned));
@@ -43,24 +43,24 @@ export class RestoreGuide implements Disposable {
   /** Backs up the chain of val-0, and returns the height of the backup. */
   async saveToFiles(): Promise<number> {
     this.#chainBackups += 1;
-    const result = await this.#follow("backup-to-files", "Back up the chain");
+    const result = await this.#follow("guides/kubernetes/backup.md", "Back up the chain");
     await this.saveKeys();
     await this.download();
     return Number(/saved blocks 1 to (\d+)/.exec(result)?.[1]);
   }
 
   async download(): Promise<void> {
-    await this.#follow("backup-to-files", "Save to files");
+    await this.#follow("guides/kubernetes/backup.md", "Save to files");
   }
 
   async saveKeys(): Promise<void> {
-    await this.#follow("save-keys", "Steps");
+    await this.#follow("guides/kubernetes/keys.md", "Save the keys");
   }
 
   async createBucketSecret(credentials: Readonly<Record<string, string>>): Promise<void> {
     const lines = Object.entries(credentials).map(([name, value]) => `${name}=${value}\n`);
     writeFileSync(join(this.#atHand, "bucket.env"), lines.join(""), { mode: 0o600 });
-    await this.#follow("backup", "Steps");
+    await this.#follow("backup", "Back up to a bucket");
   }
 
   async backUpNow(): Promise<void> {
@@ -78,47 +78,47 @@ export class RestoreGuide implements Disposable {
   /** Restores the saved keys and the bucket's credentials too, and gives the statement. */
   async restoreFromBucket(manifest: object): Promise<void> {
     writeFileSync(join(this.#atHand, "network.yaml"), JSON.stringify(manifest));
-    await this.#follow("restore-from-bucket", "Steps");
+    await this.#follow("incidents/restore.md", "The statement");
   }
 
   async keepVolumes(): Promise<void> {
-    await this.#follow("velero", "Keep the volumes");
+    await this.#follow("guides/kubernetes/backup.md", "Keep the volumes");
   }
 
   /** Returns the name of the backup. */
   async backUpWithVelero(): Promise<string> {
     this.#veleroBackups += 1;
-    await this.#follow("velero", "Back up with Velero");
+    await this.#follow("guides/kubernetes/backup.md", "Back up with Velero");
     return this.#variables().VELERO_BACKUP;
   }
 
   async applyNetwork(): Promise<void> {
-    await this.#follow("restore-from-files", "1. Apply the network");
+    await this.#follow("incidents/restore.md", "1. Apply the network");
   }
 
   async removeNewChain(): Promise<void> {
-    await this.#follow("remove-new-chain", "Steps");
+    await this.#follow("incidents/restore.md", "Remove a chain that began by mistake");
   }
 
   async restoreWithVelero(): Promise<void> {
-    await this.#follow("restore-with-velero", "Steps");
+    await this.#follow("incidents/restore.md", "Restore a lost network with Velero");
   }
 
   async restoreKeysAndGenesis(): Promise<void> {
-    await this.#follow("restore-from-files", "2. Restore the keys and the genesis");
+    await this.#follow("incidents/restore.md", "2. Restore the keys and the genesis");
   }
 
   async restoreChain(): Promise<void> {
-    await this.#follow("restore-from-files", "3. Restore the chain");
+    await this.#follow("incidents/restore.md", "3. Restore the chain");
   }
 
   async recoverQuorum(): Promise<void> {
-    await this.#follow("recover-quorum", "Steps");
+    await this.#follow("incidents/halted-chain.md", "Recover the quorum");
   }
 
   /** Applies the network `demo-next`. */
   async startSuccessor(): Promise<void> {
-    await this.#follow("successor", "Steps");
+    await this.#follow("incidents/halted-chain.md", "Start a new chain from the last balances");
   }
 
   #variables() {

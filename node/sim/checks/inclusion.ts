@@ -1,4 +1,4 @@
-// Checks the bound on inclusion (docs/reference/admission.md#how-long-a-transaction-waits), which holds whatever
+// Checks the bound on inclusion (docs/guides/applications/own-client.md#how-long-a-transaction-waits), which holds whatever
 // the other validators and the links do:
 // - Each block that a validator builds takes half a block of what it has admitted, oldest first. So the transactions
 //   ahead of a new one at its admission determine the last of that validator's blocks that may include it.

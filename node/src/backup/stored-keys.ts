@@ -1,4 +1,4 @@
-// Encrypted files of keys in a bucket (docs/reference/stored-keys.md). The node can neither encrypt nor decrypt them.
+// Encrypted files of keys in a bucket (docs/reference/bucket-backups.md#keys-in-a-bucket). The node can neither encrypt nor decrypt them.
 // A file's name has its hash, so no write replaces another file, even in a store without conditional writes.
 
 import { isUtf8 } from "node:buffer";

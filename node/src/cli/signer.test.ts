@@ -16,6 +16,7 @@ import {
   signWithSeed,
 } from "@timecoin/protocol/crypto/pure-keys";
 import { formatGenesis } from "@timecoin/protocol/genesis";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { fail, ok } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
@@ -181,7 +182,9 @@ describe("signer", () => {
     ])
       expect(await json(`signer serve ${chain}`)).toMatchObject({ changed });
     expect((await run(`signer status ${at}`)).out).toContain("precommit in round 0 of height 9");
-    const guide = readFileSync("docs/guides/standalone/restore-node.md", "utf8");
+    const guide = readSection(
+      "docs/guides/standalone/bucket.md#restore-a-standalone-node-from-a-bucket",
+    );
     const printed = (/time-cli (signer rewind [^`]*)/.exec(guide)?.[1] ?? "")
       .replaceAll(/[\s\\]+/g, " ")
       .replace("$SIGNER", at.split(" ")[1] ?? "")

@@ -375,7 +375,7 @@ it.each(CASES)("$code after $problem: $advice", { timeout: 3 * WAIT.timeout }, a
 });
 
 it("continues a chain whose last blocks no node has", { timeout: 3 * WAIT.timeout }, async () => {
-  const guide = "docs/guides/standalone/restore-node.md#if-every-node-was-lost";
+  const guide = "docs/guides/standalone/bucket.md#if-every-node-was-lost";
   const backup = ["--backup", join(root, "backup"), "--genesis-file", devnetPaths(root).genesis];
   const startAll = () => Promise.all(daemons.map((daemon) => daemon.start(SETTINGS)));
   const stopAll = () => Promise.all(daemons.map((daemon) => daemon.stop()));

@@ -1,5 +1,5 @@
 // `timed devnet-nodes DIRECTORY NAME...`, the hidden command of a process that several validators of a devnet share
-// (docs/reference/shared-processes.md). Each node reads its own configuration and writes its own log.
+// (docs/guides/testing/devnet.md#shared-processes). Each node reads its own configuration and writes its own log.
 
 import { CodedError, ok, orThrow } from "@timecoin/protocol/types/errors";
 import type { Command } from "commander";

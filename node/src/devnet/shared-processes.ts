@@ -1,4 +1,4 @@
-// Starts the validators of a devnet in a few processes (docs/reference/shared-processes.md). Callers still get one
+// Starts the validators of a devnet in a few processes (docs/guides/testing/devnet.md#shared-processes). Callers still get one
 // NodeProcess for each node. It stands for the whole process, so a signal reaches all of its nodes.
 
 import { availableParallelism } from "node:os";

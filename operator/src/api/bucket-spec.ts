@@ -1,4 +1,4 @@
-/** An S3 bucket, and how pods reach it and log in (docs/reference/s3-stores.md). */
+/** An S3 bucket, and how pods reach it and log in (docs/reference/bucket-backups.md#s3-stores). */
 import { z } from "zod";
 import { type Rule, rules, text } from "./schema-parts.ts";
 

@@ -49,7 +49,7 @@ export const NEXT_STEPS = {
   },
   GrantObjects: {
     meaning: "Create and label the objects that the message of `Stalled` names.",
-    guide: "reference/security.md#grants",
+    guide: "guides/production/hardening.md#grants",
     text: () => "grant those objects to the network, or remove them from the spec",
   },
   ChangeImage: {
@@ -66,26 +66,26 @@ export const NEXT_STEPS = {
   },
   AddArchive: {
     meaning: "Add a group with `archive: true` to `spec.fullNodes`. Its members fetch all blocks.",
-    guide: "guides/kubernetes/retention.md",
+    guide: "guides/kubernetes/storage.md#prune-old-blocks",
     text: () => "add a group with archive: true to spec.fullNodes",
   },
   FundTreasury: {
     meaning: "Send coins to the treasury's address, which is in `value`.",
-    guide: "guides/kubernetes/treasury.md",
+    guide: "guides/kubernetes/scaling.md#fund-the-treasury",
     text: () => "send the missing amount to the treasury",
   },
 
   // Keys and the genesis.
   SaveKeys: {
     meaning: "Save the keys to a file, or set `spec.backup.keys`.",
-    guide: "guides/kubernetes/save-keys.md",
+    guide: "guides/kubernetes/keys.md#save-the-keys",
     text: (network) =>
       `run ${plugin(network, `save-keys ${network.name} --file FILE`)}, or set spec.backup.keys`,
   },
   RestoreKeys: {
     meaning:
       "Create the missing Secrets and the genesis from your saved keys, or from the bucket if `spec.backup.keys` is set.",
-    guide: "incidents/restore-key.md",
+    guide: "incidents/deleted-objects.md#restore-a-missing-key",
     text: (network) =>
       network.spec.backup?.keys === undefined
         ? `restore your saved keys with ${plugin(network, `restore-keys ${network.name} --file FILE`)}`
@@ -137,7 +137,7 @@ export const NEXT_STEPS = {
   },
   CopyKey: {
     meaning: "Copy the key of `member` from the pod `object` into a new Secret.",
-    guide: "incidents/restore-key.md",
+    guide: "incidents/deleted-objects.md#restore-a-missing-key",
     text: (_, { object }) => `copy the key from pod ${object} before that pod stops`,
   },
   DiscardKey: {
@@ -158,40 +158,40 @@ export const NEXT_STEPS = {
   },
   CopyGenesis: {
     meaning: "Copy the genesis from the pod of `member` into a new ConfigMap.",
-    guide: "incidents/restore-genesis.md",
+    guide: "incidents/deleted-objects.md#restore-the-genesis",
     text: (_, { member }) => `copy the genesis from the pod of ${member}`,
   },
   DeleteGenesis: {
     meaning:
       "Keep a copy of the ConfigMap `object`, and delete it. The status then names the next step.",
-    guide: "incidents/restore-genesis.md",
+    guide: "incidents/deleted-objects.md#restore-the-genesis",
     text: (_, { object }) =>
       `keep a copy of ConfigMap ${object}, and delete it, so that the right genesis can be restored`,
   },
   RejoinChain: {
     meaning:
       "Delete the network, the ConfigMap `object` and the PVCs, and apply the network again. The members then fetch the chain from their peers.",
-    guide: "guides/kubernetes/external-chain.md",
+    guide: "guides/kubernetes/external-chain.md#join-an-existing-chain",
     text: (_, { object }) =>
       `save the keys, and make sure that the peers have the chain. Then delete the network, ConfigMap ${object} and the PVCs, and apply the network again`,
   },
   RequestRestore: {
     meaning: "Set `spec.restore`, which takes the genesis and the blocks from the bucket.",
-    guide: "incidents/restore-from-bucket.md",
+    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
     text: (network) =>
       `restore the chain from its bucket with ${plugin(network, `restore ${network.name}`)}`,
   },
   BeginAgain: {
     meaning:
       "Give up all balances. Remove `spec.expectedGenesisHash`, and annotate the network with `timecoin.dev/begin-again` set to `value`.",
-    guide: "incidents/begin-again.md",
+    guide: "incidents/halted-chain.md#begin-again",
     text: ({ name, namespace }, { value }) =>
       `begin a new chain, which has none of the old balances: remove any spec.expectedGenesisHash, and run kubectl annotate --overwrite -n ${namespace} tcn ${name} timecoin.dev/begin-again=${value}`,
   },
   DeleteChain: {
     meaning:
       "Give up all balances. Delete the network and all its PVCs, and apply the network again.",
-    guide: "incidents/begin-again.md",
+    guide: "incidents/halted-chain.md#begin-again",
     text: () =>
       "begin a new chain, which has none of the old balances: remove any spec.expectedGenesisHash, delete the network and all its PVCs, those of full nodes and former validators too, and apply the network again",
   },
@@ -205,30 +205,30 @@ export const NEXT_STEPS = {
   SnapshotMember: {
     meaning:
       "Run a Snapshot task that copies the chain of `member` to the PVC `object`. Keep the task, because the operator reads its result.",
-    guide: "incidents/copy-chain.md",
+    guide: "incidents/halted-chain.md#copy-the-chain-from-one-pvc",
     text: (_, { member, object }) =>
       `create a Snapshot task that copies the chain of ${member} to PVC ${object}`,
   },
   RestoreMember: {
     meaning:
       "Run a Restore task for `member`, with the source in `value`. For the source `Backup`, `object` is the backup's PVC.",
-    guide: "incidents/restore-member.md",
+    guide: "incidents/volumes.md#restore-a-member",
     text: (network, target) => `run ${plugin(network, restoreWords(network, target))}`,
   },
   ReplaceClaim: {
     meaning: "Run a Restore task for `member`, with the source in `value` and `newClaim`.",
-    guide: "incidents/pvc-lost.md",
+    guide: "incidents/volumes.md#repair-a-pvc-that-has-lost-its-volume",
     text: (network, target) =>
       `replace the PVC with ${plugin(network, `${restoreWords(network, target)} --new-claim`)}`,
   },
   RestoreVolumes: {
     meaning: "Bind the original volumes again. Never use a copy of a validator's volume.",
-    guide: "incidents/pvc-lost.md",
+    guide: "incidents/volumes.md#repair-a-pvc-that-has-lost-its-volume",
     text: () => "bring back the original PersistentVolumes, but never a copy",
   },
   DeleteClaim: {
     meaning: "Delete the PVC `object` and the pod of `member`.",
-    guide: "incidents/pvc-lost.md",
+    guide: "incidents/volumes.md#repair-a-pvc-that-has-lost-its-volume",
     text: (_, { member, object }) =>
       `annotate PVC ${object} with timecoin.dev/confirm-deletion=true, and delete that PVC and the pod of ${member}`,
   },
@@ -250,7 +250,7 @@ export const NEXT_STEPS = {
   RecoverWorker: {
     meaning:
       "Bring back the worker `object`, which runs `member`. If the worker will never return, make sure that it is off, and move its members.",
-    guide: "incidents/worker-gone.md",
+    guide: "incidents/workers.md#move-the-members-of-a-worker-that-is-gone",
     text: (_, { object }) =>
       `bring back worker ${object}. If the worker will never return, make sure that it is off, and move its members`,
   },
@@ -264,33 +264,33 @@ export const NEXT_STEPS = {
   // The whole chain.
   RestoreBackup: {
     meaning: "Restore all members from a backup. The payments after that backup are undone.",
-    guide: "incidents/restore-all-members.md",
+    guide: "incidents/halted-chain.md#restore-all-members",
     text: () => "restore all members from a backup, which undoes the later payments",
   },
   ContinueFromBackup: {
     meaning:
       "Give up the blocks after the backup, if no other node runs with the validators' keys. Set `spec.expectedGenesisHash` to `value`, and set `spec.restore` with the current time and the statement.",
-    guide: "incidents/restore-all-members.md#continue-the-same-chain",
+    guide: "incidents/halted-chain.md#continue-the-same-chain",
     text: (_, { value }) =>
       `if no other node runs with the validators' keys, give up the later blocks and their payments: set spec.expectedGenesisHash to ${value}, spec.restore.requestedAt to the current time, and spec.restore.statement to ${STATEMENT}`,
   },
   RecoverQuorum: {
     meaning: "Run a RecoverQuorum task. Its plan lists the risks.",
-    guide: "incidents/recover-quorum.md",
+    guide: "incidents/halted-chain.md#recover-the-quorum",
     text: (network) =>
       `run ${plugin(network, `recover-quorum ${network.name}`)}, and read the risks in its plan`,
   },
   AbandonBlock: {
     meaning:
       "If no node has the block `value`, set `consensus.abandonBlock` to that hash in `spec.template.settings`. Then suspend and resume the network.",
-    guide: "incidents/recover-quorum.md#if-the-chain-stays-halted",
+    guide: "incidents/halted-chain.md#if-the-chain-stays-halted",
     text: (_, { value }) =>
       `if no node has that block, give it up with its payments: set consensus.abandonBlock to "${value}" in spec.template.settings, and then suspend and resume the network`,
   },
   StartSuccessor: {
     meaning:
       "End the chain, and start a new chain with its last balances. If `value` is `acceptLostBlocks`, final payments are undone.",
-    guide: "incidents/successor.md",
+    guide: "incidents/halted-chain.md#start-a-new-chain-from-the-last-balances",
     text: (network, { value }) =>
       `start a new chain from the last balances with ${plugin(network, `recover-quorum ${network.name} --successor NAME${value === undefined ? "" : " --accept-lost-blocks"}`)}`,
   },
@@ -330,71 +330,71 @@ export const NEXT_STEPS = {
   RenewRestore: {
     meaning:
       "Make sure that the old validators are off, and set `spec.restore.requestedAt` to the current time.",
-    guide: "incidents/restore-from-bucket.md",
+    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
     text: () =>
       "make sure that the old validators are off, and set spec.restore.requestedAt to the current time",
   },
   AddStatement: {
     meaning: "Add `spec.restore.statement`, if no other node runs with the validators' keys.",
-    guide: "incidents/restore-from-bucket.md",
+    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
     text: () => "add spec.restore.statement, if no other node runs with the validators' keys",
   },
   ChooseBackup: {
     meaning: "Name another backup of this network in `spec.restore.backupId`.",
-    guide: "incidents/restore-from-bucket.md",
+    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
     text: (network) =>
       `set spec.restore.backupId to another backup of this network, from ${plugin(network, `backups ${network.name}`)}`,
   },
   UseNewestBackup: {
     meaning:
       "Remove `backupId`, `lastHash` and `untilHeight` from `spec.restore`, unless the newest backup is damaged.",
-    guide: "incidents/restore-from-bucket.md",
+    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
     text: () =>
       "remove backupId, lastHash and untilHeight from spec.restore, to use the newest verified backup",
   },
   PutObjectBack: {
     meaning:
       "Put the missing or damaged object back into the bucket. If `object` names a task, then delete that task.",
-    guide: "incidents/restore-from-bucket.md#if-a-shipped-object-is-damaged",
+    guide: "incidents/restore.md#if-a-shipped-object-is-damaged",
     text: (_, { object }) =>
       `put the object back, for example from an earlier version in the bucket${object === undefined ? "" : `, and delete task ${object}`}`,
   },
   SetUntilHeight: {
     meaning:
       "Set `spec.restore.untilHeight` to `value`. The shipped blocks above that height are left out.",
-    guide: "incidents/restore-from-bucket.md#if-a-shipped-object-is-damaged",
+    guide: "incidents/restore.md#if-a-shipped-object-is-damaged",
     text: (_, { value }) =>
       `set spec.restore.untilHeight to ${value}, or repeat the plugin's restore with --until-height ${value}. That leaves out the later shipped blocks`,
   },
   GiveUpBlocks: {
     meaning:
       "Set `spec.restore.giveUpBlocksUntil` to `value`. The payments in those blocks are undone.",
-    guide: "incidents/restore-from-bucket.md",
+    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
     text: (_, { value }) =>
       `set spec.restore.giveUpBlocksUntil to "${value}", which undoes the payments in those blocks`,
   },
   KeepValidators: {
     meaning:
       "Set `spec.validators.replicas` to `value`, and give any groups their last weights. A validator that is meant to leave needs the state `Leave` in `spec.validators.members`.",
-    guide: "incidents/restore-from-bucket.md#if-the-manifest-is-outdated",
+    guide: "incidents/restore.md#if-the-manifest-is-outdated",
     text: (_, { value }) =>
       `set spec.validators.replicas to ${value}, give any groups their last weights, and apply the manifest`,
   },
   KeepImage: {
     meaning: "Set `spec.image` to the image `value`.",
-    guide: "incidents/restore-from-bucket.md#if-the-manifest-is-outdated",
+    guide: "incidents/restore.md#if-the-manifest-is-outdated",
     text: (_, { value }) => `set spec.image to ${value}, and apply the manifest`,
   },
   ReplaceImage: {
     meaning: "Set `spec.restore.replacesImage` to `value`. The members then run `spec.image`.",
-    guide: "incidents/restore-from-bucket.md#if-the-manifest-is-outdated",
+    guide: "incidents/restore.md#if-the-manifest-is-outdated",
     text: (_, { value }) =>
       `set spec.restore.replacesImage to ${value}, or repeat the plugin's restore with --replaces-image ${value}`,
   },
   SetLastHash: {
     meaning:
       "Set `spec.restore.lastHash` to the hash of the backup's last block, from a source that you trust.",
-    guide: "incidents/restore-from-bucket.md",
+    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
     text: () =>
       "set spec.restore.lastHash to the hash of the backup's last block, from a source that you trust, such as the old operator's log",
   },
@@ -406,13 +406,13 @@ export const NEXT_STEPS = {
   },
   RestoreFromPartners: {
     meaning: "Remove `spec.restore`, and fetch the chain from the other parties.",
-    guide: "guides/consortium/consortium-restore.md",
+    guide: "incidents/consortium.md#restore-your-party-after-a-loss",
     text: () => "remove spec.restore, and fetch the chain from your partners",
   },
   SetTrustedBlock: {
     meaning:
       "Set `spec.consortium.trustedBlock` to a recent block that two partners confirm. A network without `spec.consortium` also needs a name in `spec.consortium.party`.",
-    guide: "guides/consortium/consortium-restore.md",
+    guide: "incidents/consortium.md#restore-your-party-after-a-loss",
     text: () => "set spec.consortium.trustedBlock to a recent block that two partners confirm",
   },
 
@@ -420,14 +420,14 @@ export const NEXT_STEPS = {
   ChooseBackupToCopy: {
     meaning:
       "Check `genesisHash` and `bucket.prefix` in `spec.chain.genesis.create.copyOf`, or name another backup in its `backupId`.",
-    guide: "guides/testing/copy-kubernetes.md#if-the-copy-fails",
+    guide: "guides/testing/copies.md#if-the-copy-fails",
     text: () =>
       "check genesisHash and bucket.prefix in spec.chain.genesis.create.copyOf, or name another backup in its backupId",
   },
   SetHashToCopy: {
     meaning:
       "Set `backupId` and `lastHash` in `spec.chain.genesis.create.copyOf` to the `id` and `hash` in the original's `status.backup.last`.",
-    guide: "guides/testing/copy-kubernetes.md#if-the-copy-fails",
+    guide: "guides/testing/copies.md#if-the-copy-fails",
     text: () =>
       "set backupId and lastHash in spec.chain.genesis.create.copyOf to the id and hash in the original's status.backup.last",
   },
@@ -440,7 +440,7 @@ export const NEXT_STEPS = {
   CopyAgain: {
     meaning:
       "The state that the genesis names is lost, and the chain has had no payment. Delete the network, its genesis and its PVCs, and apply the network again.",
-    guide: "reference/kubernetes-copies.md#if-the-source-is-lost",
+    guide: "guides/testing/copies.md#if-the-source-is-lost",
     text: ({ name }) =>
       `delete the network, ConfigMap ${name}-genesis and the network's PVCs, and apply the network again`,
   },

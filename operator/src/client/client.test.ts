@@ -1,10 +1,12 @@
 // The client through @kubernetes/client-node, on what the operator writes to the fake API server.
+
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { CustomObjectsApi, KubeConfig } from "@kubernetes/client-node";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { OperatorBench } from "../../test/operator-bench.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
@@ -124,7 +126,9 @@ it("runs the example of its guide from the package, in another project, with typ
   const run = async (program: string, ...args: string[]) =>
     (await promisify(execFile)(program, args, { cwd, env })).stdout.trim();
   const [, example = ""] =
-    /```ts\n(.*?)```/s.exec(readFileSync("docs/guides/testing/client.md", "utf8")) ?? [];
+    /```ts\n(.*?)```/s.exec(
+      readSection("docs/guides/testing/ci.md#wait-for-a-network-from-a-program"),
+    ) ?? [];
   writeFileSync(join(cwd, "example.ts"), example);
   writeFileSync(join(cwd, "package.json"), '{"type":"module"}');
   writeFileSync(env.KUBECONFIG, config.exportConfig());

@@ -39,7 +39,8 @@ async function onlyNetwork(kubectl: Kubectl): Promise<string> {
 
 async function loadSeedOf(kubectl: Kubectl, network: TimeCoinNetwork): Promise<Seed> {
   if (!hasFaultInjection(network) || network.spec.chaos.policy === "Forbidden") {
-    const reason = "allows no experiment. See docs/guides/testing/own-network.md";
+    const reason =
+      "allows no experiment. See docs/guides/testing/experiments.md#run-an-experiment-on-your-own-network";
     throw new PluginError("PLUGIN_USAGE", `${network.name} ${reason}`);
   }
   const name = chaosSecretName(network.name);

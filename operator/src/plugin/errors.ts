@@ -24,15 +24,15 @@ export const PLUGIN_ERRORS = {
   ),
   PLUGIN_INPUT: entry(
     "A file of saved keys or a manifest is damaged, or is not for this network. Nothing was changed.",
-    "--file takes the file of `save-keys`, or Secrets that kubectl has exported. --manifest takes the TimeCoinNetwork. For a single key file, see docs/incidents/restore-key.md.",
+    "--file takes the file of `save-keys`, or Secrets that kubectl has exported. --manifest takes the TimeCoinNetwork. For a single key file, see docs/incidents/deleted-objects.md#restore-a-missing-key.",
   ),
   PLUGIN_OTHER_CHAIN: entry(
     "The saved keys belong to another chain than the network. Nothing was changed.",
-    "Check --context and --namespace, and use one file for each chain. If a new chain has begun by mistake, see docs/incidents/remove-new-chain.md.",
+    "Check --context and --namespace, and use one file for each chain. If a new chain has begun by mistake, see docs/incidents/restore.md#remove-a-chain-that-began-by-mistake.",
   ),
   PLUGIN_KEYS_MISSING: entry(
     "The file lacks a key or the genesis, or has a damaged or different key in its place.",
-    "If the cluster has the key, run `save-keys`. Otherwise see docs/incidents/restore-key.md.",
+    "If the cluster has the key, run `save-keys`. Otherwise see docs/incidents/deleted-objects.md#restore-a-missing-key.",
   ),
   PLUGIN_KEY_CONFLICT: entry(
     "A key was not restored, because it is damaged or a Secret with its name exists. The other keys were restored.",
@@ -44,7 +44,7 @@ export const PLUGIN_ERRORS = {
   ),
   PLUGIN_STORED_KEYS: entry(
     "The bucket has no keys that the identity opens and that are proven to be this network's. No key was restored.",
-    "Check the identity, the genesis hash, the network's name and the bucket's prefix. If none of your validators is in the genesis, pass --node-id (docs/reference/stored-keys.md#which-files-count).",
+    "Check the identity, the genesis hash, the network's name and the bucket's prefix. If none of your validators is in the genesis, pass --node-id (docs/reference/bucket-backups.md#which-files-count).",
   ),
   PLUGIN_BUCKET: entry(
     "The temporary pod could not read the bucket, or could not replace its files of keys.",

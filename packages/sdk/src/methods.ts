@@ -430,7 +430,7 @@ export interface Methods {
       height: number;
     };
   };
-  /** Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/busy-network.md). */
+  /** Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/own-client.md#retry-on-a-busy-network). */
   sendrawtransaction: {
     params: {
       /** SSZ of the transaction as hex */

@@ -1,4 +1,4 @@
-// `time-cli governance …`: the validators' vote on the rules (docs/guides/standalone/rules.md). A proposal is the first
+// `time-cli governance …`: the validators' vote on the rules (docs/guides/production/rules.md#change-the-rules-without-kubernetes). A proposal is the first
 // approval of a change, so both commands send the same kind of request.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";

@@ -1,5 +1,5 @@
 // The commands of `time-cli validator` that need rules version 3: the votes on members, and the withdrawal of a validator
-// by its owner (docs/reference/member-votes.md). Each shows what it does before anything is signed.
+// by its owner (docs/guides/production/vote-out.md#votes-on-members). Each shows what it does before anything is signed.
 
 import { existsSync } from "node:fs";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -74,7 +74,7 @@ async function contextOf(io: CliIo, command: Command): Promise<Context> {
       "TX_MEMBERSHIP",
       `validator ${command.name()} needs rules version ${MEMBER_VOTES_RULES}, and this chain has version ${rules.active.version}`,
       {
-        action: `The validators can vote for it with \`time-cli governance propose --rules-version ${MEMBER_VOTES_RULES}\` (docs/guides/standalone/rules.md).`,
+        action: `The validators can vote for it with \`time-cli governance propose --rules-version ${MEMBER_VOTES_RULES}\` (docs/guides/production/rules.md#change-the-rules-without-kubernetes).`,
       },
     );
   return { io, command, client, rules, ...(await ask(client, "getvalidators", {}, MembersSchema)) };
@@ -211,7 +211,7 @@ async function approve(
   if (context.rules.active.admitsByVote !== true && options.revoke !== true)
     throw new CodedError("VOTE_REFUSED", "this chain does not admit by vote", {
       action:
-        "`time-cli validator status` shows how it admits. The validators can adopt admission by vote (docs/guides/standalone/adopt-admission-by-vote.md).",
+        "`time-cli validator status` shows how it admits. The validators can adopt admission by vote (docs/guides/production/admission.md#adopt-admission-by-vote-without-kubernetes).",
     });
   const isSwapped = ({ publicKey, nodeKey }: MemberChangeView): boolean =>
     publicKey === toHex(keys.nodeKey) && nodeKey === toHex(keys.publicKey);

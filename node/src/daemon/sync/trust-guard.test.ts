@@ -130,7 +130,7 @@ it("halts no node that has the true chain", () => {
 it("is documented with the figures of a busy chain", () => {
   const defaults = sampleGenesis(1).parameters;
   const minutesOf = (blocks: number) => Math.floor((blocks * defaults.minBlockMs) / 60_000);
-  const page = new URL("../../../../docs/reference/trusted-blocks.md", import.meta.url);
+  const page = new URL("../../../../docs/guides/production/trusted-blocks.md", import.meta.url);
   const text = readFileSync(page, "utf8");
   expect(text).toContain(
     `releases a bond after ${minutesOf(defaults.maxEvidenceAgeBlocks)} minutes`,

@@ -178,7 +178,7 @@ export class SignHold {
       return `the log that holds its last signature, of height ${this.#forgottenHeight}, is not there: it may have forgotten a lock`;
     }
     if (from === this.#logHeight)
-      return "it had reached that height before, and is catching up. If no node has the missing blocks, see docs/guides/standalone/restore-node.md#if-every-node-was-lost";
+      return "it had reached that height before, and is catching up. If no node has the missing blocks, see docs/guides/standalone/bucket.md#if-every-node-was-lost";
     if (from === this.#floor + 1) return "that is the floor that its operator gave";
     return this.#elsewhereHeight > 0
       ? `its key signed height ${this.#elsewhereHeight}, of which its sign state knows nothing: an older copy, or a second process with the key`

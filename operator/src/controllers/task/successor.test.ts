@@ -32,7 +32,7 @@ interface Claim {
 }
 
 const MEMBERS = ["val-0", "val-1", "val-2", "val-3"];
-const NO_BLOCK = /hold no block.*restore-all-members\.md.*begin-again\.md/;
+const NO_BLOCK = /hold no block.*#restore-all-members.*#begin-again/;
 const { minFee, dust, slotReward, minValidators, maxSilentBlocks } = ACTIVE_PARAMETERS;
 const PARAMETERS = { minFee, dust, slotReward, minValidators, maxSilentBlocks };
 

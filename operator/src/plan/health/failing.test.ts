@@ -108,7 +108,7 @@ describe("a network with a member that fails", () => {
     [
       "is on a worker that is down",
       onLostWorker,
-      "val-2 is on worker w2, which does not report: see docs/incidents/worker-gone.md",
+      "val-2 is on worker w2, which does not report: see docs/incidents/workers.md#move-the-members-of-a-worker-that-is-gone",
     ],
     ["has no pod", podless(MINUTE_MS), "val-2 has no pod"],
     ["does not sign", idle, "val-2 is ready but does not sign"],

@@ -229,7 +229,7 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
   const { member, pod } = subject;
   if (pod === undefined) return `${member.name} has no pod`;
   if (pod.isWorkerDown === true)
-    return `${member.name} is on worker ${pod.nodeName}, which does not report: see docs/incidents/worker-gone.md`;
+    return `${member.name} is on worker ${pod.nodeName}, which does not report: see docs/incidents/workers.md#move-the-members-of-a-worker-that-is-gone`;
   if (hasFullDisk(facts, subject))
     return `${member.name} has a full disk (${pod.crash?.cause}): see ${DISK_GUIDE}`;
   if (pod.crash !== undefined && !pod.halted && crashes(facts, subject))

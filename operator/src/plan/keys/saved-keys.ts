@@ -43,7 +43,7 @@ export function missingBackupFault({ network }: Facts): string | undefined {
   const { chain, backup, allowNoBackup } = network.spec;
   if (chain.profile !== "Mainnet" || backup !== undefined || allowNoBackup || isShared(network))
     return undefined;
-  return "a new Mainnet needs spec.backup, or its chain is lost with the cluster (docs/guides/kubernetes/backup.md). To run it without a bucket, set spec.allowNoBackup to true";
+  return "a new Mainnet needs spec.backup, or its chain is lost with the cluster (docs/guides/kubernetes/backup.md#back-up-to-a-bucket). To run it without a bucket, set spec.allowNoBackup to true";
 }
 
 /** No validator has run, and no member has a workload. The first workload therefore ends every wait. */

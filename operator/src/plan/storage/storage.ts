@@ -118,7 +118,7 @@ function whyNoCopy(facts: Facts): string {
   if (holders.length > 0)
     return `${named(holders, "has", "have")} block 1, but no member that is to keep all blocks is known to have it. Let an archive sync`;
   return facts.members.some((each) => lacksOldBlocks(facts, each))
-    ? "no member is known to have block 1. Restore an archive from a backup that has it (docs/guides/kubernetes/retention.md#if-the-last-archive-is-lost)"
+    ? "no member is known to have block 1. Restore an archive from a backup that has it (docs/guides/kubernetes/storage.md#if-the-last-archive-is-lost)"
     : "no member that keeps all blocks is known to have block 1. Let an archive sync";
 }
 

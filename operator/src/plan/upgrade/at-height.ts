@@ -200,7 +200,7 @@ function switching(input: UpgradeInput, earlier: readonly string[]): UpgradeDeci
   const failure = continues ? undefined : failureOf(facts, started);
   if (failure !== undefined) {
     const back = isPassed ? "" : `, or ${before.stable} again`;
-    const message = `${target} has failed after height ${stopHeight}: ${failure}. Name a corrected image${back}. Running members get it only through a suspension: docs/guides/kubernetes/upgrade-at-height.md says how`;
+    const message = `${target} has failed after height ${stopHeight}: ${failure}. Name a corrected image${back}. Running members get it only through a suspension: docs/guides/kubernetes/upgrading.md#upgrade-at-a-height says how`;
     return { status: { ...status, failure }, progress: waitsForUser("Degraded", message) };
   }
   const count = `${shareOf(started.length, members.length, "member", ["has", "have"])} ${target}`;

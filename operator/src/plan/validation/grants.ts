@@ -1,5 +1,5 @@
 /**
- * The objects that a spec names, and which of them its network may use (docs/reference/security.md#grants). The author
+ * The objects that a spec names, and which of them its network may use (docs/guides/production/hardening.md#grants). The author
  * of a spec may have no right to these objects, and the operator has all rights. So an object must agree to its use, by
  * a label that only someone who may change the object can set.
  *

@@ -46,7 +46,7 @@ function checkRestorable(network: TimeCoinNetwork): string {
   if (status.chain !== undefined && !isRestoreOpen(status.restore))
     throw new PluginError(
       "PLUGIN_USAGE",
-      `network ${name} already has a chain in this cluster. To restore one member, pass --member and --source. To restore all members, pass --source Bucket (docs/incidents/restore-all-members.md)`,
+      `network ${name} already has a chain in this cluster. To restore one member, pass --member and --source. To restore all members, pass --source Bucket (docs/incidents/halted-chain.md#restore-all-members)`,
     );
   if (bucket === undefined)
     throw new PluginError("PLUGIN_USAGE", `${name} has no spec.backup, which names the bucket`);

@@ -57,7 +57,7 @@ function eastWith(keysOf: string): PartyEntry {
 }
 
 function commandsOf(page: string, heading: string): readonly string[] {
-  const sections = readFileSync(`docs/guides/consortium/${page}.md`, "utf8").split(/^## /m);
+  const sections = readFileSync(`docs/${page}`, "utf8").split(/^##+ /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
   return [...section.matchAll(/^```sh\n(.*)\n```$/gm)].map(([, command = ""]) => command);
 }
@@ -116,8 +116,11 @@ async function found(admittedBy: string, more: readonly string[], newcomers: Fou
 }
 
 describe("a chain that admits by vote", () => {
-  const [ENTRY, PREVIEW, ADMIT, JOIN] = commandsOf("consortium-membership", "Join");
-  const [TRY_OUT, VOTE_OUT, STATUS] = commandsOf("consortium-vote-out", "Vote");
+  const [ENTRY, PREVIEW, ADMIT, JOIN] = commandsOf(
+    "guides/consortium/consortium-membership.md",
+    "Join",
+  );
+  const [TRY_OUT, VOTE_OUT, STATUS] = commandsOf("guides/production/vote-out.md", "Vote");
   const NEWCOMER = { PARTY: "fifth", INVITATION: "invitation-north.json" };
   const openVotes = () => statusOf(north).votes ?? [];
   let fifth: Founder;
@@ -266,8 +269,8 @@ describe("a chain that admits by vote", () => {
 });
 
 describe("a chain of rules version 2", () => {
-  const [SHORTEN] = commandsOf("consortium-lost-party", "Before rules version 3");
-  const [ADOPT, STATUS] = commandsOf("consortium-adopt-votes", "Adopt");
+  const [SHORTEN] = commandsOf("incidents/consortium.md", "Before rules version 3");
+  const [ADOPT, STATUS] = commandsOf("guides/production/admission.md", "Adopt");
   afterAll(() => north.bench.close());
 
   it("warns of the admission key, and can only shorten the wait for a lost party", async () => {

@@ -32,7 +32,7 @@ function otherCopies({ network }: View, name: string, isInVault: boolean): strin
     );
   if (warnings.length > 0) return warnings;
   return [
-    "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/restore-key.md).",
+    "If a saved file or a running pod still has the key, restore the key instead (docs/incidents/deleted-objects.md#restore-a-missing-key).",
   ];
 }
 

@@ -1,5 +1,5 @@
 /**
- * The two objects of a rehearsal: the copy and its experiment (docs/reference/rehearsals.md). The copy takes only the
+ * The two objects of a rehearsal: the copy and its experiment (docs/guides/testing/builds.md#rehearsals). The copy takes only the
  * fields that are named here, so a new field of the spec never links a copy to the original's keys, bucket or clients.
  */
 import { type Experiment, experimentOf } from "@timecoin/chaos/plan/parse-experiment";
@@ -61,7 +61,7 @@ function sourceOf(network: TimeCoinNetwork, flags: RehearsalFlags): CopyOf {
   const refusal = (reason: string) => new PluginError("PLUGIN_USAGE", `${name} ${reason}`);
   if (spec.backup === undefined)
     throw refusal(
-      "has no spec.backup, and a rehearsal begins with a backup in a bucket. See docs/guides/kubernetes/backup.md",
+      "has no spec.backup, and a rehearsal begins with a backup in a bucket. See docs/guides/kubernetes/backup.md#back-up-to-a-bucket",
     );
   if (genesisHash === undefined || backupId === undefined)
     throw refusal(`has no verified backup yet. Make one with: kubectl timecoin backup ${name}`);

@@ -1,4 +1,4 @@
-// The user's application during an experiment (docs/reference/experiment-runs.md#your-application): one command, run
+// The user's application during an experiment (docs/guides/testing/experiments.md#your-application): one command, run
 // without a shell in a session of its own. Once it has ended, for whatever reason, its children and its key file are
 // gone too.
 

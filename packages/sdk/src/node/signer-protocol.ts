@@ -1,4 +1,4 @@
-// The messages of `timed signer` (docs/reference/signer.md): one JSON object per line, and one
+// The messages of `timed signer` (docs/reference/signing.md#signer): one JSON object per line, and one
 // response for each request, in order.
 
 import { fail, faultsOf, ok, type Result } from "@timecoin/protocol/types/errors";

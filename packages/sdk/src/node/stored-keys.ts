@@ -1,4 +1,4 @@
-// The results of `timed backup store-keys` and `fetch-keys` (docs/reference/stored-keys.md).
+// The results of `timed backup store-keys` and `fetch-keys` (docs/reference/bucket-backups.md#keys-in-a-bucket).
 
 import * as z from "zod";
 

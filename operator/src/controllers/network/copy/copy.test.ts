@@ -1,7 +1,7 @@
 // A network that begins with the state of a backup, on the fake API server. The original exists only in the bucket.
 
-import { readFileSync } from "node:fs";
 import { type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import type { Backup, BackupFailed } from "@timecoin/sdk/node/backup";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -97,7 +97,7 @@ it("starts from the newest backup wherever the operator dies, with its rules and
 });
 
 it("starts from the manifest of the guide, also if its Secret comes later", async () => {
-  const guide = readFileSync("docs/guides/testing/copy-kubernetes.md", "utf8");
+  const guide = readSection("docs/guides/testing/copies.md#run-a-copy-of-production-in-a-cluster");
   const { spec } = parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? "") as { spec: Spec };
   world.bench.applyNetwork({ spec });
   await world.reach("CopyFailed", "Stalled");

@@ -1,7 +1,7 @@
 // spec.faucet on the fake API server, with the real ledger behind the treasury.
 
-import { readFileSync } from "node:fs";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { prepareSpending } from "@timecoin/sdk/send-transfer";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -228,7 +228,7 @@ it("reports a damaged key, and replaces only one that was deleted", async () => 
 it("takes the spec of the guide, and allows egress only where it is restricted", async () => {
   const [, yaml = ""] =
     /```yaml\n(.*?)```/s.exec(
-      readFileSync("docs/guides/applications/faucet-kubernetes.md", "utf8"),
+      readSection("docs/guides/applications/faucet.md#run-a-faucet-on-kubernetes"),
     ) ?? [];
   const { spec } = parse(yaml) as { readonly spec: NetworkSpecInput };
   await start(spec);

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { readSection } from "@timecoin/protocol/test/manual";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { networkOf } from "../../../../test/facts-fixture.ts";
 import { FakeBucket } from "../../../../test/fake-bucket.ts";
@@ -459,11 +460,8 @@ describe("a lost keys Secret", () => {
   }
 
   function followGuide(cwd: string) {
-    const guide = readFileSync(
-      new URL("../../../../../docs/incidents/restore-key.md", import.meta.url),
-      "utf8",
-    );
-    const [, block] = /^## From a running pod$.*?^```sh$(.*?)^```$/ms.exec(guide) ?? [];
+    const guide = readSection("docs/incidents/deleted-objects.md#from-a-running-pod");
+    const [, block] = /^```sh$(.*?)^```$/ms.exec(guide) ?? [];
     const created = join(cwd, "created");
     mkdirSync(created);
     const script = `set -eu; export TMPDIR=.; NETWORK=demo MEMBER=val-0; ${KUBECTL}${block}`;

@@ -107,7 +107,7 @@ const copying = (input: TaskInput, subject: MemberFacts, suffix: string): Step |
 
 const moveFailed = ({ task }: TaskInput, message: string): Step => ({
   reason: "Failed",
-  message: `${message}. Until then ${task.spec.member} stays stopped (docs/guides/kubernetes/move-member.md#if-a-move-fails)`,
+  message: `${message}. Until then ${task.spec.member} stays stopped (docs/guides/kubernetes/storage.md#if-a-move-fails)`,
 });
 
 function pod(context: TaskContext, job: Job): Manifest {

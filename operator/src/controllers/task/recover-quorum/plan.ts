@@ -64,7 +64,7 @@ export function recoveryOf(facts: Facts): Proposal {
   );
   if (silent.length > 0) {
     return unsafe(
-      `no response from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. If a claim is permanently lost, run a Restore task for it first. If a worker is gone, see docs/incidents/worker-gone.md`,
+      `no response from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. If a claim is permanently lost, run a Restore task for it first. If a worker is gone, see docs/incidents/workers.md#move-the-members-of-a-worker-that-is-gone`,
     );
   }
   const voters = members.filter((each) => isVoter(each) && !keyless.includes(each));

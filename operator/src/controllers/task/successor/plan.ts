@@ -43,7 +43,7 @@ export const lostBlocks = (decided: number, top: number): string =>
   `block ${decided} was decided, and the claims prove blocks only up to ${top}. Restore a claim or a backup with that block. To give it up, create a task with successor.acceptLostBlocks`;
 
 export const NO_BLOCKS =
-  "the claims to read hold no block, so there are no balances for a successor. Restore a backup first (docs/incidents/restore-all-members.md), or begin again without the balances (docs/incidents/begin-again.md)";
+  "the claims to read hold no block, so there are no balances for a successor. Restore a backup first (docs/incidents/halted-chain.md#restore-all-members), or begin again without the balances (docs/incidents/halted-chain.md#begin-again)";
 
 export function successorOf(
   facts: Facts,

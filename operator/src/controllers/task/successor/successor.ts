@@ -65,7 +65,7 @@ interface Input extends TaskInput<SuccessorFindings> {
 }
 
 const NO_PROOF =
-  "no claim has a block that can be proven. Restore a claim or a backup that has all blocks (docs/incidents/restore-member.md), and create this task again";
+  "no claim has a block that can be proven. Restore a claim or a backup that has all blocks (docs/incidents/volumes.md#restore-a-member), and create this task again";
 
 function next(input: Input): Step {
   const { facts, task, plan, asked, planned } = input;

@@ -173,7 +173,7 @@ export const API_ERRORS = {
   ),
   VOTE_REFUSED: entry(
     "The chain does not accept this approval now. Nothing was paid.",
-    "`time-cli governance status` shows the active rules, the open proposals and what a first vote waits for (docs/guides/standalone/rules.md). `time-cli validator candidates` shows the votes on members.",
+    "`time-cli governance status` shows the active rules, the open proposals and what a first vote waits for (docs/guides/production/rules.md#change-the-rules-without-kubernetes). `time-cli validator candidates` shows the votes on members.",
   ),
   PROPOSAL_UNKNOWN: entry(
     "No open proposal has this id. It may have won the vote, or its approvals may have ended.",

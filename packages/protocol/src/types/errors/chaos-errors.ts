@@ -5,7 +5,7 @@ import { type ErrorEntry, entry } from "./error-entry.ts";
 export const CHAOS_ERRORS = {
   CHAOS_EXPERIMENT: entry(
     "The experiment file has an unknown field or an invalid value. Nothing was started.",
-    "Correct each listed field; docs/guides/testing/faults.md and docs/guides/testing/alerts.md show them.",
+    "Correct each listed field; docs/guides/testing/tutorial.md#write-an-experiment and docs/guides/testing/experiments.md#test-your-alerts show them.",
   ),
   CHAOS_TARGET: entry(
     "A fault of the experiment selects no member of this network.",

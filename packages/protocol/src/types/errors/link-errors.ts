@@ -156,7 +156,7 @@ export const LINK_ERRORS = {
   ),
   SIGN_STATE_KEPT: entry(
     "The key already has a sign state, so `timed init` ignores --signed-up-to.",
-    "Start the node. If it still signs nothing, `self.notSigning` in its /status says why. If the whole chain was restored to an earlier block, every validator needs an empty data directory, and may then sign twice: follow docs/guides/standalone/restore-node.md#if-every-node-was-lost.",
+    "Start the node. If it still signs nothing, `self.notSigning` in its /status says why. If the whole chain was restored to an earlier block, every validator needs an empty data directory, and may then sign twice: follow docs/guides/standalone/bucket.md#if-every-node-was-lost.",
   ),
   SIGN_STATE_MISSING: entry(
     "The chain shows that this key has signed, but its sign state is missing or belongs to another key.",

@@ -1,4 +1,4 @@
-// Errors that say what happened to a payment (docs/guides/applications/payments.md).
+// Errors that say what happened to a payment (docs/guides/applications/payments.md#pay-exactly-once).
 
 import { entry } from "./error-entry.ts";
 

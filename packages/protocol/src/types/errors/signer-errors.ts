@@ -25,7 +25,7 @@ const REQUEST_ERRORS = {
   ),
   SIGNER_AHEAD: entry(
     "The signer has signed at this height or a later one, and this node has no record of that. It signs again above that height.",
-    "Nothing to do if it ends with the next block. Otherwise look for a second node with the same node key. If the whole chain was restored to an earlier block, the signer needs `time-cli signer rewind`: follow docs/guides/standalone/restore-node.md#if-every-node-was-lost.",
+    "Nothing to do if it ends with the next block. Otherwise look for a second node with the same node key. If the whole chain was restored to an earlier block, the signer needs `time-cli signer rewind`: follow docs/guides/standalone/bucket.md#if-every-node-was-lost.",
   ),
   SIGNER_OTHER_CHAIN: entry(
     "The signer signs the votes of another chain.",
