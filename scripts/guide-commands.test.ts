@@ -13,13 +13,13 @@ const PATCHES_PARTY =
   "operator/src/controllers/network/membership/party.test.ts makes this change on the fake API server";
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
-  "guides/standalone/bucket.md: Back up a node to a bucket": SETS_VARIABLES,
+  "guides/standalone/bucket.md: Prerequisites": SETS_VARIABLES,
   "guides/standalone/bucket.md: If every node was lost":
     "node/src/daemon/remedies.test.ts follows the steps, and node/src/cli/signer.test.ts runs the rewind as it is printed",
   "guides/consortium/consortium-founding.md: Accept the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Assemble the genesis": FOUNDS,
   "guides/consortium/consortium-founding.md: Publish your entry": FOUNDS,
-  "guides/consortium/consortium-founding.md: Join without Kubernetes":
+  "guides/consortium/consortium-membership.md: Join without Kubernetes":
     "it only unpacks a file; e2e/process/joining-guide.test.ts starts a node with --trust",
   "guides/consortium/consortium-membership.md: Leave": PATCHES_PARTY,
   "guides/consortium/consortium-tutorial.md: Tutorial: four parties, one chain":

@@ -34,7 +34,7 @@ const [ENTRY = "", PREVIEW = "", ADMIT = "", JOIN = ""] = blocksOf(
   "Join",
   4,
 );
-const [, VOTE_OUT = ""] = blocksOf("guides/production/vote-out.md", "Vote", 3);
+const [, VOTE_OUT = ""] = blocksOf("guides/production/vote-out.md", "In a consortium", 3);
 /** A removal can wait for the next epoch, and a newcomer for its pod. */
 const PATIENT = { timeout: WAIT_MS };
 

@@ -93,7 +93,7 @@ it("leads to a validator that signs, and out again, while the chain continues", 
 
   const trust = (await cli("trusted-block")).trim();
   const firstKey = await publicKeyBy("show", "validator-key.json");
-  const admit = section("admission", "A network that admits its validators")
+  const admit = section("admission", "Admit without Kubernetes")
     .replace("VALIDATOR_PUBLIC_KEY", firstKey)
     .replace("NODE_PUBLIC_KEY", nodeKey);
   const admission = (await reader.type(admit)).trim();
@@ -150,7 +150,7 @@ const statesOf = async (): Promise<string[]> => (await members()).map(({ state }
 const activeCount = async () => (await statesOf()).filter((state) => state === "active").length;
 
 it("adopts admission by vote, admits a candidate, and withdraws it after a theft", async () => {
-  const [adopt = "", check = ""] = blocksOf("guides/production/admission.md", "Vote", 2);
+  const [adopt = "", check = ""] = blocksOf("guides/production/admission.md", "Adopt it without Kubernetes", 2);
   await asQuorum(adopt);
   await expect.poll(() => network.node(0).rpc("getvalidators")).toHaveProperty("admitsByVote");
   expect(await reader.type(check)).toContain("\n  admission by vote\n");
@@ -165,7 +165,7 @@ it("adopts admission by vote, admits a candidate, and withdraws it after a theft
   await reader.start(RUN);
   const [approve = "", candidates = ""] = blocksOf(
     "guides/production/admission.md",
-    "Approve the candidate",
+    "Approve without Kubernetes",
     2,
   );
   expect(await asQuorum(`${keys}\n${approve}`)).toContain("it has 1 of the 3 approvals");
@@ -184,7 +184,7 @@ it("adopts admission by vote, admits a candidate, and withdraws it after a theft
 
 it("votes a running founder out, and continues without it", async () => {
   const { nodeId } = await network.node(3).rpc<{ nodeId: string }>("getnetworkinfo");
-  await asQuorum(`NODE_ID=${nodeId}\n${section("vote-out", "Remove the validator")}`);
+  await asQuorum(`NODE_ID=${nodeId}\n${section("vote-out", "Without Kubernetes")}`);
   const own = async () => (await members()).find((member) => member.nodeId === nodeId);
   await expect.poll(own).toMatchObject({ state: "left" });
   const { until = 0 } = (await own()) ?? {};

@@ -10,7 +10,6 @@ import { exampleSpec } from "./example-manifests.ts";
 import { networkOf } from "./facts-fixture.ts";
 
 const pages = globSync([
-  "docs/reference/kubernetes-*.md",
   "docs/{start,incidents}/*.md",
   "docs/guides/{kubernetes,standalone,production,consortium,applications}/*.md",
 ]).map((path) => readFileSync(path, "utf8"));

@@ -29,7 +29,7 @@ const FROZEN_GAP = "gap while frozen";
 const TRIAL_BLOCKS = 20;
 
 const [ENTRY = "", PREVIEW = "", ADMIT = "", JOIN = ""] = blocksOf(MEMBERSHIP, "Join", 4);
-const VOTE_OUT = blocksOf("guides/production/vote-out.md", "Vote", 3);
+const VOTE_OUT = blocksOf("guides/production/vote-out.md", "In a consortium", 3);
 const [MOVE = "", FOLLOW_MOVE = ""] = blocksOf("consortium-peers", "Move an address", 2);
 
 export interface Parties {

@@ -78,7 +78,7 @@ export class RestoreGuide implements Disposable {
   /** Restores the saved keys and the bucket's credentials too, and gives the statement. */
   async restoreFromBucket(manifest: object): Promise<void> {
     writeFileSync(join(this.#atHand, "network.yaml"), JSON.stringify(manifest));
-    await this.#follow("incidents/restore.md", "The statement");
+    await this.#follow("incidents/restore.md", "Restore a lost network from a bucket");
   }
 
   async keepVolumes(): Promise<void> {

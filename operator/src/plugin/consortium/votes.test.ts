@@ -120,7 +120,7 @@ describe("a chain that admits by vote", () => {
     "guides/consortium/consortium-membership.md",
     "Join",
   );
-  const [TRY_OUT, VOTE_OUT, STATUS] = commandsOf("guides/production/vote-out.md", "Vote");
+  const [TRY_OUT, VOTE_OUT, STATUS] = commandsOf("guides/production/vote-out.md", "In a consortium");
   const NEWCOMER = { PARTY: "fifth", INVITATION: "invitation-north.json" };
   const openVotes = () => statusOf(north).votes ?? [];
   let fifth: Founder;
@@ -270,7 +270,7 @@ describe("a chain that admits by vote", () => {
 
 describe("a chain of rules version 2", () => {
   const [SHORTEN] = commandsOf("incidents/consortium.md", "Before rules version 3");
-  const [ADOPT, STATUS] = commandsOf("guides/production/admission.md", "Adopt");
+  const [ADOPT, STATUS] = commandsOf("guides/production/admission.md", "Adopt it on Kubernetes");
   afterAll(() => north.bench.close());
 
   it("warns of the admission key, and can only shorten the wait for a lost party", async () => {
