@@ -1,4 +1,4 @@
-# The ClusterRoles timecoin:view, timecoin:edit and timecoin:tasks (docs/guides/kubernetes/operator.md#operator-installation).
+# The ClusterRoles timecoin:view, timecoin:edit and timecoin:tasks (docs/guides/kubernetes/operator.md#roles-for-users).
 userRoles:
   # Whoever installs them needs their permissions, or the verb escalate on ClusterRoles.
   enabled: true

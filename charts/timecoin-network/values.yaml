@@ -13,7 +13,7 @@ spec:
     profile: Testnet
   validators:
     replicas: 4
-  # Node settings and added parts of the members' pods: docs/guides/kubernetes/configure.md#member-pods. The operator validates these, so
+  # Node settings and added parts of the members' pods: docs/guides/kubernetes/configure.md#add-sidecars-volumes-and-variables. The operator validates these, so
   # install with --wait, or read the condition Accepted.
   # template:
   #   settings: {mempool: {maxTxs: 50000}}

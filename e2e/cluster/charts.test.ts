@@ -160,7 +160,7 @@ describe("the charts", () => {
     });
 
     it("take the changes that the guide shows", async () => {
-      const guide = readSection("docs/guides/production/monitoring.md#tune-the-alerts");
+      const guide = readSection("docs/guides/production/monitoring.md#change-an-alert");
       const changed = await rules(parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? ""));
       const byName = Object.fromEntries(changed.map((rule) => [rule.alert, rule]));
       expect(changed).toHaveLength(plainRules().length - 1);

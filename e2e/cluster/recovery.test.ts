@@ -1,4 +1,4 @@
-// The procedures that docs/incidents/README.md#recover-a-part-of-a-network lists, each run as printed on a network that has lost
+// The procedures that docs/incidents/README.md lists, each run as printed on a network that has lost
 // just that. And what an edit or a deletion of a child comes to on a real API server.
 
 import { randomUUID } from "node:crypto";

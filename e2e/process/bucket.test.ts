@@ -1,5 +1,5 @@
 // `timed backup` against a real SeaweedFS, through a proxy with faults. Most tests run its code in this process, on
-// stored chains. The last ones run the commands of docs/guides/standalone/bucket.md#back-up-a-node-to-a-bucket against a validator.
+// stored chains. The last ones run the commands of docs/guides/standalone/bucket.md against a validator.
 
 import { once } from "node:events";
 import {

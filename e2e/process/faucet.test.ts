@@ -1,4 +1,4 @@
-// docs/guides/applications/faucet.md#get-test-coins-from-a-faucet outside a cluster, on a real devnet: its own faucet, and one that `timed faucet` runs.
+// docs/guides/applications/faucet.md outside a cluster, on a real devnet: its own faucet, and one that `timed faucet` runs.
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// Four parties without Kubernetes found a chain and vote one out, with the commands of docs/guides/consortium/consortium-founding.md#take-part-in-a-consortium-without-kubernetes.
+// Four parties without Kubernetes found a chain and vote one out, with the commands of docs/guides/consortium/consortium-founding.md#a-party-without-kubernetes.
 
 import { cpSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,5 +1,5 @@
 // `timed backup ship` against a real SeaweedFS. Most tests run its code in this process, on a stored chain that grows
-// step by step. The last one runs the commands of docs/guides/standalone/bucket.md#ship-new-blocks-to-a-bucket against a validator.
+// step by step. The last one runs the commands of docs/guides/standalone/bucket.md#ship-blocks against a validator.
 
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

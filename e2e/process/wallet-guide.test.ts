@@ -1,4 +1,4 @@
-// Runs the commands of docs/guides/applications/wallet.md#keep-coins-in-a-wallet and the other wallet guides on two daemons.
+// Runs the commands of docs/guides/applications/wallet.md and the other wallet guides on two daemons.
 
 import { once } from "node:events";
 import { cpSync, writeFileSync } from "node:fs";

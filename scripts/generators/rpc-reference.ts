@@ -51,7 +51,7 @@ A node that joins by snapshot opens the RPC port only afterwards.
 
 const LIMITS = `## Limits
 
-Limits that name a key can be [configured](config.md). The others are fixed. [RPC behind a proxy](../guides/kubernetes/public-rpc.md#rpc-behind-a-proxy) explains who counts as one client, and how its share shrinks beside others.
+Limits that name a key can be [configured](config.md). The others are fixed. [RPC behind a proxy](../guides/kubernetes/public-rpc.md#who-is-one-client) explains who counts as one client, and how its share shrinks beside others.
 
 | what | limit |
 | --- | --- |

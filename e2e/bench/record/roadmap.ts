@@ -116,7 +116,7 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
         of("net.soak", "blocks", "payments final", "backups", "reconnections", "blocks pruned"),
       ],
       conditions:
-        "**The day is [compressed](benchmarks/method.md#a-compressed-day):** four validators do its work as fast as they can. They keep 3,000 blocks. A larger database [adds resident memory](guides/production/sizing.md#resident-memory)",
+        "**The day is [compressed](benchmarks/method.md#a-compressed-day):** four validators do its work as fast as they can. They keep 3,000 blocks. A larger database [adds resident memory](guides/production/sizing.md#memory)",
     },
     {
       goal: "Reasonable CPU use",
@@ -249,7 +249,7 @@ export const ROADMAP: Readonly<Record<string, readonly Goal[]>> = {
         ),
       ],
       conditions:
-        "One process fetches 400,000 payments from one peer, and their link is cut ten times. The peak resident memory of both must stay under 500 MB, and grow by under 10 % in the second half. A larger database [adds resident memory](guides/production/sizing.md#resident-memory)",
+        "One process fetches 400,000 payments from one peer, and their link is cut ten times. The peak resident memory of both must stay under 500 MB, and grow by under 10 % in the second half. A larger database [adds resident memory](guides/production/sizing.md#memory)",
     },
     {
       goal: "The chain survives partitions",

@@ -1,4 +1,4 @@
-// The HTTP interface of a faucet (docs/guides/applications/faucet.md#the-faucet). CORS headers only hide a response from a page, so a request
+// The HTTP interface of a faucet (docs/guides/applications/faucet.md). CORS headers only hide a response from a page, so a request
 // from a page that is not listed is refused before anything is paid. Probes restart a faucet whose
 // /health fails, and a restart resets its limits. So /health succeeds at once, whatever the coins and the nodes do.
 

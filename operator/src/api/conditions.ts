@@ -201,7 +201,7 @@ export const NETWORK_CONDITIONS = {
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
       TaskRunning: "A task holds the permit. Wait for it to finish, or delete it.",
       DataAtRisk:
-        "A claim, key, genesis or TimeCoinNode was deleted while its pod is running. Save it first: docs/incidents/README.md#recover-a-part-of-a-network.",
+        "A claim, key, genesis or TimeCoinNode was deleted while its pod is running. Save it first: docs/incidents/README.md.",
       FinalityDegraded: "No blocks are being decided.",
       EvictionRefused: "A PodDisruptionBudget blocks the eviction. `kubectl get pdb` shows which.",
       DrainWaits:
@@ -242,7 +242,7 @@ export const NETWORK_CONDITIONS = {
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
       TaskRunning: "A task holds the permit. Wait for it to finish, or delete it.",
       DataAtRisk:
-        "Removing the next validator's pod would lose its data. Save it first: docs/incidents/README.md#recover-a-part-of-a-network.",
+        "Removing the next validator's pod would lose its data. Save it first: docs/incidents/README.md.",
       LastCompleteCopy:
         "The next validator to leave may have the last copy of the old blocks. Let an archive sync, or set spec.discardOldBlocksOf.",
       AwaitingTurn:

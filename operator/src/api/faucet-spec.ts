@@ -1,4 +1,4 @@
-/** The faucet of a Devnet or Testnet, and its status (docs/guides/applications/faucet.md#the-faucet). No field of it restarts a member. */
+/** The faucet of a Devnet or Testnet, and its status (docs/guides/applications/faucet.md). No field of it restarts a member. */
 import { FAUCET_DEFAULTS } from "@timecoin/sdk/node/faucet-settings";
 import { z } from "zod";
 import { corsOrigins, peers, trustedProxies } from "./access-spec.ts";

@@ -315,7 +315,7 @@ export const NEXT_STEPS = {
   RestartTaskPod: {
     meaning:
       "Check whether the pod `object` of a task still works. If the pod hangs, delete it, and the task starts a new pod.",
-    guide: "reference/kubernetes-recovery.md#a-task-that-hangs",
+    guide: "guides/kubernetes/tasks.md#a-task-that-hangs",
     text: ({ namespace }, { object }) =>
       `wait if the pod still uses CPU or disk. If the pod hangs, run kubectl delete pod ${object} -n ${namespace}, and the task starts a new pod`,
   },
@@ -434,7 +434,7 @@ export const NEXT_STEPS = {
   RestoreEndedChain: {
     meaning:
       "Bring back the ended network's ConfigMaps, and one of its PVCs with the last block. Delete a damaged PVC only if another one has that block.",
-    guide: "reference/kubernetes-recovery.md#successors",
+    guide: "guides/kubernetes/tasks.md#successors",
     text: () => "bring back the ended network's ConfigMaps, and an intact PVC with its last block",
   },
   CopyAgain: {

@@ -1,4 +1,4 @@
-// Starts a devnet for a test (docs/guides/testing/devnet.md#start-a-devnet-in-a-test). It needs Node, and the program `timed`. The
+// Starts a devnet for a test (docs/guides/testing/devnet.md#test-against-a-devnet). It needs Node, and the program `timed`. The
 // devnet stops with the process that started it, also if that is killed.
 
 /// <reference lib="esnext.disposable" preserve="true" />

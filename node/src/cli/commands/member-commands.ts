@@ -1,5 +1,5 @@
 // The commands of `time-cli validator` that need rules version 3: the votes on members, and the withdrawal of a validator
-// by its owner (docs/guides/production/vote-out.md#votes-on-members). Each shows what it does before anything is signed.
+// by its owner (docs/guides/production/vote-out.md#approvals). Each shows what it does before anything is signed.
 
 import { existsSync } from "node:fs";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -211,7 +211,7 @@ async function approve(
   if (context.rules.active.admitsByVote !== true && options.revoke !== true)
     throw new CodedError("VOTE_REFUSED", "this chain does not admit by vote", {
       action:
-        "`time-cli validator status` shows how it admits. The validators can adopt admission by vote (docs/guides/production/admission.md#adopt-admission-by-vote-without-kubernetes).",
+        "`time-cli validator status` shows how it admits. The validators can adopt admission by vote (docs/guides/production/admission.md#adopt-admission-by-vote).",
     });
   const isSwapped = ({ publicKey, nodeKey }: MemberChangeView): boolean =>
     publicKey === toHex(keys.nodeKey) && nodeKey === toHex(keys.publicKey);

@@ -1,4 +1,4 @@
-// `time-cli validator …`: joins a running chain, and leaves it again (docs/guides/standalone/validators.md#become-a-validator). Each of the
+// `time-cli validator …`: joins a running chain, and leaves it again (docs/guides/standalone/validators.md#joining). Each of the
 // three requests is a transaction that another key pays for; the validator's keys only sign, and stay in this
 // process or in their signer.
 

@@ -1,4 +1,4 @@
-// `time-cli wallet …`: makes and keeps an encrypted wallet file (docs/guides/applications/wallet.md#keep-coins-in-a-wallet). The recovery phrase is printed
+// `time-cli wallet …`: makes and keeps an encrypted wallet file (docs/guides/applications/wallet.md). The recovery phrase is printed
 // only by `show-phrase`, and by `create` on a terminal.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";

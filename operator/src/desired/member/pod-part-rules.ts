@@ -1,7 +1,7 @@
 /**
  * What the added parts of a pod may not do: configure the node around `template.settings`, change its program, or reach
  * a key or the data of any member in the namespace. These rules prevent accidents. They do not confine someone who may
- * edit a network, who also chooses its image (docs/guides/production/hardening.md#ports-attacks-and-defences).
+ * edit a network, who also chooses its image (docs/guides/production/hardening.md#threat-model).
  */
 import { LEVEL_PORT } from "@timecoin/runtime/pure/level-port-number";
 import { CONFIG_LEAVES } from "@timecoin/sdk/node/config-leaves";

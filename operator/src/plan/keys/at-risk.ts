@@ -92,6 +92,6 @@ export function dataAtRisk(facts: Facts): ConditionState | undefined {
   if (subjects.length === 0) return undefined;
   const objects = new Set(subjects.flatMap((member) => risksOf(facts, member)));
   const pods = subjects.flatMap((member) => podsAtRisk(facts, member));
-  const message = `${[...objects].join("; ")}. A pod that had it may hold the last copy, so nothing here stops ${pods.join(", ")}. Do not delete or drain ${pods.length === 1 ? "it" : "them"} before you have saved the data: docs/incidents/README.md#recover-a-part-of-a-network says how`;
+  const message = `${[...objects].join("; ")}. A pod that had it may hold the last copy, so nothing here stops ${pods.join(", ")}. Do not delete or drain ${pods.length === 1 ? "it" : "them"} before you have saved the data: docs/incidents/README.md says how`;
   return { status: "True", reason: "DataAtRisk", message };
 }

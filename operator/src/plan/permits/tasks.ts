@@ -261,7 +261,7 @@ export function whyNotEnd(facts: Facts, subject: MemberFacts): string | undefine
       : signerRisks(facts, subject);
   return (
     risk &&
-    `${member.name} is left alone: ${risk}, and pod ${podsAtRisk(facts, subject).join(" or ")} may hold the last copy. Save it (docs/incidents/README.md#recover-a-part-of-a-network), or delete that pod`
+    `${member.name} is left alone: ${risk}, and pod ${podsAtRisk(facts, subject).join(" or ")} may hold the last copy. Save it (docs/incidents/README.md), or delete that pod`
   );
 }
 

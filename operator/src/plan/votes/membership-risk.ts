@@ -11,7 +11,7 @@ import { isShared } from "../keys/external-validators.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
 import { rulesToSet } from "../rules/parameters.ts";
 
-const GUIDE = "docs/guides/production/admission.md#admit-a-validator-on-kubernetes";
+const GUIDE = "docs/guides/production/admission.md";
 
 export const membershipRisk = (
   facts: Facts,

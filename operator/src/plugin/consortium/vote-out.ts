@@ -53,7 +53,7 @@ function targetsOf(view: View, { text, nodeIds, candidates }: Subject): readonly
   const { rules, votes = [] } = view.network.status;
   if (rules !== undefined && rules.version < MEMBER_VOTES_RULES)
     throw usage(
-      `a removal by vote needs rules version ${MEMBER_VOTES_RULES}, and the chain has version ${rules.version}. See docs/guides/production/admission.md#adopt-admission-by-vote-in-a-consortium`,
+      `a removal by vote needs rules version ${MEMBER_VOTES_RULES}, and the chain has version ${rules.version}. See docs/guides/production/admission.md#adopt-admission-by-vote`,
     );
   const voters = votersOf(view);
   // A partner may propose to remove a member that is registered, and has no vote yet.
@@ -62,7 +62,7 @@ function targetsOf(view: View, { text, nodeIds, candidates }: Subject): readonly
   const targets = nodeIds.filter((id) => voters.has(id) || isProposed(id));
   if (targets.some((id) => voters.get(id) === party))
     throw usage(
-      `${text} names a validator of this party, which needs no vote to leave. See docs/guides/consortium/consortium-membership.md#leave-a-consortium`,
+      `${text} names a validator of this party, which needs no vote to leave. See docs/guides/consortium/consortium-membership.md#leave`,
     );
   if (targets.length > 0) return targets;
   const others = [...new Set(voters.values())].filter((name) => name !== party).join(", ");

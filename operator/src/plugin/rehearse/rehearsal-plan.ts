@@ -1,5 +1,5 @@
 /**
- * The two objects of a rehearsal: the copy and its experiment (docs/guides/testing/builds.md#rehearsals). The copy takes only the
+ * The two objects of a rehearsal: the copy and its experiment (docs/guides/testing/builds.md#rehearse-an-upgrade). The copy takes only the
  * fields that are named here, so a new field of the spec never links a copy to the original's keys, bucket or clients.
  */
 import { type Experiment, experimentOf } from "@timecoin/chaos/plan/parse-experiment";

@@ -1,4 +1,4 @@
-// The defaults of `timed faucet`, which the devnet, time-cli and the operator share (docs/guides/applications/faucet.md#the-faucet).
+// The defaults of `timed faucet`, which the devnet, time-cli and the operator share (docs/guides/applications/faucet.md).
 
 /** Beside the ports of a Testnet or Devnet node. */
 export const FAUCET_PORT = 24105;

@@ -97,7 +97,7 @@ it("starts from the newest backup wherever the operator dies, with its rules and
 });
 
 it("starts from the manifest of the guide, also if its Secret comes later", async () => {
-  const guide = readSection("docs/guides/testing/copies.md#run-a-copy-of-production-in-a-cluster");
+  const guide = readSection("docs/guides/testing/copies.md#in-a-cluster");
   const { spec } = parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? "") as { spec: Spec };
   world.bench.applyNetwork({ spec });
   await world.reach("CopyFailed", "Stalled");

@@ -227,9 +227,7 @@ it("reports a damaged key, and replaces only one that was deleted", async () => 
 
 it("takes the spec of the guide, and allows egress only where it is restricted", async () => {
   const [, yaml = ""] =
-    /```yaml\n(.*?)```/s.exec(
-      readSection("docs/guides/applications/faucet.md#run-a-faucet-on-kubernetes"),
-    ) ?? [];
+    /```yaml\n(.*?)```/s.exec(readSection("docs/guides/applications/faucet.md#in-a-cluster")) ?? [];
   const { spec } = parse(yaml) as { readonly spec: NetworkSpecInput };
   await start(spec);
   expect(JSON.stringify(template())).toMatch(

@@ -141,7 +141,7 @@ function rotating({ facts, task, plan, findings }: Input, subject: MemberFacts):
     const onChain = `the chain has key ${listed.publicKey} for ${name}`;
     if (saved !== listed.publicKey && nextKey.state !== "Unknown")
       return refused(
-        `${onChain}, and Secret ${secret} does not hold it. If that Secret was lost, restore it: ${holder} may have the last copy (docs/incidents/README.md#recover-a-part-of-a-network). Otherwise someone who knew the old key has changed it, and has the vote of ${name} now (docs/incidents/stolen-key.md)`,
+        `${onChain}, and Secret ${secret} does not hold it. If that Secret was lost, restore it: ${holder} may have the last copy (docs/incidents/README.md). Otherwise someone who knew the old key has changed it, and has the vote of ${name} now (docs/incidents/stolen-key.md)`,
       );
     return running(
       `${onChain}. It waits until ${name} has that block. If ${name} has lost its data, delete task ${task.name} and restore ${name}: it still gets the new key`,
@@ -150,7 +150,7 @@ function rotating({ facts, task, plan, findings }: Input, subject: MemberFacts):
   const fault = nextKeyFault(facts, subject, nextKey);
   if (fault !== undefined)
     return refused(
-      `${fault}. The change may be on its way to the chain, so save the key from ${holder} (docs/incidents/README.md#recover-a-part-of-a-network)`,
+      `${fault}. The change may be on its way to the chain, so save the key from ${holder} (docs/incidents/README.md)`,
     );
   if (subject.pod?.ready !== true || own === undefined)
     return running(`the change of the key waits: ${name} is not ready, or does not respond`);
