@@ -908,7 +908,8 @@ spec:
                       minimum: 0
                       maximum: 100
                       description: Number of validators. After a change, validators join or leave the running chain one at
-                        a time. `kubectl scale` also sets it
+                        a time. On a Mainnet, a validator leaves only if it also has the state Leave
+                        in members. `kubectl scale` also sets it
                       x-kubernetes-validations:
                         - rule: self >= 1
                           message: must be at least 1; to stop all members, set spec.suspend to true
@@ -939,7 +940,8 @@ spec:
                             description: Name of the group. Validators that existed before the network had groups are in "val"
                           weight:
                             default: 1
-                            description: The group's share of validators.replicas. With 0, all its validators leave
+                            description: The group's share of validators.replicas. With 0, all its validators leave, on a
+                              Mainnet once each has the state Leave
                             type: integer
                             minimum: 0
                             maximum: 1000

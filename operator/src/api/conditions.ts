@@ -221,6 +221,8 @@ export const NETWORK_CONDITIONS = {
       BelowMinimum: "The chain is at its minimum number of validators. Raise replicas.",
       BelowReserve:
         "Fewer validators could not maintain spec.disruption.reserve. Raise replicas, or lower the reserve.",
+      SurplusNotNamed:
+        "A Mainnet has more validators than replicas or a group's weight allows. None leaves until you give it the state Leave. The message has the command.",
       KeyMissing: "The key of the next validator is not imported yet.",
       KeyUnusable: "The imported key of the next validator cannot be used. The message says why.",
       AwaitingRegistration:
@@ -388,6 +390,7 @@ export const NETWORK_CONDITIONS = {
         "ScaleRefused",
         "BelowMinimum",
         "BelowReserve",
+        "SurplusNotNamed",
         "KeyUnusable",
         "RemovalNeedsVote",
         "TreasuryMissing",

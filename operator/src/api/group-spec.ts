@@ -49,7 +49,9 @@ const ValidatorGroupSchema = z
       .min(0)
       .max(1_000)
       .default(1)
-      .describe("The group's share of validators.replicas. With 0, all its validators leave"),
+      .describe(
+        "The group's share of validators.replicas. With 0, all its validators leave, on a Mainnet once each has the state Leave",
+      ),
     tier: z
       .enum(TIERS)
       .default("Bronze")

@@ -167,7 +167,7 @@ const ValidatorsSchema = z
       .min(1)
       .max(100)
       .describe(
-        "Number of validators. After a change, validators join or leave the running chain one at a time. `kubectl scale` also sets it",
+        "Number of validators. After a change, validators join or leave the running chain one at a time. On a Mainnet, a validator leaves only if it also has the state Leave in members. `kubectl scale` also sets it",
       )
       // A rule rejects 0 instead of `minimum`, whose error message could not point to spec.suspend.
       .meta({

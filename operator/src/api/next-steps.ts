@@ -40,6 +40,23 @@ export const howToSaveKeys = (network: Network): string =>
     ? `Save the keys now: ${plugin(network, `save-keys ${network.name} --file FILE`)}`
     : "The condition KeysSaved shows whether the keys are in the bucket";
 
+/** The most validators that one step RetireValidators names, so that its command fits into the status. */
+export const MAX_RETIRED = 5;
+
+/** A JSON patch that gives these validators the state Leave. It fails if an entry has moved since. */
+function leavePatch({ spec }: Network, names: readonly string[]): string {
+  const list = "/spec/validators/members";
+  const operations = names.flatMap((name): object[] => {
+    const at = spec.validators?.members.findIndex((each) => each.name === name) ?? -1;
+    if (at < 0) return [{ op: "add", path: `${list}/-`, value: { name, state: "Leave" } }];
+    return [
+      { op: "test", path: `${list}/${at}/name`, value: name },
+      { op: "add", path: `${list}/${at}/state`, value: "Leave" },
+    ];
+  });
+  return JSON.stringify(operations);
+}
+
 export const NEXT_STEPS = {
   // The spec.
   CorrectSpec: {
@@ -63,6 +80,20 @@ export const NEXT_STEPS = {
     guide: "guides/kubernetes/platforms.md#change-the-class-of-a-load-balancer",
     text: ({ namespace }, { object }) =>
       `run kubectl delete service ${object} -n ${namespace}. The operator recreates the Service, usually with a new address`,
+  },
+  KeepValidators: {
+    meaning:
+      "Set `spec.validators.replicas` to `value`, and give any groups their last weights. No validator then leaves.",
+    guide: "guides/kubernetes/scaling.md",
+    text: (_, { value }) =>
+      `set spec.validators.replicas to ${value}, give any groups their last weights, and apply the manifest`,
+  },
+  RetireValidators: {
+    meaning:
+      "Give the validators in `value`, or as many others of their groups, the state `Leave` in `spec.validators.members`. They leave permanently.",
+    guide: "guides/kubernetes/scaling.md",
+    text: (network, { value = "" }) =>
+      `give ${value.replaceAll(",", ", ")} the state Leave in spec.validators.members, with kubectl patch tcn ${network.name} -n ${network.namespace} --type=json -p '${leavePatch(network, value.split(","))}'`,
   },
   AddArchive: {
     meaning: "Add a group with `archive: true` to `spec.fullNodes`. Its members fetch all blocks.",
@@ -372,13 +403,6 @@ export const NEXT_STEPS = {
     guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
     text: (_, { value }) =>
       `set spec.restore.giveUpBlocksUntil to "${value}", which undoes the payments in those blocks`,
-  },
-  KeepValidators: {
-    meaning:
-      "Set `spec.validators.replicas` to `value`, and give any groups their last weights. A validator that is meant to leave needs the state `Leave` in `spec.validators.members`.",
-    guide: "incidents/restore.md#if-the-manifest-is-outdated",
-    text: (_, { value }) =>
-      `set spec.validators.replicas to ${value}, give any groups their last weights, and apply the manifest`,
   },
   KeepImage: {
     meaning: "Set `spec.image` to the image `value`.",

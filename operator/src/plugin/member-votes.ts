@@ -88,7 +88,7 @@ export function votesPreview(
     ...new Set(given.map((text) => `approves ${text}`)),
     ...own.map(
       ({ name, nodeID }) =>
-        `warning: node ${nodeID} is this network's ${name}. A quorum removes it permanently, within seconds. To remove a validator of your own, scale down instead`,
+        `warning: node ${nodeID} is this network's ${name}. A quorum removes it permanently, within seconds. To remove a validator of your own, give it the state Leave in spec.validators.members instead`,
     ),
     ...textsOf(surplusOf(spec.votes, next.votes)).map((text) => `no longer approves ${text}`),
   ];

@@ -11,11 +11,12 @@ import { restartAnnotations, restartsIn } from "../desired/member/restarts.ts";
 import { imageName, imageOf, isPromoted } from "../desired/upgrade/member-image.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { objectIn } from "../observe/object-facts.ts";
-import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
+import { type Facts, isValidator, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { healthOf } from "../plan/health/health.ts";
 import { canEverStopOne } from "../plan/health/quorum.ts";
 import { dataAtRisk } from "../plan/keys/at-risk.ts";
 import { expiryMsOf } from "../plan/lifecycle/lifecycle.ts";
+import { gapOf, unnamedState } from "../plan/membership/gap.ts";
 import { isToLeave, sharesOf } from "../plan/membership/shares.ts";
 import { mayStop } from "../plan/permits/arbiter.ts";
 import { outdatedMembers, rolloutOrder } from "../plan/permits/rollout.ts";
@@ -74,7 +75,8 @@ export function planOf(
   );
   const ignored = digestUnchanged(now.network);
   const warnings = ignored === undefined ? [] : [`warning: ${ignored.message}`];
-  return { steps, obstacles: [...warnings, ...obstaclesOf(now, steps), ...turnNotes(now, steps)] };
+  const waits = [...unnamedText(now), ...obstaclesOf(now, steps), ...turnNotes(now, steps)];
+  return { steps, obstacles: [...warnings, ...waits] };
 }
 
 /** In a consortium, a validator stops or leaves only in its party's turn. */
@@ -289,6 +291,11 @@ function faultsOf(facts: Facts): readonly string[] {
   const refusal =
     fault && `error: the operator refuses this spec (${fault.reason}): ${fault.message}`;
   return [refusal, dataAtRisk(facts)?.message].filter((text) => text !== undefined);
+}
+
+function unnamedText(facts: Facts): readonly string[] {
+  const { unnamed } = gapOf(facts, facts.members.filter(isValidator), healthOf(facts));
+  return unnamed.length === 0 ? [] : [unnamedState(facts, unnamed).message];
 }
 
 function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {

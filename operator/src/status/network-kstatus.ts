@@ -20,6 +20,7 @@ import { noProgress, repairUnderWay } from "./no-progress.ts";
 const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
   "BelowMinimum",
   "BelowReserve",
+  "SurplusNotNamed",
   "KeyUnusable",
   "RemovalNeedsVote",
   "TreasuryMissing",
@@ -51,6 +52,8 @@ function whyStalled(facts: Facts, assessment: Assessment): Cause | undefined {
   const needsBlock = NEED_A_BLOCK.has(fault?.nextSteps?.[0]?.action);
   if (fault === undefined || (needsBlock && assessment.conditions.Quorate.status !== "True"))
     return idle;
+  // Validators that stay do no harm, so they must not hide the remedy for a failure.
+  if (fault.reason === "SurplusNotNamed") return idle ?? fault;
   const restore = assessment.bucket?.restore;
   if (isRestoreOpen(restore) && restore.hasData !== true && !restore.awaitsNetwork)
     return idle ?? fault;

@@ -5,6 +5,7 @@ import {
   GENESIS_HASH,
   HEIGHT,
   healthyFacts,
+  networkOf,
   podOf,
   withMembers,
   withStatus,
@@ -64,6 +65,16 @@ it("stalls after ten minutes of a crash loop, until the member works", () => {
   expect(reportAt(10, DOWN)).toBe("NoProgress, Investigate val-0");
   expect(reportAt(11, healthyFacts())).toBe("None");
   expect(reportAt(12, DOWN)).toBe("None");
+});
+
+it("names the remedy for a failure before the surplus validators of a Mainnet", () => {
+  const chain = { id: "demo-1", profile: "Mainnet" } as const;
+  const five = healthyFacts({ spec: { chain, validators: { replicas: 5 } } });
+  const facts = { ...five, network: networkOf({ spec: { chain } }) };
+  expect(reportAt(0, facts)).toBe("SurplusNotNamed, KeepValidators 5, RetireValidators val-4");
+  const down = changed(1, { ready: false, running: false, waiting: "CrashLoopBackOff" }, {}, facts);
+  reportAt(1, down);
+  expect(reportAt(11, down)).toBe("NoProgress, Investigate val-0");
 });
 
 const ON_LOST_WORKER = { ready: false, nodeName: "w2", isWorkerDown: true } as const;

@@ -109,8 +109,9 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   // The chain began with rule changes, and no key is imported.
   AssumeRuleSupport: nothingIsBroken,
   ImportKey: nothingIsBroken,
-  // Only a new Mainnet waits for this.
+  // Only a Mainnet waits for these.
   SaveKeys: nothingIsBroken,
+  RetireValidators: nothingIsBroken,
   RejoinChain: nothingIsBroken,
 
   // A fault may fail the canaries of an upgrade.

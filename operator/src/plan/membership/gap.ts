@@ -4,7 +4,10 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
+import type { NetworkSpec } from "../../api/network-spec.ts";
+import { MAX_RETIRED, nextStep } from "../../api/next-steps.ts";
 import { counted } from "../../api/wording.ts";
+import { isLeaving } from "../consortium/membership.ts";
 import {
   type ChainState,
   type Facts,
@@ -23,6 +26,8 @@ import { excessOf, isToLeave } from "./shares.ts";
 export interface Gap {
   /** Those that are to leave, and those of groups beyond their share. The first leaves next. */
   readonly surplus: readonly MemberFacts[];
+  /** Those that would leave if the spec named them. They are not in `surplus`. */
+  readonly unnamed: readonly MemberFacts[];
   /** The group with the largest shortage; undefined if there is none. */
   readonly short: string | undefined;
 }
@@ -48,11 +53,63 @@ export function gapOf(facts: Facts, all: readonly MemberFacts[], { signing }: He
       LEAVES_FIRST.length + (signing.has(member.name) ? 2 : 0) + (isToLeave(spec, member) ? 0 : 1)
     );
   };
-  const surplus = validators
+  const candidates = validators
     .filter((each) => isToLeave(spec, each.member) || over(each) > 0)
     .toSorted((a, b) => rank(a) - rank(b) || over(b) - over(a) || b.member.index - a.member.index);
   const [emptiest] = [...excess].filter(([, count]) => count < 0).toSorted((a, b) => a[1] - b[1]);
-  return { surplus, short: emptiest?.[0] };
+  const short = emptiest?.[0];
+  if (!needsNames(facts)) return { surplus: candidates, unnamed: [], short };
+  const unnamed = beyondShares(spec, candidates, validators.filter(keepsVote));
+  // A validator that a drain marks would get no replacement while there are too many.
+  const naming = unnamed.length > 0 ? facts.network.spec.validators : spec;
+  const surplus = candidates.filter((each) => !keepsVote(each) || isToLeave(naming, each.member));
+  return { surplus, unnamed, short };
+}
+
+/**
+ * An exit is permanent, and an old manifest can bring back a lower number or other weights. It cannot contain the name
+ * of a present validator as one to leave, because names are never reused. Under Manual, the user sends each exit.
+ */
+const needsNames = ({ network: { spec } }: Facts): boolean =>
+  spec.chain.profile === "Mainnet" &&
+  spec.validators.membership.mode !== "Manual" &&
+  !isLeaving(spec);
+
+const keepsVote = (each: MemberFacts): boolean => isVoter(each) && each.chainState !== "Leaving";
+
+/** The first candidates of each group, as many as the group has voters beyond its share. */
+function beyondShares(
+  spec: NetworkSpec["validators"],
+  candidates: readonly MemberFacts[],
+  voters: readonly MemberFacts[],
+): readonly MemberFacts[] {
+  const excess = excessOf(
+    spec,
+    voters.map(({ member }) => member),
+  );
+  const staying = candidates.filter((each) => keepsVote(each) && !isToLeave(spec, each.member));
+  return [...excess].flatMap(([group, count]) =>
+    staying.filter(({ member }) => member.group === group).slice(0, Math.max(0, count)),
+  );
+}
+
+/** Why these validators stay although the spec has no slots for them, with the next steps. */
+export function unnamedState(facts: Facts, unnamed: Gap["unnamed"]): ConditionState {
+  const { network, members } = facts;
+  const { validators } = network.spec;
+  const staying = members.filter((each) => keepsVote(each) && !isToLeave(validators, each.member));
+  const names = unnamed.slice(0, MAX_RETIRED).map(({ member }) => member.name);
+  const keep = nextStep(network, "KeepValidators", {
+    value: `${Math.max(staying.length, validators.replicas)}`,
+  });
+  const retire = nextStep(network, "RetireValidators", { value: names.join(",") });
+  const cause = `with this spec ${counted(unnamed.length, "validator")} would leave permanently, and on a Mainnet only a validator that you name leaves`;
+  return {
+    status: "True",
+    reason: "SurplusNotNamed",
+    message: `${cause}. Next step: ${keep.message}. Or ${retire.message}`,
+    nextSteps: [keep, retire],
+  };
 }
 
 /** Why this voting member may not leave, with the next step; undefined if it may. */

@@ -8,6 +8,7 @@ import {
   withMembers,
   withStatus,
 } from "../../../test/facts-fixture.ts";
+import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import type { ChainFacts, ChainState, Facts, MemberFacts } from "../facts.ts";
 
 /** A healthy network of `size`, whose spec asks for `wanted`. */
@@ -172,6 +173,90 @@ describe("fewer validators", () => {
     const facts = chainState(scaled(7, 7), "val-2", "Ejected");
     expect(assessed(facts).scale).toBeUndefined();
     expect(assessed(facts).conditions.Progressing.reason).toBe("Complete");
+  });
+});
+
+describe("a Mainnet", () => {
+  type Validators = NetworkSpecInput["validators"];
+  const chain = { id: "demo-1", profile: "Mainnet" } as const;
+  const mainnet = (
+    before: Validators,
+    validators: Validators,
+    more: Partial<NetworkSpecInput> = {},
+  ): Facts => ({
+    ...healthyFacts({ spec: { chain, validators: before } }),
+    network: networkOf({ spec: { chain, validators, ...more } }),
+  });
+  const seven = { replicas: 7 };
+  const weights = (eu: number, us: number) => ({
+    replicas: 6,
+    groups: [
+      { name: "eu", weight: eu },
+      { name: "us", weight: us },
+    ],
+  });
+  const leaving = (name: string) => [{ name, state: "Leave" } as const];
+  const valuesOf = (facts: Facts) =>
+    assessed(facts).conditions.ScaleRefused.nextSteps?.map(({ value }) => value);
+
+  it.each([
+    ["fewer replicas", seven, { replicas: 5 }, ["7", "val-6,val-5"]],
+    ["other weights", weights(1, 1), weights(2, 1), ["6", "val-5"]],
+    ["a former validator", seven, { replicas: 6, members: leaving("val-9") }, ["7", "val-6"]],
+    [
+      "more than one step names",
+      { replicas: 11 },
+      { replicas: 4 },
+      ["11", "val-10,val-9,val-8,val-7,val-6"],
+    ],
+  ])("stays as it is under a manifest with %s", (_, before, validators, values) => {
+    const facts = mainnet(before, validators);
+    const { scale, conditions } = assessed(facts);
+    expect([scale, conditions.Ready.status]).toEqual([undefined, "True"]);
+    expect([refusalOf(facts), valuesOf(facts)]).toEqual(["SurplusNotNamed", values]);
+  });
+
+  it("lets only the named validator leave, even if another one is silent", () => {
+    const facts = mainnet({ replicas: 10 }, { replicas: 8, members: leaving("val-2") });
+    const silent = change(facts, "val-4", { response: undefined });
+    expect(assessed(silent).scale).toEqual({ kind: "Exit", member: "val-2" });
+  });
+
+  it("counts a validator that has sent its exit as gone", () => {
+    const facts = chainState(mainnet(seven, { replicas: 6 }), "val-2", "Leaving");
+    expect([assessed(facts).scale, refusalOf(facts)]).toEqual([undefined, "None"]);
+  });
+
+  it.each([
+    ["New", "Remove"],
+    ["Registered", "Exit"],
+    ["Ejected", "Remove"],
+  ] as const)("needs no name for a validator that is %s", (state, kind) => {
+    const facts = chainState(mainnet(seven, { replicas: 5 }), "val-3", state);
+    expect(assessed(facts).scale).toEqual({ kind, member: "val-3" });
+  });
+
+  it("does not shrink to an old number through a drain", () => {
+    const drained = (replicas: number): Facts => ({
+      ...mainnet(seven, { replicas }, { disruption: { onDrain: "Replace" } }),
+      cordons: [{ member: "val-1", worker: "w", way: "Replace" }],
+    });
+    expect(assessed(drained(6)).scale).toEqual({ kind: "Exit", member: "val-1" });
+    expect([assessed(drained(4)).scale, valuesOf(drained(4))?.[0]]).toEqual([undefined, "7"]);
+  });
+
+  it("asks for no name at the chain's minimum, or if the user sends each exit", () => {
+    expect(refusalOf(mainnet({ replicas: 4 }, { replicas: 3 }))).toBe("BelowMinimum");
+    const manual = { replicas: 6, membership: { mode: "Manual" } } as const;
+    expect(refusalOf(mainnet(seven, manual))).toBe("AwaitingExit");
+  });
+
+  it("changes the entry that a validator has already, because a second one is refused", () => {
+    const members = [{ name: "val-6", image: "registry.example/timed:1.4.0" }];
+    const { message } = assessed(mainnet(seven, { replicas: 6, members })).conditions.ScaleRefused;
+    expect(message).toContain(
+      '{"op":"add","path":"/spec/validators/members/0/state","value":"Leave"}',
+    );
   });
 });
 

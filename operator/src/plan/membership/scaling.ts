@@ -25,7 +25,7 @@ import { permitHolder } from "../permits/holder.ts";
 import { lacksSigner } from "../signers/signer-state.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
 import { approvalWait, nextNewcomer } from "../votes/newcomers.ts";
-import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
+import { type Gap, gapOf, LEAVES_FIRST, unnamedState, whyItStays } from "./gap.ts";
 import {
   awaitsRemoval,
   keylessLeavers,
@@ -259,9 +259,11 @@ function nextPlan(
   if (leaving !== undefined) return waits(`${leaving.member.name} votes for the last time`);
   const newcomer = nextNewcomer(facts);
   if (isClosed(gap) && newcomer === undefined) return undefined;
+  const [spare] = gap.surplus;
+  if (gap.unnamed.length > 0 && (spare ?? newcomer) === undefined)
+    return unnamedWait(facts, gap, input.health);
   const holder = permitHolder(network, "ChangeValidators");
   if (holder !== undefined) return waits(holder.message, holder.reason);
-  const [spare] = gap.surplus;
   if (spare && mayHideReplacement(facts) && !isToLeave(wantedValidators(facts), spare.member))
     return waits("no validator is chosen to leave until cordons are known");
   if (spare !== undefined && leavesFirst(facts, spare, input.health))
@@ -271,13 +273,23 @@ function nextPlan(
   return addition(facts, gap.short);
 }
 
+/** The user is not asked to name a validator that could not leave. */
+function unnamedWait(facts: Facts, { unnamed, short }: Gap, health: Health): Plan {
+  const [first] = short === undefined ? unnamed : [];
+  const stays = first && whyItStays(facts, first, health);
+  if (stays !== undefined) return waits(stays.message, stays.reason);
+  const refused = unnamedState(facts, unnamed);
+  return { step: undefined, text: refused.message, refused };
+}
+
 function addition(facts: Facts, group: string): Plan {
   const add = { kind: "Add", group } as const;
   const step: ScaleStep = lacksGuest(facts) ? { ...add, isGuest: true } : add;
   return { step, text: "the next one gets its key" };
 }
 
-const isClosed = ({ surplus, short }: Gap) => surplus.length === 0 && short === undefined;
+const isClosed = ({ surplus, unnamed, short }: Gap) =>
+  surplus.length + unnamed.length === 0 && short === undefined;
 
 /**
  * A replaced validator normally leaves after its replacement has joined. One that does not vote or sign leaves first,

@@ -194,10 +194,11 @@ export function whyNotAdopted(
   const rescues = onlyReads && (isKeyless || needsCopy(facts));
   const isRepair = repairs === "Chain" || rescues || (isBroken && repairs === "Member");
   // The chain may take a day to remove a validator whose key is lost, and others may take longer to admit a new one.
-  const awaitsAdmission = network.status.conditions?.some(
-    ({ reason }) => reason === "AwaitingAdmission",
+  // An old manifest may stay until its owner corrects it.
+  const awaitsPerson = network.status.conditions?.some(
+    ({ reason }) => reason === "AwaitingAdmission" || reason === "SurplusNotNamed",
   );
-  const awaitsOthers = Progressing.reason === "Scaling" && (awaitsAdmission || hasLostKey(facts));
+  const awaitsOthers = Progressing.reason === "Scaling" && (awaitsPerson || hasLostKey(facts));
   if (Progressing.status === "True" && !isRepair && !awaitsOthers)
     return `network ${network.name} is not at rest: ${Progressing.message}`;
   return subjects

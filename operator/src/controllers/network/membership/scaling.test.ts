@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { endsWithoutCrash, settled } from "../../../../test/crash-trials.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import { saveFirstKeys } from "../../../../test/saved-keys.ts";
+import { TaskBench } from "../../../../test/task-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import type { NetworkStatus } from "../../../api/network-status.ts";
 
@@ -100,6 +101,33 @@ describe("kubectl scale", () => {
     expect(chain().voters).toHaveLength(4);
     expect(bench.condition("Ready").status).toBe("True");
   });
+});
+
+it("retires no validator of a Mainnet after a rollback, until the user runs the command of the status", async () => {
+  const mainnet = { chain: { id: "main-1", profile: "Mainnet" }, allowNoBackup: true } as const;
+  scaleTo(5, mainnet);
+  await saveFirstKeys(bench);
+  await bench.converge();
+  scaleTo(4, mainnet);
+  await bench.converge();
+  expect([chain().voters.length, chain().requests]).toEqual([5, []]);
+  expect(bench.condition("Ready").status).toBe("True");
+  expect(bench.condition("Stalled")).toMatchObject({ status: "True", reason: "SurplusNotNamed" });
+  const [keep, retire] = statusOf().nextSteps ?? [];
+  expect(keep).toMatchObject({ action: "KeepValidators", value: "5" });
+  expect(retire?.message).toContain(
+    `--type=json -p '[{"op":"add","path":"/spec/validators/members/-","value":{"name":"val-4","state":"Leave"}}]'`,
+  );
+
+  const tasks = new TaskBench(bench);
+  tasks.apply({ action: "Snapshot", member: "val-2", backup: { claimName: "saved" } });
+  await tasks.reach("Done");
+
+  const members = [{ name: "val-4", state: "Leave" } as const];
+  scaleTo(4, { ...mainnet, validators: { replicas: 4, members } });
+  await bench.converge();
+  // The exit now waits only for its fee.
+  expect(bench.condition("ScaleRefused").reason).toBe("TreasuryEmpty");
 });
 
 describe("a step", () => {
