@@ -1,7 +1,9 @@
 /**
  * The network's validators, as a backup in a bucket carries them. The genesis alone does not say who has joined, left
- * or changed its key since. Since 0.4.0 it also names the members' image, a field that earlier readers ignore.
- * It has only public keys. Nobody signs it, so a validator starts only if its Secret agrees.
+ * or changed its key since. It has only public keys. Nobody signs it, so a validator starts only if its Secret agrees.
+ *
+ * The members' image is a second record inside it, with its own version. The plugin and the operator of 0.3.0 skip that
+ * record, but would refuse the backup if the list had another version.
  */
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -10,12 +12,13 @@ import { firstRoster, formatRoster, parseRoster } from "../membership/roster.ts"
 import { imageOf } from "../upgrade/member-image.ts";
 
 const TYPE = "timecoin/members/1";
+const IMAGE_TYPE = "timecoin/members-image/1";
 
 const SavedSchema = z.object({
   type: z.literal(TYPE),
   roster: z.unknown(),
   firstMembers: z.unknown().optional(),
-  image: z.string().max(512).optional().catch(undefined),
+  image: z.object({ type: z.literal(IMAGE_TYPE), name: z.string() }).optional(),
 });
 
 /** Without a network, it names no image. During an upgrade, it names the old image. */
@@ -27,7 +30,7 @@ export const formatSavedMembers = (
     type: TYPE,
     roster,
     firstMembers: firstMembers && firstRoster(firstMembers),
-    image: network && imageOf(network, "backup"),
+    image: network && { type: IMAGE_TYPE, name: imageOf(network, "backup") },
   });
 
 export interface SavedMembers {
@@ -49,5 +52,9 @@ export function parseSavedMembers(text: string): SavedMembers | undefined {
   );
   if (roster === undefined || (saved.firstMembers !== undefined && first === undefined))
     return undefined;
-  return { rosterText: formatRoster(roster), firstMembers: first?.validators, image: saved.image };
+  return {
+    rosterText: formatRoster(roster),
+    firstMembers: first?.validators,
+    image: saved.image?.name,
+  };
 }
