@@ -1,5 +1,6 @@
 /** Encrypted keys in the bucket: their spec and their status (docs/design/backups.md#keys-in-the-bucket). */
 import { z } from "zod";
+import type { KubeObject } from "./manifest.ts";
 import { atomic, dateTime, rules } from "./schema-parts.ts";
 
 const MAX_RECIPIENTS = 16;
@@ -18,6 +19,15 @@ export const reencryptionOf = (network: {
   readonly uid: string;
   readonly generation: number;
 }): string => `${network.uid}/${network.generation}`;
+
+/**
+ * On the genesis ConfigMap: the recipients that `reencrypt-keys` has locked out, separated by commas. No manifest owns
+ * that object, and it is saved with the keys, so neither a rollback nor a restore brings such a recipient back.
+ */
+export const REVOKED_ANNOTATION = "timecoin.dev/revoked-recipients";
+
+export const revokedRecipientsOf = (genesis: KubeObject | undefined): readonly string[] =>
+  genesis?.metadata.annotations?.[REVOKED_ANNOTATION]?.match(/[^\s,]+/g) ?? [];
 
 const RECIPIENT = /^\s*age1[02-9ac-hj-np-z]{58}\s*$/;
 const ONLY_RECIPIENTS =

@@ -19,6 +19,7 @@ import { GRANTED } from "../../test/kube-harness.ts";
 import { OWNED } from "../../test/operator-bench.ts";
 import { STATEMENT } from "../api/backup-spec.ts";
 import { parseNetwork } from "../api/network.ts";
+import { revokedRecipientsOf } from "../api/stored-keys.ts";
 import { portable } from "../desired/keys/saved-objects.ts";
 import { ROSTER_ANNOTATION } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
@@ -297,19 +298,45 @@ it("leaves no file that a removed recipient opens, and loses no key of those fil
 it("reports each removal of a recipient, and deletes unread files only on request", async () => {
   await world.reach("Verified");
   const other = await identityToRecipient(OTHER);
-  for (const _round of [1, 2]) {
-    for (const recipients of [[RECIPIENT], [RECIPIENT, other]]) {
+  for (const removed of [RECIPIENT, await identityToRecipient(await generateIdentity())]) {
+    for (const recipients of [[removed], [removed, other]]) {
       apply(recipients);
       await nextUpload();
     }
     expect(world.state("KeysSaved")).toMatch(/^Stored:/);
     apply([other]);
     await nextUpload();
-    expect(world.state("KeysSaved")).toContain(`${RECIPIENT} still opens`);
+    expect(world.state("KeysSaved")).toContain(`${removed} still opens`);
     expect(await plugin("reencrypt-keys demo --delete-unread", OTHER)).toMatch(/^0 /);
     await world.reach("Stored", "KeysSaved");
     expect(await plugin("check-keys demo")).toContain("opens none");
   }
+});
+
+it("stores no keys for a revoked recipient that an old manifest brings back", async () => {
+  const { bench, bucket } = world;
+  const other = await identityToRecipient(OTHER);
+  await world.reach("Verified");
+  for (const recipients of [[RECIPIENT, other], [other]]) {
+    apply(recipients);
+    await nextUpload();
+  }
+  expect(await plugin("reencrypt-keys demo", OTHER)).toMatch(/^0 /);
+  world.skip(60_000);
+  await world.turns(10);
+  // A restore creates the genesis from this file.
+  expect((await newest(OTHER)).items.flatMap(revokedRecipientsOf)).toEqual([RECIPIENT]);
+
+  const files = [...bucket.keys.files];
+  apply([RECIPIENT, other]);
+  await world.turns(10);
+  expect(bucket.keys.files).toEqual(files);
+  expect(world.state("KeysSaved")).toMatch(
+    `StoreFailed: spec.backup.keys.recipients lists ${RECIPIENT}`,
+  );
+  expect(bench.condition("Ready").status).toBe("True");
+  apply([other]);
+  await world.reach("Stored", "KeysSaved");
 });
 
 it("leaves a removed recipient no file from before the network was applied again", async () => {

@@ -3,7 +3,12 @@ import { hash } from "node:crypto";
 import { parseJson } from "@timecoin/sdk/http";
 import { KeysStored } from "@timecoin/sdk/internal/node/stored-keys";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
-import { type KeysUpload, KeysUploadSchema, MAX_STORED_KEYS } from "../../api/stored-keys.ts";
+import {
+  type KeysUpload,
+  KeysUploadSchema,
+  MAX_STORED_KEYS,
+  revokedRecipientsOf,
+} from "../../api/stored-keys.ts";
 import {
   keysConfigMapName,
   keysPodName,
@@ -75,7 +80,10 @@ export function digestOf(network: Network, items: readonly KubeObject[]): string
   const credentials = network.spec.backup?.bucket.secretRef?.name;
   const contents = items
     .filter(({ kind, metadata }) => kind !== "Secret" || metadata.name !== credentials)
-    .map(({ metadata, data }) => [metadata.name, metadata.annotations?.[ROSTER_ANNOTATION], data]);
+    .map((item) => {
+      const { name, annotations } = item.metadata;
+      return [name, annotations?.[ROSTER_ANNOTATION], item.data, ...revokedRecipientsOf(item)];
+    });
   return hash("sha256", JSON.stringify([DIGEST_VERSION, keysDestinationOf(network), contents]));
 }
 

@@ -6,10 +6,16 @@ import { randomBytes } from "node:crypto";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { KeysStored } from "@timecoin/sdk/internal/node/stored-keys";
 import type { TimeCoinNetwork } from "../../api/network.ts";
-import { REENCRYPTED_ANNOTATION, reencryptionOf } from "../../api/stored-keys.ts";
+import {
+  REENCRYPTED_ANNOTATION,
+  REVOKED_ANNOTATION,
+  reencryptionOf,
+  revokedRecipientsOf,
+} from "../../api/stored-keys.ts";
 import { counted } from "../../api/wording.ts";
 import { keysFileOf, storeKeysCommand } from "../../desired/backup/keys-pod.ts";
 import { listText } from "../../desired/keys/saved-objects.ts";
+import { genesisName } from "../../desired/names.ts";
 import { hasPeersOutside } from "../../plan/backup/restore.ts";
 import { fetchFiles } from "../backup/fetch-keys.ts";
 import { bucketChainOf, readBucket } from "../backup/read-bucket.ts";
@@ -17,7 +23,7 @@ import type { Dialog } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
 import type { NetworkSource } from "../manifest-file.ts";
 import type { Output } from "../output.ts";
-import { NETWORKS } from "../view.ts";
+import { findBy, NETWORKS } from "../view.ts";
 import { type Decrypt, readIdentities } from "./identity-file.ts";
 import { openStoredKeys } from "./stored-keys.ts";
 
@@ -79,6 +85,21 @@ async function store(
   }
 }
 
+async function revokeFormerRecipients({ kubectl, network }: NetworkSource): Promise<void> {
+  const { formerRecipients = [] } = network.status.storedKeys ?? {};
+  if (formerRecipients.length === 0) return;
+  const name = genesisName(network.name);
+  const earlier = revokedRecipientsOf(await findBy(kubectl, "configmaps", name));
+  const revoked = [...new Set([...earlier, ...formerRecipients])].join(",");
+  await kubectl.run([
+    "annotate",
+    "configmaps",
+    name,
+    `${REVOKED_ANNOTATION}=${revoked}`,
+    "--overwrite",
+  ]);
+}
+
 const seriesOf = (file: string): string => file.replace(/\/.*/, "");
 
 export async function reencryptKeys(
@@ -121,6 +142,7 @@ export async function reencryptKeys(
       "PLUGIN_BUCKET",
       `${deletionFailure}: all keys are in ${name}, but the earlier files could not be deleted`,
     );
+  await revokeFormerRecipients(found);
   const done = `${REENCRYPTED_ANNOTATION}=${reencryptionOf(network)}`;
   await kubectl.run(["annotate", NETWORKS, network.name, done, "--overwrite"]);
   const others = files.length - own.length;

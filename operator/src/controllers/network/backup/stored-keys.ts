@@ -7,10 +7,16 @@ import { MAX_KEYS_FILE_BYTES } from "@timecoin/sdk/internal/node/stored-keys";
 import type { BackupStatus } from "../../../api/backup-spec.ts";
 import { advice, type NextAction, nextStep } from "../../../api/next-steps.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
-import { REENCRYPTED_ANNOTATION, type StoredKeysStatus } from "../../../api/stored-keys.ts";
+import {
+  REENCRYPTED_ANNOTATION,
+  REVOKED_ANNOTATION,
+  revokedRecipientsOf,
+  type StoredKeysStatus,
+} from "../../../api/stored-keys.ts";
 import { keysConfigMap, keysPod } from "../../../desired/backup/keys-pod.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { listText } from "../../../desired/keys/saved-objects.ts";
+import { genesisName } from "../../../desired/names.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
@@ -129,6 +135,14 @@ async function encrypt(facts: Facts, text: string): Promise<Uint8Array> {
   throw refused(facts, cause, "CorrectSpec");
 }
 
+/** An old manifest may list a recipient whose identity was stolen. */
+function refuseRevoked({ facts, genesisObject }: NetworkView, recipients: readonly string[]): void {
+  const revoked = revokedRecipientsOf(genesisObject).find((each) => recipients.includes(each));
+  if (revoked === undefined) return;
+  const cause = `spec.backup.keys.recipients lists ${revoked}, which reencrypt-keys has revoked. It gets no keys while the annotation ${REVOKED_ANNOTATION} of ConfigMap ${genesisName(facts.network.name)} has it`;
+  throw refused(facts, cause, "CorrectSpec");
+}
+
 /** Creates the pod, unless it exists, and then its file. */
 async function upload(
   options: ReconcileOptions,
@@ -140,6 +154,7 @@ async function upload(
   const { network } = facts;
   const [destination, bucket] = [keysDestinationOf(network), network.spec.backup?.bucket];
   if (destination === undefined || bucket === undefined) return;
+  refuseRevoked(view, destination.recipients);
   const access = await accessTo(options.http, network, bucket);
   if ("fault" in access) throw refused(facts, access.fault, "RepairBucket");
   const items = await readSavedObjects(options, facts, genesis);
