@@ -6209,6 +6209,16 @@ spec:
                       description: Id of the last spec.rules that took effect. The operator does not vote on them again
                       type: string
                       maxLength: 64
+                    history:
+                      description: "Only on a Mainnet: ids of the spec.rules that have taken effect, the newest last. Such
+                        rules need a new activationHeight to change the admission again, or to
+                        remove silent validators sooner"
+                      x-kubernetes-list-type: atomic
+                      maxItems: 64
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 64
                     images:
                       description: What the latest images support. No member returns to one that cannot run the chain
                       x-kubernetes-list-type: atomic

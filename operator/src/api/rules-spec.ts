@@ -91,6 +91,7 @@ export const RulesSpecSchema = z
 
 export type RulesSpec = NonNullable<z.output<typeof RulesSpecSchema>>;
 
+export const MAX_RULES_HISTORY = 64;
 export const MAX_KNOWN_IMAGES = 8;
 
 const whole = (what: string) => z.int().min(0).describe(what);
@@ -155,6 +156,14 @@ export const RulesStatusSchema = z.object({
     .describe(
       "Id of the last spec.rules that took effect. The operator does not vote on them again",
     ),
+  history: z
+    .array(changeId)
+    .max(MAX_RULES_HISTORY)
+    .optional()
+    .describe(
+      "Only on a Mainnet: ids of the spec.rules that have taken effect, the newest last. Such rules need a new activationHeight to change the admission again, or to remove silent validators sooner",
+    )
+    .meta(atomic),
   images: z
     .array(
       z.object({

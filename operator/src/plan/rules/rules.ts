@@ -12,6 +12,7 @@ import { outdatedText } from "../progress.ts";
 import { hasNeverStarted } from "../validation/spec-checks.ts";
 import { newestOf, observedRules, whyTooOld } from "./chain-rules.ts";
 import { firstRulesOf } from "./first-rules.ts";
+import { rulesHistory } from "./history.ts";
 import { withMigration } from "./migration.ts";
 import { planVote, wantedRules } from "./vote.ts";
 
@@ -36,7 +37,10 @@ function withVote(facts: Facts, genesis: GenesisFacts, decision: Decision): Deci
   const change = isAwaited ? { ...own, message: `${own.message}; ${progress.message}` } : own;
   return {
     ...decision,
-    rules: { status: { ...observed, ...status }, approver },
+    rules: {
+      status: { ...observed, ...status, ...rulesHistory(facts, genesis, status.reached) },
+      approver,
+    },
     findings: {
       ...decision.findings,
       change,

@@ -1,7 +1,7 @@
 /**
  * Brings the chain to spec.rules: returns the validator that approves next, or what the vote waits for. The step
- * follows from the spec and the chain. Only `status.rules.reached` is remembered, so that the operator does not undo a
- * later vote of others, and a party's `proposal.after`, so that it does not keep paying for a vote that it has lost.
+ * follows from the spec and the chain. Only `status.rules.reached` and `history` are remembered, so that the operator
+ * does not undo a later vote, and a party's `proposal.after`, so that it does not keep paying for a vote that it has lost.
  */
 
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
@@ -28,6 +28,7 @@ import { lacksKey } from "../keys/lost-keys.ts";
 import { proposalsOn, votersOf } from "../votes/voters.ts";
 import { isSameChange, wantedChanges } from "../votes/wanted.ts";
 import { newestOf, supportText } from "./chain-rules.ts";
+import { whyNotAgain } from "./history.ts";
 
 export interface Vote extends Pick<RulesStatus, "proposal" | "reached"> {
   /** Undefined if the chain follows the spec. */
@@ -109,7 +110,9 @@ export function planVote(facts: Facts, spec: RulesSpec, obstacle: string | undef
     return { reached: wish.id, ...busy("AwaitingActivation", message) };
   }
   const overruled = `a later vote has overruled spec.rules: the chain has ${difference}. Make the spec match it. To vote again, set a new spec.rules.activationHeight`;
-  const fault = wasReached ? overruled : whyImpossible(rules, wish);
+  const fault = wasReached
+    ? overruled
+    : (whyImpossible(rules, wish) ?? whyNotAgain(facts, comingOf(rules), wish));
   if (fault !== undefined) return { ...kept, ...refused(fault) };
   const proposal = proposalStatus(facts, rules, wish);
   if (isOutvoted(rules, proposal)) {

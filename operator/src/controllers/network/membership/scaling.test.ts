@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { endsWithoutCrash, settled } from "../../../../test/crash-trials.ts";
+import { fundedMainnet, startFundedMainnet } from "../../../../test/funded-mainnet.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import { saveFirstKeys } from "../../../../test/saved-keys.ts";
 import { TaskBench } from "../../../../test/task-bench.ts";
@@ -104,11 +105,8 @@ describe("kubectl scale", () => {
 });
 
 it("retires no validator of a Mainnet after a rollback, until the user runs the command of the status", async () => {
-  const mainnet = { chain: { id: "main-1", profile: "Mainnet" }, allowNoBackup: true } as const;
-  scaleTo(5, mainnet);
-  await saveFirstKeys(bench);
-  await bench.converge();
-  scaleTo(4, mainnet);
+  await startFundedMainnet(bench, { validators: { replicas: 5 } });
+  bench.applyNetwork({ spec: fundedMainnet({ validators: { replicas: 4 } }) });
   await bench.converge();
   expect([chain().voters.length, chain().requests]).toEqual([5, []]);
   expect(bench.condition("Ready").status).toBe("True");
@@ -124,10 +122,10 @@ it("retires no validator of a Mainnet after a rollback, until the user runs the 
   await tasks.reach("Done");
 
   const members = [{ name: "val-4", state: "Leave" } as const];
-  scaleTo(4, { ...mainnet, validators: { replicas: 4, members } });
-  await bench.converge();
-  // The exit now waits only for its fee.
-  expect(bench.condition("ScaleRefused").reason).toBe("TreasuryEmpty");
+  bench.applyNetwork({ spec: fundedMainnet({ validators: { replicas: 4, members } }) });
+  await bench.settle();
+  expect([chain().voters.length, bench.condition("Stalled").status]).toEqual([4, "False"]);
+  expect(bench.names("StatefulSet")).not.toContain("demo-val-4");
 });
 
 describe("a step", () => {

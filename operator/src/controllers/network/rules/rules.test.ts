@@ -3,6 +3,7 @@
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { fundedMainnet, startFundedMainnet } from "../../../../test/funded-mainnet.ts";
 import { entryOf } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import { saveFirstKeys } from "../../../../test/saved-keys.ts";
@@ -167,6 +168,39 @@ describe("a chain of version 1", () => {
     expect(bench.condition("Progressing").reason).toBe("AwaitingApprovals");
     expect(message()).toContain(`governance approve ${rules()?.proposal?.id}`);
     expect(await settle({ chain, ...imageOf("old") })).toBe("PreparationFailed");
+  });
+});
+
+describe("an old manifest of a Mainnet", () => {
+  const withRules = (more: object): Spec => ({ rules: { version: 3, ...more } });
+
+  async function rollBack(old: object, current: object): Promise<string> {
+    await startFundedMainnet(bench, withRules(old));
+    await beats(2);
+    expect(await settle(fundedMainnet(withRules(current)))).toBe("Complete");
+    bench.restart();
+    return await settle(fundedMainnet(withRules(old)));
+  }
+
+  it.each([
+    ["a former admission key", { admissionKey: entryOf(7).publicKey }, { admitByVote: true }],
+    [
+      "a limit of silence",
+      { parameters: { maxSilentBlocks: 100 } },
+      { parameters: { maxSilentBlocks: 0 } },
+    ],
+  ])("brings back %s only with a new activation height", async (_, old, current) => {
+    expect([await rollBack(old, current), paid()]).toEqual(["RulesRefused", 3]);
+    expect(message()).toContain("set a new spec.rules.activationHeight");
+    apply(fundedMainnet(withRules({ ...old, activationHeight: 9_000 })));
+    await beats(10);
+    expect(bench.condition("Progressing").reason).toBe("AwaitingActivation");
+  });
+
+  it("brings back a fee, which the next vote can undo", async () => {
+    const withFee = (minFee: string) => ({ parameters: { minFee } });
+    expect(await rollBack(withFee("0.1"), withFee("0.2"))).toBe("Complete");
+    expect(rules()?.parameters?.minFee).toBe("0.1");
   });
 });
 
