@@ -77,7 +77,7 @@ it("keeps a pod of operator 0.3.0, and names the image when the pod next changes
   const { bench, bucket } = world;
   await beginShipping();
   const deployment = () => JSON.stringify(bench.object("Deployment", "demo-shipping")?.spec);
-  const older = deployment().replace(/,\\"image\\":\\"[^\\]+\\"/, "");
+  const older = deployment().replace(/,\\"image\\":\{[^}]+\}/, "");
   expect(older).not.toBe(deployment());
   bench.change("Deployment", "demo-shipping", (live) => ({ ...live, spec: JSON.parse(older) }));
   bench.restart();
