@@ -10,24 +10,37 @@ const API_VERSION = "1";
 const Schema = z.record(z.string(), z.unknown());
 
 const Parameter = z.object({
-  name: z.string(),
-  description: z.string(),
-  required: z.boolean(),
-  schema: Schema,
+  name: z.string().describe("Name of the parameter"),
+  description: z.string().describe("Its meaning"),
+  required: z.boolean().describe("False if it may be omitted"),
+  schema: Schema.describe("Its JSON Schema"),
 });
 
 export const OpenRpcDocument = z.object({
   openrpc: z.string().describe("Version of the OpenRPC specification"),
-  info: z.object({ title: z.string(), description: z.string(), version: z.string() }),
-  methods: z.array(
-    z.object({
-      name: z.string(),
-      description: z.string(),
-      params: z.array(Parameter),
-      result: z.object({ name: z.string(), schema: Schema }),
-      "x-original-params": z.array(Parameter).optional().describe("The original node's form"),
-    }),
-  ),
+  info: z
+    .object({
+      title: z.string().describe("Name of the API"),
+      description: z.string().describe("Conventions of all methods"),
+      version: z.string().describe("Version of the API"),
+    })
+    .describe("About the API"),
+  methods: z
+    .array(
+      z.object({
+        name: z.string().describe("Name of the method"),
+        description: z.string().describe("What it does"),
+        params: z.array(Parameter).describe("Its parameters, in the order of their positions"),
+        result: z
+          .object({
+            name: z.string().describe("Always result"),
+            schema: Schema.describe("Its JSON Schema"),
+          })
+          .describe("What it returns"),
+        "x-original-params": z.array(Parameter).optional().describe("The original node's form"),
+      }),
+    )
+    .describe("The methods of this node"),
 });
 
 function schemaOf(type: z.core.$ZodType, isResult: boolean): z.infer<typeof Schema> {

@@ -57,11 +57,15 @@ export const ejectedView = ({ validator, height }: Ejected) => ({
   outFrom: ejectedFrom({ height }),
 });
 
-const OutputView = z.strictObject({ n: z.int(), address: z.string(), ...amountFields });
+const OutputView = z.strictObject({
+  n: z.int().describe("Index of the output"),
+  address: z.string().describe("The receiver"),
+  ...amountFields,
+});
 
 export const InputView = z.strictObject({
   txid: hash("Transaction whose output is spent"),
-  vout: z.int(),
+  vout: z.int().describe("Index of that output"),
   address: z.string().optional().describe("The sender; absent if the input is not signed"),
 });
 
@@ -118,10 +122,10 @@ function requestView(api: NodeApi, request: MemberRequest): z.input<typeof Reque
 
 export const TransactionView = z.strictObject({
   txid: hash("Transaction id"),
-  version: z.int(),
+  version: z.int().describe("Version of the transaction format"),
   size: z.int().describe("Bytes"),
-  vin: z.array(InputView),
-  vout: z.array(OutputView),
+  vin: z.array(InputView).describe("The inputs"),
+  vout: z.array(OutputView).describe("The outputs"),
   request: RequestView.optional().describe("A vote or a validator request; absent for a payment"),
 });
 
@@ -164,16 +168,22 @@ export const BlockView = z.strictObject({
   evidence: z
     .array(
       z.strictObject({
-        kind: z.enum(["doublePrevote", "doublePrecommit", "doubleProposal"]),
+        kind: z
+          .enum(["doublePrevote", "doublePrecommit", "doubleProposal"])
+          .describe("Which message it signed twice"),
         publicKey: hash("Validator key that signed both"),
         height: height("Height that it signed twice"),
-        round: z.int(),
+        round: z.int().describe("Round in which it signed twice"),
       }),
     )
     .describe("Validators that the block ejects, and why"),
   proposer: hash("Validator key of the original proposer"),
   certificate: z
-    .strictObject({ round: z.int(), signers: z.int(), validators: z.int() })
+    .strictObject({
+      round: z.int().describe("Round that decided the block"),
+      signers: z.int().describe("Validators in the certificate"),
+      validators: z.int().describe("Validators of that height"),
+    })
     .describe("The quorum that made it final"),
   signed: z
     .string()
@@ -182,7 +192,7 @@ export const BlockView = z.strictObject({
     ),
   validatorsHash: hash("Hash of the validators of its height"),
   size: z.int().describe("Bytes"),
-  nTx: z.int(),
+  nTx: z.int().describe("Number of transactions"),
   tx: z.array(z.union([hash("txid"), TransactionView])).describe("txids, or whole at verbosity 2"),
 });
 

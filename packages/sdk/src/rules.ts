@@ -52,7 +52,9 @@ const Approvals = z.array(
 );
 
 export const MemberChangeViewSchema = z.object({
-  kind: z.enum(["admit", "remove"]),
+  kind: z
+    .enum(["admit", "remove"])
+    .describe("Whether it admits a candidate or removes a validator"),
   nodeKey: hash("Node key of the candidate, or of the validator to remove"),
   nodeId: z
     .string()
@@ -64,7 +66,7 @@ export type MemberChangeView = z.infer<typeof MemberChangeViewSchema>;
 
 const MemberProposal = MemberChangeViewSchema.extend({
   power: whole("Voting power that approves it"),
-  approvals: Approvals,
+  approvals: Approvals.describe("The validators that approve it"),
   delayedBy: z
     .string()
     .optional()
@@ -89,12 +91,14 @@ export const RulesSchema = z.object({
     })
     .describe("The rules of the next block"),
   scheduled: Change.optional().describe("A change that a quorum has approved"),
-  proposals: z.array(
-    Change.extend({
-      power: whole("Voting power that approves it"),
-      approvals: Approvals,
-    }),
-  ),
+  proposals: z
+    .array(
+      Change.extend({
+        power: whole("Voting power that approves it"),
+        approvals: Approvals.describe("The validators that approve it"),
+      }),
+    )
+    .describe("The changes that validators approve"),
   memberProposals: z
     .array(MemberProposal)
     .optional()

@@ -26,7 +26,7 @@ const listPayments = defineMethod({
       .describe("Instead of `after`: begin with this block, and go up or down from it"),
   }),
   result: z.strictObject({
-    payments: z.array(PaymentSchema),
+    payments: z.array(PaymentSchema).describe("The page, in the requested order"),
     next: AddressCursor.nullable().describe("The `after` of the next page; null on the last page"),
     completeFrom: height("The node has no payments below this height; 0 if it has all"),
     completeTo: height("Nor above this one. It is below `height` while the history is built"),

@@ -27,7 +27,7 @@ const Masternode = z.strictObject({
   public_key: hash("Validator key"),
   wallet_address: z.string().describe("Address that receives its rewards"),
   collateral: z.string().describe("Its locked bond in TIME, decimal"),
-  tier: z.enum(TIERS),
+  tier: z.enum(TIERS).describe("As in getvalidators"),
   state: z.enum(STATES).describe("As in getvalidators"),
   is_active: z
     .boolean()
@@ -69,7 +69,10 @@ const masternodeList = defineMethod({
   name: "masternodelist",
   summary: "The members of `getvalidators`, with the original node's field names.",
   params: noParams,
-  result: z.strictObject({ total: z.int(), masternodes: z.array(Masternode) }),
+  result: z.strictObject({
+    total: z.int().describe("Number of members"),
+    masternodes: z.array(Masternode).describe("One entry for each member"),
+  }),
   async handle(api) {
     const recent = await recentSigners(api);
     const { members } = api.head().validatorState;
@@ -87,7 +90,10 @@ const masternodeStatus = defineMethod({
       status: z.enum(STATES).describe("The same as state"),
       reward_address: z.string().describe("The same as wallet_address"),
     }),
-    z.strictObject({ status: z.literal(NO_MASTERNODE), message: z.string() }),
+    z.strictObject({
+      status: z.literal(NO_MASTERNODE),
+      message: z.string().describe("Why this node has no entry"),
+    }),
   ]),
   async handle(api) {
     const own = [api.signer()?.publicKey, api.nextKey].filter((key) => key !== undefined);

@@ -73,9 +73,9 @@ const getMempoolInfo = defineMethod({
   params: noParams,
   result: z.strictObject({
     size: z.int().describe("Pending transactions"),
-    bytes: z.int(),
-    maxTxs: z.int(),
-    maxBytes: z.int(),
+    bytes: z.int().describe("Their size"),
+    maxTxs: z.int().describe("The setting mempool.maxTxs"),
+    maxBytes: z.int().describe("The setting mempool.maxBytes"),
     minFeeSatoshi: z.string().describe("Minimum fee of a transaction"),
     feePermille: z
       .int()
@@ -121,11 +121,13 @@ const getPeerInfo = defineMethod({
         .string()
         .optional()
         .describe("Remote IP address of the link, which address bans apply to"),
-      role: z.enum(["validator", "full"]),
-      inbound: z.boolean(),
+      role: z
+        .enum(["validator", "full"])
+        .describe("Whether the peer is a validator or a full node"),
+      inbound: z.boolean().describe("True if the peer opened the link"),
       conntimeMs: z.int().describe("When the link opened"),
       height: z.int().optional().describe("As reported by the peer; not verified"),
-      pingMs: z.number().optional(),
+      pingMs: z.number().optional().describe("Round-trip time, once it is measured"),
     }),
   ),
   handle: (api) =>
@@ -149,9 +151,9 @@ const listBanned = defineMethod({
     z.strictObject({
       target: z.string().describe("Node id, or an address range"),
       by: z.enum(["node", "operator"]).describe("Who banned it"),
-      sinceMs: z.int(),
-      untilMs: z.int(),
-      reason: z.string(),
+      sinceMs: z.int().describe("Start of the ban, in milliseconds since the Unix epoch"),
+      untilMs: z.int().describe("Its end"),
+      reason: z.string().describe("Why it was banned"),
     }),
   ),
   handle: (api) => [...api.bans()],
@@ -162,12 +164,12 @@ const getNetworkInfo = defineMethod({
   summary: "This node's version, id and number of links.",
   params: noParams,
   result: z.strictObject({
-    version: z.string(),
-    nodeId: z.string(),
-    chainId: z.string(),
-    connections: z.int(),
-    connections_in: z.int(),
-    connections_out: z.int(),
+    version: z.string().describe("Release of the node"),
+    nodeId: z.string().describe("Node id"),
+    chainId: z.string().describe("Name of the chain in its genesis"),
+    connections: z.int().describe("Open links"),
+    connections_in: z.int().describe("Links that peers opened"),
+    connections_out: z.int().describe("Links that this node opened"),
   }),
   handle(api) {
     const peers = api.peers();
@@ -188,11 +190,11 @@ const getConsensusInfo = defineMethod({
   summary: "The current consensus height, round and step, and the validators.",
   params: noParams,
   result: z.strictObject({
-    type: z.literal("BFT"),
+    type: z.literal("BFT").describe("Kind of consensus"),
     height: height("Height being decided"),
-    round: z.int(),
-    step: z.string(),
-    totalPower: z.int(),
+    round: z.int().describe("Current round of that height"),
+    step: z.string().describe("newHeight, propose, prevote, precommit or rebroadcast"),
+    totalPower: z.int().describe("Voting power of all validators"),
     quorumPower: z.int().describe("Minimum power to decide"),
     toleratedPower: z
       .int()
@@ -217,19 +219,21 @@ const getConsensusInfo = defineMethod({
       })
       .optional()
       .describe("The signer that holds the node's validator key or its next one, if any"),
-    validators: z.array(
-      z.strictObject({
-        publicKey: hash("Validator key"),
-        nodeId: z.string(),
-        power: z.int(),
-        mayLead: z.boolean().describe("False if it is convicted, or has failed as leader"),
-      }),
-    ),
+    validators: z
+      .array(
+        z.strictObject({
+          publicKey: hash("Validator key"),
+          nodeId: z.string().describe("Node id"),
+          power: z.int().describe("Voting power"),
+          mayLead: z.boolean().describe("False if it is convicted, or has failed as leader"),
+        }),
+      )
+      .describe("The validators of that height"),
     ejected: z
       .array(
         z.strictObject({
           publicKey: hash("Validator key"),
-          nodeId: z.string(),
+          nodeId: z.string().describe("Node id"),
           height: height("Height of the block that carries the evidence"),
           outFrom: height("First height at which it no longer votes"),
         }),
@@ -282,7 +286,7 @@ const uptime = defineMethod({
   name: "uptime",
   summary: "Seconds since the node started.",
   params: noParams,
-  result: z.int(),
+  result: z.int().describe("Seconds"),
   handle: (api) => Math.floor(api.uptimeMs() / 1000),
 });
 
@@ -291,7 +295,7 @@ const stop = defineMethod({
   summary:
     "Shuts the node down after the response, as SIGTERM does, with exit code 0. Needs the admin token.",
   params: noParams,
-  result: z.string(),
+  result: z.string().describe("Text for people"),
   handle({ requestStop }) {
     if (requestStop === undefined) {
       const reason = "this port does not serve stop; send it to /rpc of the admin API";

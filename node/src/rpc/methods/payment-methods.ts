@@ -68,7 +68,7 @@ const mergeUtxos = defineMethod({
     fee: z.number().describe("In satoshi"),
     final_value: z.number().describe("The new coin in satoshi; rounded above 2^53"),
     ...amountFields,
-    message: z.string(),
+    message: z.string().describe("Text for people"),
   }),
   waits: true,
   skipsQueue,

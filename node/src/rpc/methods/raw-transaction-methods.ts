@@ -96,7 +96,7 @@ const decodeRawTransaction = defineMethod({
 
 const Verdict = z.strictObject({
   txid: hash("Transaction id"),
-  allowed: z.boolean(),
+  allowed: z.boolean().describe("True if the mempool would admit it"),
   size: z.int().describe("Bytes"),
   fee: z.strictObject(amountFields).optional().describe("Set if it is allowed"),
   "reject-reason": z.string().optional().describe("Error code"),
@@ -157,13 +157,13 @@ const estimateFee = defineMethod({
     outputs: z.int().min(1).max(MAX_TX_OUTPUTS).default(2).describe("Its outputs, with the change"),
   }),
   result: z.strictObject({
-    fee: z.strictObject(amountFields),
+    fee: z.strictObject(amountFields).describe("The lowest valid fee"),
     priorityFee: z
       .strictObject(amountFields)
       .optional()
       .describe("Set while this node makes payments wait: the fee that would pass them now"),
     size: z.int().describe("Bytes of the signed transaction"),
-    rulesVersion: z.int(),
+    rulesVersion: z.int().describe("Version of the rules that set this fee"),
   }),
   handle(api, { total, inputs, outputs }) {
     const rules = currentParams(api);

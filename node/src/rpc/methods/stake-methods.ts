@@ -24,19 +24,21 @@ const getBonds = defineMethod({
     address: addressParam.optional().describe("Only bonds owned by this address"),
   }),
   result: z.strictObject({
-    total: z.strictObject(amountFields),
-    bonds: z.array(
-      z.strictObject({
-        publicKey: hash("Validator key"),
-        owner: z.string().describe("Address that the bond is returned to"),
-        tier: z.enum(TIERS).describe("It has locked 1, 10 or 100 bonds"),
-        ...amountFields,
-        freeAt: height("Earliest height of the block that returns it")
-          .optional()
-          .describe("Absent if its validator has not left"),
-        freeAfterMs: z.int().describe(FREE_AFTER).optional(),
-      }),
-    ),
+    total: z.strictObject(amountFields).describe("Sum of the listed bonds"),
+    bonds: z
+      .array(
+        z.strictObject({
+          publicKey: hash("Validator key"),
+          owner: z.string().describe("Address that the bond is returned to"),
+          tier: z.enum(TIERS).describe("It has locked 1, 10 or 100 bonds"),
+          ...amountFields,
+          freeAt: height("Earliest height of the block that returns it")
+            .optional()
+            .describe("Absent if its validator has not left"),
+          freeAfterMs: z.int().describe(FREE_AFTER).optional(),
+        }),
+      )
+      .describe("One entry for each locked bond"),
   }),
   handle(api, { address }) {
     const network = addressNetworkOf(api.genesis.profile);
@@ -65,7 +67,10 @@ const getBonds = defineMethod({
 const Statement = z.strictObject({
   blockhash: hash("The block that it signed; all zeros for a nil vote"),
   validRound: z.int().describe("A proposal's valid round; -1 if it has none, and for a vote"),
-  signature: z.string().regex(/^[0-9a-f]{128}$/),
+  signature: z
+    .string()
+    .regex(/^[0-9a-f]{128}$/)
+    .describe("Ed25519 signature as hex"),
 });
 
 const statementView = ({ blockHash, validRound, signature }: SignedStatement) => ({
@@ -93,11 +98,13 @@ const Conviction = z.strictObject({
   convictedAt: height("Height of the block that carries the proof"),
   proof: z
     .strictObject({
-      kind: z.enum(["doublePrevote", "doublePrecommit", "doubleProposal"]),
+      kind: z
+        .enum(["doublePrevote", "doublePrecommit", "doubleProposal"])
+        .describe("Which message it signed twice"),
       height: height("Height that it signed twice"),
-      round: z.int(),
-      first: Statement,
-      second: Statement,
+      round: z.int().describe("Round in which it signed twice"),
+      first: Statement.describe("One of the two conflicting messages"),
+      second: Statement.describe("The other one"),
     })
     .optional()
     .describe("Absent if this node no longer keeps that block, or if a report convicted it"),

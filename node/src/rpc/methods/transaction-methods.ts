@@ -29,17 +29,17 @@ const MAX_WAIT_MS = 120_000;
 const MAX_WAIT_SECONDS = 300;
 
 const Finality = z.strictObject({
-  final: z.boolean(),
-  height: z.int().optional(),
+  final: z.boolean().describe("True if it is in a committed block"),
+  height: z.int().optional().describe("Height of that block"),
   blockhash: hash("Block that holds it").optional(),
   signers: z.int().optional().describe("Validators in the certificate"),
   validators: z.int().optional().describe("Validators of that height"),
 });
 
 const FoundTransaction = TransactionView.extend({
-  status: z.enum(["pending", "final"]),
+  status: z.enum(["pending", "final"]).describe("pending while it is in the mempool"),
   confirmations: z.int().describe("0 while pending"),
-  finality: Finality,
+  finality: Finality.describe("The block that made it final, if any"),
   timeMs: z.int().optional().describe("Time of its block"),
   hex: z.string().describe("SSZ as hex"),
 });
@@ -99,16 +99,18 @@ function findTransaction(
 }
 
 const PricedTransaction = FoundTransaction.extend({
-  vin: z.array(
-    InputView.extend({
-      amount: amountFields.amount
-        .optional()
-        .describe(
-          "TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read",
-        ),
-      satoshi: amountFields.satoshi.optional(),
-    }),
-  ),
+  vin: z
+    .array(
+      InputView.extend({
+        amount: amountFields.amount
+          .optional()
+          .describe(
+            "TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read",
+          ),
+        satoshi: amountFields.satoshi.optional(),
+      }),
+    )
+    .describe("The inputs"),
   fee: z.strictObject(amountFields).optional().describe("Absent if an input has no amount"),
 });
 
@@ -327,9 +329,9 @@ const waitForTransaction = defineMethod({
 
 const FinalityState = z.strictObject({
   txid: hash("Transaction id"),
-  finalized: z.boolean(),
-  status: z.enum(["pending", "final"]),
-  in_mempool: z.boolean(),
+  finalized: z.boolean().describe("True if it is in a committed block"),
+  status: z.enum(["pending", "final"]).describe("pending while it is in the mempool"),
+  in_mempool: z.boolean().describe("True while it is pending"),
   confirmations: z.int().describe("0 while pending"),
   height: z.int().optional().describe("Of its block"),
   finality_type: z.literal("bft").optional().describe("Set if it is final"),

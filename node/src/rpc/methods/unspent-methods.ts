@@ -34,7 +34,7 @@ const getTxOut = defineMethod({
     .strictObject({
       bestblock: hash("Hash of the newest block"),
       confirmations: z.int().describe("0 if a pending transaction creates it"),
-      address: z.string(),
+      address: z.string().describe("The owner"),
       ...amountFields,
     })
     .nullable(),

@@ -31,7 +31,7 @@ const MemberView = z.strictObject({
     "Its previous key, while evidence against that key can still convict it",
   ).optional(),
   signsFrom: height("First height at which the current key signs").optional(),
-  nodeId: z.string(),
+  nodeId: z.string().describe("Node id"),
   nodeKey: hash("Key of its node, by which a removal or a withdrawal names it"),
   state: z
     .enum(STATES)
@@ -105,7 +105,7 @@ const getValidators = defineMethod({
   }),
   result: z.strictObject({
     height: height("Height of the newest block"),
-    members: z.array(MemberView),
+    members: z.array(MemberView).describe("The validators, including those that join or have left"),
     validatorBond: z.strictObject(amountFields).describe("Bond of a new Bronze validator"),
     minValidators: z.int().describe("Exits that would leave fewer validators are rejected"),
     setChanges: z.int().describe("Joins and exits in this epoch"),
@@ -170,15 +170,20 @@ const getCommit = defineMethod({
   params: z.strictObject({ height: height("Height, at least 1") }),
   result: z.strictObject({
     height: height("Height"),
-    round: z.int(),
+    round: z.int().describe("Round that decided the block"),
     blockhash: hash("Block that it commits"),
     validators: z.int().describe("Size of the set of that height"),
-    signers: z.array(
-      z.strictObject({
-        publicKey: hash("Validator key"),
-        signature: z.string().regex(/^[0-9a-f]{128}$/),
-      }),
-    ),
+    signers: z
+      .array(
+        z.strictObject({
+          publicKey: hash("Validator key"),
+          signature: z
+            .string()
+            .regex(/^[0-9a-f]{128}$/)
+            .describe("Ed25519 signature as hex"),
+        }),
+      )
+      .describe("The validators in the certificate"),
   }),
   handle(api, params) {
     const { header, certificate } = finalHeader(api, params.height);

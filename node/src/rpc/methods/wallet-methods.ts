@@ -34,7 +34,10 @@ const getBalance = defineMethod({
       .optional()
       .describe("If absent, that of the node's wallet, which needs the admin token"),
   }),
-  result: z.strictObject({ address: z.string(), ...amountFields }),
+  result: z.strictObject({
+    address: z.string().describe("The requested address"),
+    ...amountFields,
+  }),
   handle(api, { address }) {
     const owner =
       address === undefined ? walletKeyHash(api, "an address") : keyHashIn(api, address);
@@ -73,11 +76,11 @@ function pendingChangeOf({ mempool }: NodeApi, owner: Uint8Array, utxos: readonl
 const Unspent = z.array(
   z.strictObject({
     txid: hash("Transaction that created it"),
-    vout: z.int(),
-    address: z.string(),
+    vout: z.int().describe("Index of the output"),
+    address: z.string().describe("The owner"),
     ...amountFields,
     height: z.int().describe("Block that created it; 0 is genesis"),
-    confirmations: z.int(),
+    confirmations: z.int().describe("0 if a pending transaction creates it"),
     spentByPending: z
       .boolean()
       .describe("A pending transaction, or a newer block, already spends it"),
@@ -191,11 +194,11 @@ const validateAddress = defineMethod({
   summary: "Whether a string is a valid address on this network, and if not, why.",
   params: z.strictObject({ address: z.string().trim().max(1000).describe("The text") }),
   result: z.strictObject({
-    isvalid: z.boolean(),
-    address: z.string(),
+    isvalid: z.boolean().describe("True if it is an address of this kind of network"),
+    address: z.string().describe("The checked address"),
     keyHash: z.string().optional().describe("40 hex digits: what outputs hold"),
     code: z.string().optional().describe("Error code"),
-    reason: z.string().optional(),
+    reason: z.string().optional().describe("Why it is invalid"),
   }),
   handle(api, { address }) {
     const decoded = decodeAddress(address, addressNetworkOf(api.genesis.profile));

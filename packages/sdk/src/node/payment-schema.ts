@@ -152,7 +152,10 @@ export const PaymentSchema = z.object({
     .max(MAX_PARTIES)
     .describe(`The first ${MAX_PARTIES} other addresses that it pays`),
   fee: z
-    .object({ amount: z.string(), satoshi: Satoshi })
+    .object({
+      amount: z.string().describe("TIME, decimal"),
+      satoshi: Satoshi.describe("The same in satoshi"),
+    })
     .describe("The fee of the whole transaction; 0 for the other kinds"),
 });
 

@@ -58,121 +58,131 @@ export const NodeStatusSchema = z.object({
     })
     .optional()
     .describe("Timeouts of the current height; they adapt to the link delay"),
-  validators: z.object({
-    count: whole("Validators of the current height"),
-    total: whole("Their voting power"),
-    quorum: whole("Minimum power to decide: floor(2 × total / 3) + 1"),
-    signedRecently: z
-      .array(hash("Validator key"))
-      .max(256)
-      .describe(
-        "Validators that signed one of the last 3 heights, or whose late signature arrived in the last 2 s. A validator whose link has closed since then is left out",
+  validators: z
+    .object({
+      count: whole("Validators of the current height"),
+      total: whole("Their voting power"),
+      quorum: whole("Minimum power to decide: floor(2 × total / 3) + 1"),
+      signedRecently: z
+        .array(hash("Validator key"))
+        .max(256)
+        .describe(
+          "Validators that signed one of the last 3 heights, or whose late signature arrived in the last 2 s. A validator whose link has closed since then is left out",
+        ),
+      signedRecentlyPower: whole("Their voting power"),
+      membersHash: hash(
+        "Hash of the chain's validator list (getvalidators); equal on two nodes if their lists are equal",
+      ).optional(),
+      listHash: hash("Like membersHash, but also covers formerKey and signsFrom").optional(),
+      ejected: z
+        .array(
+          z.object({
+            publicKey: hash("Validator key"),
+            nodeId: z.string().describe("Its node id"),
+            height: whole("Height of the block that carries the evidence"),
+            outFrom: whole(
+              "First height at which it no longer votes; it stops leading one height earlier",
+            ),
+          }),
+        )
+        .max(256)
+        .default([])
+        .describe("Validators that have signed two conflicting messages since genesis"),
+    })
+    .describe("The validator set, and who signs"),
+  self: z
+    .object({
+      nodeId: z.string().describe("Hex of the first 20 bytes of SHA-256(node key)"),
+      publicKey: hash("Validator key").nullable().describe("Validator key; null if there is none"),
+      nextPublicKey: hash("Validator key")
+        .nullable()
+        .default(null)
+        .describe(
+          "The key in keys.nextValidatorKeyFile; null if there is none. Once it votes, publicKey has the same value",
+        ),
+      validator: z.boolean().describe("True if that key votes at the current height"),
+      power: whole("Its voting power; 0 if it does not vote"),
+      lastSignedHeight: whole(
+        "Last height that it signed, in a certificate or up to 5 s late; 0 if none is known",
       ),
-    signedRecentlyPower: whole("Their voting power"),
-    membersHash: hash(
-      "Hash of the chain's validator list (getvalidators); equal on two nodes if their lists are equal",
-    ).optional(),
-    listHash: hash("Like membersHash, but also covers formerKey and signsFrom").optional(),
-    ejected: z
-      .array(
-        z.object({
-          publicKey: hash("Validator key"),
-          nodeId: z.string().describe("Its node id"),
-          height: whole("Height of the block that carries the evidence"),
-          outFrom: whole(
-            "First height at which it no longer votes; it stops leading one height earlier",
-          ),
-        }),
-      )
-      .max(256)
-      .default([])
-      .describe("Validators that have signed two conflicting messages since genesis"),
-  }),
-  self: z.object({
-    nodeId: z.string().describe("Hex of the first 20 bytes of SHA-256(node key)"),
-    publicKey: hash("Validator key").nullable().describe("Validator key; null if there is none"),
-    nextPublicKey: hash("Validator key")
-      .nullable()
-      .default(null)
-      .describe(
-        "The key in keys.nextValidatorKeyFile; null if there is none. Once it votes, publicKey has the same value",
-      ),
-    validator: z.boolean().describe("True if that key votes at the current height"),
-    power: whole("Its voting power; 0 if it does not vote"),
-    lastSignedHeight: whole(
-      "Last height that it signed, in a certificate or up to 5 s late; 0 if none is known",
-    ),
-    signsFrom: whole("First height that it may sign").default(1),
-    signState: z
-      .enum(["new", "kept", "lost"])
-      .nullable()
-      .default(null)
-      .describe(
-        "The key's sign state: new (it has never signed), kept (its last signature is known), lost (unknown, so it waits); null without a key",
-      ),
-    firstStartNonce: z
-      .string()
-      .nullish()
-      .describe(
-        "The nonce for POST /first-start, while the sign state is lost and nothing shows that the key has signed; otherwise null. Absent before 0.2.0",
-      ),
-    signer: z
-      .object({
-        address: z.string().describe("ID@HOST:PORT"),
-        problem: z
-          .object({
-            code: z.string().describe("Error code"),
-            reason: z.string().describe("What failed"),
-          })
-          .nullable()
-          .describe("Why it gives no signatures; null if it does"),
-        delayMs: whole("How long the last signature took")
-          .nullable()
-          .describe("How long the last signature took; null before the first"),
-      })
-      .optional()
-      .describe("The signer that holds the validator key or the next one; absent with local keys"),
-    notSigning: z
-      .string()
-      .nullable()
-      .default(null)
-      .describe(
-        "Why the validator key is not signing, and until when; null if it may sign or there is no key",
-      ),
-    lockedBlock: z
-      .string()
-      .optional()
-      .describe(
-        "Hash of the only block that the validator votes for, because it precommitted that block before it lost its data; absent otherwise",
-      ),
-    clockOffsetMs: z
-      .int()
-      .nullable()
-      .default(null)
-      .describe(
-        "Median offset of the other validators' clocks from this node's, beyond what link delay explains; null with fewer than 2f samples",
-      ),
-  }),
-  peers: z.object({
-    connected: whole("Open links"),
-    inbound: whole("Inbound links"),
-    validators: whole("Links to validators"),
-  }),
-  sync: z.object({
-    state: SyncState.describe("Progress of block sync"),
-    targetHeight: whole("Highest height that peers with a verified certificate have"),
-    joining: z
-      .string()
-      .nullable()
-      .default(null)
-      .describe("The current step while the node joins by snapshot; otherwise null"),
-    lowestPeerBlock: z
-      .int()
-      .nullish()
-      .describe(
-        "While no peer keeps the next block that this node needs (SYNC_PRUNED), the lowest that one keeps; otherwise null",
-      ),
-  }),
+      signsFrom: whole("First height that it may sign").default(1),
+      signState: z
+        .enum(["new", "kept", "lost"])
+        .nullable()
+        .default(null)
+        .describe(
+          "The key's sign state: new (it has never signed), kept (its last signature is known), lost (unknown, so it waits); null without a key",
+        ),
+      firstStartNonce: z
+        .string()
+        .nullish()
+        .describe(
+          "The nonce for POST /first-start, while the sign state is lost and nothing shows that the key has signed; otherwise null. Absent before 0.2.0",
+        ),
+      signer: z
+        .object({
+          address: z.string().describe("ID@HOST:PORT"),
+          problem: z
+            .object({
+              code: z.string().describe("Error code"),
+              reason: z.string().describe("What failed"),
+            })
+            .nullable()
+            .describe("Why it gives no signatures; null if it does"),
+          delayMs: whole("How long the last signature took")
+            .nullable()
+            .describe("How long the last signature took; null before the first"),
+        })
+        .optional()
+        .describe(
+          "The signer that holds the validator key or the next one; absent with local keys",
+        ),
+      notSigning: z
+        .string()
+        .nullable()
+        .default(null)
+        .describe(
+          "Why the validator key is not signing, and until when; null if it may sign or there is no key",
+        ),
+      lockedBlock: z
+        .string()
+        .optional()
+        .describe(
+          "Hash of the only block that the validator votes for, because it precommitted that block before it lost its data; absent otherwise",
+        ),
+      clockOffsetMs: z
+        .int()
+        .nullable()
+        .default(null)
+        .describe(
+          "Median offset of the other validators' clocks from this node's, beyond what link delay explains; null with fewer than 2f samples",
+        ),
+    })
+    .describe("This node's identity and signing state"),
+  peers: z
+    .object({
+      connected: whole("Open links"),
+      inbound: whole("Inbound links"),
+      validators: whole("Links to validators"),
+    })
+    .describe("This node's links"),
+  sync: z
+    .object({
+      state: SyncState.describe("Progress of block sync"),
+      targetHeight: whole("Highest height that peers with a verified certificate have"),
+      joining: z
+        .string()
+        .nullable()
+        .default(null)
+        .describe("The current step while the node joins by snapshot; otherwise null"),
+      lowestPeerBlock: z
+        .int()
+        .nullish()
+        .describe(
+          "While no peer keeps the next block that this node needs (SYNC_PRUNED), the lowest that one keeps; otherwise null",
+        ),
+    })
+    .describe("How far this node has caught up"),
   turn: z
     .object({
       number: whole("Block time divided by lengthMs"),
