@@ -7,7 +7,9 @@ import { fileURLToPath } from "node:url";
 import { RECORD_PAGES, readRecord } from "../e2e/bench/record/record.ts";
 import { operatorFiles } from "../operator/gen/generate.ts";
 import { cliReference, pluginReference } from "./generators/cli-reference.ts";
+import { conditionsReference } from "./generators/conditions-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
+import { crdReference } from "./generators/crd-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";
 import { openRpcReference } from "./generators/openrpc-reference.ts";
 import { metricsReference, statusReference } from "./generators/ops-reference.ts";
@@ -27,7 +29,9 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
     render: () => render(readRecord()),
   })),
   { path: "docs/reference/cli.md", render: cliReference },
+  { path: "docs/reference/conditions.md", render: conditionsReference },
   { path: "docs/reference/config.md", render: configReference },
+  { path: "docs/reference/crd.md", render: crdReference },
   { path: "docs/reference/errors.md", render: errorsReference },
   { path: "docs/reference/kubectl-timecoin.md", render: pluginReference },
   { path: "docs/reference/metrics.md", render: metricsReference },

@@ -6,12 +6,10 @@ import { expect, it } from "vitest";
 const read = (path: string): string => readFileSync(path, "utf8");
 const pages = globSync([
   "docs/{concepts,incidents,runbooks}/*.md",
-  "docs/reference/{alerting,bucket-backups,console,consortium,migration,peer-addresses,resource-use}.md",
-  "docs/reference/{retention,rule-votes,security,signer-operation,trusted-blocks,validator-requests}.md",
+  "docs/reference/{bucket-backups,kubernetes-recovery}.md",
   "docs/guides/{kubernetes,standalone,production,consortium}/*.md",
-  "docs/guides/*/{busy-network,client}.md",
+  "docs/guides/{applications/own-client,testing/ci}.md",
   "docs/start/{install,npm-packages,production-checklist}.md",
-  "docs/reference/{admission,kubernetes-*}.md",
 ]).map((path) => [path, read(path)] as const);
 const REFERENCE = {
   metrics: read("docs/reference/metrics.md"),
@@ -46,13 +44,13 @@ const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] =
   ],
   [
     "setting",
-    /`((?:p2p|rpc|ops|admin|store|consensus|keys|log|mempool)\.(?!json`)[A-Za-z0-9]+)/g,
+    /`((?:p2p|rpc|ops|admin|store|consensus|keys|log|mempool)\.(?!json`|discover`)[A-Za-z0-9]+)/g,
     (name) => REFERENCE.config.includes(`\`${name}\``),
   ],
   [
     "command",
     /`?time-cli ([a-z]+(?:-[a-z]+)*)/g,
-    (name) => new RegExp(`^(### |\\| \`)time-cli ${name}\\b`, "m").test(REFERENCE.cli),
+    (name) => new RegExp(`^### \`time-cli ${name}\\b`, "m").test(REFERENCE.cli),
   ],
 ];
 

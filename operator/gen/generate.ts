@@ -1,6 +1,6 @@
 /**
  * Generates every file derived from the operator's schemas: the CRDs, their copies in the CRD chart, the charts' values
- * schemas, the alerts, the dashboards and the reference pages. `npm run gen` includes this; it can also run alone.
+ * schemas, the alerts and the dashboards. `npm run gen` includes this; it can also run alone.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -8,7 +8,6 @@ import { chartSchemas } from "./chart-values.ts";
 import { type GeneratedFile, generateCrds } from "./crd.ts";
 import { dashboardFiles } from "./monitoring/dashboard-files.ts";
 import { ruleFiles } from "./monitoring/rule-files.ts";
-import { conditionsReference, crdReference } from "./reference.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 
@@ -28,15 +27,7 @@ export function operatorFiles(): GeneratedFile[] {
     path: `charts/${chart}/values.schema.json`,
     text: `${JSON.stringify(schema, null, 2)}\n`,
   }));
-  return [
-    ...crds,
-    ...crds.map(chartCopy),
-    ...values,
-    ...ruleFiles(),
-    ...dashboardFiles(),
-    { path: "docs/reference/crd.md", text: crdReference() },
-    { path: "docs/reference/conditions.md", text: conditionsReference() },
-  ];
+  return [...crds, ...crds.map(chartCopy), ...values, ...ruleFiles(), ...dashboardFiles()];
 }
 
 if (import.meta.main) {

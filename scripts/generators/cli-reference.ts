@@ -12,7 +12,8 @@ import { createPlugin } from "@timecoin/operator/internal/plugin/program";
 import { EXIT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { Command, type Option } from "commander";
-import { code, pageHead, table } from "./markdown.ts";
+import { commandSections, leavesOf, optionEntry } from "./command-sections.ts";
+import { entryList, pageHead, table } from "./markdown.ts";
 
 const GENESIS = `## Typed values
 
@@ -76,44 +77,15 @@ const INTRO = `\`time-cli\` creates keys and genesis files, sends payments, and 
 The node's URL is \`-r, --rpc-url\`, or \`TIME_RPC_URL\`, or ${DEFAULT_RPC_URL}. For a node behind a login, see [proxies](../guides/applications/proxies.md#time-cli). With \`--json\`, a result is one line of JSON on standard output, and an error is \`{"error": {"code", "message", "action"}}\` on standard error. That stream also has warnings and progress, each as one line of JSON before any error.
 `;
 
-const pathOf = (command: Command): string =>
-  command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
-
-function usageOf(command: Command): string {
-  const args = command.registeredArguments.map((argument) =>
-    argument.required ? `<${argument.name()}>` : `[${argument.name()}]`,
-  );
-  return [pathOf(command), ...args].join(" ");
-}
-
-const leavesOf = (command: Command): readonly Command[] =>
-  command.commands.length === 0 ? [command] : command.commands.flatMap(leavesOf);
-
-function optionTable(options: readonly Option[]): string {
-  const rows = options.map(({ flags, description, defaultValue, mandatory }) => [
-    code(flags),
-    description,
-    mandatory ? "**required**" : defaultOf(defaultValue as unknown),
-  ]);
-  return rows.length === 0 ? "" : `\n${table(["option", "meaning", "default"], rows)}\n`;
-}
-
-function section(command: Command, options = command.options, note = ""): string {
-  const alias = command.alias() === undefined ? "" : ` Also \`${command.alias()}\`.`;
-  return `### ${usageOf(command)}\n\n${command.description()}.${alias}${note}\n${optionTable(options)}`;
-}
-
-const defaultOf = (value: unknown): string =>
-  value === undefined || value === false || (Array.isArray(value) && value.length === 0)
-    ? ""
-    : code(JSON.stringify(value));
+const ADMIN_INTRO = `These call the [admin API](admin.md). \`list-banned\` also works without the token, as do \`get-balance\` and \`list-unspent\` with an address, and \`log-level --devnet\` finds the tokens itself.
+`;
 
 /** These take each configuration key as an option, which config.md lists. */
 const CONFIGURED = ["run", "init", "config"];
 const OWN_OPTIONS = ["--config", "--init", "--signed-up-to"];
 
 /** The daemon's own commands; node/src/timed.ts adds the same. */
-function timedSections(): readonly string[] {
+function timedCommands(): readonly Command[] {
   const timed = new Command("timed");
   addRunCommands(timed);
   addBackupCommands(timed);
@@ -121,65 +93,42 @@ function timedSections(): readonly string[] {
   addDevnetCommand(timed, "timed");
   addFaucetCommand(timed);
   addSignerCommand(timed);
-  return leavesOf(timed).map((command) =>
-    CONFIGURED.includes(command.name())
-      ? section(
-          command,
-          command.options.filter(({ long = "" }) => OWN_OPTIONS.includes(long)),
-        )
-      : section(command),
-  );
+  return leavesOf(timed);
 }
 
-/** The options that `command` has in addition to `shared`, or undefined if it lacks one of those. */
-function optionsBeyond(command: Command, shared: readonly Option[]): readonly Option[] | undefined {
-  const own = command.options.filter(({ long }) => !shared.some((option) => option.long === long));
-  return own.length === command.options.length - shared.length ? own : undefined;
-}
+const shownOptions = (command: Command): readonly Option[] =>
+  command.parent?.name() === "timed" && CONFIGURED.includes(command.name())
+    ? command.options.filter(({ long = "" }) => OWN_OPTIONS.includes(long))
+    : command.options;
 
-/** Queries and admin commands are table rows, and options that many commands share are listed once. */
-function cliSections(program: Command): readonly string[] {
-  const commands = leavesOf(program);
-  const optionsOf = (name: string) => commands.find((one) => one.name() === name)?.options ?? [];
-  const [payment, admin] = [optionsOf("send"), optionsOf("reload")];
-  const queries = commands.filter((one) => one.parent === program && one.options.length === 0);
-  const admins = commands.filter((one) => optionsBeyond(one, admin) !== undefined);
-  const others = commands.filter((one) => !queries.includes(one) && !admins.includes(one));
-  const rowOf = (command: Command): string[] => {
-    const own = (optionsBeyond(command, admin) ?? []).map(
-      ({ flags, description, defaultValue }) => {
-        const fallback = defaultOf(defaultValue as unknown);
-        return `. ${code(flags)}: ${description}${fallback === "" ? "" : ` (default ${fallback})`}`;
-      },
-    );
-    return [code(usageOf(command)), [command.description(), ...own].join("")];
-  };
-  return [
-    "## Commands\n",
-    ...others.map((command) => {
-      const own = command.name() === "send" ? undefined : optionsBeyond(command, payment);
-      return section(
-        command,
-        own,
-        own === undefined ? "" : " It also takes the options of `send`.",
-      );
-    }),
-    `## RPC commands\n\n${table(["command", "meaning"], queries.map(rowOf))}\n`,
-    "## Admin commands\n",
-    `These call the [admin API](admin.md). \`list-banned\` also works without the token, as do \`get-balance\` and \`list-unspent\` with an address, and \`log-level --devnet\` finds the tokens itself.\n${optionTable(admin)}`,
-    `${table(["command", "meaning"], admins.map(rowOf))}\n`,
-  ];
+function groupOf({ options, parent }: Command): "rpc" | "admin" | "other" {
+  const has = (flag: string): boolean => options.some(({ long }) => long === flag);
+  if (has("--admin-url") && !has("--key")) return "admin";
+  return options.length === 0 && parent?.parent === null ? "rpc" : "other";
 }
 
 export function cliReference(): string {
   const rowsOf = (codes: typeof EXIT_CODES | typeof DAEMON_EXITS) =>
     Object.values(codes).map(({ number, meaning }) => [String(number), meaning]);
+  const program = createProgram(NO_IO, "");
+  const [cli, timed] = [leavesOf(program), timedCommands()];
+  const { rpc = [], admin = [], other = [] } = Object.groupBy(cli, groupOf);
+  const { sectionOf, sharedOptions } = commandSections([...cli, ...timed], shownOptions);
   return [
-    pageHead("time-cli", "node/src/cli/program.ts", INTRO),
-    ...cliSections(createProgram(NO_IO, "")),
+    pageHead("time-cli and timed", "node/src/cli/program.ts", INTRO),
+    "## Options of all time-cli commands\n",
+    entryList(program.options.map((option) => optionEntry("all", option))),
+    "## Commands\n",
+    ...other.map(sectionOf),
+    "## RPC commands\n",
+    ...rpc.map(sectionOf),
+    "## Admin commands\n",
+    ADMIN_INTRO,
+    ...admin.map(sectionOf),
     "## Commands of timed\n",
     "`run`, `init` and `config` also take each key of the [configuration](config.md) as an option.\n",
-    ...timedSections(),
+    ...timed.map(sectionOf),
+    sharedOptions,
     GENESIS,
     BY_HAND,
     `## Exit codes\n\n${table(["code", "meaning"], rowsOf(EXIT_CODES))}\n`,
@@ -192,11 +141,14 @@ const PLUGIN_INTRO = `[The guide](../guides/kubernetes/plugin.md) explains how t
 export function pluginReference(): string {
   const ignore = (): void => undefined;
   const program = createPlugin({ ...createClusterAccess(ignore), out: ignore, err: ignore });
-  const options = program.options.map(({ flags, description }) => [code(flags), description]);
+  const commands = leavesOf(program);
+  const { sectionOf, sharedOptions } = commandSections(commands);
   return [
     pageHead(program.name(), "operator/src/plugin/program.ts", PLUGIN_INTRO),
-    `${table(["option of all commands", "meaning"], options)}\n`,
+    "## Options of all commands\n",
+    entryList(program.options.map((option) => optionEntry("all", option))),
     "## Commands\n",
-    ...leavesOf(program).map((command) => section(command)),
+    ...commands.map(sectionOf),
+    sharedOptions,
   ].join("\n");
 }

@@ -4,12 +4,21 @@ import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
 import { CONFIG_LEAVES, type ConfigLeaf } from "@timecoin/sdk/node/config-leaves";
 import { NARROWER } from "../../operator/src/api/node-settings.ts";
 import { SETTING_OWNERS } from "../../operator/src/api/setting-owners.ts";
-import { code, pageHead, table } from "./markdown.ts";
+import {
+  anchorOf,
+  code,
+  type Entry,
+  entryList,
+  linkTo,
+  pageHead,
+  sentence,
+  table,
+} from "./markdown.ts";
 
 function fallbackOf({ fallback, required, path }: ConfigLeaf): string {
   if (required) return "**required**";
-  if (fallback !== undefined) return code(JSON.stringify(fallback));
-  return path.endsWith(".port") ? "by profile" : "";
+  if (fallback !== undefined) return `default ${code(JSON.stringify(fallback))}`;
+  return path.endsWith(".port") ? "default [by profile](#default-ports)" : "";
 }
 
 const INTRO = `\`timed\` reads its configuration from four layers. Later ones override earlier ones:
@@ -55,7 +64,8 @@ SIGHUP reloads the configuration. \`log.level\` and the admin token take effect 
 
 function inNetworks(): string {
   const keys = Map.groupBy(Object.keys(SETTING_OWNERS), (key) => SETTING_OWNERS[key]);
-  const listed = (why: string | undefined): string => (keys.get(why) ?? []).map(code).join(", ");
+  const listed = (why: string | undefined): string =>
+    (keys.get(why) ?? []).map((name) => linkTo({ name, anchor: anchorOf(name) })).join(", ");
   const refused = [...keys.keys()].flatMap((why) =>
     why === undefined ? [] : [[listed(why), why]],
   );
@@ -70,16 +80,22 @@ ${table(["refused key", "because it"], refused)}
 `;
 }
 
+const entryOf = (leaf: ConfigLeaf): Entry => ({
+  anchor: anchorOf(leaf.path),
+  name: leaf.path,
+  facts: [leaf.kind, leaf.bounds, fallbackOf(leaf)],
+  lines: [sentence(leaf.description), `${code(leaf.variable)}, ${code(leaf.flag)}`],
+});
+
+function keySections(): string[] {
+  const groups = Map.groupBy(CONFIG_LEAVES, ({ path }) => /^\w+(?=\.)/.exec(path)?.[0]);
+  return [...groups].map(
+    ([group, leaves]) =>
+      `### ${group === undefined ? "Top level" : code(`${group}.*`)}\n\n${entryList(leaves.map(entryOf))}`,
+  );
+}
+
 export function configReference(): string {
-  const rows = CONFIG_LEAVES.map((leaf) => [
-    code(leaf.path),
-    leaf.kind,
-    fallbackOf(leaf),
-    leaf.bounds,
-    leaf.description,
-    `${code(leaf.variable)} ${code(leaf.flag)}`,
-  ]);
-  const columns = ["key", "kind", "default", "allowed", "meaning", "variable and flag"];
   const ports = Object.entries(DEFAULT_PORTS).map(([profile, { p2p, rpc, ops, admin }]) => [
     profile,
     String(p2p),
@@ -89,7 +105,8 @@ export function configReference(): string {
   ]);
   return [
     pageHead("Configuration of timed", "packages/sdk/src/node/config.ts", INTRO),
-    `${table(columns, rows)}\n`,
+    "## Keys\n\nThe last line of each key has its environment variable and its flag.\n",
+    ...keySections(),
     `## Default ports\n\n${table(["profile", "peers", "RPC", "operations", "admin"], ports)}\n`,
     VALUES,
     FIXED,

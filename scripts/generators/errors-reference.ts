@@ -6,10 +6,10 @@ import { KUBE_ERRORS } from "@timecoin/operator/kube/errors";
 import { ERRORS } from "@timecoin/protocol/types/errors";
 import type { ErrorEntry } from "@timecoin/protocol/types/errors/error-entry";
 import { TOOLING_ERRORS } from "../../e2e/tools/tooling-errors.ts";
-import { code, pageHead, table } from "./markdown.ts";
+import { anchorOf, entryList, pageHead } from "./markdown.ts";
 
 const INTRO =
-  "Every failure has a code with a meaning and a next step. A code never changes its meaning. " +
+  "Every failure has a code with a meaning and a next step, which follows the arrow. A code never changes its meaning. " +
   "If a code takes the place of another, as `STORE_DISK_FULL` does for `SIGN_DISK` on a full disk, `details.replacedCode` has the other code. " +
   "`time-cli` passes on the code that a node returned.\n";
 
@@ -39,10 +39,14 @@ const SECTIONS: readonly (readonly [string, string, Readonly<Record<string, Erro
 
 export function errorsReference(): string {
   const sections = SECTIONS.map(([title, where, catalogue]) => {
-    const rows = Object.entries(catalogue)
+    const entries = Object.entries(catalogue)
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, { meaning, action }]) => [code(name), meaning, action]);
-    return `## ${title}\n\n${where}\n\n${table(["code", "meaning", "next step"], rows)}\n`;
+      .map(([name, { meaning, action }]) => ({
+        anchor: anchorOf(name),
+        name,
+        lines: [meaning, `→ ${action}`],
+      }));
+    return `## ${title}\n\n${where}\n\n${entryList(entries)}`;
   });
   const source =
     "packages/protocol/src/types/errors.ts, operator/src/kube/errors.ts, operator/src/plugin/errors.ts, operator/src/client/client.ts and e2e/tools/tooling-errors.ts";

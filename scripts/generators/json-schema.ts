@@ -1,7 +1,8 @@
-// Turns a zod schema into table rows with type, bounds, default and meaning. Nested fields have
-// dotted paths, and list elements are written as [].
+// Turns a zod schema into fields with type, bounds, default and meaning.
 
 import { z } from "zod";
+import type { Field } from "./field-entries.ts";
+import { code, sentence } from "./markdown.ts";
 
 interface SchemaNode {
   readonly type?: string | readonly string[];
@@ -18,17 +19,12 @@ interface SchemaNode {
   readonly maximum?: number;
 }
 
-interface FieldRow {
-  readonly path: string;
-  readonly type: string;
-  readonly isOptional: boolean;
-  readonly fallback: string;
-  readonly description: string;
-}
+/** Selects which side of defaults and transforms is shown. */
+type Side = "input" | "output";
 
 function typeOf(node: SchemaNode): string {
   if (node.const !== undefined) return JSON.stringify(node.const);
-  if (node.enum !== undefined) return node.enum.map((one) => JSON.stringify(one)).join(" or ");
+  if (node.enum !== undefined) return node.enum.map((one) => JSON.stringify(one)).join(", ");
   if (node.anyOf !== undefined) return [...new Set(node.anyOf.map(typeOf))].join(" or ");
   if (node.type === "array")
     return `list of ${node.items === undefined ? "any" : typeOf(node.items)}`;
@@ -38,46 +34,48 @@ function typeOf(node: SchemaNode): string {
   return `${[node.type ?? "any"].flat().join(" or ")}${range}`;
 }
 
-/** The object inside a node: a list's element, or the first structured alternative. */
-function inner(
-  node: SchemaNode,
-): { readonly node: SchemaNode; readonly suffix: string } | undefined {
-  if (node.properties !== undefined) return { node, suffix: "" };
-  if (node.type === "array" && node.items !== undefined) {
-    const element = inner(node.items);
-    return element === undefined
-      ? undefined
-      : { node: element.node, suffix: `[]${element.suffix}` };
-  }
-  return node.anyOf?.map(inner).find((one) => one !== undefined);
+/** The objects that a value can be, or can have as its items. */
+const objectsIn = (node: SchemaNode): SchemaNode[] =>
+  node.properties === undefined
+    ? (node.items === undefined ? (node.anyOf ?? []) : [node.items]).flatMap(objectsIn)
+    : [node];
+
+const isList = (node: SchemaNode): boolean =>
+  node.type === "array" || (node.anyOf?.some(isList) ?? false);
+
+/** A list or a union may have its description on its parts. */
+function meaningOf({ description, items, anyOf = [] }: SchemaNode): string {
+  if (description !== undefined) return description;
+  if (items !== undefined) return meaningOf(items);
+  const options = anyOf.filter(({ type }) => type !== "null");
+  return options
+    .filter((one) => meaningOf(one) !== "")
+    .map((one) => (options.length === 1 ? meaningOf(one) : `As ${typeOf(one)}: ${meaningOf(one)}`))
+    .join(". ");
 }
 
-function* walk(node: SchemaNode, prefix: string): Generator<FieldRow> {
-  for (const [name, child] of Object.entries(node.properties ?? {})) {
-    const path = `${prefix}${name}`;
-    yield {
-      path,
-      type: typeOf(child),
-      isOptional: !(node.required?.includes(name) ?? false),
-      fallback: child.default === undefined ? "" : JSON.stringify(child.default),
-      description: child.description ?? "",
-    };
-    const nested = inner(child);
-    if (nested !== undefined) yield* walk(nested.node, `${path}${nested.suffix}.`);
-  }
+function presenceOf(node: SchemaNode, isRequired: boolean, side: Side): string {
+  if (node.default !== undefined) return `default ${code(JSON.stringify(node.default))}`;
+  if (!isRequired) return "optional";
+  return side === "input" ? "**required**" : "";
 }
 
-export interface SchemaTable {
-  readonly type: string;
-  readonly description: string;
-  readonly rows: readonly FieldRow[];
+function fieldOf(name: string, node: SchemaNode, presence: string, side: Side): Field {
+  const all = objectsIn(node).flatMap(({ properties = {}, required = [] }) =>
+    Object.entries(properties).map(([key, child]) =>
+      fieldOf(key, child, presenceOf(child, required.includes(key), side), side),
+    ),
+  );
+  return {
+    name,
+    isList: isList(node),
+    facts: [typeOf(node), presence],
+    lines: [sentence(meaningOf(node))],
+    subfields: all.filter((one, i) => all.findIndex((other) => other.name === one.name) === i),
+  };
 }
 
-/** `io` selects which side of defaults and transforms is shown. */
-export function schemaTable(schema: z.ZodType, io: "input" | "output"): SchemaTable {
-  const node = z.toJSONSchema(schema, { io, unrepresentable: "any" }) as SchemaNode;
-  const nested = inner(node);
-  const rows =
-    nested === undefined ? [] : [...walk(nested.node, nested.suffix === "" ? "" : "[].")];
-  return { type: typeOf(node), description: node.description ?? "", rows };
+export function schemaField(name: string, schema: z.ZodType, side: Side): Field {
+  const node = z.toJSONSchema(schema, { io: side, unrepresentable: "any" }) as SchemaNode;
+  return fieldOf(name, node, "", side);
 }

@@ -14,3 +14,45 @@ export function table(columns: readonly string[], rows: readonly (readonly strin
 }
 
 export const code = (text: string): string => (text === "" ? "" : `\`${text}\``);
+
+/** One name that a reader looks up: a field, code, option or metric. */
+export interface Entry {
+  /** Unique within its page. */
+  readonly anchor: string;
+  readonly name: string;
+  /** Short notes beside the name, such as its type and default. Empty ones are left out. */
+  readonly facts?: readonly string[];
+  /** The meaning, and any further lines below it. Empty ones are left out. */
+  readonly lines: readonly string[];
+}
+
+/** Such as "tcn-spec-fullnodes-name" for "tcn" and "spec.fullNodes[].name". */
+export const anchorOf = (...names: readonly string[]): string =>
+  (names.join(" ").toLowerCase().match(/\w+/g) ?? []).join("-");
+
+export const linkTo = ({ name, anchor }: Pick<Entry, "name" | "anchor">): string =>
+  `[${code(name)}](#${anchor})`;
+
+/** Ends a text with a full stop. */
+export const sentence = (text: string): string => (/^$|[.?]$/.test(text) ? text : `${text}.`);
+
+/** The texts of programs are not Markdown. Outside code, they name pages by their paths and may contain `<name>`. */
+const fromProgram = (text: string): string =>
+  text.replaceAll(
+    /`[^`]*`|\bdocs\/([\w/-]+\.md(?:#[\w-]+)?)|<(?=\w)|\n/g,
+    (found, page: string | undefined) => {
+      if (page !== undefined) return `[${found}](../${page})`;
+      return found === "<" ? "\\<" : found.replaceAll("\n", " ");
+    },
+  );
+
+/** A list that is readable at any width, unlike a table. site/entries.ts recognizes its items. */
+export function entryList(entries: readonly Entry[]): string {
+  const items = entries.map(({ anchor, name, facts = [], lines }) => {
+    const beside = facts.filter((fact) => fact !== "").join("; ");
+    const head = `<a id="${anchor}"></a>**${code(name)}**${beside === "" ? "" : ` (${beside})`}`;
+    const below = lines.filter((line) => line !== "").map(fromProgram);
+    return `- ${[head, ...below].join(" <br>")}\n`;
+  });
+  return items.join("");
+}

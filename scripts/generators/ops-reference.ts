@@ -10,8 +10,9 @@ import {
   PLAN_METRICS,
   PROCESS_METRICS,
 } from "../../operator/src/monitoring/metric-table.ts";
-import { schemaTable } from "./json-schema.ts";
-import { code, pageHead, table } from "./markdown.ts";
+import { fieldEntries } from "./field-entries.ts";
+import { schemaField } from "./json-schema.ts";
+import { anchorOf, code, type Entry, entryList, pageHead } from "./markdown.ts";
 
 const ENDPOINTS: readonly (readonly [string, string, string])[] = [
   ["/livez", "200", "The event loop is running. Does not depend on the network."],
@@ -51,27 +52,30 @@ export function statusReference(): string {
   const intro =
     "HTTP GET on the operations port (24003, testnets 24103). Probes return " +
     '`{"ok": …, "reason": "…"}`. A release may add fields to `/status`; see [compatibility](../compatibility.md).\n';
-  const { rows } = schemaTable(NodeStatusSchema, "output");
-  const fields = rows.map(({ path, type, description }) => [code(path), type, description]);
-  const endpoints = ENDPOINTS.map(([path, status, meaning]) => [code(path), status, meaning]);
+  const { subfields } = schemaField("status", NodeStatusSchema, "output");
+  const fields = fieldEntries([{ owner: "/status", anchorPrefix: "status", fields: subfields }]);
+  const endpoints = ENDPOINTS.map(([path, status, meaning]) => ({
+    anchor: anchorOf("path", path),
+    name: path,
+    facts: [`HTTP ${status}`],
+    lines: [meaning],
+  }));
   return [
     pageHead("Operations endpoints", "packages/sdk/src/node/status-schema.ts", intro),
-    `${table(["path", "HTTP status", "meaning"], endpoints)}\n`,
-    `## /status\n\n${table(["field", "type", "meaning"], fields)}\n`,
+    entryList(endpoints),
+    `## /status\n\n${entryList(fields.flat())}`,
   ].join("\n");
 }
 
-const METRIC_COLUMNS = ["metric", "type", "labels", "meaning"];
-
-const rowOf = (name: string, row: OperatorMetricRow, buckets?: readonly number[]): string[] => [
-  code(name),
-  row.type,
-  row.labels.map(code).join(", "),
-  buckets === undefined ? row.help : `${row.help} Buckets: ${buckets.join(", ")}.`,
-];
+const entryOf = (name: string, row: OperatorMetricRow, buckets?: readonly number[]): Entry => ({
+  anchor: anchorOf(name),
+  name,
+  facts: [row.type, row.labels.length === 0 ? "" : `by ${row.labels.map(code).join(", ")}`],
+  lines: [row.help, buckets === undefined ? "" : `Buckets: ${buckets.join(", ")}.`],
+});
 
 function nodeMetrics(): string {
-  const rows = METRIC_ROWS.map((row) => rowOf(METRIC_PREFIX + row.name, row, row.buckets));
+  const entries = METRIC_ROWS.map((row) => entryOf(METRIC_PREFIX + row.name, row, row.buckets));
   const intro =
     "`GET /metrics` on the operations port (24003, testnets 24103) returns these metrics and " +
     "`event_loop_utilization`. A metric has at most " +
@@ -79,7 +83,7 @@ function nodeMetrics(): string {
     "Seven `nodejs_eventloop_lag_*` metrics are [deprecated](../compatibility.md#deprecated-names).\n\n" +
     "Counters start at 0, with two exceptions: a reason of `timecoin_p2p_penalties_total`, and an error code of " +
     "`timecoin_rpc_requests_total`, appears with its first event.";
-  return `## Node\n\n${intro}\n\n${table(METRIC_COLUMNS, rows)}\n`;
+  return `## Node\n\n${intro}\n\n${entryList(entries)}`;
 }
 
 function operatorMetrics(): string {
@@ -88,14 +92,14 @@ function operatorMetrics(): string {
     ...PLAN_METRICS,
     ...PROCESS_METRICS,
   };
-  const rows = Object.entries(all).map(([name, row]) =>
-    rowOf(OPERATOR_PREFIX + name, row, row.type === "histogram" ? DURATION_BUCKETS : undefined),
+  const entries = Object.entries(all).map(([name, row]) =>
+    entryOf(OPERATOR_PREFIX + name, row, row.type === "histogram" ? DURATION_BUCKETS : undefined),
   );
   const intro =
     "`GET /metrics` on port 8080. Only the leader exports the series of networks, members, experiments and tasks, and " +
     "each ends with its object. [Conditions](conditions.md) lists the types and reasons. Scrape with `honor_labels`, " +
     "so that `namespace` stays that of the network. The label `network` is `NAMESPACE/NAME`.";
-  return `## Operator\n\n${intro}\n\n${table(METRIC_COLUMNS, rows)}\n`;
+  return `## Operator\n\n${intro}\n\n${entryList(entries)}`;
 }
 
 export function metricsReference(): string {

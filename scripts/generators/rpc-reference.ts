@@ -9,8 +9,9 @@ import { EARLY_RETRY_MS, SLOT_CHARACTERS } from "@timecoin/node/internal/rpc/pay
 import { MAX_BODY_VALUES } from "@timecoin/node/internal/rpc/raw-ids";
 import { LEAST_WAITING } from "@timecoin/node/internal/rpc/request-limits";
 import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/response-buffer";
-import { schemaTable } from "./json-schema.ts";
-import { code, pageHead, table } from "./markdown.ts";
+import { fieldEntries } from "./field-entries.ts";
+import { schemaField } from "./json-schema.ts";
+import { anchorOf, code, type Entry, entryList, pageHead, table } from "./markdown.ts";
 import { transactionFormat } from "./transaction-format.ts";
 
 const { maxConnections, maxPerAddress, maxHeaders, maxHeaderBytes } = HTTP_LIMITS;
@@ -76,58 +77,46 @@ Limits that name a key can be [configured](config.md). The others are fixed. [RP
 Calls run one at a time, also within a batch, and clients take turns. Each call is followed by a pause of the same length, so RPC uses at most about half of the processor. The operations and admin listeners each keep ${maxConnections} connections open, and ${maxPerAddress} per address.
 `;
 
-function paramsOf({ params }: RpcMethod): string {
-  const { rows } = schemaTable(params, "input");
-  if (rows.length === 0) return "";
-  const cells = rows.map(({ path, type, isOptional, fallback, description }) => [
-    code(path),
-    type,
-    isOptional ? (fallback === "" ? "optional" : code(fallback)) : "**required**",
-    description,
-  ]);
-  return `${table(["parameter", "type", "default", "meaning"], cells)}\n\n`;
-}
-
-function resultOf(method: RpcMethod): string {
-  const { result } = method;
-  const { type, description, rows } = schemaTable(result, "output");
-  const what = description === "" ? type : `${type}: ${description}`;
-  if (rows.length === 0) return `Result: ${what}.\n`;
-  const first = RPC_METHODS.find((other) => other.result === result) ?? method;
-  if (first !== method) return `Result: ${what}: the fields of \`${first.name}\`.\n`;
-  const cells = rows.map(({ path, type: fieldType, isOptional, description: meaning }) => [
-    code(path),
-    isOptional ? `${fieldType}, optional` : fieldType,
-    meaning,
-  ]);
-  return `Result: ${what}\n\n${table(["field", "type", "meaning"], cells)}\n`;
+function parameterList(anchorPrefix: string, params: RpcMethod["params"]): string {
+  const fields = schemaField("params", params, "input").subfields;
+  return entryList(fieldEntries([{ owner: "", anchorPrefix, fields }]).flat());
 }
 
 function originalFormOf({ name, originalForm }: RpcMethod): string {
   if (originalForm === undefined) return "";
   const { params, summary } = originalForm;
-  const items = schemaTable(params, "input")
-    .rows.map(({ path, type, fallback, description }) => {
-      const shown = fallback === "" ? type : `${type}, default ${code(fallback)}`;
-      return `- ${code(path)} (${shown}): ${description}\n`;
-    })
-    .join("");
   const usage = code(`${name} (${Object.keys(params.shape).join(", ")})`);
-  return `\n**The original node's form**, ${usage}. ${summary}\n\n${items}`;
+  return `\n**The original node's form**, ${usage}. ${summary}\n\n${parameterList(`${name} original`, params)}`;
 }
 
-const methodSection = (method: RpcMethod): string => {
-  const names = Object.keys(method.params.shape).join(", ");
-  return `## ${method.name} (${names})\n\n${method.summary}\n\n${paramsOf(method)}${resultOf(method)}${originalFormOf(method)}`;
-};
+function methodSection(method: RpcMethod, result: readonly Entry[]): string {
+  const { name, summary, params } = method;
+  const heading = `## ${name} (${Object.keys(params.shape).join(", ")})`;
+  return `${heading}\n\n${summary}\n\n${parameterList(`${name} params`, params)}${entryList(result)}${originalFormOf(method)}`;
+}
+
+function methodSections(): string[] {
+  const results = fieldEntries(
+    RPC_METHODS.map(({ name, result }) => ({
+      owner: code(name),
+      anchorPrefix: name,
+      fields: [schemaField("result", result, "output")],
+    })),
+  );
+  return RPC_METHODS.map((method, i) => methodSection(method, results[i] ?? []));
+}
 
 export function rpcReference(): string {
   const numbers = [...numberTable()]
     .toSorted(([a], [b]) => b - a)
-    .map(([number, codes]) => [String(number), codes.map(code).join(", ")]);
+    .map(([number, codes]) => [
+      String(number),
+      codes.map((name) => `[${code(name)}](errors.md#${anchorOf(name)})`).join(", "),
+    ]);
   return [
     pageHead("JSON-RPC", "node/src/rpc/method-table.ts", INTRO),
-    ...RPC_METHODS.map(methodSection),
+    "Each method below lists its parameters, and then its `result`.\n",
+    ...methodSections(),
     transactionFormat(),
     STATUS,
     LIMITS,

@@ -74,37 +74,35 @@ const yamlOf = (head: string, content: object): string =>
   `${head.replaceAll(/^/gm, "# ")}\n${stringify(content, { lineWidth: 0, aliasDuplicateObjects: false })}`;
 
 function reference(): string {
-  const rows = ALERT_LIST.map(([name, alert]) => {
+  const items = ALERT_LIST.map(([name, alert]) => {
     const { threshold } = alert;
     const silencers = [
       isSilentWhileSuspended(alert) ? "suspension" : [],
       MUTABLE_ALERTS.includes(name) ? "experiment" : [],
     ];
-    const cells = [
-      `[${name}](${runbookOf(name)})`,
-      alert.severity,
-      alert.area,
-      alert.summary,
-      alert.for,
-      alert.window ?? "",
-      threshold === undefined
-        ? ""
-        : `${threshold.value} (${threshold.meaning}${threshold.below === undefined ? "" : `; below ${threshold.below}`})`,
-      silencers.flat().join(", "),
-    ];
-    return `| ${cells.join(" | ")} |`;
+    const settings = Object.entries({
+      for: alert.for,
+      window: alert.window ?? "",
+      threshold:
+        threshold === undefined
+          ? ""
+          : `${threshold.value} (${threshold.meaning}${threshold.below === undefined ? "" : `; below ${threshold.below}`})`,
+      "muted by": silencers.flat().join(", "),
+    })
+      .filter(([, value]) => value !== "")
+      .map(([key, value]) => `*${key}:* ${value}`);
+    const head = `**[${name}](${runbookOf(name)})** (${alert.severity}; ${alert.area})`;
+    return `- ${head} <br>${alert.summary} <br>${settings.join("; ")}`;
   });
   return [
     `<!-- ${GENERATED} Do not edit. -->\n`,
     "# Alerts and runbooks\n",
-    "Each alert links to its runbook. If no alert fires, start from [a symptom](../incidents/troubleshooting.md). " +
+    "Each alert links to its runbook, and has a severity and an area. If no alert fires, start from [a symptom](../incidents/troubleshooting.md). " +
       "[Monitoring](../guides/production/monitoring.md#alerts) says how to install and change the alerts.\n",
     "The runbooks' commands need [the plugin](../guides/kubernetes/plugin.md), and kubectl set to the alert's `namespace`. " +
       "Set `NETWORK` to its label `timecoin_dev_network`, and `MEMBER` to `timecoin_dev_member`.\n",
     "An alert fires once its condition has held for the time `for`. `window` is the period over which it measures.\n",
-    "| alert | severity | area | meaning | for | window | threshold | muted by |",
-    "|---|---|---|---|---|---|---|---|",
-    ...rows,
+    ...items,
     "",
   ].join("\n");
 }

@@ -1,0 +1,104 @@
+// The generated reference pages list every name, each with a meaning and an anchor of its own.
+
+import { Command } from "commander";
+import { describe, expect, it } from "vitest";
+import * as z from "zod";
+import { cliReference, pluginReference } from "./cli-reference.ts";
+import { commandSections } from "./command-sections.ts";
+import { conditionsReference } from "./conditions-reference.ts";
+import { configReference } from "./config-reference.ts";
+import { crdReference } from "./crd-reference.ts";
+import { errorsReference } from "./errors-reference.ts";
+import { fieldEntries } from "./field-entries.ts";
+import { schemaField } from "./json-schema.ts";
+import { entryList } from "./markdown.ts";
+import { metricsReference, statusReference } from "./ops-reference.ts";
+import { rpcReference } from "./rpc-reference.ts";
+
+describe.each([
+  cliReference,
+  conditionsReference,
+  configReference,
+  crdReference,
+  errorsReference,
+  metricsReference,
+  pluginReference,
+  rpcReference,
+  statusReference,
+])("%o", (render) => {
+  const page = render();
+  const entries = [...page.matchAll(/^- <a id="(.+?)"><\/a>(.*)/gm)];
+
+  it("gives each entry its own anchor", () => {
+    const headings = [...page.matchAll(/^#+ (.*)/gm)].map(([, text = ""]) =>
+      text
+        .toLowerCase()
+        .replaceAll(/[^\w -]/g, "")
+        .replaceAll(" ", "-"),
+    );
+    const anchors = [...entries.map(([, anchor]) => anchor), ...new Set(headings)];
+    expect(entries.length).toBeGreaterThan(50);
+    expect(anchors.filter((anchor, i) => anchors.indexOf(anchor) !== i)).toEqual([]);
+  });
+
+  it("gives each entry a meaning", () => {
+    // The summary of a method says what its result is.
+    const bare = entries.filter(([, , text = ""]) => !/<br>|^\*\*`result`/.test(text));
+    expect(bare.map(([, anchor]) => anchor)).toEqual([]);
+  });
+});
+
+describe("fields", () => {
+  const four = { a: z.int(), b: z.int(), c: z.int(), d: z.int() };
+
+  function listed(schema: z.ZodType): string[] {
+    const fields = schemaField("", schema, "output").subfields;
+    const [entries = []] = fieldEntries([{ owner: "", anchorPrefix: "x", fields }]);
+    return entries.map(({ name, lines }) => `${name} ${lines.join("")}`.trim());
+  }
+
+  it("are listed once if several objects share them, and the rest stays", () => {
+    const schema = z.object({
+      deep: z.object({ same: z.object(four) }),
+      first: z.object({ ...four, e: z.int() }),
+      copy: z.array(z.object({ ...four, e: z.int() })),
+      other: z.array(z.object({ ...four, e: z.string() })),
+    });
+    expect(listed(schema)).toEqual([
+      "deep",
+      "deep.same It has `a`, `b`, `c`, `d` as in [`first`](#x-first).",
+      "first",
+      "first.a",
+      "first.b",
+      "first.c",
+      "first.d",
+      "first.e",
+      "copy It has the same fields as [`first`](#x-first).",
+      "other It has `a`, `b`, `c`, `d` as in [`first`](#x-first), and those below.",
+      "other[].e",
+    ]);
+  });
+
+  it("come from every alternative of a union", () => {
+    expect(listed(z.union([z.object({ a: z.int() }), z.object({ b: z.int() })]))).toEqual([
+      "a",
+      "b",
+    ]);
+  });
+});
+
+it("lists an option of three commands once, unless its meaning differs", () => {
+  const commands = ["a", "b", "c"].map((name) => new Command(name).option("--wait", "shared"));
+  const [shares, differs] = [commands[0] as Command, new Command("d").option("--wait", "own")];
+  const { sectionOf, sharedOptions } = commandSections([...commands, differs]);
+  expect(sharedOptions).toContain('<a id="option-wait"></a>**`--wait`** <br>shared');
+  expect(sectionOf(shares)).toContain("Shared options: [`--wait`](#option-wait).");
+  expect(sectionOf(differs)).toContain('<a id="d-wait"></a>**`--wait`** <br>own');
+});
+
+it("links the pages that a program's text names, and keeps its placeholders visible", () => {
+  const lines = ["See docs/glossary.md#the-chain for <name> and `<name>`."];
+  expect(entryList([{ anchor: "a", name: "A", lines }])).toContain(
+    "See [docs/glossary.md#the-chain](../glossary.md#the-chain) for \\<name> and `<name>`.",
+  );
+});
