@@ -6,18 +6,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createMarkdownRenderer } from "vitepress";
+import { entryList } from "../scripts/generators/markdown.ts";
 import { brokenLinks } from "./links.ts";
-import { htmlOf, MARKDOWN } from "./markdown.ts";
+import { MARKDOWN } from "./markdown.ts";
 import { PAGES } from "./paths.ts";
-import { isSearched } from "./search.ts";
+import { isSearched, sectionsOf } from "./search.ts";
 import { sidebarOf } from "./sidebar.ts";
 
 const md = await createMarkdownRenderer(PAGES, { ...MARKDOWN, highlight: () => "" });
 const env = { relativePath: "docs/start/install.md" };
+const htmlOf = (text: string): string => md.renderer.render(md.parse(text, env), {}, env);
 
 await test("text that looks like HTML or a template stays text", () => {
   for (const text of ["<name>", "<script>", "{{ .Values }}", "a {b}", "a:x:b", "<<< file"]) {
-    assert.equal(htmlOf(md, text, env), `<p>${md.utils.escapeHtml(text)}</p>\n`);
+    assert.equal(htmlOf(text), `<p>${md.utils.escapeHtml(text)}</p>\n`);
     assert.match(md.render(text, env), /^<div v-html="[^"<]*"><\/div>$/);
   }
 });
@@ -31,7 +33,7 @@ await test("links lead to pages, source files and assets", () => {
     "https://example.com/a.md": "https://example.com/a.md",
   };
   for (const [href, url] of Object.entries(urls)) {
-    assert.equal(/href="(.*?)"/.exec(htmlOf(md, `[a](${href})`, env))?.[1], url);
+    assert.equal(/href="(.*?)"/.exec(htmlOf(`[a](${href})`))?.[1], url);
   }
 });
 
@@ -45,10 +47,20 @@ await test("the sidebar has the headings of the index, and its links to whole pa
 
 await test("the search leaves out source files", () => {
   const pages = ["docs/glossary.md", "CHANGELOG.md", "source/node/Dockerfile.md"];
-  assert.deepEqual(
-    pages.filter((page) => isSearched(page)),
-    pages.slice(0, 2),
-  );
+  assert.deepEqual(pages.filter(isSearched), pages.slice(0, 2));
+});
+
+await test("a generated entry and a table's row each have an anchor and a search result", () => {
+  const entry = entryList([{ anchor: "a-b", name: "a.b", facts: ["list"], lines: ["Meaning."] }]);
+  const page = `# Page\n## Part\n${entry}\n| x | y |\n|-|-|\n| \`<c>\` | Row. |\n\nAfter.`;
+  assert.match(htmlOf(page), /<li class="entry" id="a-b"><a class="entry-name" href="#a-b">/);
+  assert.match(htmlOf(page), /<tr class="entry" id="row-c">.*<td data-label="y">Row/s);
+  assert.deepEqual(sectionsOf(md, page, env), [
+    { anchor: "page", titles: ["Page"], text: " Page" },
+    { anchor: "part", titles: ["Page", "Part"], text: " Part x y After." },
+    { anchor: "a-b", titles: ["Page", "Part", "a.b"], text: " (list)  Meaning." },
+    { anchor: "row-c", titles: ["Page", "Part", "&lt;c&gt;"], text: " <c> Row." },
+  ]);
 });
 
 await test("the link check finds a missing page, anchor and image", () => {

@@ -4,9 +4,10 @@
 import { slug } from "github-slugger";
 import type Token from "markdown-it/lib/token.mjs";
 import type { MarkdownEnv, MarkdownOptions, MarkdownRenderer } from "vitepress";
+import { markEntries } from "./entries.ts";
 import { fileOf, targetOf, urlOf } from "./paths.ts";
 
-/** A comment, a line break, or an anchor that keeps an old link working. */
+/** A comment, a line break, or an anchor. */
 const KNOWN_HTML = /^(<!--.*?-->|<br ?\/?>|<a (id|name)="[\w-]+"><\/a>)/s;
 
 /** The attributes that hold the addresses of links and images, as mutable pairs of name and value. */
@@ -41,17 +42,10 @@ function markDiagrams(md: MarkdownRenderer): void {
   md.core.ruler.push("diagrams", ({ tokens }) => {
     for (const token of tokens.filter(({ info }) => info.trim() === "mermaid")) {
       token.type = "html_block";
-      token.content = `<pre class="mermaid" tabindex="0">${md.utils.escapeHtml(token.content)}</pre>\n`;
+      token.content = `<pre class="mermaid">${md.utils.escapeHtml(token.content)}</pre>\n`;
     }
   });
 }
-
-/** A page as plain HTML, without syntax highlighting. */
-export const htmlOf = (
-  md: Pick<MarkdownRenderer, "parse" | "renderer">,
-  text: string,
-  env: object,
-): string => md.renderer.render(md.parse(text, env), {}, env);
 
 /** Vue gets each page as one string. `{{ }}` then stays text, and Vue has no large tables to compile. */
 function hideFromVue(md: MarkdownRenderer): void {
@@ -66,6 +60,6 @@ export const MARKDOWN: MarkdownOptions = {
   anchor: { slugify: (heading) => slug(heading) },
   config(md) {
     md.disable(["emoji", "snippet", "toc"]);
-    md.use(keepKnownHtml).use(rewriteLinks).use(markDiagrams).use(hideFromVue);
+    md.use(keepKnownHtml).use(rewriteLinks).use(markEntries).use(markDiagrams).use(hideFromVue);
   },
 };

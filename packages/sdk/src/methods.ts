@@ -8,8 +8,11 @@ export interface Methods {
   getblockchaininfo: {
     params: Record<string, never>;
     result: {
+      /** main for the profile Mainnet */
       chain: "main" | "test";
+      /** Name of the chain in its genesis */
       chainId: string;
+      /** Kind of network */
       profile: "Mainnet" | "Testnet" | "Devnet";
       /** Identity of the network */
       genesisHash: string;
@@ -33,7 +36,9 @@ export interface Methods {
       timeMs: number;
       /** False while the node is catching up */
       caughtUp: boolean;
+      /** Kind of consensus */
       consensus: "BFT";
+      /** Every committed block is final */
       instant_finality: true;
       /** Sum of all unspent outputs */
       supply: {
@@ -94,19 +99,24 @@ export interface Methods {
           stateroot: string;
           /** Validators that the block ejects, and why */
           evidence: {
+            /** Which message it signed twice */
             kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
             /** Validator key that signed both */
             publicKey: string;
             /** Height that it signed twice */
             height: number;
+            /** Round in which it signed twice */
             round: number;
           }[];
           /** Validator key of the original proposer */
           proposer: string;
           /** The quorum that made it final */
           certificate: {
+            /** Round that decided the block */
             round: number;
+            /** Validators in the certificate */
             signers: number;
+            /** Validators of that height */
             validators: number;
           };
           /** A digit for each validator, in the order of getlightblock: 1 if that certificate, or the one in the next block, has its signature */
@@ -115,6 +125,7 @@ export interface Methods {
           validatorsHash: string;
           /** Bytes */
           size: number;
+          /** Number of transactions */
           nTx: number;
           /** txids, or whole at verbosity 2 */
           tx: (
@@ -122,18 +133,24 @@ export interface Methods {
             | {
                 /** Transaction id */
                 txid: string;
+                /** Version of the transaction format */
                 version: number;
                 /** Bytes */
                 size: number;
+                /** The inputs */
                 vin: {
                   /** Transaction whose output is spent */
                   txid: string;
+                  /** Index of that output */
                   vout: number;
                   /** The sender; absent if the input is not signed */
                   address?: string;
                 }[];
+                /** The outputs */
                 vout: {
+                  /** Index of the output */
                   n: number;
+                  /** The receiver */
                   address: string;
                   /** TIME, decimal */
                   amount: string;
@@ -201,6 +218,7 @@ export interface Methods {
                   height?: number;
                   /** memberVote: the admission or removal */
                   memberChange?: {
+                    /** Whether it admits a candidate or removes a validator */
                     kind: "admit" | "remove";
                     /** Node key of the candidate, or of the validator to remove */
                     nodeKey: string;
@@ -247,25 +265,31 @@ export interface Methods {
           stateroot: string;
           /** Validators that the block ejects, and why */
           evidence: {
+            /** Which message it signed twice */
             kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
             /** Validator key that signed both */
             publicKey: string;
             /** Height that it signed twice */
             height: number;
+            /** Round in which it signed twice */
             round: number;
           }[];
           /** Validator key of the original proposer */
           proposer: string;
           /** The quorum that made it final */
           certificate: {
+            /** Round that decided the block */
             round: number;
+            /** Validators in the certificate */
             signers: number;
+            /** Validators of that height */
             validators: number;
           };
           /** A digit for each validator, in the order of getlightblock: 1 if that certificate, or the one in the next block, has its signature */
           signed: string;
           /** Hash of the validators of its height */
           validatorsHash: string;
+          /** Number of transactions */
           nTx: number;
         };
   };
@@ -285,6 +309,7 @@ export interface Methods {
       address?: string;
     };
     result: {
+      /** The requested address */
       address: string;
       /** TIME, decimal */
       amount: string;
@@ -305,7 +330,9 @@ export interface Methods {
     result: {
       /** Transaction that created it */
       txid: string;
+      /** Index of the output */
       vout: number;
+      /** The owner */
       address: string;
       /** TIME, decimal */
       amount: string;
@@ -313,6 +340,7 @@ export interface Methods {
       satoshi: SatoshiText;
       /** Block that created it; 0 is genesis */
       height: number;
+      /** 0 if a pending transaction creates it */
       confirmations: number;
       /** A pending transaction, or a newer block, already spends it */
       spentByPending: boolean;
@@ -325,12 +353,15 @@ export interface Methods {
       address: string;
     };
     result: {
+      /** True if it is an address of this kind of network */
       isvalid: boolean;
+      /** The checked address */
       address: string;
       /** 40 hex digits: what outputs hold */
       keyHash?: string;
       /** Error code */
       code?: string;
+      /** Why it is invalid */
       reason?: string;
     };
   };
@@ -349,6 +380,7 @@ export interface Methods {
       bestblock: string;
       /** 0 if a pending transaction creates it */
       confirmations: number;
+      /** The owner */
       address: string;
       /** TIME, decimal */
       amount: string;
@@ -389,6 +421,7 @@ export interface Methods {
       fromHeight?: number | null;
     };
     result: {
+      /** The page, in the requested order */
       payments: {
         /** Its position in the chain. The SDK and time-cli put `blockCursor` here */
         cursor: string;
@@ -416,7 +449,9 @@ export interface Methods {
         to: string[];
         /** The fee of the whole transaction; 0 for the other kinds */
         fee: {
+          /** TIME, decimal */
           amount: string;
+          /** The same in satoshi */
           satoshi: SatoshiText;
         };
       }[];
@@ -452,12 +487,15 @@ export interface Methods {
     result: {
       /** Transaction id */
       txid: string;
+      /** Version of the transaction format */
       version: number;
       /** Bytes */
       size: number;
+      /** The inputs */
       vin: {
         /** Transaction whose output is spent */
         txid: string;
+        /** Index of that output */
         vout: number;
         /** The sender; absent if the input is not signed */
         address?: string;
@@ -466,8 +504,11 @@ export interface Methods {
         /** The same in satoshi (1 TIME = 100000000) */
         satoshi?: SatoshiText;
       }[];
+      /** The outputs */
       vout: {
+        /** Index of the output */
         n: number;
+        /** The receiver */
         address: string;
         /** TIME, decimal */
         amount: string;
@@ -535,6 +576,7 @@ export interface Methods {
         height?: number;
         /** memberVote: the admission or removal */
         memberChange?: {
+          /** Whether it admits a candidate or removes a validator */
           kind: "admit" | "remove";
           /** Node key of the candidate, or of the validator to remove */
           nodeKey: string;
@@ -546,11 +588,15 @@ export interface Methods {
         /** memberVote: false if it revokes an approval */
         approves?: boolean;
       };
+      /** pending while it is in the mempool */
       status: "pending" | "final";
       /** 0 while pending */
       confirmations: number;
+      /** The block that made it final, if any */
       finality: {
+        /** True if it is in a committed block */
         final: boolean;
+        /** Height of that block */
         height?: number;
         /** Block that holds it */
         blockhash?: string;
@@ -585,12 +631,15 @@ export interface Methods {
       | {
           /** Transaction id */
           txid: string;
+          /** Version of the transaction format */
           version: number;
           /** Bytes */
           size: number;
+          /** The inputs */
           vin: {
             /** Transaction whose output is spent */
             txid: string;
+            /** Index of that output */
             vout: number;
             /** The sender; absent if the input is not signed */
             address?: string;
@@ -599,8 +648,11 @@ export interface Methods {
             /** The same in satoshi (1 TIME = 100000000) */
             satoshi?: SatoshiText;
           }[];
+          /** The outputs */
           vout: {
+            /** Index of the output */
             n: number;
+            /** The receiver */
             address: string;
             /** TIME, decimal */
             amount: string;
@@ -668,6 +720,7 @@ export interface Methods {
             height?: number;
             /** memberVote: the admission or removal */
             memberChange?: {
+              /** Whether it admits a candidate or removes a validator */
               kind: "admit" | "remove";
               /** Node key of the candidate, or of the validator to remove */
               nodeKey: string;
@@ -679,11 +732,15 @@ export interface Methods {
             /** memberVote: false if it revokes an approval */
             approves?: boolean;
           };
+          /** pending while it is in the mempool */
           status: "pending" | "final";
           /** 0 while pending */
           confirmations: number;
+          /** The block that made it final, if any */
           finality: {
+            /** True if it is in a committed block */
             final: boolean;
+            /** Height of that block */
             height?: number;
             /** Block that holds it */
             blockhash?: string;
@@ -716,18 +773,24 @@ export interface Methods {
     result: {
       /** Transaction id */
       txid: string;
+      /** Version of the transaction format */
       version: number;
       /** Bytes */
       size: number;
+      /** The inputs */
       vin: {
         /** Transaction whose output is spent */
         txid: string;
+        /** Index of that output */
         vout: number;
         /** The sender; absent if the input is not signed */
         address?: string;
       }[];
+      /** The outputs */
       vout: {
+        /** Index of the output */
         n: number;
+        /** The receiver */
         address: string;
         /** TIME, decimal */
         amount: string;
@@ -795,6 +858,7 @@ export interface Methods {
         height?: number;
         /** memberVote: the admission or removal */
         memberChange?: {
+          /** Whether it admits a candidate or removes a validator */
           kind: "admit" | "remove";
           /** Node key of the candidate, or of the validator to remove */
           nodeKey: string;
@@ -806,11 +870,15 @@ export interface Methods {
         /** memberVote: false if it revokes an approval */
         approves?: boolean;
       };
+      /** pending while it is in the mempool */
       status: "pending" | "final";
       /** 0 while pending */
       confirmations: number;
+      /** The block that made it final, if any */
       finality: {
+        /** True if it is in a committed block */
         final: boolean;
+        /** Height of that block */
         height?: number;
         /** Block that holds it */
         blockhash?: string;
@@ -834,8 +902,11 @@ export interface Methods {
     result: {
       /** Transaction id */
       txid: string;
+      /** True if it is in a committed block */
       finalized: boolean;
+      /** pending while it is in the mempool */
       status: "pending" | "final";
+      /** True while it is pending */
       in_mempool: boolean;
       /** 0 while pending */
       confirmations: number;
@@ -856,8 +927,11 @@ export interface Methods {
     result: {
       /** Transaction id */
       txid: string;
+      /** True if it is in a committed block */
       finalized: boolean;
+      /** pending while it is in the mempool */
       status: "pending" | "final";
+      /** True while it is pending */
       in_mempool: boolean;
       /** 0 while pending */
       confirmations: number;
@@ -900,18 +974,24 @@ export interface Methods {
     result: {
       /** Transaction id */
       txid: string;
+      /** Version of the transaction format */
       version: number;
       /** Bytes */
       size: number;
+      /** The inputs */
       vin: {
         /** Transaction whose output is spent */
         txid: string;
+        /** Index of that output */
         vout: number;
         /** The sender; absent if the input is not signed */
         address?: string;
       }[];
+      /** The outputs */
       vout: {
+        /** Index of the output */
         n: number;
+        /** The receiver */
         address: string;
         /** TIME, decimal */
         amount: string;
@@ -979,6 +1059,7 @@ export interface Methods {
         height?: number;
         /** memberVote: the admission or removal */
         memberChange?: {
+          /** Whether it admits a candidate or removes a validator */
           kind: "admit" | "remove";
           /** Node key of the candidate, or of the validator to remove */
           nodeKey: string;
@@ -1009,6 +1090,7 @@ export interface Methods {
     result: {
       /** Transaction id */
       txid: string;
+      /** True if the mempool would admit it */
       allowed: boolean;
       /** Bytes */
       size: number;
@@ -1036,6 +1118,7 @@ export interface Methods {
       outputs?: number;
     };
     result: {
+      /** The lowest valid fee */
       fee: {
         /** TIME, decimal */
         amount: string;
@@ -1051,6 +1134,7 @@ export interface Methods {
       };
       /** Bytes of the signed transaction */
       size: number;
+      /** Version of the rules that set this fee */
       rulesVersion: number;
     };
   };
@@ -1069,8 +1153,11 @@ export interface Methods {
     result: {
       /** Pending transactions */
       size: number;
+      /** Their size */
       bytes: number;
+      /** The setting mempool.maxTxs */
       maxTxs: number;
+      /** The setting mempool.maxBytes */
       maxBytes: number;
       /** Minimum fee of a transaction */
       minFeeSatoshi: SatoshiText;
@@ -1100,12 +1187,15 @@ export interface Methods {
       addr: string;
       /** Remote IP address of the link, which address bans apply to */
       linkIp?: string;
+      /** Whether the peer is a validator or a full node */
       role: "validator" | "full";
+      /** True if the peer opened the link */
       inbound: boolean;
       /** When the link opened */
       conntimeMs: number;
       /** As reported by the peer; not verified */
       height?: number;
+      /** Round-trip time, once it is measured */
       pingMs?: number;
     }[];
   };
@@ -1117,8 +1207,11 @@ export interface Methods {
       target: string;
       /** Who banned it */
       by: "node" | "operator";
+      /** Start of the ban, in milliseconds since the Unix epoch */
       sinceMs: number;
+      /** Its end */
       untilMs: number;
+      /** Why it was banned */
       reason: string;
     }[];
   };
@@ -1126,11 +1219,17 @@ export interface Methods {
   getnetworkinfo: {
     params: Record<string, never>;
     result: {
+      /** Release of the node */
       version: string;
+      /** Node id */
       nodeId: string;
+      /** Name of the chain in its genesis */
       chainId: string;
+      /** Open links */
       connections: number;
+      /** Links that peers opened */
       connections_in: number;
+      /** Links that this node opened */
       connections_out: number;
     };
   };
@@ -1138,11 +1237,15 @@ export interface Methods {
   getconsensusinfo: {
     params: Record<string, never>;
     result: {
+      /** Kind of consensus */
       type: "BFT";
       /** Height being decided */
       height: number;
+      /** Current round of that height */
       round: number;
+      /** newHeight, propose, prevote, precommit or rebroadcast */
       step: string;
+      /** Voting power of all validators */
       totalPower: number;
       /** Minimum power to decide */
       quorumPower: number;
@@ -1170,10 +1273,13 @@ export interface Methods {
         /** How long the last signature took */
         delayMs: number | null;
       };
+      /** The validators of that height */
       validators: {
         /** Validator key */
         publicKey: string;
+        /** Node id */
         nodeId: string;
+        /** Voting power */
         power: number;
         /** False if it is convicted, or has failed as leader */
         mayLead: boolean;
@@ -1182,6 +1288,7 @@ export interface Methods {
       ejected: {
         /** Validator key */
         publicKey: string;
+        /** Node id */
         nodeId: string;
         /** Height of the block that carries the evidence */
         height: number;
@@ -1193,11 +1300,13 @@ export interface Methods {
   /** Seconds since the node started. */
   uptime: {
     params: Record<string, never>;
+    /** Seconds */
     result: number;
   };
   /** Shuts the node down after the response, as SIGTERM does, with exit code 0. Needs the admin token. */
   stop: {
     params: Record<string, never>;
+    /** Text for people */
     result: string;
   };
   /** One line for each method, or the parameters of one method. */
@@ -1215,33 +1324,52 @@ export interface Methods {
     result: {
       /** Version of the OpenRPC specification */
       openrpc: string;
+      /** About the API */
       info: {
+        /** Name of the API */
         title: string;
+        /** Conventions of all methods */
         description: string;
+        /** Version of the API */
         version: string;
       };
+      /** The methods of this node */
       methods: {
+        /** Name of the method */
         name: string;
+        /** What it does */
         description: string;
+        /** Its parameters, in the order of their positions */
         params: {
+          /** Name of the parameter */
           name: string;
+          /** Its meaning */
           description: string;
+          /** False if it may be omitted */
           required: boolean;
+          /** Its JSON Schema */
           schema: {
             [k: string]: unknown;
           };
         }[];
+        /** What it returns */
         result: {
+          /** Always result */
           name: string;
+          /** Its JSON Schema */
           schema: {
             [k: string]: unknown;
           };
         };
         /** The original node's form */
         "x-original-params"?: {
+          /** Name of the parameter */
           name: string;
+          /** Its meaning */
           description: string;
+          /** False if it may be omitted */
           required: boolean;
+          /** Its JSON Schema */
           schema: {
             [k: string]: unknown;
           };
@@ -1258,6 +1386,7 @@ export interface Methods {
     result: {
       /** Height of the newest block */
       height: number;
+      /** The validators, including those that join or have left */
       members: {
         /** Validator key */
         publicKey: string;
@@ -1265,6 +1394,7 @@ export interface Methods {
         formerKey?: string;
         /** First height at which the current key signs */
         signsFrom?: number;
+        /** Node id */
         nodeId: string;
         /** Key of its node, by which a removal or a withdrawal names it */
         nodeKey: string;
@@ -1326,14 +1456,17 @@ export interface Methods {
     result: {
       /** Height */
       height: number;
+      /** Round that decided the block */
       round: number;
       /** Block that it commits */
       blockhash: string;
       /** Size of the set of that height */
       validators: number;
+      /** The validators in the certificate */
       signers: {
         /** Validator key */
         publicKey: string;
+        /** Ed25519 signature as hex */
         signature: string;
       }[];
     };
@@ -1353,7 +1486,9 @@ export interface Methods {
   masternodelist: {
     params: Record<string, never>;
     result: {
+      /** Number of members */
       total: number;
+      /** One entry for each member */
       masternodes: {
         /** Node id */
         address: string;
@@ -1363,6 +1498,7 @@ export interface Methods {
         wallet_address: string;
         /** Its locked bond in TIME, decimal */
         collateral: string;
+        /** As in getvalidators */
         tier: "Bronze" | "Silver" | "Gold";
         /** As in getvalidators */
         state: "registered" | "joining" | "active" | "leaving" | "left";
@@ -1386,6 +1522,7 @@ export interface Methods {
           wallet_address: string;
           /** Its locked bond in TIME, decimal */
           collateral: string;
+          /** As in getvalidators */
           tier: "Bronze" | "Silver" | "Gold";
           /** As in getvalidators */
           state: "registered" | "joining" | "active" | "leaving" | "left";
@@ -1400,6 +1537,7 @@ export interface Methods {
         }
       | {
           status: "Not a masternode";
+          /** Why this node has no entry */
           message: string;
         };
   };
@@ -1465,12 +1603,14 @@ export interface Methods {
       address?: string;
     };
     result: {
+      /** Sum of the listed bonds */
       total: {
         /** TIME, decimal */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
         satoshi: SatoshiText;
       };
+      /** One entry for each locked bond */
       bonds: {
         /** Validator key */
         publicKey: string;
@@ -1502,22 +1642,28 @@ export interface Methods {
       convictedAt: number;
       /** Absent if this node no longer keeps that block, or if a report convicted it */
       proof?: {
+        /** Which message it signed twice */
         kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
         /** Height that it signed twice */
         height: number;
+        /** Round in which it signed twice */
         round: number;
+        /** One of the two conflicting messages */
         first: {
           /** The block that it signed; all zeros for a nil vote */
           blockhash: string;
           /** A proposal's valid round; -1 if it has none, and for a vote */
           validRound: number;
+          /** Ed25519 signature as hex */
           signature: string;
         };
+        /** The other one */
         second: {
           /** The block that it signed; all zeros for a nil vote */
           blockhash: string;
           /** A proposal's valid round; -1 if it has none, and for a vote */
           validRound: number;
+          /** Ed25519 signature as hex */
           signature: string;
         };
       };
@@ -1587,6 +1733,7 @@ export interface Methods {
         /** The new admission key; zeros remove it */
         admissionKey?: string;
       };
+      /** The changes that validators approve */
       proposals: {
         /** Hash of the change */
         id: string;
@@ -1615,6 +1762,7 @@ export interface Methods {
         admissionKey?: string;
         /** Voting power that approves it */
         power: number;
+        /** The validators that approve it */
         approvals: {
           /** Validator key */
           publicKey: string;
@@ -1624,6 +1772,7 @@ export interface Methods {
       }[];
       /** From rules version 3 on: the admissions and removals that validators approve */
       memberProposals?: {
+        /** Whether it admits a candidate or removes a validator */
         kind: "admit" | "remove";
         /** Node key of the candidate, or of the validator to remove */
         nodeKey: string;
@@ -1633,6 +1782,7 @@ export interface Methods {
         publicKey?: string;
         /** Voting power that approves it */
         power: number;
+        /** The validators that approve it */
         approvals: {
           /** Validator key */
           publicKey: string;
@@ -1754,6 +1904,7 @@ export interface Methods {
       amount: string;
       /** The same in satoshi (1 TIME = 100000000) */
       satoshi: SatoshiText;
+      /** Text for people */
       message: string;
     };
   };

@@ -1,39 +1,27 @@
-// The default theme of VitePress, with diagrams. A browser loads Mermaid only for a page that has a diagram.
+// The default theme of VitePress, with diagrams, a mark on the entry that a link names, and a page for unknown addresses.
 
-import { onContentUpdated, type Theme } from "vitepress";
+import { inBrowser, onContentUpdated, type Theme } from "vitepress";
 import DefaultTheme from "vitepress/theme-without-fonts";
+import { h } from "vue";
+import { drawDiagrams } from "./diagrams.ts";
+import { NotFound } from "./not-found.ts";
 import "./style.css";
 
-/** The global that Mermaid's bundle defines. */
-declare const mermaid: {
-  initialize(settings: object): void;
-  run(): Promise<void>;
-};
+const linkTarget = (): Element | null =>
+  document.getElementById(decodeURIComponent(location.hash.slice(1)));
 
-/** On a narrow screen, a diagram shrinks to this share of its width, and then scrolls. */
-const MIN_SCALE = 0.6;
-
-let loading: Promise<unknown> | undefined;
-
-function loadMermaid(): Promise<unknown> {
-  return new Promise((onload, onerror) => {
-    const script = document.createElement("script");
-    document.head.append(Object.assign(script, { src: "/mermaid.js", onload, onerror }));
-  });
-}
-
-async function drawDiagrams(): Promise<void> {
-  if (document.querySelector(".mermaid") === null) return;
-  loading ??= loadMermaid();
-  await loading;
-  mermaid.initialize({ startOnLoad: false, theme: "neutral" });
-  await mermaid.run();
-  for (const svg of document.querySelectorAll<SVGSVGElement>(".mermaid > svg")) {
-    svg.style.minWidth = `${svg.viewBox.baseVal.width * MIN_SCALE}px`;
-  }
+/** The selector `:target` does not follow the navigation of VitePress. */
+function markTarget(): void {
+  document.querySelector(".linked")?.classList.remove("linked");
+  linkTarget()?.classList.add("linked");
 }
 
 export default {
   extends: DefaultTheme,
-  setup: () => onContentUpdated(drawDiagrams),
+  Layout: () => h(DefaultTheme.Layout, null, { "not-found": () => h(NotFound) }),
+  setup() {
+    onContentUpdated(() => drawDiagrams(linkTarget));
+    onContentUpdated(markTarget);
+    if (inBrowser) addEventListener("hashchange", markTarget);
+  },
 } satisfies Theme;

@@ -1,0 +1,80 @@
+// Finds the entries of a page: the fields, codes, options and other names that a reader looks up one at a time.
+// An entry is a list item that begins with an anchor and a name, or a table row whose first cell is one code span
+// or a term of a glossary. Its element gets the class "entry" and an id, for the theme and the search.
+
+import GithubSlugger from "github-slugger";
+import type Token from "markdown-it/lib/token.mjs";
+import type { MarkdownRenderer } from "vitepress";
+
+/** The text of a heading, paragraph or cell, without its markup. */
+export const textOf = (inline: Token | undefined): string =>
+  (inline?.children ?? [])
+    .map(({ type, content }) => {
+      if (type === "text" || type === "code_inline") return content;
+      return type.endsWith("break") || content.startsWith("<br") ? " " : "";
+    })
+    .join("")
+    .trim();
+
+/** The name of the entry that this token opens, if it opens one. */
+export const entryName = ({ meta }: Token): string | undefined =>
+  (meta as { entryName?: string } | null)?.entryName;
+
+function mark(token: Token, id: string, name: string): void {
+  token.attrSet("class", "entry");
+  token.attrSet("id", id);
+  token.meta = { entryName: name };
+}
+
+/** The anchor moves to the item, and the name becomes a link to it. */
+function markItem(item: Token, inline: Token | undefined, md: MarkdownRenderer): void {
+  const [, id, name] = /^<a id="([\w-]+)"><\/a>\*\*`(.+?)`\*\*/.exec(inline?.content ?? "") ?? [];
+  const [anchor, ...rest] = inline?.children ?? [];
+  if (!inline || anchor === undefined || id === undefined || name === undefined) return;
+  mark(item, id, name);
+  // A long name wraps between its parts.
+  const label = md.utils.escapeHtml(name).replaceAll(/[._]/g, "$&<wbr>");
+  anchor.content = `<a class="entry-name" href="#${id}">${label}</a>`;
+  const afterName = rest.findIndex(({ type }) => type === "strong_close") + 1;
+  inline.children = [anchor, ...rest.slice(afterName)];
+}
+
+/** The theme may break such a word, to keep its table narrow. */
+const LONG_WORD = /[^\s-]{18}/;
+
+/** A narrow screen shows the cells of a row below each other, each with the heading of its column. */
+function labelCells(tokens: readonly Token[]): void {
+  let headings: string[] = [];
+  let column = 0;
+  for (const [i, token] of tokens.entries()) {
+    if (token.type === "table_open") headings = [];
+    if (token.type === "tr_open") column = 0;
+    if (token.type === "th_open") headings.push(textOf(tokens[i + 1]));
+    if (token.type !== "td_open") continue;
+    token.attrSet("data-label", headings[column++] ?? "");
+    if (LONG_WORD.test(textOf(tokens[i + 1]))) token.attrSet("class", "long-word");
+  }
+}
+
+function markRow(
+  row: Token,
+  cell: Token | undefined,
+  inline: Token | undefined,
+  ids: GithubSlugger,
+): void {
+  if (cell?.type !== "td_open") return;
+  if (cell.attrGet("data-label") === "term" || /^`[^`]+`$/.test(inline?.content ?? "")) {
+    mark(row, ids.slug(`row-${textOf(inline)}`), textOf(inline));
+  }
+}
+
+export function markEntries(md: MarkdownRenderer): void {
+  md.core.ruler.push("entries", ({ tokens }) => {
+    labelCells(tokens);
+    const rowIds = new GithubSlugger();
+    for (const [i, token] of tokens.entries()) {
+      if (token.type === "list_item_open") markItem(token, tokens[i + 2], md);
+      if (token.type === "tr_open") markRow(token, tokens[i + 1], tokens[i + 2], rowIds);
+    }
+  });
+}
