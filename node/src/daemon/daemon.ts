@@ -40,10 +40,9 @@ import type { Reloaded } from "../ops/admin-controls.ts";
 import type { Transport, Verifier } from "../ports.ts";
 import { blockHashesOf } from "../rpc/block-hashes.ts";
 import { CommitListeners } from "../rpc/commit-listeners.ts";
-
 import { Refusals } from "../rpc/refusals.ts";
-
 import { backupRoute } from "./backup/backup-route.ts";
+import { refuseBackup } from "./backup/refuse-backup.ts";
 
 import { buildCommit, buildVersion } from "./build-version.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
@@ -263,6 +262,7 @@ async function join(
 
 async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Opened> {
   const { config, log } = options;
+  refuseBackup(config.dataDir);
   const lock = await lockDataDir(config.dataDir);
   steps.add("data directory lock", () => lock.release());
   checkDataFormats(config.dataDir);

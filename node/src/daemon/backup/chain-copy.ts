@@ -36,11 +36,12 @@ import { signStatePath, writeSignState } from "../../adapters/signer/sign-state-
 import type { Store } from "../../ports.ts";
 import { BACKUP_MANIFEST, checkBackupFormat, checkDataFormats } from "../data-formats.ts";
 import { hashesOf, type Reading, readGenesis } from "../genesis-file.ts";
-import { chainDirectory, finished, walPath } from "../open-chain.ts";
+import { chainDirectory, finished } from "../open-chain.ts";
 import { forgetTrust } from "../sync/pending-trust.ts";
 import { writingTo } from "./full-disk.ts";
 import { asideFor, asideName, type OldChainOptions } from "./old-chain.ts";
 import { proveChain } from "./prove-chain.ts";
+import { refuseBackup } from "./refuse-backup.ts";
 
 export interface ChainCopyOptions extends OldChainOptions {
   readonly dataDir: string;
@@ -117,13 +118,6 @@ function refuseOverlap(dataDir: string, backup: string): void {
       `the chain of a backup in ${backup} would be within the node's own, ${chainDirectory(dataDir)}`,
       { action: "Keep the backup in a directory of its own, outside the node's chain directory." },
     );
-}
-
-/** A copy of a backup becomes a data directory when a node runs in it. */
-function refuseBackup(dataDir: string): void {
-  const hasRun = [walPath(dataDir), signStatePath(dataDir)].some((path) => existsSync(path));
-  if (!hasRun && existsSync(join(dataDir, BACKUP_MANIFEST)))
-    throw new CodedError("DATA_DIR_MISSING", `${dataDir} is a backup, not a node's data directory`);
 }
 
 /**

@@ -25,6 +25,7 @@ import { releaseReserve } from "../../adapters/disk-reserve.ts";
 import { copyDurably } from "../../adapters/level-store/file-copies.ts";
 import { MOVE_MARKERS, moveIdIn, refuseIfMoved } from "../../adapters/move-markers.ts";
 import { signStatePath } from "../../adapters/signer/sign-state-file.ts";
+import { refuseBackup } from "./refuse-backup.ts";
 
 export interface MoveOptions {
   readonly dataDir: string;
@@ -56,6 +57,7 @@ const refused = (reason: string, cause?: unknown): CodedError =>
 /** @throws CodedError MOVE_REFUSED, DATA_DIR_*, STORE_DISK_FULL. */
 export async function moveData(options: MoveOptions, disk: Disk = systemDisk): Promise<string> {
   const { dataDir, to } = options;
+  refuseBackup(dataDir);
   requireDataDir(dataDir);
   const source = await lockDataDir(dataDir);
   try {

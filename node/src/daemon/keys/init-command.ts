@@ -13,6 +13,7 @@ import { refuseIfMoved } from "../../adapters/move-markers.ts";
 import type { InitOutcome } from "../../adapters/signer/init-sign-state.ts";
 import { readPublicKey } from "../../adapters/signer/seed-file.ts";
 import { signStatePath } from "../../adapters/signer/sign-state-file.ts";
+import { refuseBackup } from "../backup/refuse-backup.ts";
 import { finished, openChain } from "../open-chain.ts";
 import { initKey, nextKeyFileOf } from "./open-signer.ts";
 import { validatorWith } from "./own-keys.ts";
@@ -31,6 +32,7 @@ export async function initValidator(
   if (validatorKeyFile === undefined) {
     throw new CodedError("INIT_WITHOUT_KEY", "keys.validatorKeyFile is not set");
   }
+  refuseBackup(dataDir);
   const lock = await lockDataDir(dataDir);
   try {
     refuseIfMoved(dataDir);
