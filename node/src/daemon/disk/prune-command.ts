@@ -3,12 +3,14 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { ARCHIVED_HEIGHT_FILE } from "@timecoin/sdk/node/archived-height";
 import type { Command } from "commander";
 import { requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { diskSpaceAt } from "../../adapters/disk-reserve.ts";
 import { whileDown } from "../backup/chain-copy.ts";
 import { readGenesis } from "../genesis-file.ts";
 import { chainDirectory } from "../open-chain.ts";
+import { ArchivedHeight } from "./archived-height.ts";
 import { pruneStopped } from "./free-space.ts";
 import type { Retention } from "./retention.ts";
 
@@ -54,14 +56,19 @@ async function pruneChain(options: PruneOptions): Promise<string> {
   if (!existsSync(chainDirectory(dataDir)))
     throw new CodedError("DATA_DIR_MISSING", `${dataDir} has no chain`);
   const readings = readGenesis(genesisFile);
+  const archivedHeight = new ArchivedHeight(genesisFile).read();
   return await whileDown(dataDir, async () => {
     const { base, headerBase, height } = await pruneStopped({
       dataDir,
       readings,
       retention: options,
+      archivedHeight,
       dropHistory,
     });
     const freeMiB = (diskSpaceAt(dataDir).freeBytes / 2 ** 20).toFixed(1);
-    return `kept blocks ${base} to ${height}, and headers from ${headerBase} on; ${freeMiB} MiB are free`;
+    const kept = `kept blocks ${base} to ${height}, and headers from ${headerBase} on; ${freeMiB} MiB are free`;
+    return archivedHeight < height - options.retainBlocks
+      ? `${kept}\nThe archive may lack the blocks above ${archivedHeight}. To prune them too, pass a copy of the genesis file that has no ${ARCHIVED_HEIGHT_FILE} beside it.`
+      : kept;
   });
 }

@@ -10,13 +10,16 @@ import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/veri
 import { validatorSetOf } from "@timecoin/protocol/genesis";
 import { invariant } from "@timecoin/protocol/types/errors";
 import { ClassicLevel } from "classic-level";
-import { expect, it, onTestFinished } from "vitest";
+import { Command } from "commander";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { lockDataDir } from "../../adapters/data-dir-lock.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { CERTIFICATE_SLOTS } from "../../adapters/level-store/records.ts";
 import { readGenesis } from "../genesis-file.ts";
 import { finished, historyDirectory } from "../open-chain.ts";
 import { DISK_USAGE_FILE, UsageFile } from "./disk-watch.ts";
 import { pruneStopped } from "./free-space.ts";
+import { addPruneCommand } from "./prune-command.ts";
 
 const ARCHIVE = join(import.meta.dirname, "../../../../fixtures/pruned-backup.tar.gz");
 
@@ -62,4 +65,25 @@ it("loses its history only to a prune with its own genesis", async () => {
   expect(existsSync(history.location)).toBe(true);
   await prune(own);
   expect(existsSync(history.location)).toBe(false);
+});
+
+it("is pruned by `timed chain prune` only up to the archived height", async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), "timecoin-stored-pruned-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  execFileSync("tar", ["-xzf", ARCHIVE, "-C", dataDir]);
+  rmSync(join(dataDir, "backup.json"));
+  await (await lockDataDir(dataDir)).release();
+  const store = await openLevelStore({ directory: join(dataDir, "chain") });
+  const archived = store.base() + 5;
+  await finished((done) => store.close(done));
+  writeFileSync(join(dataDir, "archived-height"), `${archived}\n`);
+  const chain = new Command().exitOverride();
+  addPruneCommand(chain);
+  const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  onTestFinished(() => output.mockRestore());
+  const files = ["-d", dataDir, "--genesis-file", join(dataDir, "genesis.json")];
+  await chain.parseAsync(["prune", ...files, "--retain-blocks=16"], { from: "user" });
+  expect(output.mock.lastCall?.[0]).toMatch(
+    new RegExp(`^kept blocks ${archived + 1} to .*no archived-height beside it`, "s"),
+  );
 });
