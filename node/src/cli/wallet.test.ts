@@ -355,6 +355,14 @@ describe("signing offline", () => {
     expect(await json(`send-raw-transaction ${hex}`)).toBe(txid);
   });
 
+  it("drafts `all` of a wallet file only for addresses that the user has limited it to", async () => {
+    for (const index of [0, 30]) node.reward(keyAt(index), 10n * TIME);
+    const all = `draft-payment ${TO} all`;
+    expect(await failure(`${all} --from @w --out @draft`)).toMatch(/^2 CLI_USAGE.*--listed-only/s);
+    expect(await json(`${all} --from @w --listed-only --out @draft`)).toMatchObject({ inputs: 1 });
+    expect(await json(`${all} --from ${addressAt(30)} --out @other`)).toMatchObject({ inputs: 1 });
+  });
+
   it("refuses a draft that hides a fee", async () => {
     const text = await draft();
     const file = JSON.parse(text) as { transaction: string };

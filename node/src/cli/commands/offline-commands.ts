@@ -29,6 +29,7 @@ import {
   type Receiver,
 } from "@timecoin/sdk/draft-transfer";
 import { signWithKeys } from "@timecoin/sdk/signer";
+import { looksLikeWallet } from "@timecoin/sdk/wallet-file";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFor } from "../genesis-source.ts";
@@ -46,6 +47,7 @@ interface DraftOptions extends TermOptions {
   readonly out: string;
   readonly csv?: string;
   readonly raw?: string;
+  readonly listedOnly?: true;
 }
 
 interface SignOptions extends PassphraseOptions, IdentityOptions {
@@ -57,11 +59,28 @@ interface SignOptions extends PassphraseOptions, IdentityOptions {
   readonly dryRun: boolean;
 }
 
+const isAddress = (source: string): boolean =>
+  /^TIME\w+$/.test(source.trim()) && !existsSync(source);
+
 /** A source is an address, or a wallet or key file. */
 const addressesIn = (source: string, network: AddressNetwork): readonly string[] =>
-  /^TIME\w+$/.test(source.trim()) && !existsSync(source)
+  isAddress(source)
     ? [source.trim()]
     : readKeyring(source).publicKeys.map((publicKey) => addressOf(publicKey, network));
+
+/** Only the phrase gives a wallet's later addresses, and only a node knows their coins. Neither machine has both. */
+function refuseAllOfWallet(sources: readonly string[]): void {
+  const wallet = sources.find((source) => !isAddress(source) && looksLikeWallet(readText(source)));
+  if (wallet === undefined) return;
+  throw new CodedError(
+    "CLI_USAGE",
+    `a draft of \`all\` cannot find coins on addresses of the same phrase that ${wallet} does not list`,
+    {
+      action:
+        "To draft only the coins of the listed addresses, add --listed-only, and keep the phrase. To empty the wallet, run `time-cli send ADDRESS all`, which searches the later addresses.",
+    },
+  );
+}
 
 function summaryOf({ draft, receivers, change }: Review): Readonly<Record<string, unknown>> {
   const rows = (outputs: readonly Receiver[]) =>
@@ -103,6 +122,8 @@ async function draftPayment(
     raw === undefined
       ? spendingOf(words, options.csv, (message) => warn(io, command, message))
       : paymentIn(plainHex(raw));
+  if ("kind" in order && order.kind === "all" && !options.listedOnly)
+    refuseAllOfWallet(options.from);
   refuseExisting(out);
   const terms = await termsOf(io, command, options);
   const from = (network: AddressNetwork): readonly string[] =>
@@ -184,6 +205,10 @@ export function addOfflineCommands(program: Command, io: CliIo): void {
       )
       .requiredOption("--out <file>", "the draft; never overwrites a file")
       .option(...CSV_OPTION)
+      .option(
+        "--listed-only",
+        "for `all` from a wallet file: take only the addresses that the file lists",
+      )
       .addOption(
         new Option(
           "--raw <hex>",
