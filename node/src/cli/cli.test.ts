@@ -874,15 +874,34 @@ describe("validator", () => {
     expect(node.pending.size).toBe(0);
   });
 
+  interface ReadyCase {
+    /** A byte of the id of the validator's node. */
+    readonly id?: string;
+    readonly height?: number;
+    /** The last height that each other validator has signed. */
+    readonly signed?: readonly (number | undefined)[];
+    readonly said: RegExp;
+  }
+
   it.each([
-    ["the asked one", undefined, 4, /^$/],
-    ["a peer", "ab".repeat(20), 4, /^\{"warning".*cannot show whether the key may sign.*\}\n$/],
-    ["a peer that is behind", "ab".repeat(20), 99, /VALIDATOR_NODE_ABSENT.*95 blocks behind/],
-    ["nowhere", "cd".repeat(20), 4, /VALIDATOR_NODE_ABSENT.*nor one of its peers/],
-  ])("looks for the validator's node before ready: it is %s", async (_, id, height, said) => {
+    ["the asked one", { said: /^$/ }],
+    ["a peer, and three others sign", { id: "ab", signed: [4, 4, 4], said: /^$/ }],
+    ["a peer, and two others sign", { id: "ab", signed: [4, 4], said: /ABSENT.*would halt/ }],
+    [
+      "a peer, and one of four others is down",
+      { id: "ab", signed: [4, 4, 4, undefined], said: /ABSENT.*would halt/ },
+    ],
+    ["a peer that is behind", { id: "ab", height: 99, said: /ABSENT.*95 blocks behind/ }],
+    ["nowhere", { id: "cd", said: /VALIDATOR_NODE_ABSENT.*nor one of its peers/ }],
+  ])("looks for the validator's node before ready: it is %s", async (_, row: ReadyCase) => {
+    const { id, height = 4, signed = [], said } = row;
     node.signer = { publicKey: readKeyFile(path("v.json")).publicKey, isLost: false, signsFrom: 1 };
     const list = await json("validator status");
-    const members = [{ ...(list["members"] as object[])[0], nodeId: id ?? node.api.nodeId }];
+    const [first] = list["members"] as object[];
+    const members = [
+      { ...first, state: "registered", nodeId: id?.repeat(20) ?? node.api.nodeId },
+      ...signed.map((lastSigned, i) => ({ ...first, publicKey: `0${i}`.repeat(32), lastSigned })),
+    ];
     const response = JSON.stringify({
       jsonrpc: "2.0",
       id: 1,

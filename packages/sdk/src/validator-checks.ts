@@ -84,6 +84,22 @@ export async function requireQuorumWithoutAll(
 const isVoting = ({ state }: { readonly state: string }): boolean =>
   state === "active" || state === "joining";
 
+const isSigning = (
+  { lastSigned = -Infinity }: { readonly lastSigned?: number | undefined },
+  height: number,
+): boolean => lastSigned >= height - SIGNING_BLOCKS;
+
+/** Whether the chain continues if the validator `publicKey` joins and does not sign. */
+export async function toleratesSilentJoiner(
+  client: RpcClient,
+  publicKey: string,
+): Promise<boolean> {
+  const { height, members } = await ask(client, "getvalidators", {}, Members);
+  const others = members.filter((member) => isVoting(member) && member.publicKey !== publicKey);
+  const signing = others.filter((member) => isSigning(member, height));
+  return signing.length >= quorumPower(others.length + 1);
+}
+
 function requireSigners(
   { height, members }: z.output<typeof Members>,
   publicKeys: readonly string[],
@@ -91,9 +107,7 @@ function requireSigners(
   const voting = members.filter(isVoting);
   const staying = voting.filter(({ publicKey }) => !publicKeys.includes(publicKey));
   if (staying.length === voting.length) return;
-  const silent = staying.filter(
-    ({ lastSigned = -Infinity }) => lastSigned < height - SIGNING_BLOCKS,
-  );
+  const silent = staying.filter((member) => !isSigning(member, height));
   const [signing, needed] = [staying.length - silent.length, quorumPower(staying.length)];
   if (signing >= needed) return;
   const keys = silent.map((member) => printable(member.publicKey)).join(", ");

@@ -16,7 +16,11 @@ import { admissionKindOf, requireApprovals } from "@timecoin/sdk/internal/admiss
 import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
-import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
+import {
+  requireKeyMaySign,
+  requireQuorumWithout,
+  toleratesSilentJoiner,
+} from "@timecoin/sdk/validator-checks";
 import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/validator-requests";
 import { type Command, Option } from "commander";
 import * as z from "zod";
@@ -198,11 +202,11 @@ async function ready(io: CliIo, options: RequestOptions, command: Command): Prom
   const { state, nodeKey } = chain.members[0] ?? {};
   if (chain.admitsByVote === true && state === "registered" && nodeKey !== undefined)
     await requireApprovals(client, { publicKey, nodeKey });
-  if (!(await requireItsNode(client, publicKey, chain)))
-    warn(
-      io,
-      command,
-      `${client.url} cannot show whether the key may sign. If self.signState in /status of the validator's node is "lost", it will not vote at first, and the chain may halt`,
+  const maySign = await requireItsNode(client, publicKey, chain);
+  if (!maySign && !(await toleratesSilentJoiner(client, publicKey)))
+    throw new CodedError(
+      "VALIDATOR_NODE_ABSENT",
+      `${client.url} cannot show whether the key may sign, and the chain would halt without its vote`,
     );
   const request = signedRequest((use) => askToVote(use(validator)));
   await sendValidatorRequest(io, request, options, command);
