@@ -121,6 +121,8 @@ export class JoiningWorld {
     utxos: [],
     head: undefined,
   };
+  /** The disk is nearly full with more outputs than this. */
+  maxOutputs = Infinity;
   outcome: string | CodedError | undefined;
   readonly #responses = new Map<string, Responder>();
   #events: TransportEvents | undefined;
@@ -238,6 +240,7 @@ export class JoiningWorld {
         }, done),
       block: (block, done) => later(() => void written.blocks.push(block), done),
       outputs: (utxos, done) => later(() => void written.utxos.push(...utxos), done),
+      hasSpace: () => written.utxos.length <= this.maxOutputs,
       finish: (head, done) =>
         later(() => {
           written.head = head;

@@ -103,6 +103,7 @@ export class DaemonParts {
     const earlier: StoredBlock[] = [];
     const utxos: Utxo[] = [];
     return {
+      hasSpace: () => true,
       reset(done) {
         earlier.length = utxos.length = 0;
         time.startTimer(1, done);

@@ -402,11 +402,10 @@ describe("ws transport against what the network brings", () => {
       await until(() => a.events.reasons.includes("PEER_SLOW"), "dropped");
     });
 
-    it("that has pinged and then falls silent is dropped", async () => {
+    it("that stays silent is dropped", async () => {
       const a = await nodes.listening({ limits: { stallTimeoutMs: 200, idleTimeoutMs: 200 } });
-      const { ws, socket } = await rawPeer(a.transport.port, identityOf(50));
+      const { socket } = await rawPeer(a.transport.port, identityOf(50));
       closers.push(() => socket.destroy());
-      ws.send(Uint8Array.of(0x40, 1, 0, 0, 0));
       await until(() => a.events.reasons.includes("PEER_SILENT"), "dropped");
       expect(a.transport.peers()).toEqual([]);
     });

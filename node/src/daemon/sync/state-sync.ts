@@ -6,6 +6,7 @@ import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
+import { diskSpaceAt } from "../../adapters/disk-reserve.ts";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { RestoredDatabase, swapInRestored } from "../../adapters/level-store/restored-database.ts";
@@ -23,6 +24,8 @@ import { checkTrustedAge } from "./trust-guard.ts";
 const LEAST_BLOCKS = 16;
 /** A node that syncs from block 1 has that block much sooner, even over slow links. */
 const NO_BLOCKS_MS = 30_000;
+/** A download leaves this much of the disk free, or half of the free space if that is less. */
+const SPARE_BYTES = 128 * 1024 * 1024;
 
 export interface JoinOptions {
   readonly config: NodeConfig;
@@ -52,9 +55,8 @@ export async function joinBySnapshot(options: JoinOptions): Promise<LevelStore> 
   // The chain may be a symlink to another disk, and its replacement must be on that disk for the
   // rename.
   const directory = realpathSync(chainDirectory(config.dataDir));
-  const sink = new DatabaseSink(await RestoredDatabase.begin(directory, genesisHash), () =>
-    RestoredDatabase.begin(directory, genesisHash),
-  );
+  const begin = (): Promise<RestoredDatabase> => RestoredDatabase.begin(directory, genesisHash);
+  const sink = new DatabaseSink(await begin(), begin, () => diskSpaceAt(directory).freeBytes);
   const outcome = await runSync(options, sink, head).catch(async (error: unknown) => {
     // The next start removes any leftovers; the original error is the one to report.
     await sink.abandon().catch(() => undefined);
@@ -128,14 +130,26 @@ function runSync(
 /** Writes in the order of the calls. */
 class DatabaseSink implements SnapshotSink {
   readonly #begin: () => Promise<RestoredDatabase>;
+  readonly #freeBytes: () => number;
+  readonly #spareBytes: number;
   #database: RestoredDatabase;
   #last: Promise<void> = Promise.resolve();
   /** Whether the finished state names its rules. */
   hasRules = false;
 
-  constructor(database: RestoredDatabase, begin: () => Promise<RestoredDatabase>) {
+  constructor(
+    database: RestoredDatabase,
+    begin: () => Promise<RestoredDatabase>,
+    freeBytes: () => number,
+  ) {
     this.#database = database;
     this.#begin = begin;
+    this.#freeBytes = freeBytes;
+    this.#spareBytes = Math.min(SPARE_BYTES, freeBytes() / 2);
+  }
+
+  hasSpace(): boolean {
+    return this.#freeBytes() >= this.#spareBytes;
   }
 
   reset(done: (error?: Error) => void): void {

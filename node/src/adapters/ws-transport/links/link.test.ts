@@ -197,11 +197,10 @@ describe("a silent link", () => {
     expect([link.open, charged]).toEqual([false, []]);
   });
 
-  it("stays if the peer has never pinged, as while it loads a snapshot", () => {
-    const { link, receive } = openLink(0);
-    receive(0);
-    sweep(link, 2 * idleTimeoutMs);
-    expect(link.open).toBe(true);
+  it("ends if the peer has never pinged", () => {
+    const { link } = openLink(0);
+    sweep(link, idleTimeoutMs);
+    expect(link.open).toBe(false);
   });
 
   it("stays if this node was stalled, or does not read", () => {

@@ -4,7 +4,6 @@
 
 import type { TLSSocket } from "node:tls";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
-import { frameTypeOf } from "@timecoin/protocol/codec/frames";
 import { MAX_FRAME_BYTES } from "@timecoin/protocol/types/limits";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { RawData, WebSocket } from "ws";
@@ -91,8 +90,6 @@ export class Link {
   #resumeTimer: Timer | undefined;
   #graceTimer: Timer | undefined;
   #progress = { writes: 0, stalledMs: 0 };
-  /** A peer that has pinged keeps doing so. One that loads a snapshot neither pings nor responds to pings. */
-  #hasPinged = false;
   #silentMs = 0;
   /** Set once; a later close code from the peer does not change it. */
   #reason: CloseReason | undefined;
@@ -177,7 +174,7 @@ export class Link {
    * reads no clock, so that a stall of this process does not count against the peer.
    */
   checkSilent(periodMs: number): void {
-    if (!this.open || !this.#hasPinged || this.channel.ws.isPaused) return;
+    if (!this.open || this.channel.ws.isPaused) return;
     this.#silentMs += periodMs;
     if (this.#silentMs < this.#limits.idleTimeoutMs) return;
     this.channel.ws.terminate();
@@ -225,7 +222,6 @@ export class Link {
       this.#events.misbehaved(this, MALFORMED_POINTS, "a frame that is empty or text");
       return;
     }
-    this.#hasPinged ||= frameTypeOf(bytes) === "ping";
     this.#take(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     if (this.#held.length === 0) this.#buffer.emptied();
   };

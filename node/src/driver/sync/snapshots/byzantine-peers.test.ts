@@ -334,3 +334,52 @@ describe("a node among dishonest peers", () => {
     expectRestored(world, 40);
   });
 });
+
+describe("a snapshot that does not fit on the disk", () => {
+  const { manifest, chunks } = states.get(40) as { manifest: SnapshotManifest; chunks: Utxo[][] };
+  const real = chunks.flat();
+  const outputAt = (index: number): Utxo => ({
+    ...(real[0] as Utxo),
+    outPoint: { txid: new Uint8Array(32), index },
+  });
+
+  /** Serves invented chunks. The sum of the last one, which nobody has, makes the total right. */
+  function inventing(count: number): Responder {
+    const balance = LtHash.empty();
+    for (const utxo of real) balance.add(utxoElement(utxo));
+    const invented = Array.from({ length: count }, (_, index): SnapshotChunk => {
+      const [utxo, sum] = [outputAt(index), LtHash.empty()];
+      sum.add(utxoElement(utxo));
+      balance.remove(utxoElement(utxo));
+      return { first: utxo.outPoint, accumulator: sum.toBytes() };
+    });
+    const last = { first: outputAt(count).outPoint, accumulator: balance.toBytes() };
+    const forged = { ...manifest, chunks: [...invented, last] };
+    return (asked) => {
+      if (asked.type === "getSnapshot")
+        return { type: "snapshot", requestId: asked.requestId, manifest: forged };
+      if (asked.type !== "getSnapshotChunk") return honest(asked);
+      const { requestId, index } = asked.request;
+      return { type: "snapshotChunk", requestId, records: encodeOutputs([outputAt(index)]) };
+    };
+  }
+
+  it("is deleted for another peer's, even if most peers offer it", () => {
+    world.maxOutputs = real.length;
+    for (const id of ["a", "b"]) world.join(id, inventing(100));
+    world.join("c", honest);
+    world.run();
+    expectRestored(world, 40);
+    const asked = world.count("a", "getSnapshotChunk") + world.count("b", "getSnapshotChunk");
+    expect(asked).toBeGreaterThan(real.length);
+    expect(asked).toBeLessThan(2 * real.length);
+  });
+
+  it("ends the join if no peer offers another one", () => {
+    world.maxOutputs = 1;
+    world.join("a", honest);
+    world.run();
+    expect(world.outcome).toMatchObject({ code: "STORE_DISK_FULL" });
+    expect(world.written.utxos.length).toBeLessThan(real.length);
+  });
+});

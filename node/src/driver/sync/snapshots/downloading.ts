@@ -2,6 +2,7 @@
 // checked against its sum in the manifest before it is written. The parts of a large manifest are requested like chunks.
 
 import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { chunkCountOf } from "@timecoin/protocol/types/snapshot";
 import { violation } from "../../peers/penalties.ts";
@@ -37,6 +38,8 @@ export class DownloadingChunks implements Phase {
   readonly #offeredBy = new Set<string>();
   /** When a valid chunk or part came last. */
   #lastChunkAtMs: number;
+  /** Measured after each of its own writes, because an abandoned download may still occupy the disk before that. */
+  #hasSpace = true;
 
   constructor(tools: JoinTools, chosen: Chosen) {
     this.#tools = tools;
@@ -66,6 +69,10 @@ export class DownloadingChunks implements Phase {
     for (const { peer } of offering) this.#offeredBy.add(peer.id);
     if (nowMs - this.#offeredAtMs >= GONE_MS) {
       restart("no peer has the snapshot any more");
+      return;
+    }
+    if (!this.#hasSpace) {
+      this.#abandonForSpace();
       return;
     }
     if (this.#isStuck(nowMs)) {
@@ -108,11 +115,32 @@ export class DownloadingChunks implements Phase {
     this.#lastChunkAtMs = clock.monotonicMs();
     if (arrival.kind === "part") return;
     metrics.gauge("state_sync_progress_ratio", plan.done / plan.count);
-    write((done) => sink.outputs(arrival.utxos, done));
+    write((done) =>
+      sink.outputs(arrival.utxos, (error) => {
+        this.#hasSpace = error === undefined && sink.hasSpace();
+        done(error);
+      }),
+    );
   }
 
   onChunkLost({ key, index }: ChunkPeerRequest): void {
     if (key === this.#chosen.offer.key) this.#plan.failed(index);
+  }
+
+  /**
+   * Only its last chunk exposes a snapshot of invented chunks, so one that does not fit may be forged or true.
+   * @throws CodedError STORE_DISK_FULL if no peer offers a snapshot that has not failed yet.
+   */
+  #abandonForSpace(): void {
+    const { peers, restart } = this.#tools;
+    const reason = `the disk is nearly full after ${this.state}`;
+    peers.setAside(this.#offeredBy);
+    if (!peers.all().some((peer) => typeof peer.offer === "object" && !peers.isSetAside(peer)))
+      throw new CodedError("STORE_DISK_FULL", reason, {
+        action:
+          "Enlarge the volume, and start the node again. If other nodes hold this chain on a smaller disk, the snapshot was forged: add a validator that you trust to p2p.peers.",
+      });
+    restart(reason);
   }
 
   /**
@@ -130,8 +158,8 @@ export class DownloadingChunks implements Phase {
 
   /**
    * No header covers the number of chunks. A forger can serve invented chunks that match their sums until only the last
-   * is missing, and parts let it announce enough of them to fill the disk. So the majority of the preferred peers bounds
-   * the size. The snapshot may also just have grown, so nobody is penalized.
+   * is missing, and parts let it announce any number of them. So the majority of the preferred peers bounds the size.
+   * The snapshot may also just have grown, so nobody is penalized.
    */
   #isOversized(): boolean {
     const { peers } = this.#tools;

@@ -15,6 +15,8 @@ export interface SnapshotSink {
   block(block: StoredBlock, done: (error?: Error) => void): void;
   outputs(utxos: readonly Utxo[], done: (error?: Error) => void): void;
   finish(head: ChainHead, done: (error?: Error) => void): void;
+  /** False if further outputs could fill the disk. */
+  hasSpace(): boolean;
 }
 
 /** "none": no peer has a snapshot that serves, and one has given block 1. */

@@ -22,6 +22,17 @@ describe("a node that joins", () => {
       expect(world.count(id, "getSnapshotChunk")).toBeGreaterThan(0);
   });
 
+  it("pings a peer that it needs nothing from, so that their link stays", () => {
+    world.join(
+      "validator",
+      butFor("snapshotChunk", () => undefined),
+    );
+    world.join("idle", () => undefined, { height: 0, baseHeight: 1 }, 1);
+    world.run(100_000);
+    const sent = world.asked.filter(({ peer }) => peer === "idle");
+    expect(sent.map(({ message }) => message.type)).toEqual(["ping", "ping", "ping"]);
+  });
+
   it("takes an older one if the trusted block is older", () => {
     world = new JoiningWorld(31);
     world.join("a", honest);

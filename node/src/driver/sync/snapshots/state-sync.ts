@@ -6,6 +6,7 @@
 // As in the driver, frames, timers and finished writes are handled one at a time, without await. Proven data goes to
 // the sink, which builds the database. Bound: one open request per peer.
 
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
@@ -25,6 +26,8 @@ import type { JoinTools, Phase, StateSyncOutcome } from "./phase.ts";
 const TICK_MS = 250;
 const PROGRESS_MS = 5_000;
 const REQUEST_MS = 5_000;
+/** A peer closes a link that stays silent, and a download may need none of its blocks or chunks for a long time. */
+const PING_MS = 30_000;
 const UNSOLICITED: Penalty = { severity: "load", points: 5, reason: "answers to no open question" };
 
 export interface StateSyncOptions
@@ -58,6 +61,7 @@ export class StateSync {
   /** Undefined: it has ended. */
   #phase: Phase | undefined;
   #loggedAtMs: number;
+  #pingedAtMs: number;
   #writes = 0;
   #tick: Timer | undefined;
 
@@ -93,6 +97,7 @@ export class StateSync {
     };
     this.#phase = new ChoosingSnapshot(this.#tools);
     this.#loggedAtMs = options.clock.monotonicMs();
+    this.#pingedAtMs = this.#loggedAtMs;
   }
 
   /** What it is doing or waiting for, for logs and status. */
@@ -132,6 +137,7 @@ export class StateSync {
       this.#guard(() => {
         this.#warnings.check();
         this.#report();
+        this.#pingPeers();
       });
       if (this.#phase !== undefined) this.#startTick();
     });
@@ -237,6 +243,14 @@ export class StateSync {
       if (error === undefined) this.#options.done("restored");
       else this.#options.failed(error);
     });
+  }
+
+  #pingPeers(): void {
+    const { clock, transport } = this.#options;
+    if (clock.monotonicMs() - this.#pingedAtMs < PING_MS) return;
+    this.#pingedAtMs = clock.monotonicMs();
+    const frame = encodeFrame({ type: "ping", nonce: 0 });
+    for (const { peer } of this.#peers.all()) transport.send(peer.id, frame);
   }
 
   /** Logs the progress periodically. */
