@@ -19,7 +19,7 @@ import { ERRORS } from "@timecoin/protocol/types/errors";
 import { ClassicLevel } from "classic-level";
 import { Command } from "commander";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { alterState, destroyBlock } from "../../test/alter-state.ts";
+import { alterState, destroyBlock, shiftFormat } from "../../test/alter-state.ts";
 import { type TestDaemon, writeDaemons } from "../../test/daemon-network.ts";
 import { close, initialise } from "../../test/store-commits.ts";
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
@@ -41,19 +41,22 @@ let claim: PortClaim;
 let node: TestDaemon;
 let witness: TestDaemon;
 
-beforeAll(async () => {
+async function startNetwork(): Promise<void> {
   root = mkdtempSync(join(tmpdir(), "timecoin-remedies-"));
   ({ daemons, claim } = await writeDaemons(root, 4));
   [node, witness] = daemons as [TestDaemon, TestDaemon];
-  await Promise.all(daemons.map((daemon) => daemon.start(SETTINGS)));
+  await startAll();
   await signs();
-}, WAIT.timeout);
+}
 
-afterAll(async () => {
-  await Promise.all(daemons.map((daemon) => daemon.stop()));
+async function removeNetwork(): Promise<void> {
+  await stopAll();
   claim.release();
   rmSync(root, { recursive: true });
-});
+}
+
+beforeAll(startNetwork, WAIT.timeout);
+afterAll(removeNetwork);
 
 const path = (...names: readonly string[]): string => join(node.dataDir, ...names);
 const remove = (...names: readonly string[]): void => rmSync(path(...names), { recursive: true });
@@ -61,6 +64,11 @@ const tables = (): readonly string[] =>
   readdirSync(path("chain")).filter((name) => name.endsWith(".ldb"));
 const height = async (): Promise<number> => (await witness.status()).height;
 const start = (settings = {}): Promise<void> => node.start({ ...SETTINGS, ...settings });
+const startAll = (settings = {}): Promise<unknown> =>
+  Promise.all(daemons.map((daemon) => daemon.start({ ...SETTINGS, ...settings })));
+const stopAll = (): Promise<unknown> => Promise.all(daemons.map((daemon) => daemon.stop()));
+const reaches = (wanted: number): Promise<unknown> =>
+  vi.waitUntil(async () => (await height()) >= wanted, WAIT);
 
 async function timed(...args: readonly string[]): Promise<void> {
   const program = new Command().exitOverride();
@@ -78,6 +86,15 @@ async function signs(): Promise<void> {
     expect(self.lastSignedHeight, self.notSigning ?? "").toBeGreaterThan(above);
   }, WAIT);
   expect(node.exitCode, node.log).toBeUndefined();
+}
+
+/** The node signs, restarts, which makes LevelDB write a table, and signs again. */
+async function signsAcrossRestart(): Promise<void> {
+  await signs();
+  const before = tables();
+  await start();
+  await signs();
+  expect(tables()).not.toEqual(before);
 }
 
 /** Overwrites a part of a table that no read reaches, and leaves the next start a compaction of that table. */
@@ -349,7 +366,39 @@ const SIGNING_CASES: readonly Case[] = [
   ),
 ];
 
-const CASES = [...STORE_CASES, ...SIGNING_CASES];
+/** Changes the format version in the header of the write-ahead log, or changes it back. */
+function flipWalVersion(): void {
+  const bytes = readFileSync(path("wal"));
+  bytes.writeUInt8(bytes.readUInt8(7) ^ 0x40, 7);
+  writeFileSync(path("wal"), bytes);
+}
+
+// With the version changed back, this release stands for the one that wrote the file. It needs the file unchanged.
+const FORMAT_CASES: readonly Case[] = [
+  {
+    code: "STORE_VERSION",
+    problem: "a database of a later release",
+    advice: "run the build that wrote it",
+    harm: () => shiftFormat(path("chain"), 100),
+    remedy: () => shiftFormat(path("chain"), -100),
+  },
+  {
+    code: "WAL_VERSION",
+    problem: "a log of a later release",
+    advice: "Run the release that wrote it",
+    harm: flipWalVersion,
+    remedy: flipWalVersion,
+  },
+  {
+    code: "FORMAT_VERSION",
+    problem: "saved addresses of a later release",
+    advice: "Removing peers.json",
+    harm: () => writeFileSync(path("peers.json"), '{"type":"timecoin/peers/99"}'),
+    remedy: () => remove("peers.json"),
+  },
+];
+
+const CASES = [...STORE_CASES, ...SIGNING_CASES, ...FORMAT_CASES];
 
 it.each(CASES)("$code after $problem: $advice", { timeout: 3 * WAIT.timeout }, async (row) => {
   const { code, exits = [code], settings, remedy } = row;
@@ -367,18 +416,30 @@ it.each(CASES)("$code after $problem: $advice", { timeout: 3 * WAIT.timeout }, a
   }
   await node.stop();
   await start((await remedy?.()) ?? {});
-  await signs();
-  const before = tables();
+  await signsAcrossRestart();
+});
+
+it("refuses a backup as its data directory, and leaves it as it is", async () => {
+  const backup = join(root, "mistaken");
+  const genesis = ["--genesis-file", devnetPaths(root).genesis];
+  await node.stop();
+  await timed("chain", "save", "-d", node.dataDir, "--backup", backup, ...genesis);
+  const files = (): readonly string[] => readdirSync(backup, { recursive: true, encoding: "utf8" });
+  const before = files();
+  await start({ TIMECOIN_DATA_DIR: backup });
+  expect(node.exitCode).toBe("DATA_DIR_MISSING");
+  await expect(timed("init", "-c", node.configFile, "--data-dir", backup)).rejects.toMatchObject({
+    code: "DATA_DIR_MISSING",
+    action: expect.stringContaining("timed chain restore"),
+  });
+  expect(files()).toEqual(before);
   await start();
   await signs();
-  expect(tables()).not.toEqual(before);
 });
 
 it("continues a chain whose last blocks no node has", { timeout: 3 * WAIT.timeout }, async () => {
   const guide = "docs/guides/standalone/bucket.md#if-every-node-was-lost";
   const backup = ["--backup", join(root, "backup"), "--genesis-file", devnetPaths(root).genesis];
-  const startAll = () => Promise.all(daemons.map((daemon) => daemon.start(SETTINGS)));
-  const stopAll = () => Promise.all(daemons.map((daemon) => daemon.stop()));
   const restore = async (daemon: TestDaemon, ...flags: readonly string[]): Promise<void> =>
     timed("chain", "restore", "-d", daemon.dataDir, ...backup, ...flags);
   const statuses = await Promise.all(daemons.map((daemon) => daemon.status()));
@@ -411,10 +472,62 @@ it("continues a chain whose last blocks no node has", { timeout: 3 * WAIT.timeou
   await signs();
 });
 
-/** Codes whose problem needs another process, release or disk, with the test that follows their advice. */
+it("CHAIN_FORKED after a node returns with other blocks", {
+  timeout: 3 * WAIT.timeout,
+}, async () => {
+  expect(ERRORS.CHAIN_FORKED.action).toMatch(/timed halt clear.*timed chain drop --keep-old/);
+  await removeNetwork();
+  await startNetwork();
+  const abandoned = await height();
+  await stopAll();
+  // The same keys begin the chain again.
+  renameSync(path("chain"), join(root, "abandoned"));
+  for (const { dataDir, configFile } of daemons) {
+    rmSync(dataDir, { recursive: true });
+    await timed("init", "-c", configFile);
+  }
+  await startAll();
+  await reaches(abandoned + 5);
+  await node.stop();
+  remove("chain");
+  renameSync(join(root, "abandoned"), path("chain"));
+  await start();
+  await vi.waitUntil(() => daemons.some(({ exitCode }) => exitCode === "CHAIN_FORKED"), WAIT);
+
+  await stopAll();
+  for (const { dataDir } of daemons) await timed("halt", "clear", "-d", dataDir);
+  await dropChain();
+  await startAll();
+  await signsAcrossRestart();
+});
+
+it("SYNC_PRUNED after its peers are pruned offline", { timeout: 3 * WAIT.timeout }, async () => {
+  expect(ERRORS.SYNC_PRUNED.action).toMatch(/--trust.*timed chain drop/);
+  await removeNetwork();
+  await startNetwork();
+  await node.stop();
+  await reaches((await height()) + 20);
+  await stopAll();
+  for (const peer of daemons.slice(1)) {
+    const files = ["-d", peer.dataDir, "--genesis-file", devnetPaths(root).genesis];
+    await timed("chain", "prune", ...files, "--retain-blocks=16");
+  }
+  await startAll({ TIMECOIN_STORE_SNAPSHOT_EVERY_BLOCKS: "10" });
+  await vi.waitUntil(() => node.log.includes("SYNC_PRUNED"), WAIT);
+
+  await node.stop();
+  await timed("chain", "drop", "-d", node.dataDir);
+  await reaches((await height()) + 2);
+  const { height: trusted, blockHash } = await witness.status();
+  await start({ TIMECOIN_SYNC_TRUST: `${trusted}:${blockHash}` });
+  await signsAcrossRestart();
+  expect((await node.status()).store?.baseHeight).toBeGreaterThan(1);
+});
+
+/** Codes whose problem needs another network, release or disk, with the test that follows their advice. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
-  CHAIN_FORKED: "e2e/process/refused-starts.test.ts",
-  RULES_UNSUPPORTED: "node/src/driver/rules.test.ts",
+  CHAIN_FORKED: "node/src/daemon/remedies.test.ts",
+  RULES_UNSUPPORTED: "e2e/bench/chain/upgrade-processes.ts",
   TRUST_OLD: "node/src/daemon/sync/trust-guard.test.ts",
   WAL_DISK_FULL: "e2e/image/full-disk.test.ts",
 };

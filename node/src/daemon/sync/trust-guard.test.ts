@@ -91,6 +91,8 @@ it("does not keep a new node with a recent block from the true chain", () => {
   network.run(3_000);
   node.start();
   expect(warnings(node)).toHaveLength(1);
+  network.untilHeight(honest.height + 3, node);
+  expect(node.fatal).toEqual([]);
   node.crash();
 });
 
@@ -106,6 +108,23 @@ it.each([
   }
   expect(node.fatal).toMatchObject([{ code }, { code }]);
   expect(node.height).toBeLessThan(8);
+});
+
+it.each([
+  ["a newer trusted block", () => trusting(honest.height)],
+  ["--old-trust", () => ({ oldTrust: true })],
+])("lets a node that exited with TRUST_OLD follow the true chain with %s", (_, remedy) => {
+  const node = newNode("chain", trusting(8));
+  node.start();
+  network.until("it ends", () => node.fatal.length > 0);
+  node.crash();
+  Object.assign(node.options.config, { sync: { ...node.options.config.sync, ...remedy() } });
+  for (const _start of [1, 2]) {
+    node.start();
+    network.untilHeight(honest.height + 3, node);
+    node.crash();
+  }
+  expect(node.fatal).toMatchObject([{ code: "TRUST_OLD" }]);
 });
 
 it.each(["lost", "kept"] as const)(

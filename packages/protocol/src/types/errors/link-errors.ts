@@ -184,7 +184,7 @@ export const LINK_ERRORS = {
   ),
   CHAIN_FORKED: entry(
     "Two certified blocks exist at one height: more than f validators broke the protocol. The node has halted permanently.",
-    "`timed halt show` lists who signed both. Agree with the other operators on which chain continues (usually a new genesis from the last common block). Only then run `timed halt clear`.",
+    "`timed halt show` lists who signed both. Agree with the other operators on which chain continues (usually a new genesis from the last common block). Only then run `timed halt clear`. On each node that has the abandoned chain, also run `timed chain drop --keep-old` before it starts.",
   ),
   STATE_DIVERGED: entry(
     "A quorum certified a block that this node's ledger rejects. Either this node's state differs from theirs (corruption that no checksum detects, or a different version of the rules), or more than f validators broke the protocol. The node has halted permanently.",
