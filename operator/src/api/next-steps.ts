@@ -84,14 +84,14 @@ export const NEXT_STEPS = {
   KeepValidators: {
     meaning:
       "Set `spec.validators.replicas` to `value`, and give any groups their last weights. No validator then leaves.",
-    guide: "guides/kubernetes/scaling.md",
+    guide: "guides/kubernetes/scaling.md#remove-validators-from-a-mainnet",
     text: (_, { value }) =>
       `set spec.validators.replicas to ${value}, give any groups their last weights, and apply the manifest`,
   },
   RetireValidators: {
     meaning:
       "Give the validators in `value`, or as many others of their groups, the state `Leave` in `spec.validators.members`. They leave permanently.",
-    guide: "guides/kubernetes/scaling.md",
+    guide: "guides/kubernetes/scaling.md#remove-validators-from-a-mainnet",
     text: (network, { value = "" }) =>
       `give ${value.replaceAll(",", ", ")} the state Leave in spec.validators.members, with kubectl patch tcn ${network.name} -n ${network.namespace} --type=json -p '${leavePatch(network, value.split(","))}'`,
   },
@@ -361,25 +361,25 @@ export const NEXT_STEPS = {
   RenewRestore: {
     meaning:
       "Make sure that the old validators are off, and set `spec.restore.requestedAt` to the current time.",
-    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
+    guide: "incidents/restore.md#if-the-restore-stalls",
     text: () =>
       "make sure that the old validators are off, and set spec.restore.requestedAt to the current time",
   },
   AddStatement: {
     meaning: "Add `spec.restore.statement`, if no other node runs with the validators' keys.",
-    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
+    guide: "incidents/restore.md#if-the-restore-stalls",
     text: () => "add spec.restore.statement, if no other node runs with the validators' keys",
   },
   ChooseBackup: {
     meaning: "Name another backup of this network in `spec.restore.backupId`.",
-    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
+    guide: "incidents/restore.md#if-the-restore-stalls",
     text: (network) =>
       `set spec.restore.backupId to another backup of this network, from ${plugin(network, `backups ${network.name}`)}`,
   },
   UseNewestBackup: {
     meaning:
       "Remove `backupId`, `lastHash` and `untilHeight` from `spec.restore`, unless the newest backup is damaged.",
-    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
+    guide: "incidents/restore.md#if-the-restore-stalls",
     text: () =>
       "remove backupId, lastHash and untilHeight from spec.restore, to use the newest verified backup",
   },
@@ -400,7 +400,7 @@ export const NEXT_STEPS = {
   GiveUpBlocks: {
     meaning:
       "Set `spec.restore.giveUpBlocksUntil` to `value`. The payments in those blocks are undone.",
-    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
+    guide: "incidents/restore.md#if-the-restore-stalls",
     text: (_, { value }) =>
       `set spec.restore.giveUpBlocksUntil to "${value}", which undoes the payments in those blocks`,
   },
@@ -418,7 +418,7 @@ export const NEXT_STEPS = {
   SetLastHash: {
     meaning:
       "Set `spec.restore.lastHash` to the hash of the backup's last block, from a source that you trust.",
-    guide: "incidents/restore.md#restore-a-lost-network-from-a-bucket",
+    guide: "incidents/restore.md#if-the-restore-stalls",
     text: () =>
       "set spec.restore.lastHash to the hash of the backup's last block, from a source that you trust, such as the old operator's log",
   },
