@@ -7,13 +7,10 @@ import { genesisOf, networkOf } from "../../../test/facts-fixture.ts";
 import { parseRoster } from "../membership/roster.ts";
 import { formatSavedMembers, parseSavedMembers } from "./saved-members.ts";
 
-const fixture = (name: string): Buffer =>
-  readFileSync(new URL(`../../../../fixtures/${name}`, import.meta.url));
-
-const WITH_IMAGE = fixture("members-image-1.json").toString();
+const WITH_IMAGE = readFileSync("fixtures/members-image-1.json", "utf8");
 
 it("reads the list of 0.3.0, and writes the same list beside the image", () => {
-  const recording = gunzipSync(fixture("afea4ea2/shipping.json.gz")).toString();
+  const recording = gunzipSync(readFileSync("fixtures/afea4ea2/shipping.json.gz")).toString();
   const [, quoted = ""] = /"timecoin\.dev\/members":(".*?[^\\]")/.exec(recording) ?? [];
   const old = JSON.parse(quoted) as string;
   const { rosterText = "", image } = parseSavedMembers(old) ?? {};
