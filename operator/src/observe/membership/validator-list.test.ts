@@ -1,6 +1,6 @@
 import { listDigest, membersDigest } from "@timecoin/protocol/crypto/members-digest";
 import { expect, it } from "vitest";
-import { isHashOf } from "./validator-list.ts";
+import { agreeingMembers, isHashOf } from "./validator-list.ts";
 
 const first = { publicKey: "aa".repeat(32), from: 1 };
 const rotated = { ...first, formerKey: "bb".repeat(32), signsFrom: 7 };
@@ -17,4 +17,19 @@ it.each([
 it("older nodes and operators keep their hash, with and without a rotation", () => {
   expect(membersDigest([rotated])).toBe(membersDigest([first]));
   expect(isHashOf([rotated], membersDigest([first]))).toBe(true);
+});
+
+it.each([
+  ["a member that is behind", ["a old 5", "a new 90"], "new"],
+  ["a majority that is behind", ["a old 5", "a old 5", "a new 90"], "new"],
+  ["a list that only one of four reports", ["a old 5", "a old 5", "a old 5", "a new 90"], "old"],
+  ["a height that only one of four reports", ["a old 99", "a old 5", "a new 9", "a new 9"], "new"],
+  ["a longer chain with another genesis", ["b other 90", "a own 5", "a own 5"], "own"],
+])("the agreed list is not decided by %s", (_, responses, hash) => {
+  const [source] = agreeingMembers(responses, (response) => {
+    const [genesisHash = "", membersHash = "", height] = response.split(" ");
+    const idle = { lastCommitAtMs: undefined, lastSignedHeight: undefined, isStateLost: false };
+    return { genesisHash, membersHash, height: Number(height), ...idle };
+  });
+  expect(source?.status.membersHash).toBe(hash);
 });

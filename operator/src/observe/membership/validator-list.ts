@@ -74,7 +74,10 @@ interface ListSource<Target> {
   readonly status: NodeResponse;
 }
 
-/** The members that have the list on which more than a third agree, the one with the most blocks first. */
+/**
+ * The members that have the newest list on which more than a third agree, the one with the most blocks first. Members
+ * that cannot sync agree on an old list, and may outnumber the others.
+ */
 export function agreeingMembers<Target>(
   targets: readonly Target[],
   statusOf: (target: Target) => NodeResponse | undefined,
@@ -86,9 +89,17 @@ export function agreeingMembers<Target>(
     const key = `${status.genesisHash} ${status.membersHash}`;
     byList.set(key, [...(byList.get(key) ?? []), { target, status }]);
   }
-  const [most = []] = [...byList.values()].toSorted((a, b) => b.length - a.length);
-  if (most.length <= toleratedFaults(targets.length)) return [];
-  return most.toSorted((a, b) => b.status.height - a.status.height);
+  const faults = toleratedFaults(targets.length);
+  const credible = [...byList.values()]
+    .filter((group) => group.length > faults)
+    .map((group) => group.toSorted((a, b) => b.status.height - a.status.height))
+    .toSorted((a, b) => b.length - a.length);
+  const chainOf = (group: (typeof credible)[number] = []) => group[0]?.status.genesisHash;
+  const heightOf = (group: (typeof credible)[number]) => group[faults]?.status.height ?? 0;
+  const [newest = []] = credible
+    .filter((group) => chainOf(group) === chainOf(credible[0]))
+    .toSorted((a, b) => heightOf(b) - heightOf(a));
+  return newest;
 }
 
 /**
