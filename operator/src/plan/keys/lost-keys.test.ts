@@ -167,3 +167,18 @@ it("a party that has lost its only key does not wait for its first sync", () => 
   const network = { ...facts.network, status: {} };
   expect(syncWait({ ...facts, network })).toBeUndefined();
 });
+
+it("a party keeps its last validator that can run, until another is there or all have left", () => {
+  const stepOf = (changes: readonly Partial<MemberFacts>[], isLeaving: boolean) => {
+    const consortium = { party: "north", leaving: isLeaving };
+    const facts = withMembers(declared([GONE], 2, { consortium }), (each, i) => ({
+      ...each,
+      ...changes[i],
+    }));
+    return assessed({ ...facts, chain: facts.chain && { ...facts.chain, others: 4 } }).scale;
+  };
+  const left = { chainState: "Left" } as const;
+  expect(stepOf([{}, left], false)).toEqual({ kind: "Add", group: "val" });
+  expect(stepOf([{}, left], true)).toBeUndefined();
+  expect(stepOf([left, left], true)).toEqual({ kind: "Remove", member: "val-0" });
+});

@@ -8,7 +8,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/storage/retention.ts";
 import { keyStorageWait } from "../backup/stored-keys.ts";
-import { doubtAboutVote, hasLeft, syncWait } from "../consortium/membership.ts";
+import { doubtAboutVote, hasLeft, isLeaving, syncWait } from "../consortium/membership.ts";
 import { turnWait } from "../consortium/turns.ts";
 import type { ScaleStep } from "../decision.ts";
 import { mayHideReplacement } from "../drain/drain.ts";
@@ -110,7 +110,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   const next = withKeylessVoter(
     facts,
     input,
-    isOut ? undefined : nextPlan(facts, validators, gap, input),
+    isOut ? undefined : keepingOne(facts, gap, nextPlan(facts, validators, gap, input)),
   );
   if (next === undefined) return AT_REST;
   const {
@@ -118,17 +118,14 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     text,
     refused = NOT_REFUSED,
     needsFreshResponses = false,
-  } = unlessManual(
-    facts,
-    unlessAtRisk(facts, unlessInDoubt(facts, keepingOne(validators, gap, next))),
-  );
+  } = unlessManual(facts, unlessAtRisk(facts, unlessInDoubt(facts, next)));
   const voting = validators.filter((each) => isVoter(each) && !isKeyLost(facts, each)).length;
-  const isLeaving = validators.some(({ chainState }) => chainState === "Leaving");
+  const hasLeaver = validators.some(({ chainState }) => chainState === "Leaving");
   return {
     step,
     progress: `${votersText(voting, wanted)}; ${text}`,
     refused,
-    isSetChanging: isLeaving || ["Begin", "Exit", "Withdraw"].includes(step?.kind ?? ""),
+    isSetChanging: hasLeaver || ["Begin", "Exit", "Withdraw"].includes(step?.kind ?? ""),
     needsFreshResponses,
   };
 }
@@ -190,11 +187,21 @@ function withdrawal(facts: Facts, { health, quorate }: ScalingInput, leaver: Lea
   return { ...(fresh < needed ? unconfirmed : inTurn), needsFreshResponses: true };
 }
 
-/** The operator sees the chain through its validators, so the next one is added before the last one is removed. */
-function keepingOne(validators: readonly MemberFacts[], gap: Gap, next: Plan): Plan {
-  const [last, ...more] = validators;
-  if (next.step?.kind !== "Remove" || last === undefined || more.length > 0) return next;
-  const text = `${last.member.name} has no vote, and is removed once another validator is there`;
+/**
+ * The operator sees the chain through its validators, and one without its key cannot run. So the next one is added
+ * before the last one that can run is removed. A party that is leaving adds none, and keeps that one.
+ */
+function keepingOne(facts: Facts, gap: Gap, next: Plan | undefined): Plan | undefined {
+  const step = next?.step;
+  if (step?.kind !== "Remove") return next;
+  const validators = facts.members.filter(isValidator);
+  const last = validators.find(({ member }) => member.name === step.member);
+  const others = validators.filter((each) => each !== last);
+  if (last === undefined || others.some((each) => !lacksKey(facts, each))) return next;
+  const noVote = `${step.member} has no vote`;
+  if (isLeaving(facts.network.spec) && others.length > 0)
+    return lacksKey(facts, last) ? next : waits(`${noVote}, and stays until the others have left`);
+  const text = `${noVote}, and is removed once another validator is there`;
   return { step: { kind: "Add", group: gap.short ?? last.member.group }, text };
 }
 
@@ -224,8 +231,8 @@ function unlessAtRisk(facts: Facts, next: Plan): Plan {
   const subject = facts.members.find(({ member }) => member.name === step.member);
   const [risk] = subject === undefined ? [] : risksOf(facts, subject);
   if (risk !== undefined) return waits(`${step.member} is left alone: ${risk}`, "DataAtRisk");
-  const isLeaving = step.kind === "Exit" || step.kind === "Remove";
-  if (!isLeaving || subject === undefined || !mayBeLastCopy(facts, subject)) return next;
+  const isGoing = step.kind === "Exit" || step.kind === "Remove";
+  if (!isGoing || subject === undefined || !mayBeLastCopy(facts, subject)) return next;
   const text = `${step.member} may have the last copy of the old blocks. Let an archive sync. ${discardAdvice(facts.network.spec)}`;
   return waits(text, "LastCompleteCopy");
 }
@@ -247,7 +254,8 @@ function nextPlan(
   const staying = [...keyed, ...keylessLeavers(facts).map(({ subject }) => subject)];
   // A replacement for one that is voted out could be voted out again, so the spec must ask for it.
   const mayGo = (each: MemberFacts) => each.isVotedOut !== true || gap.surplus.includes(each);
-  const gone = validators.find(
+  // Those with a key come last, because keepingOne may keep one of them.
+  const gone = [...validators.filter((each) => !keyed.includes(each)), ...keyed].find(
     (each) =>
       (each.chainState === "Left" && mayGo(each)) || !(isVoter(each) || staying.includes(each)),
   );
