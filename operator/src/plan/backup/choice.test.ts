@@ -4,10 +4,14 @@ import { genesisOf, healthyFacts } from "../../../test/facts-fixture.ts";
 import { type RestoreSpec, STATEMENT } from "../../api/backup-spec.ts";
 import { formatSavedMembers } from "../../desired/backup/saved-members.ts";
 import { firstRoster } from "../../desired/membership/roster.ts";
+import type { Facts } from "../facts.ts";
 import { chooseBackup } from "./choice.ts";
 
 const GENESIS = genesisOf(4);
-const PARTY = healthyFacts({ spec: { consortium: { party: "north" } } });
+const PARTY: Facts = {
+  ...healthyFacts({ spec: { consortium: { party: "north" } } }),
+  genesis: { state: "Missing" },
+};
 const validator = (number: number) => GENESIS.validators.slice(number, number + 1);
 
 /** The series of a party whose first validator has been replaced by `current`. */
@@ -29,10 +33,11 @@ function outcome(
   series: BackupSeries[],
   fields: Partial<RestoreSpec> = {},
   keys = validator(1),
+  facts = PARTY,
 ): string | undefined {
   const { backup = expect.unreachable(), note } = series[0] ?? {};
   const choice = chooseBackup({
-    facts: PARTY,
+    facts,
     request: { requestedAt: "2027-03-01T05:00:00Z", statement: STATEMENT, ...fields },
     found: { backup, note, genesis: "", newestBlockTime: EAST.newestBlockTime, series },
     nodeIDs: new Set(keys.map(({ nodeID }) => nodeID)),
@@ -43,6 +48,7 @@ function outcome(
       series.toSorted((a, b) => isNext(b) - isNext(a)),
       fields,
       keys,
+      facts,
     );
   }
   return "backup" in choice ? choice.backup.id : choice.nextSteps[0]?.action;
@@ -74,6 +80,18 @@ it("passes over a later series that the store refuses only if the request names 
 it("does not guess without any key", () => {
   expect(outcome([EAST, NORTH], {}, [])).toBe("RestoreKeys");
   expect(outcome([NORTH, EAST], { backupId: "1-north" }, [])).toBe("1-north");
+});
+
+it("finds its backup by the restored roster, unless a Secret shows another one to be its own", () => {
+  const withRoster = (validators: typeof GENESIS.validators): Facts => {
+    const genesis = { ...GENESIS, firstMembers: validators, roster: firstRoster(validators) };
+    return { ...PARTY, genesis: { state: "Present", genesis } };
+  };
+  expect(outcome([EAST, NORTH], {}, validator(2), withRoster(validator(1)))).toBe("1-north");
+  expect(outcome([EAST, NORTH], {}, validator(1), withRoster(validator(3)))).toBe("1-north");
+  expect(outcome([NORTH, EAST], { backupId: "1-north" }, [], withRoster(validator(3)))).toBe(
+    "1-north",
+  );
 });
 
 it("brings back the blocks that an earlier restore left out only if the request names the last one", () => {

@@ -61,22 +61,34 @@ function originIn({ note = "" }: BackupSeries): string | undefined {
   return members && originOf(members);
 }
 
+/** The series that the Secrets show to be this network's. If their keys are lost, the restored roster still names them. */
+function recognisedSeries({
+  facts: { genesis },
+  request,
+  found,
+  nodeIDs,
+}: ChoiceInput): readonly BackupSeries[] {
+  const isOfAny = (ids: ReadonlySet<string>, each: BackupSeries): boolean =>
+    ids.has(each.backup?.signer ?? "") || validatorsIn(each).some(({ nodeID }) => ids.has(nodeID));
+  // Without any key, the user's word decides.
+  const isNamed = ({ name }: BackupSeries): boolean =>
+    nodeIDs.size === 0 && request.backupId !== undefined && name === (found.backup.series ?? "");
+  const known = seriesIn(found).filter((each) => isOfAny(nodeIDs, each) || isNamed(each));
+  if (known.length > 0 || genesis.state !== "Present") return known;
+  const { roster, firstMembers = [] } = genesis.genesis;
+  const ofRoster = new Set([...roster.validators, ...firstMembers].map(({ nodeID }) => nodeID));
+  return seriesIn(found).filter((each) => isOfAny(ofRoster, each));
+}
+
 /**
  * A series that cannot be read counts as this network's, so that its blocks are not given up unnoticed. But a partner's
  * backups may stay unreadable and grow, so a party that names its backup disowns every such series.
  */
-function seriesOfOthers({ facts, request, found, nodeIDs }: ChoiceInput): readonly BackupSeries[] {
+function seriesOfOthers(input: ChoiceInput): readonly BackupSeries[] {
+  const { facts, request, found } = input;
   const all = seriesIn(found);
   const hasPartners = isShared(facts.network);
-  const recognised = all.filter(
-    (each) =>
-      nodeIDs.has(each.backup?.signer ?? "") ||
-      validatorsIn(each).some(({ nodeID }) => nodeIDs.has(nodeID)) ||
-      // Without any key, only the user can say which backup is this network's.
-      (nodeIDs.size === 0 &&
-        request.backupId !== undefined &&
-        each.name === (found.backup.series ?? "")),
-  );
+  const recognised = recognisedSeries(input);
   const origins = new Set([...recognised.map(originIn), ...(hasPartners ? [] : [originOf({})])]);
   return all.filter((each) => {
     if (each.backup === undefined)
