@@ -32,7 +32,7 @@ import { type Facts, isVoter, STALE_MS } from "../facts.ts";
 import { credibleHeight, healthOf, validResponse } from "../health/health.ts";
 import { hasLostVolume, lostVolumeDeletion } from "../health/lost-volume.ts";
 import { needsLightClient, provenOf } from "../health/trusted-block.ts";
-import { findsNoData } from "../keys/custody.ts";
+import { hasHadData } from "../keys/custody.ts";
 import { isShared, othersOf } from "../keys/external-validators.ts";
 import { allowsRepairs, hasQuorumOfKeys } from "../keys/lost-keys.ts";
 import { missingGrants } from "../validation/grants.ts";
@@ -57,7 +57,6 @@ import {
 
 const CLOCK_SKEW_MS = 5 * 60_000;
 const RETRY_MS = 30_000;
-const GUIDE = "docs/incidents/restore.md";
 
 /** With these codes the bucket has refused the statement, and a retry changes nothing. */
 const REFUSED_MARKS: Readonly<Record<string, string>> = {
@@ -194,13 +193,6 @@ function restored(facts: Facts, { id, height, fullHeight }: StoredBackup): Resto
   const message = `the chain is restored from backup ${id} of height ${fullHeight ?? height}${shipped}. You can remove spec.restore${trust}`;
   const status = restoreReport(facts, "Restored", { message });
   return network.lastBlock === undefined ? { status, act: { kind: "CheckRotations" } } : { status };
-}
-
-function hasHadData(facts: Facts): boolean {
-  const { genesis, members } = facts;
-  const isMarked = members.some(({ claim }) => (claim?.signsFor ?? "") !== "");
-  const hasOther = genesis.state === "Missing" && genesis.claimWithData !== undefined;
-  return !findsNoData(facts) || isMarked || hasOther;
 }
 
 const hasBlocks = (facts: Facts, { height }: StoredBackup): boolean =>
@@ -346,15 +338,21 @@ export const hasPeersOutside = ({ network }: Pick<Facts, "network">): boolean =>
   network.spec.expose.p2p !== undefined;
 
 /** Why nothing may be done for this spec during a restore; undefined if the spec is safe. */
-export const restoreSpecFault = (facts: Facts): string | undefined =>
-  whySpecIsOutdated(facts)?.message ?? whyNotConnect(facts);
+export const restoreSpecFault = (facts: Facts): Advice | undefined =>
+  whySpecIsOutdated(facts) ?? whyNotConnect(facts);
 
 /** Why the spec must not connect restored validators to external nodes; undefined if it may. */
-function whyNotConnect(facts: Facts): string | undefined {
-  if (facts.network.spec.restore?.statement === STATEMENT) return undefined;
+function whyNotConnect(facts: Facts): Advice | undefined {
+  const { restore } = facts.network.spec;
+  if (restore?.statement === STATEMENT) return undefined;
   const mayHaveData = isUnderWay(facts) && facts.members.some(({ claim }) => claim !== undefined);
   if (!mayHaveData || !hasPeersOutside(facts)) return undefined;
-  return `the restored validators would get blocks from external nodes and then sign. Remove spec.externalPeers, spec.consortium and spec.expose.p2p, or add spec.restore.statement if no other node runs with their keys (${GUIDE})`;
+  return adviceOf(
+    facts,
+    "with spec.externalPeers, spec.consortium or spec.expose.p2p, the restored validators would get blocks from external nodes and then sign",
+    restore === undefined ? "RequestRestore" : "AddStatement",
+    "CorrectSpec",
+  );
 }
 
 /** Why validators that could get blocks from outside must not start; undefined if they may. */

@@ -4,6 +4,7 @@ import { heightInBucket } from "../../api/backup-spec.ts";
 import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { retainBlocksOf, startFromOf } from "../../desired/storage/retention.ts";
 import { type Facts, hasCorruptStore, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
+import { hasHadData } from "../keys/custody.ts";
 import { othersOf } from "../keys/external-validators.ts";
 import { isKeyLost } from "../keys/lost-keys.ts";
 import {
@@ -107,6 +108,17 @@ export function noSnapshotAdvice(facts: Facts, subject: MemberFacts): Advice | u
   return source && advice(cause, snapshotStep(facts, source), restoreStep(facts, subject));
 }
 
+/** spec.restore comes before a Restore task, because it also checks the manifest and has a next step for each fault. */
+function stepsWithoutCopy(facts: Facts): readonly NextStep[] {
+  const { network } = facts;
+  const { backup, restore } = network.spec;
+  const canRequest = backup !== undefined && restore === undefined && !hasHadData(facts);
+  return [
+    ...(canRequest ? [nextStep(network, "RequestRestore")] : []),
+    nextStep(network, "RestoreBackup"),
+  ];
+}
+
 /** The steps for validators whose PVCs are gone. One validator is restored at a time. */
 export function stepsForLostClaims(
   facts: Facts,
@@ -116,7 +128,7 @@ export function stepsForLostClaims(
   const hasCopy = othersOf(facts) > 0 || facts.members.some((each) => mayHaveBlocks(facts, each));
   return [
     nextStep(facts.network, "RestoreVolumes"),
-    hasCopy ? restoreStep(facts, first) : nextStep(facts.network, "RestoreBackup"),
+    ...(hasCopy ? [restoreStep(facts, first)] : stepsWithoutCopy(facts)),
   ];
 }
 

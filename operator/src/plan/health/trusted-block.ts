@@ -64,11 +64,13 @@ export function trustedBlocksOf(
   return [proven, spec.consortium?.trustedBlock].filter((block) => block !== undefined);
 }
 
-/** Whether a shared chain has no trusted block at or above this height. Peers cannot serve a snapshot for a pruned block. */
-export function lacksTrustedBlock(facts: Facts, lowest: number): boolean {
-  const { consortium } = facts.network.spec;
-  if (!isShared(facts.network)) return false;
-  return heightOf(newestOf([provenOf(facts).trustedBlock, consortium?.trustedBlock])) < lowest;
+/**
+ * Whether a new pod on a shared chain would get no trusted block at or above this height. Peers cannot serve a snapshot
+ * for a pruned block.
+ */
+export function lacksTrustedBlock({ network, genesis }: Facts, lowest: number): boolean {
+  if (!isShared(network) || genesis.state !== "Present") return false;
+  return heightOf(newestOf(trustedBlocksOf(network, genesis.genesis.hash))) < lowest;
 }
 
 interface TrustFacts {

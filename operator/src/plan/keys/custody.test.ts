@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { HOURLY } from "../../../test/backup-bench.ts";
 import { assessed, genesisOf, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
 import { type Facts, isFirstClaim, type MemberFacts } from "../facts.ts";
 
@@ -93,6 +94,17 @@ describe("what is lost", () => {
     );
     const { nextSteps } = assessed(facts).conditions.Accepted;
     expect(nextSteps?.map(({ action }) => action)).toEqual(actions);
+  });
+
+  it("a network that has never had data is advised to request a restore from its bucket", () => {
+    const facts = withMembers(healthyFacts({ spec: { backup: HOURLY } }), (member) => ({
+      ...member,
+      claim: undefined,
+    }));
+    const firstRestore = (status: Facts["network"]["status"]) =>
+      assessed({ ...facts, network: { ...facts.network, status } }).conditions.Accepted
+        .nextSteps?.[1]?.action;
+    expect([{}, { chain: {} }].map(firstRestore)).toEqual(["RequestRestore", "RestoreBackup"]);
   });
 
   it("the genesis of a Devnet is replaced if all claims are gone and nothing runs", () => {

@@ -173,6 +173,14 @@ export function findsNoData({ genesis, members, network }: Facts): boolean {
   return members.filter(isValidator).every(({ claim }) => claim === undefined);
 }
 
+/** spec.restore restores nothing in such a network. */
+export function hasHadData(facts: Facts): boolean {
+  const { genesis, members } = facts;
+  const isMarked = members.some(({ claim }) => (claim?.signsFor ?? "") !== "");
+  const hasOther = genesis.state === "Missing" && genesis.claimWithData !== undefined;
+  return !findsNoData(facts) || isMarked || hasOther;
+}
+
 /** The request counts only until this network has a chain, so it begins at most one. */
 export const mayAskToBeginAgain = ({ network }: Facts): boolean =>
   network.status.chain?.genesisHash === undefined;

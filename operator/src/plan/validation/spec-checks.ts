@@ -111,7 +111,9 @@ export function specFault(facts: Facts): ConditionState | undefined {
   if (ofValues !== undefined) return refused("InvalidSpec", `${ofValues}; correct it in place`);
   const ofAdditions = additionsFault(facts) ?? settingsCheckFault(facts);
   if (ofAdditions !== undefined) return refused("InvalidSpec", ofAdditions);
-  const ofData = storageFault(spec) ?? restoreSpecFault(facts) ?? signerSpecFault(facts);
+  const ofRestore = restoreSpecFault(facts);
+  if (ofRestore !== undefined) return { status: "False", reason: "InvalidSpec", ...ofRestore };
+  const ofData = storageFault(spec) ?? signerSpecFault(facts);
   if (ofData !== undefined) return refused("InvalidSpec", ofData);
   const { refusal } = facts;
   return refusal === undefined ? undefined : refused("Refused", refusal);

@@ -57,3 +57,12 @@ it("restores a grown network from an outdated manifest, with keys that were stor
   expect(history.features).toEqual(features);
   expect(history.steps.join()).toMatch(/KeepValidators 5,KeepImage/);
 });
+
+it.each([
+  ["before a backup is chosen", 2113, /^SetTrustedBlock,RestoreMember val-0 PeerSnapshot/],
+  ["after its PVCs are filled", 2755, /^RequestRestore,AddStatement/],
+])("the next steps lead to Ready if a party loses spec.restore %s", async (_, seed, actions) => {
+  const { failure, outcome, steps } = await runRecovery(seed);
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toMatch(actions);
+});
