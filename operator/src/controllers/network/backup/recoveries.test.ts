@@ -66,3 +66,8 @@ it.each([
   expect(failure ?? outcome).toBe("Ready");
   expect(steps.join()).toMatch(actions);
 });
+
+it("records a rotated key and adds a validator that are due in the same reconcile", async () => {
+  const { failure, outcome } = await runRecovery(9962);
+  expect(failure ?? outcome).toBe("Ready");
+});

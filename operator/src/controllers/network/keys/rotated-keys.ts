@@ -39,7 +39,7 @@ export async function followRotations(
     if (listed === undefined) continue;
     const { keyNumber } = other.member;
     const noted = { ...entry, publicKey: listed.publicKey, keyNumber };
-    await writeRoster(options, view, withKey(roster, noted));
+    if (!(await writeRoster(options, view, withKey(roster, noted)))) return;
     const secret = `Secret ${keysName(network.name, other.member)}`;
     const note =
       known.identity.vaultKey === undefined

@@ -19,6 +19,7 @@ import {
 } from "../../../desired/names.ts";
 import { createsKeysInVault } from "../../../desired/signers/vault-key.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
+import { isConflict } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { ScaleStep } from "../../../plan/decision.ts";
@@ -32,7 +33,7 @@ import { startNewcomersSigner } from "../signers/signers.ts";
 
 /**
  * Creates or finds the key of the next number, and adds it to the roster. Returns the name of the new member, or
- * undefined while its key waits for its signer.
+ * undefined if a later reconcile must continue.
  */
 export async function addValidator(
   options: ReconcileOptions,
@@ -64,8 +65,8 @@ export async function addValidator(
   }
   const { publicKey, nodeID } = known.identity;
   const entry = { name: member.name, publicKey, nodeID, group: namedGroupOf(member), isGuest };
-  await writeRoster(options, view, withJoined(genesis.roster, entry));
-  return member.name;
+  const isWritten = await writeRoster(options, view, withJoined(genesis.roster, entry));
+  return isWritten ? member.name : undefined;
 }
 
 /** Deletes the workload, then the claim by policy, then the roster entry. That may take several reconciles. */
@@ -89,16 +90,19 @@ export async function removeValidator(
   if (network.spec.template.storage.deletionPolicy === "Delete") {
     await deleteClaim(options, { namespace, name: claimName(network.name, name) });
   }
-  await writeRoster(options, view, withoutMember(genesis.roster, name));
-  return "Removed";
+  const isWritten = await writeRoster(options, view, withoutMember(genesis.roster, name));
+  return isWritten ? "Removed" : "Stopping";
 }
 
-/** Has a resourceVersion precondition, so only one of two operators succeeds. */
+/**
+ * Returns false if the ConfigMap has changed since it was read, by another operator or by an earlier action of this
+ * reconcile. That change triggers the next reconcile, which plans with the new roster.
+ */
 export async function writeRoster(
   { http }: ReconcileOptions,
   { facts: { network }, genesisObject }: NetworkView,
   roster: Roster,
-): Promise<void> {
+): Promise<boolean> {
   const ref = {
     kind: KINDS.ConfigMap,
     namespace: network.namespace,
@@ -108,5 +112,11 @@ export async function writeRoster(
     resourceVersion: genesisObject?.metadata.resourceVersion ?? "",
     annotations: { [ROSTER_ANNOTATION]: formatRoster(roster) },
   };
-  await http.mergePatch(ref, { metadata });
+  try {
+    await http.mergePatch(ref, { metadata });
+    return true;
+  } catch (error) {
+    if (isConflict(error)) return false;
+    throw error;
+  }
 }
