@@ -203,8 +203,10 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
       );
     await request("rotate", "node-1/validator-key.json", "--new-key", "node-1/next-key.json");
     await request("register", SIGNER_FILES.key, "--node-key", "node-3/node-key.json");
-    await request("ready", SIGNER_FILES.key);
-    const [first] = this.nodes;
+    const [first, , third] = this.nodes;
+    await waitFor("the third node's key may sign", WAIT_MS, async () => ({
+      done: await request("ready", SIGNER_FILES.key, "-r", rpcUrlOf(third.plan)),
+    }));
     await waitFor("three validators sign", WAIT_MS, async () => {
       const height = await first.rpc<number>("getblockcount");
       const { signers } = await first.rpc<{ signers: unknown[] }>("getcommit", [height]);
