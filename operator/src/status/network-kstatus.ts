@@ -43,6 +43,7 @@ const LOSSES: ReadonlySet<string> = new Set(["StateLost", "KeyMissing"] satisfie
 const NEED_A_BLOCK: ReadonlySet<string | undefined> = new Set([
   "FundTreasury",
   "AskForRemoval",
+  "SetRules",
 ] satisfies NextAction[]);
 
 /** A fault comes before the lack of progress that it causes. Until spec.restore has filled the PVCs, a loss is no fault. */

@@ -104,17 +104,20 @@ it("keeps the report when the operator restarts, but not for a new spec", () => 
   expect(reportAt(1, { ...stalled, network: { ...stalled.network, generation: 99 } })).toBe("None");
 });
 
-it("advises a payment to the treasury only while blocks are decided", () => {
+it.each([
+  ["FundTreasury", "TreasuryEmpty"],
+  ["SetRules", "TreasuryMissing"],
+] as const)("advises %s only while blocks are decided", (action, reason) => {
   const actionAt = (minutes: number, facts: Facts) => {
-    const nextSteps = [nextStep(facts.network, "FundTreasury", { value: "TIME0" })];
+    const nextSteps = [nextStep(facts.network, action)];
     const assessment = assess(assessed(facts), {
-      scaleRefused: { status: "True", reason: "TreasuryEmpty", message: "no coins", nextSteps },
+      scaleRefused: { status: "True", reason, message: "no treasury", nextSteps },
     });
     const reading = { clock, key: "demo", nowMs: minutes * 60_000 };
     return networkStatus(facts, withIdleTime(facts, assessment, reading)).nextSteps?.[0]?.action;
   };
   const halted = changed(4, { ready: false, running: false }, { commitAgeMs: 600_000 });
-  expect(actionAt(0, healthyFacts())).toBe("FundTreasury");
+  expect(actionAt(0, healthyFacts())).toBe(action);
   expect([1, 11].map((minute) => actionAt(minute, halted))).toEqual([undefined, "Investigate"]);
 });
 

@@ -136,9 +136,10 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   },
   async SetRules(run, { value = "" }) {
     const rules = JSON.parse(value) as RulesSpec;
-    const { chain } = run.judge;
-    // The owners of the external validators agree.
+    const { chain, isHalted } = run.judge;
+    // The owners of the external validators agree. One coin pays for all their votes, so each needs its own block.
     for (const number of externalsOf(run.features)) {
+      if (isHalted) return false;
       await approveOn(chain.ledgerAt(chain.newest), number, changeOfSpec(rules));
       await run.world.runNodes(1, () => false);
     }
