@@ -16,7 +16,7 @@ export const isSearched = (page: string): boolean =>
   page.startsWith("docs/") || !page.includes("/");
 
 export function sectionsOf(
-  md: Pick<MarkdownRenderer, "parse" | "utils">,
+  md: Pick<MarkdownRenderer, "parse"> & { utils: { escapeHtml(text: string): string } },
   text: string,
   env: object,
 ): Section[] {

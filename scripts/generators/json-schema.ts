@@ -24,7 +24,7 @@ type Side = "input" | "output";
 
 function typeOf(node: SchemaNode): string {
   if (node.const !== undefined) return JSON.stringify(node.const);
-  if (node.enum !== undefined) return node.enum.map((one) => JSON.stringify(one)).join(", ");
+  if (node.enum !== undefined) return node.enum.map((one) => JSON.stringify(one)).join(" or ");
   if (node.anyOf !== undefined) return [...new Set(node.anyOf.map(typeOf))].join(" or ");
   if (node.type === "array")
     return `list of ${node.items === undefined ? "any" : typeOf(node.items)}`;
