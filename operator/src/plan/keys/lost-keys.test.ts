@@ -182,3 +182,27 @@ it("a party keeps its last validator that can run, until another is there or all
   expect(stepOf([{}, left], true)).toBeUndefined();
   expect(stepOf([left, left], true)).toEqual({ kind: "Remove", member: "val-0" });
 });
+
+it("a rollout returns its permit to a removal if the validator without a key has no pod", () => {
+  const facts = withMembers(declared([GONE]), (each, i) => (i === 1 ? outdated(each) : each));
+  const podUID = facts.members[1]?.pod?.uid ?? "";
+  const permit = {
+    id: `rollout-1-val-1-${podUID.slice(0, 8)}`,
+    kind: "Rollout",
+    member: "val-1",
+    podUID,
+    since: "2027-03-01T10:00:00Z",
+    deadline: "2027-03-01T10:10:00Z",
+  } as const;
+  const written = withMembers(facts, ({ workload, wanted, ...each }) => ({
+    ...each,
+    wanted,
+    workload: workload && wanted && { ...workload, intent: wanted.intent },
+  }));
+  const status = { ...facts.network.status, disruptions: [permit] };
+  const { disruptions, conditions } = assessed({
+    ...written,
+    network: { ...facts.network, status },
+  });
+  expect([disruptions, conditions.DisruptionBlocked.reason]).toEqual([[], "QuorumReserve"]);
+});

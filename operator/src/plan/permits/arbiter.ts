@@ -21,6 +21,7 @@ import { type Health, healthOf, signingMembers, validResponse } from "../health/
 import { neededBeside, reserveOf } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { isShared } from "../keys/external-validators.ts";
+import { isKeyLost } from "../keys/lost-keys.ts";
 import { stopRuleOf } from "../membership/gap.ts";
 import { lacksSigner, reportsSignerFailure } from "../signers/signer-state.ts";
 import { heldDown, wantedReserve } from "./experiments.ts";
@@ -56,7 +57,6 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionSt
       return blocked("ProbeUnanswered", "too few members report the validator set");
   }
   const others = votersBeside(facts, subject);
-  const fresh = others.filter((other) => validResponse(facts, other, FRESH_MS) !== undefined);
   const { total } = health;
   const isSilent = !isJoiner && isKnownSilent(facts, health, subject);
   const reserve = isSilent ? 0 : wantedReserve(facts);
@@ -64,7 +64,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionSt
   const joins = !isSilent && !isJoiner && isAboutToSign(facts, rule.joiner);
   const othersSigning = freshSignersBeside(facts, subject) + Number(joins);
   if (othersSigning < needed) {
-    const silent = others.filter((other) => !isStopped(facts, other)).length - fresh.length;
+    const silent = others.filter((other) => maySignUnseen(facts, other)).length;
     return silent > 0 && othersSigning + silent >= needed
       ? blocked(
           "ProbeUnanswered",
@@ -82,6 +82,12 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionSt
   const wait = own.allowed ? turnWait(facts, subject, othersSigning - needed) : undefined;
   return wait === undefined ? own : { allowed: false, state: wait };
 }
+
+/** A validator that is stopped, or whose key is lost, is known not to sign. */
+const maySignUnseen = (facts: Facts, other: MemberFacts): boolean =>
+  validResponse(facts, other, FRESH_MS) === undefined &&
+  !isStopped(facts, other) &&
+  !isKeyLost(facts, other);
 
 const MAX_NAMED = 5;
 
