@@ -51,7 +51,7 @@ const ENGINE = prepare("engine", "engine");
 const CLUSTER_PARTS = prepare("parts of the cluster", "parts");
 const CLUSTER_UP = prepare("cluster up", "cluster");
 
-/** A step of its own, because test files that run side by side cannot both use apt. */
+/** A step of its own, because test files and the site's tests run side by side, and cannot both use apt. */
 const BROWSER = tool("browser", "node e2e/tools/browser.ts");
 
 const TOOLS = [
@@ -133,7 +133,7 @@ export function testPlan(
   if (waiting.length === 0)
     return { foreground: [...tools, ...simulated, ...busy], background: seeds };
   const background = [
-    { after: busy.at(-1), steps: tools },
+    { after: needsBrowser ? BROWSER : busy.at(-1), steps: tools },
     { after: OLD_CLUSTER_DOWN, steps: at("cluster", CLUSTER_PARTS) },
     { after: levels.includes("cluster") ? CLUSTER_UP : busy.at(-1), steps: simulated },
     ...seeds,
