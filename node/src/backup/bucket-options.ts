@@ -14,6 +14,7 @@ import { originOf, trustIn } from "../adapters/http/endpoint-flags.ts";
 import { FirstConnection } from "../adapters/http/first-connection.ts";
 import { Bucket, type BucketOptions, type Credentials } from "../adapters/s3/bucket.ts";
 import { WebIdentity } from "../adapters/s3/web-identity.ts";
+import { reportFileOption } from "../daemon/backup/report-file.ts";
 import { type Env, proxyOf } from "./proxy-options.ts";
 import type { ReportOptions } from "./reporting.ts";
 import { Repository } from "./repository.ts";
@@ -97,7 +98,7 @@ export const addStoreOptions = (command: Command): Command =>
     .option("--sse <algorithm>", "ask the store to encrypt each upload: AES256 or aws:kms")
     .option("--sse-kms-key-id <key>", "the key for --sse aws:kms (default: the store's choice)")
     .option("--json", "print the result or the error as one line of JSON")
-    .option("--report-file <file>", "also write that JSON to this file");
+    .addOption(reportFileOption("also write that JSON to this file"));
 
 export const waitMsOf = ({ connectTimeout = CONNECT_SECONDS }: StoreFlags): number =>
   msOfSeconds(connectTimeout);

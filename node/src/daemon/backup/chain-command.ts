@@ -19,6 +19,7 @@ import {
 import { lastAllocations, readLastState } from "./last-state.ts";
 import { type MoveOptions, moveData } from "./move-data.ts";
 import { addOldChainOptions } from "./old-chain.ts";
+import { reportFileOption } from "./report-file.ts";
 
 /** The line to print. `report` replaces that line in the report file. */
 type Outcome = string | { readonly text: string; readonly report: string };
@@ -64,7 +65,7 @@ export function addChainCommands(program: Command): void {
       .command(name)
       .description(description)
       .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
-      .option("--report-file <file>", "also write the result to this file")
+      .addOption(reportFileOption())
       .action(reporting(action));
   const save = add(
     "save",
@@ -118,7 +119,7 @@ function addMove(chain: Command): void {
     .description("move the data directory, with its sign state, to another disk")
     .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
     .requiredOption("--to <directory>", "the new dataDir: missing or empty")
-    .option("--report-file <file>", "also write the result to this file")
+    .addOption(reportFileOption())
     .action(reporting((options: MoveOptions) => moveData(options)));
 }
 
@@ -136,9 +137,10 @@ function addLastState(chain: Command): void {
     .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
     .requiredOption("--genesis-file <file>", "the network's genesis.json")
     .requiredOption("--work-dir <directory>", "an existing directory for temporary files")
-    .requiredOption(
-      "--report-file <file>",
-      "gets the last block and the number of owners. Nothing is printed without a block, or for more than 4,096 owners",
+    .addOption(
+      reportFileOption(
+        "gets the last block and the number of owners. Nothing is printed without a block, or for more than 4,096 owners",
+      ).makeOptionMandatory(),
     )
     .action(async (options: LastStateOptions) => {
       const { report, output } = await readLastState(readGenesis(options.genesisFile), options);

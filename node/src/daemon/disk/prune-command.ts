@@ -8,6 +8,7 @@ import type { Command } from "commander";
 import { requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { diskSpaceAt } from "../../adapters/disk-reserve.ts";
 import { whileDown } from "../backup/chain-copy.ts";
+import { reportFileOption } from "../backup/report-file.ts";
 import { readGenesis } from "../genesis-file.ts";
 import { chainDirectory } from "../open-chain.ts";
 import { ArchivedHeight } from "./archived-height.ts";
@@ -41,7 +42,7 @@ export function addPruneCommand(chain: Command): void {
       "first delete the history of payments, for a full disk without a reserve. It begins again with the next block",
       false,
     )
-    .option("--report-file <file>", "also write the result to this file")
+    .addOption(reportFileOption())
     .action(async (options: PruneOptions) => {
       const text = `${await pruneChain(options)}\n`;
       process.stdout.write(text);
