@@ -206,3 +206,13 @@ it("a rollout returns its permit to a removal if the validator without a key has
   });
   expect([disruptions, conditions.DisruptionBlocked.reason]).toEqual([[], "QuorumReserve"]);
 });
+
+it("reports a silent former member once the first PVCs are gone, also without spec.restore", () => {
+  const facts = underVersion3(withExternal(declared([]), TREASURY));
+  const restored = withMembers(facts, ({ claim, ...each }) => ({
+    ...each,
+    claim: claim && { ...claim, uid: "new" },
+  }));
+  const stepOf = (each: Facts) => assessed(each).conditions.ScaleRefused.nextSteps?.[0]?.action;
+  expect([facts, restored].map(stepOf)).toEqual([undefined, "RemoveValidator"]);
+});

@@ -140,8 +140,7 @@ function withKeylessVoter(
   const due = nextWithdrawal(facts, health);
   if (due !== undefined) return beside(withdrawal(facts, input, due), next);
   // Nobody has declared an orphan's key lost, so it is reported only after a restore, or if it blocks a step.
-  const isRestored = facts.network.status.restore?.state === "Restored";
-  const reportsOrphan = isRestored || next?.refused?.reason === "QuorumReserve";
+  const reportsOrphan = mayBeRestored(facts) || next?.refused?.reason === "QuorumReserve";
   const leaver = keylessLeavers(facts)[0] ?? (reportsOrphan ? orphanOf(facts) : undefined);
   if (leaver === undefined) return next;
   const wait = removalWait(facts, health, leaver);
@@ -152,6 +151,15 @@ function withKeylessVoter(
     (isAtMinimum ? whyItStays(facts, { member: leaver }, health) : undefined) ?? wait;
   return beside(waits(message, reason), next);
 }
+
+/** A restore may have run without spec.restore, or that field may be gone. It has then left none of the first PVCs. */
+const mayBeRestored = ({ network, genesis, members }: Facts): boolean =>
+  network.status.restore?.state === "Restored" ||
+  (genesis.state === "Present" &&
+    members.every(({ member, claim }) => {
+      const first = genesis.genesis.firstClaims[member.name];
+      return first === undefined || first !== claim?.uid;
+    }));
 
 function beside(first: Plan, next: Plan | undefined): Plan {
   if (first.step !== undefined || next === undefined) return first;
