@@ -182,7 +182,7 @@ describe("signer", () => {
     ])
       expect(await json(`signer serve ${chain}`)).toMatchObject({ changed });
     expect((await run(`signer status ${at}`)).out).toContain("precommit in round 0 of height 9");
-    const guide = readSection("docs/guides/standalone/bucket.md#restore");
+    const guide = readSection("docs/guides/standalone/bucket.md#if-every-node-was-lost");
     const printed = (/time-cli (signer rewind [^`]*)/.exec(guide)?.[1] ?? "")
       .replaceAll(/[\s\\]+/g, " ")
       .replace("$SIGNER", at.split(" ")[1] ?? "")
