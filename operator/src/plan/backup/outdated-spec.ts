@@ -31,7 +31,7 @@ function tooFewValidators(facts: Facts): Advice | undefined {
   const surplus = excesses.reduce((sum, excess) => sum + Math.max(0, excess), 0);
   if (surplus === 0) return undefined;
   return advice(
-    `the backup has ${counted(staying.length, "validator")}, and with this spec ${surplus} of them would leave permanently`,
+    `the saved network has ${counted(staying.length, "validator")}, and with this spec ${surplus} of them would leave permanently`,
     nextStep(network, "KeepValidators", { value: `${staying.length}` }),
   );
 }

@@ -9,12 +9,12 @@ import type { RestoreStatus } from "../../../api/backup-spec.ts";
 import { BUCKET_CONTAINER } from "../../../desired/backup/bucket-pods.ts";
 import { genesisConfigMap } from "../../../desired/keys/genesis-config-map.ts";
 import { ROSTER_ANNOTATION } from "../../../desired/labels.ts";
-import { formatRoster } from "../../../desired/membership/roster.ts";
+import { formatRoster, parseRoster, withJoined } from "../../../desired/membership/roster.ts";
 import { genesisName, keysName, validatorNamed, withNextKey } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { storedBackupOf } from "../../../observe/backup/bucket-pods.ts";
 import { chooseBackup, seriesIn, validatorsIn } from "../../../plan/backup/choice.ts";
-import type { GenesisRead } from "../../../plan/backup/restore.ts";
+import { type GenesisRead, hasPeersOutside } from "../../../plan/backup/restore.ts";
 import { adviceOf, renewal, restoreReport } from "../../../plan/backup/restore-report.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { createOnce } from "../../shared/bucket-objects.ts";
@@ -62,6 +62,17 @@ async function readChoice(options: ReconcileOptions, { facts }: NetworkView, pod
   return { backup: storedBackupOf(backup), genesis, otherSeries: [...otherSeries], isOldImage };
 }
 
+/** External nodes have the blocks after the backup, so the validators that joined in those blocks stay members. */
+function restoredRoster(facts: Facts, ofBackup: string | undefined): string | undefined {
+  const roster = parseRoster(ofBackup);
+  if (roster === undefined || facts.genesis.state !== "Present" || !hasPeersOutside(facts))
+    return ofBackup;
+  const later = facts.genesis.genesis.roster.validators.filter(
+    ({ name }) => validatorNamed(name).index >= roster.nextNumber,
+  );
+  return formatRoster(later.reduce(withJoined, roster));
+}
+
 export async function genesisFromBucket(
   options: ReconcileOptions,
   view: NetworkView,
@@ -80,9 +91,10 @@ export async function genesisFromBucket(
   const isCreated = await createOnce(options, KINDS.ConfigMap, configMap);
   // A genesis that is there may have the validators of another time.
   const stored = present.state === "Present" ? formatRoster(present.genesis.roster) : undefined;
-  if (!isCreated && genesis.rosterText !== undefined && genesis.rosterText !== stored) {
+  const rosterText = restoredRoster(view.facts, genesis.rosterText);
+  if (!isCreated && rosterText !== undefined && rosterText !== stored) {
     const ref = { kind: KINDS.ConfigMap, namespace: network.namespace };
-    const metadata = { annotations: { [ROSTER_ANNOTATION]: genesis.rosterText } };
+    const metadata = { annotations: { [ROSTER_ANNOTATION]: rosterText } };
     await options.http.mergePatch({ ...ref, name: genesisName(network.name) }, { metadata });
   }
   const caution = isOldImage

@@ -71,3 +71,9 @@ it("records a rotated key and adds a validator that are due in the same reconcil
   const { failure, outcome } = await runRecovery(9962);
   expect(failure ?? outcome).toBe("Ready");
 });
+
+it("keeps a party's validator that joined after the backup, if its key was stored", async () => {
+  const { failure, outcome, steps } = await runRecovery(10_016);
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toContain("KeepValidators 2");
+});
