@@ -24,7 +24,11 @@ const nothingIsBroken: Step = () => false;
 const createMissing = ({ world }: RecoveryRun, objects: Iterable<KubeObject>): boolean =>
   [...objects].filter((each) => world.create(each) !== undefined).length > 0;
 
-export const restoreKeys = (run: RecoveryRun): boolean => createMissing(run, run.saved.values());
+/** A second key for a name is restored under a new name that no member reads, so it leads the user no further. */
+export function restoreKeys(run: RecoveryRun): boolean {
+  const created = [...run.saved.values()].filter((each) => createMissing(run, [each]));
+  return created.some(({ metadata: { name = "" } }) => !name.includes("-other-"));
+}
 
 function copyFromPods(run: RecoveryRun, pods: readonly string[]): boolean {
   const { bench, kubelet } = run.world;
