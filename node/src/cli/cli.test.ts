@@ -932,10 +932,12 @@ describe("validator", () => {
     await json(`validator ready ${founder()} --sign-only`);
   });
 
-  it.each([
+  it.each<[string, (number | undefined)[], boolean, number?]>([
     ["two others are down", [90, 90, 90, 90, 89, undefined], true],
     ["one other is down", [90, 90, 90, 90, 90, undefined], false],
-  ])("lets one of seven leave only if a quorum stays: %s", async (_, signed, isRefused) => {
+    ["two others have just failed", [99, 99, 99, 99, 98, 98], true, 4],
+    ["one other has just failed", [99, 99, 99, 99, 99, 98], false, 5],
+  ])("lets one of seven leave only if a quorum stays: %s", async (_, signed, isRefused, now) => {
     const list = await json("validator status");
     const [own] = list["members"] as object[];
     const others = signed.map((lastSigned, i) => ({
@@ -943,7 +945,9 @@ describe("validator", () => {
       publicKey: `0${i}`.repeat(32),
       lastSigned,
     }));
-    const result = { ...list, height: 100, members: [{ ...own, lastSigned: 99 }, ...others] };
+    const signedRecently = now && others.slice(0, now).map(({ publicKey }) => publicKey);
+    const members = [{ ...own, lastSigned: 99 }, ...others];
+    const result = { ...list, height: 100, signedRecently, members };
     intercept = (method) =>
       method === "getvalidators" ? JSON.stringify({ jsonrpc: "2.0", id: 1, result }) : undefined;
     const { code, err } = await run(`validator exit ${founder()} --preview`);

@@ -359,8 +359,7 @@ function assemble(
         log.warn({ height }, "consensus.stopHeight is reached: no further block is committed");
     },
   });
-  const { chain } = node;
-  const { peers } = node.driver;
+  const [{ chain }, { peers }] = [node, node.driver];
   const protectValidators = followValidators(opened.transport, chain);
   const signers = new RecentSigners({ ...ports, ...genesis.parameters, chain, peers });
   const turns = new ChainTurns(chain, genesis.parameters.emptyBlockIntervalMs);
@@ -376,7 +375,8 @@ function assemble(
   const parts = { stopping: lifecycle.stopping.signal, verifier: opened.verifier, remoteKeys };
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => hasCaughtUp({ ...node, sync });
-  const rpc = { store, isCaughtUp, commits, bans, metrics, limits: config.rpc };
+  const signedRecently = () => signers.recent().publicKeys;
+  const rpc = { store, isCaughtUp, signedRecently, commits, bans, metrics, limits: config.rpc };
   const api = rpcApi({ ...about, ...node, ...rpc, ...parts, blockHashAt: blockHashesOf(store) });
   return { node, status, upkeep, api };
 }

@@ -16,9 +16,9 @@ import { PaymentsAhead } from "../rpc/payments-ahead.ts";
 import { RecentBlocks } from "../rpc/recent-blocks.ts";
 
 type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey" | "remoteKeys";
+type Readers = "isCaughtUp" | "signedRecently" | "bans" | "blockHashAt";
 
-export interface RpcApiOptions
-  extends Pick<NodeApi, About | "mempool" | "isCaughtUp" | "stopping" | "bans" | "blockHashAt"> {
+export interface RpcApiOptions extends Pick<NodeApi, About | Readers | "mempool" | "stopping"> {
   readonly store: NodeApi["store"] & Pick<NodeApi, "utxoCount" | "isIndexChecked">;
   readonly chain: ChainState;
   readonly driver: Driver;

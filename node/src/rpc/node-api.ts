@@ -184,6 +184,8 @@ export interface NodeApi {
   /** The validators whose announcement the chain's first vote on the rules waits for. */
   missingRuleSupport(): ValidatorSet;
   isCaughtUp(): boolean;
+  /** The keys of the validators that sign now, in hex, as /status has them. */
+  readonly signedRecently?: () => readonly string[];
   /** False while damage to the store may hide a final transaction. */
   isIndexChecked(): boolean;
   /** Validates, admits and passes on a transaction; the value is its txid. */

@@ -1426,6 +1426,12 @@ export interface Methods {
         /** From rules version 2 on, the block time that must have passed too. Until a checkpoint follows the validator's last height, it is an estimate */
         bondFreeAfterMs?: number;
       }[];
+      /**
+       * The validators that sign now, as validators.signedRecently of /status
+       *
+       * Items: Validator key
+       */
+      signedRecently?: string[];
       /** Bond of a new Bronze validator */
       validatorBond: {
         /** TIME, decimal */

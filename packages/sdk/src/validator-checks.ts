@@ -57,12 +57,15 @@ export async function requireKeyMaySign(client: RpcClient, publicKey: string): P
 const Members = z.object({
   height: z.int(),
   minValidators: z.int(),
+  signedRecently: z.array(z.string()).optional(),
   members: z.array(
     z.object({ publicKey: z.string(), state: z.string(), lastSigned: z.int().optional() }),
   ),
 });
 
-/** A validator counts as running if one of this many recent blocks holds its signature. A certificate may omit a slow one. */
+type Members = z.output<typeof Members>;
+
+/** If the node does not report who signs now, a signature in one of this many recent blocks counts. */
 const SIGNING_BLOCKS = 10;
 
 /** @throws CodedError VALIDATOR_NEEDED if the validators that stay and sign are no quorum of those that stay. */
@@ -85,34 +88,33 @@ const isVoting = ({ state }: { readonly state: string }): boolean =>
   state === "active" || state === "joining";
 
 const isSigning = (
-  { lastSigned = -Infinity }: { readonly lastSigned?: number | undefined },
-  height: number,
-): boolean => lastSigned >= height - SIGNING_BLOCKS;
+  { publicKey, lastSigned = -Infinity }: Members["members"][number],
+  { height, signedRecently }: Members,
+): boolean => signedRecently?.includes(publicKey) ?? lastSigned >= height - SIGNING_BLOCKS;
 
 /** Whether the chain continues if the validator `publicKey` joins and does not sign. */
 export async function toleratesSilentJoiner(
   client: RpcClient,
   publicKey: string,
 ): Promise<boolean> {
-  const { height, members } = await ask(client, "getvalidators", {}, Members);
-  const others = members.filter((member) => isVoting(member) && member.publicKey !== publicKey);
-  const signing = others.filter((member) => isSigning(member, height));
+  const chain = await ask(client, "getvalidators", {}, Members);
+  const others = chain.members.filter(
+    (member) => isVoting(member) && member.publicKey !== publicKey,
+  );
+  const signing = others.filter((member) => isSigning(member, chain));
   return signing.length >= quorumPower(others.length + 1);
 }
 
-function requireSigners(
-  { height, members }: z.output<typeof Members>,
-  publicKeys: readonly string[],
-): void {
-  const voting = members.filter(isVoting);
+function requireSigners(chain: Members, publicKeys: readonly string[]): void {
+  const voting = chain.members.filter(isVoting);
   const staying = voting.filter(({ publicKey }) => !publicKeys.includes(publicKey));
   if (staying.length === voting.length) return;
-  const silent = staying.filter((member) => !isSigning(member, height));
+  const silent = staying.filter((member) => !isSigning(member, chain));
   const [signing, needed] = [staying.length - silent.length, quorumPower(staying.length)];
   if (signing >= needed) return;
   const keys = silent.map((member) => printable(member.publicKey)).join(", ");
   throw new CodedError(
     "VALIDATOR_NEEDED",
-    `the ${staying.length} validators that would stay need ${needed} for a block, and ${signing} have signed one of the last ${SIGNING_BLOCKS}. These have not: ${keys}`,
+    `the ${staying.length} validators that would stay need ${needed} for a block, and ${signing} have signed recently. These have not: ${keys}`,
   );
 }

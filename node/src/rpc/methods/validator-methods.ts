@@ -106,6 +106,10 @@ const getValidators = defineMethod({
   result: z.strictObject({
     height: height("Height of the newest block"),
     members: z.array(MemberView).describe("The validators, including those that join or have left"),
+    signedRecently: z
+      .array(hash("Validator key"))
+      .optional()
+      .describe("The validators that sign now, as validators.signedRecently of /status"),
     validatorBond: z.strictObject(amountFields).describe("Bond of a new Bronze validator"),
     minValidators: z.int().describe("Exits that would leave fewer validators are rejected"),
     setChanges: z.int().describe("Joins and exits in this epoch"),
@@ -131,6 +135,7 @@ const getValidators = defineMethod({
       members: views.filter(
         (view) => publicKey === undefined || [view.publicKey, view.formerKey].includes(publicKey),
       ),
+      ...(api.signedRecently && { signedRecently: [...api.signedRecently()] }),
       validatorBond: amounts(validatorBond),
       minValidators,
       // Counts the next block's epoch, because a request sent now is checked against that one.
