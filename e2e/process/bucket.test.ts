@@ -957,7 +957,7 @@ describe("retention", () => {
       proxy.handler = passAll;
       if ((await keys()).some((key) => key.endsWith("verified.json")))
         await checkInBucket(repositoryOf(), {});
-      const id = await make({ keep: 1 });
+      const id = await make({ keep: 1, discardOldBlocks: true });
       expect(await states()).toEqual([[id, "Verified"]]);
     },
   );

@@ -60,6 +60,12 @@ export class TestDaemon {
   }
 
   /** @throws Error if the daemon is not running. */
+  get urls(): Pick<Daemon, "opsUrl" | "rpcUrl"> {
+    if (this.#daemon === undefined) throw new Error(`not running; exit code ${this.exitCode}`);
+    return this.#daemon;
+  }
+
+  /** @throws Error if the daemon is not running. */
   async status(): Promise<NodeStatus> {
     const status = this.#daemon && (await readStatus(this.#daemon.opsUrl, 10_000));
     if (status === undefined) throw new Error(`no status; exit code ${this.exitCode}`);

@@ -2,6 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import type { RequestListener } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -9,6 +10,8 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { backupToken } from "@timecoin/sdk/node/backup";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
+import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { type HttpListener, listenHttp } from "../src/adapters/http/http-server.ts";
 import type { LevelStore } from "../src/adapters/level-store/level-store.ts";
 import { openLevelStore } from "../src/adapters/level-store/open.ts";
@@ -27,6 +30,8 @@ export interface ServedChain extends AsyncDisposable {
   readonly nodeId: string;
   readonly from: URL;
   readonly token: string;
+  /** What /status returns. At first, the node is caught up and has links to the validators. */
+  readonly reported: { status: NodeStatus };
 }
 
 /** @param fixture the path of an archive that is a backup, or has one in the folder `backup`. */
@@ -70,7 +75,13 @@ async function serve(store: LevelStore, genesisFile: string, folder: string): Pr
   const stopping = new AbortController();
   const options = { config, identity, genesisHash, held: { store }, log };
   const route = backupRoute(options, stopping.signal);
-  const listener: HttpListener = await listenHttp(route, {
+  const reported = { status: fakeStatus() };
+  const respond: RequestListener = (request, response) => {
+    if (request.url !== "/status") return route(request, response);
+    response.setHeader("content-type", "application/json; charset=utf-8");
+    response.end(JSON.stringify(reported.status));
+  };
+  const listener: HttpListener = await listenHttp(respond, {
     what: "operations",
     host: "127.0.0.1",
     port: 0,
@@ -82,6 +93,7 @@ async function serve(store: LevelStore, genesisFile: string, folder: string): Pr
     nodeId: identity.nodeId,
     from: new URL(listener.url),
     token: backupToken(nodeSeed()),
+    reported,
     [Symbol.asyncDispose]: async () => {
       stopping.abort();
       await listener.close(0);

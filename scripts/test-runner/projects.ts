@@ -21,7 +21,7 @@ const SIMULATED = [
 /** They use real disks and sockets, or run the operator on a fake API server. */
 const INTEGRATION = [
   "node/src/{adapters,cli,devnet,faults,signer}/**/*.test.ts",
-  "node/src/daemon/{backup/backup-route,remedies}.test.ts",
+  "node/src/daemon/{backup/backup-route,lost-peers,remedies}.test.ts",
   "operator/src/{client,controllers,observe,plugin}/**/*.test.ts",
   "operator/src/operator.test.ts",
   "operator/test/build.test.ts",

@@ -44,7 +44,7 @@ const backUpAndRestore = (store: Seaweed, size: GrowthSize, say: Say) =>
   withNetwork({ validators: 4, entry: compiledDaemon() }, async (network) => {
     await startOnMadeChain(network, { ...size, nodes: 3 }, say);
     // The chain halts, so that both commands have the machine to themselves.
-    await Promise.all(network.nodes.slice(1, 3).map((node) => node.end("SIGTERM")));
+    await network.node(2).end("SIGTERM");
     const source = network.node(0);
     const chain = `--genesis-hash=${(await source.answer()).genesisHash}`;
     const key = `--node-key-file=${network.paths.nodeKey(source.plan.name)}`;

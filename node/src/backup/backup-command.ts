@@ -8,6 +8,7 @@ import {
   type BackupChecked,
   type BackupGenesis,
   type BackupList,
+  type BackupSeries,
   BlockPosition,
   type ListedBackup,
   type Pruned,
@@ -17,6 +18,7 @@ import {
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { signStateWarning } from "../daemon/backup/chain-copy.ts";
 import { addOldChainOptions, type OldChainOptions } from "../daemon/backup/old-chain.ts";
+import { BEHIND_ACTION, whyBehind } from "./behind.ts";
 import {
   addBucketOptions,
   type BucketFlags,
@@ -27,6 +29,7 @@ import {
 import { addFindChainCommand } from "./chains.ts";
 import { createBackup } from "./create.ts";
 import { takeMark } from "./mark.ts";
+import { withOldBlocks } from "./old-blocks.ts";
 import { type Outcome, reporting } from "./reporting.ts";
 import type { Repository } from "./repository.ts";
 import {
@@ -40,6 +43,7 @@ import { prune } from "./retention.ts";
 import { addShipOptions, ship } from "./shipped/ship-command.ts";
 import {
   collect,
+  discardOption,
   keepOption,
   lowerPriority,
   MAX_KEEP,
@@ -52,9 +56,6 @@ import {
   usage,
 } from "./source-options.ts";
 import { addKeysCommands } from "./stored-keys-commands.ts";
-
-/** A last block that is this old gets a warning. */
-const STALE_MS = 3_600_000;
 
 export interface ChoiceFlags {
   readonly id?: string;
@@ -125,10 +126,9 @@ export function addBackupCommands(program: Command): void {
     keepOption().makeOptionMandatory(),
   );
   for (const command of [creating, shipping, pruning])
-    command.option(
-      "--series <name>",
-      "the group of backups within which --keep counts and deletes",
-    );
+    command
+      .addOption(discardOption())
+      .option("--series <name>", "the group of backups within which --keep counts and deletes");
   for (const command of [checking, printing, restoring]) addChoiceOptions(command);
   for (const command of [checking, restoring]) addTrustOptions(command);
   addKeysCommands(add);
@@ -150,7 +150,10 @@ const addCreateOptions = (command: Command): Command =>
 
 export const addChoiceOptions = (command: Command): Command =>
   command
-    .option("--id <id>", "the full backup (default: the newest verified one)")
+    .option(
+      "--id <id>",
+      "the full backup (default: the newest verified one, or an older one that reaches as far and has block 1)",
+    )
     .option(
       "--until-height <height>",
       "leave out the shipped blocks above this height",
@@ -269,18 +272,23 @@ async function create(repository: Repository, flags: Flags, signal: AbortSignal)
   const options = { token: tokenOf(flags), series: seriesOf(flags), note: noteOf(flags) };
   lowerPriority();
   const source = { from, signal, firstConnection: firstConnectionOf(flags) };
-  const result = await createBackup(repository, { ...options, ...source, keep: flags.keep });
-  const { blockTime, createdAt } = result.backup;
-  if (Date.parse(createdAt) - Date.parse(blockTime) > STALE_MS && flags.json !== true)
-    process.stderr.write(
-      `warning: the last block is from ${blockTime}. The node is behind, or the chain is halted.\n`,
-    );
+  const { keep, discardOldBlocks } = flags;
+  const result = await createBackup(repository, { ...options, ...source, keep, discardOldBlocks });
   const { text, failure } = describePruned(result.pruned);
-  return { result, text: `${describe("verified", result)}${text}`, failure };
+  const { backup } = result;
+  // A timer would otherwise store the same old blocks every day, and report success.
+  const behind = await whyBehind({ ...options, ...source }, backup, Date.parse(backup.createdAt));
+  const reason = `the backup is verified, but may lack the newest blocks: ${behind}`;
+  const doubt =
+    behind === undefined
+      ? undefined
+      : new CodedError("BACKUP_SOURCE_FAILED", reason, { action: BEHIND_ACTION });
+  return { result, text: `${describe("verified", result)}${text}`, failure: failure ?? doubt };
 }
 
 async function pruneOld(repository: Repository, flags: Flags): Promise<Outcome> {
-  const result = await prune(repository, { keep: flags.keep ?? MAX_KEEP, series: seriesOf(flags) });
+  const { keep = MAX_KEEP, discardOldBlocks } = flags;
+  const result = await prune(repository, { keep, discardOldBlocks, series: seriesOf(flags) });
   return { result, ...describePruned(result) };
 }
 
@@ -312,7 +320,9 @@ async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
   );
   const { text } = await repository.genesis(manifest.id);
   const { backup, note } = point;
-  const series = await repository.series(folders, cuts);
+  const series: BackupSeries[] = [];
+  for (const summary of await repository.series(folders, cuts))
+    series.push(await withOldBlocks(repository, folders, cuts, summary));
   const report = { backup, newestBlockTime: series[0]?.newestBlockTime ?? backup.blockTime };
   const result: BackupGenesis = {
     ...report,

@@ -29,6 +29,7 @@ export interface CreateOptions extends SourceOptions {
   readonly note?: string | undefined;
   /** Without it, nothing older is deleted. */
   readonly keep?: number | undefined;
+  readonly discardOldBlocks?: boolean | undefined;
   /** Called once the backup's id and last block are known, which is long before it is verified. */
   readonly onBegin?: ((id: string, last: LastBlock) => void) | undefined;
   /** Overrides PART_BYTES with less, for tests. */
@@ -49,14 +50,17 @@ export async function createBackup(
   // From here on nothing is taken back: another run may delete older backups as soon as the mark
   // exists, which it can although its request failed.
   await markVerified(repository, manifest);
-  const { keep, series } = options;
+  const { keep, series, discardOldBlocks } = options;
   if (keep === undefined) return checked;
-  const pruned = await prune(repository, { keep, series, spared: manifest.id }).catch(
-    (error: unknown) => {
-      if (!(error instanceof CodedError)) throw error;
-      return { kept: 1, deleted: 0, failure: deletionFailure(error) };
-    },
-  );
+  const pruned = await prune(repository, {
+    keep,
+    series,
+    discardOldBlocks,
+    spared: manifest.id,
+  }).catch((error: unknown) => {
+    if (!(error instanceof CodedError)) throw error;
+    return { kept: 1, deleted: 0, failure: deletionFailure(error) };
+  });
   return { ...checked, pruned };
 }
 

@@ -72,7 +72,7 @@ export const isFaultOfBackup = (error: unknown): boolean =>
   error instanceof CodedError && error.code in STATE_OF_CODE;
 
 /** Whether a restore may take it without being asked to. */
-const isCandidate = (folder: Folder, cuts: readonly Cut[]): boolean =>
+export const isCandidate = (folder: Folder, cuts: readonly Cut[]): boolean =>
   folder.names.has(VERIFIED) && cutWith(cuts, "given-up", folder) === undefined;
 
 /** Every method throws what the bucket does. */

@@ -26,15 +26,19 @@ import { readGenesis } from "../daemon/genesis-file.ts";
 import { finished, walPath } from "../daemon/open-chain.ts";
 import { forgetTrust } from "../daemon/sync/pending-trust.ts";
 import { cutWith, isBefore, isInCut, readCuts, recordCut } from "./cuts.ts";
-import type { Folder, Repository } from "./repository.ts";
+import type { Manifest } from "./layout.ts";
+import { findComplete } from "./old-blocks.ts";
+import { type Folder, isFaultOfBackup, type Repository } from "./repository.ts";
 import { type AppendOptions, appendBlocks } from "./shipped/append-blocks.ts";
 import { type EndChoice, restorePointOf } from "./shipped/restore-point.ts";
 import { verifiedBlocks } from "./shipped/verify-blocks.ts";
 import { type ChainSink, type VerifyOptions, verifyBackup } from "./verify.ts";
 
 export interface CheckOptions extends EndChoice, Pick<VerifyOptions, "signers"> {
-  /** The newest verified backup by default. */
+  /** By default the newest verified backup, or an older one that reaches as far and has block 1. */
   readonly id?: string | undefined;
+  /** Older blocks are verified, but not stored. 0 stores all. */
+  readonly retainBlocks?: number | undefined;
 }
 
 export interface RestoreOptions
@@ -43,8 +47,6 @@ export interface RestoreOptions
     Pick<ChainCopyOptions, "dataDir" | "publicKey"> {
   /** Written if it is missing, and otherwise checked. */
   readonly genesisFile?: string | undefined;
-  /** Older blocks are verified, but not stored. 0 stores all. */
-  readonly retainBlocks?: number | undefined;
   /** As store.singleCertificate. Default: as in the database that was backed up. */
   readonly singleCertificate?: boolean | undefined;
 }
@@ -52,7 +54,7 @@ export interface RestoreOptions
 /**
  * The backup and the last block that the options select. `earlierEnd` is set if an earlier restore has left out that
  * block. `needsLastHash` is set if the bucket also has blocks from after that restore: they may be of another branch,
- * which has the same heights.
+ * which has the same heights. `pruned` is the newer backup without block 1, if one was passed over.
  * @param folders those of the backups to choose from.
  */
 export async function chooseEnd(
@@ -61,14 +63,20 @@ export async function chooseEnd(
   options: CheckOptions,
 ) {
   const cuts = await readCuts(repository);
-  const { manifest } = await repository.open(repository.choose(folders, options.id, cuts));
-  const point = await restorePointOf(repository.shipped, manifest, options, cuts);
+  const { id, retainBlocks = 0 } = options;
+  const { manifest: newest } = await repository.open(repository.choose(folders, id, cuts));
+  const end = await restorePointOf(repository.shipped, newest, options, cuts);
+  const lacksOldBlocks = id === undefined && retainBlocks === 0 && newest.firstHeight > 1;
+  const complete = lacksOldBlocks
+    ? await findComplete(repository, { folders, cuts }, end, options)
+    : undefined;
+  const { manifest, point } = complete ?? { manifest: newest, point: end };
   // The oldest cut, because a later one may also cover the blocks that followed it.
   const cut = cuts.find((each) => isInCut(each, point.backup));
   const needsLastHash =
     cut !== undefined && (await newestAfter(repository, cut.until)) !== undefined;
   const earlierEnd = (needsLastHash ? cut : cutWith(cuts, "left-out", point.backup))?.after;
-  return { manifest, point, cuts, earlierEnd, needsLastHash };
+  return { manifest, point, cuts, earlierEnd, needsLastHash, pruned: complete && newest };
 }
 
 /** The newest block in the bucket, if it is later than `block`. */
@@ -92,7 +100,7 @@ export async function recordLeftOut(repository: Repository, after: BlockPosition
 async function openChosen(repository: Repository, options: CheckOptions) {
   const { id, signers, lastHash, untilHeight } = options;
   const folders = await repository.folders(id);
-  const { manifest, point, earlierEnd, needsLastHash } = await chooseEnd(
+  const { manifest, point, earlierEnd, needsLastHash, pruned } = await chooseEnd(
     repository,
     folders,
     options,
@@ -111,7 +119,8 @@ async function openChosen(repository: Repository, options: CheckOptions) {
   if (earlierEnd !== undefined && !isEndNamed) throw new CodedError("BACKUP_LEFT_OUT", reason);
   const reading = await repository.genesis(manifest.id);
   const params = ledgerParamsOf(reading.genesis, reading.genesisHash);
-  return { manifest, ...reading, point, params, signers, isHashTrusted: lastHash !== undefined };
+  const isHashTrusted = lastHash !== undefined;
+  return { manifest, ...reading, point, params, signers, isHashTrusted, pruned };
 }
 
 /** Verifies the full backup. The shipped blocks are verified while the caller reads `later` to its end. */
@@ -127,14 +136,27 @@ async function verifyChosen(
   return { checked, head, later };
 }
 
+/** The usual advice gives up the blocks after a fault, although the newer backup may not need the faulty object. */
+function withPrunedAdvice(error: unknown, pruned: Manifest | undefined): unknown {
+  if (pruned === undefined || !(error instanceof CodedError) || !isFaultOfBackup(error))
+    return error;
+  const action = `To give up only the blocks below ${pruned.firstHeight}, pass --id ${pruned.id}. Otherwise: ${error.action}`;
+  return new CodedError(error.code, error.message, { cause: error, action });
+}
+
 /** @throws CodedError BACKUP_*, BUCKET_*, FORMAT_VERSION, RULES_UNSUPPORTED. */
 export async function checkInBucket(
   repository: Repository,
   options: CheckOptions,
 ): Promise<BackupChecked> {
-  const { checked, later } = await verifyChosen(repository, await openChosen(repository, options));
-  while ((await later.next()).done !== true);
-  return checked;
+  const chosen = await openChosen(repository, options);
+  try {
+    const { checked, later } = await verifyChosen(repository, chosen);
+    while ((await later.next()).done !== true);
+    return checked;
+  } catch (error) {
+    throw withPrunedAdvice(error, chosen.pruned);
+  }
 }
 
 /** @throws as checkInBucket, and DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*. */
@@ -176,7 +198,7 @@ export async function restoreFromBucket(
       return checked;
     } catch (error) {
       await Promise.allSettled([database.abandon()]);
-      throw error;
+      throw withPrunedAdvice(error, chosen.pruned);
     }
   });
   return aside === undefined ? made : { ...made, oldChain: aside };

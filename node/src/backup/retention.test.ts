@@ -30,12 +30,13 @@ it("keeps the newest verified ones, what is newer than all of them, and what is 
   expect(surplusOf(backups, { keep: 1, spared: "5" })).toEqual(["8", "4", "3"]);
 });
 
-it("counts no pruned backup against the complete ones, unless the newest is pruned", () => {
+it("counts no pruned backup against the complete ones, unless the old blocks are given up", () => {
   const from = (...heights: number[]) =>
     heights.map((firstHeight, i) => ({ id: String(i), state: "Verified" as const, firstHeight }));
   expect(surplusOf(from(1, 900, 1, 1), { keep: 2 })).toEqual(["3"]);
   expect(surplusOf(from(1, 1, 900, 1), { keep: 2 })).toEqual(["3", "2"]);
-  expect(surplusOf(from(950, 900, 1, 1), { keep: 2 })).toEqual(["3", "2"]);
+  expect(surplusOf(from(950, 900, 850, 1, 1), { keep: 1 })).toEqual(["4", "2", "1"]);
+  expect(surplusOf(from(950, 900, 1, 1), { keep: 2, discardOldBlocks: true })).toEqual(["3", "2"]);
 });
 
 it("deletes nothing without a newer verified backup, and leaves as many as it should", () => {

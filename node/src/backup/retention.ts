@@ -17,20 +17,21 @@ export interface Retention {
   /** At least 1. */
   readonly keep: number;
   readonly series?: string | undefined;
+  /** Lets a backup without block 1 take the place of one that has it. */
+  readonly discardOldBlocks?: boolean | undefined;
   /** The id of a backup that stays in any case. */
   readonly spared?: string | undefined;
 }
 
 /**
  * The ids to delete, the oldest first. What another release or chain wrote stays.
- * While the newest verified backup has block 1, pruned ones take the place of no other that has it.
+ * A pruned backup takes the place of none that has block 1.
  * @param backups of one series, the newest first.
  */
 export function surplusOf(
   backups: readonly Pick<ListedBackup, "id" | "state" | "firstHeight">[],
-  { keep, spared }: Retention,
+  { keep, spared, discardOldBlocks = false }: Retention,
 ): string[] {
-  const keepsOldBlocks = backups.find(({ state }) => state === "Verified")?.firstHeight === 1;
   const newer = { verified: 0, complete: 0 };
   const surplus: string[] = [];
   for (const { id, state, firstHeight } of backups) {
@@ -39,7 +40,7 @@ export function surplusOf(
     const needed = state === "Verified" || isUnknown ? Math.max(1, keep) : 1;
     const isOurs = state !== "Unsupported" && state !== "Foreign";
     const successors =
-      keepsOldBlocks && (firstHeight === 1 || isUnknown) ? newer.complete : newer.verified;
+      !discardOldBlocks && (firstHeight === 1 || isUnknown) ? newer.complete : newer.verified;
     if (isOurs && successors >= needed && id !== spared) surplus.push(id);
     if (state !== "Verified") continue;
     newer.verified += 1;

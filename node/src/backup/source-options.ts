@@ -21,6 +21,7 @@ export interface TokenFlags {
 export interface SeriesFlags {
   readonly noteFile?: string;
   readonly keep?: number;
+  readonly discardOldBlocks?: boolean;
   readonly series?: string;
 }
 
@@ -34,6 +35,12 @@ export const keepOption = (): Option =>
     "--keep <count>",
     "delete all but this many verified backups of the series, and its leftovers",
   ).argParser(wholeNumber(1, MAX_KEEP));
+
+export const discardOption = (): Option =>
+  new Option(
+    "--discard-old-blocks",
+    "let --keep delete a backup that has block 1 in favour of a pruned one. Also set by TIMED_DISCARD_OLD_BLOCKS",
+  ).env("TIMED_DISCARD_OLD_BLOCKS");
 
 export const usage = (reason: string): CodedError => new CodedError("CLI_USAGE", reason);
 

@@ -5,11 +5,13 @@
 import { once } from "node:events";
 import { get as httpGet, type IncomingMessage } from "node:http";
 import { get as httpsGet } from "node:https";
+import { json } from "node:stream/consumers";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
 import { typeInJson } from "@timecoin/protocol/types/stored-formats";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
+import * as z from "zod";
 import { type FirstConnection, NO_WAIT } from "../adapters/http/first-connection.ts";
 import {
   About,
@@ -83,6 +85,26 @@ export async function blocksAfter(options: SourceOptions, after: Height): Promis
   }
 }
 
+/** The part of /status that shows whether the node may be behind. */
+const SourceStatus = z.object({
+  emptyBlockIntervalMs: z.int(),
+  sync: z.object({ state: z.string() }),
+  validators: z.object({ count: z.int(), quorum: z.int() }),
+  peers: z.object({ validators: z.int() }),
+  self: z.object({ validator: z.boolean() }),
+});
+export type SourceStatus = z.infer<typeof SourceStatus>;
+
+/** @throws CodedError BACKUP_SOURCE_*. */
+export async function statusOf(options: SourceOptions): Promise<SourceStatus> {
+  const source = new Source(options, SHIPPING_IDLE_MS);
+  try {
+    return await source.status();
+  } finally {
+    source.close();
+  }
+}
+
 class Source {
   readonly #options: SourceOptions;
   readonly #idleMs: number;
@@ -112,6 +134,13 @@ class Source {
     }
   }
 
+  async status(): Promise<SourceStatus> {
+    const response = await this.#request("/status", "application/json");
+    const status = SourceStatus.safeParse(await this.#awaited(json(response))).data;
+    if (status !== undefined) return status;
+    throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "its /status has the format of another release");
+  }
+
   close(): void {
     this.#closed.abort();
   }
@@ -132,7 +161,7 @@ class Source {
     return Buffer.from(frame.payload).toString();
   }
 
-  async #request(path: string): Promise<IncomingMessage> {
+  async #request(path: string, type = CHAIN_STREAM_TYPE): Promise<IncomingMessage> {
     const { from, token, firstConnection = NO_WAIT } = this.#options;
     const signal = AbortSignal.any([this.#options.signal, this.#closed.signal]);
     const options = { headers: { authorization: `Bearer ${token}` }, signal, agent: false };
@@ -145,7 +174,7 @@ class Source {
     };
     const [response] = await this.#awaited(firstConnection.send(send, signal));
     const { statusCode: status = 0, headers } = response;
-    if (status === 200 && headers["content-type"] === CHAIN_STREAM_TYPE) return response;
+    if (status === 200 && headers["content-type"]?.split(";")[0] === type) return response;
     const code = status >= 500 ? "BACKUP_SOURCE_FAILED" : "BACKUP_SOURCE_UNSUPPORTED";
     throw this.#error(...(REFUSALS[status] ?? [code, `it sends no chain (HTTP ${status})`]));
   }

@@ -91,6 +91,7 @@ export async function ship(
     sources: sourcesOf(flags),
     series: seriesOf(flags),
     keep: flags.keep,
+    discardOldBlocks: flags.discardOldBlocks,
     intervalMs: msOfSeconds(flags.interval),
     // A message may quote the bucket's content.
     log: (line) => void process.stderr.write(`${shortened(printable(line), MAX_LINE)}\n`),

@@ -9,6 +9,7 @@ import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import type { BlockHeader } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import type { Backup, LastBlock, ShippingStatus } from "@timecoin/sdk/node/backup";
+import { BEHIND_ACTION, FRESH_MS, whyBehind } from "../behind.ts";
 import { type CreateOptions, createBackup } from "../create.ts";
 import { freeDeadBuffers } from "../dead-buffers.ts";
 import type { Repository } from "../repository.ts";
@@ -20,12 +21,11 @@ import { type BlockRange, encodeObject, lastBlockOf, rangeOf } from "./shipped-o
 const RECHECK_MS = 3_600_000;
 /** A full backup loads its node, so the next one begins only this many intervals after its end. */
 const INTERVALS_BEFORE_NEXT_FULL = 12;
-/** If a node's last block is older, the next request goes to another node, which may be further ahead. */
-const STALE_MS = 10_000;
 
 type Source = Omit<SourceOptions, "signal">;
 
-export interface ShipperOptions extends Pick<CreateOptions, "series" | "keep" | "signal"> {
+export interface ShipperOptions
+  extends Pick<CreateOptions, "series" | "keep" | "discardOldBlocks" | "signal"> {
   readonly repository: Repository;
   /** At least one. */
   readonly sources: readonly Source[];
@@ -38,6 +38,12 @@ export interface ShipperOptions extends Pick<CreateOptions, "series" | "keep" | 
 
 interface Received extends SentBlocks {
   readonly batch?: { readonly range: BlockRange; readonly first: BlockHeader };
+}
+
+/** A node whose last block is in the bucket. */
+interface Level {
+  readonly source: Source;
+  readonly last: LastBlock;
 }
 
 export class Shipper {
@@ -123,7 +129,7 @@ export class Shipper {
   async #ship(position: Position | NoPosition, startedAtMs: number): Promise<boolean> {
     const errors: CodedError[] = [];
     let gap: { readonly source: Source; readonly reason: string } | undefined;
-    let isComplete = false;
+    const level: Level[] = [];
     for (const source of this.#sources) {
       const received = await this.#receive(source, position).catch((error: unknown) => {
         if (!(error instanceof CodedError)) throw error;
@@ -132,16 +138,17 @@ export class Shipper {
       const found = received && continuationOf(position, received.about, received.batch?.first);
       if (received !== undefined && found === "Follows" && "last" in position) {
         const hasMore = await this.#write(position, received);
-        if (!hasMore) this.#completeAt(startedAtMs);
-        if (Date.now() - Date.parse(received.about.blockTime) > STALE_MS) this.#askLast(source);
+        // Another node may be further ahead.
+        if (Date.now() - Date.parse(received.about.blockTime) > FRESH_MS) this.#askLast(source);
+        if (!hasMore) await this.#completeBy([{ source, last: received.about }], startedAtMs);
         return hasMore;
       }
       this.#askLast(source);
       if (typeof found === "object") gap ??= { source, reason: found.reason };
-      isComplete ||= found === "Same";
+      if (received !== undefined && found === "Same") level.push({ source, last: received.about });
     }
     if (gap !== undefined) this.#closeGap(gap.source, gap.reason, startedAtMs);
-    else if (isComplete) this.#completeAt(startedAtMs);
+    else if (level.length > 0) await this.#completeBy(level, startedAtMs);
     else
       throw errors[0] ?? new CodedError("BACKUP_SOURCE_FAILED", "every node is behind the bucket");
     return false;
@@ -179,6 +186,18 @@ export class Shipper {
     return batch.range.height < about.height;
   }
 
+  /** @throws CodedError BACKUP_SOURCE_* unless one of these nodes is known to have the chain's last block. */
+  async #completeBy(nodes: readonly Level[], atMs: number): Promise<void> {
+    const { signal } = this.#options;
+    const reasons: string[] = [];
+    for (const { source, last } of nodes) {
+      const reason = await whyBehind({ ...source, signal }, last);
+      if (reason === undefined) return this.#completeAt(atMs);
+      reasons.push(reason);
+    }
+    throw new CodedError("BACKUP_SOURCE_FAILED", reasons.join("; "), { action: BEHIND_ACTION });
+  }
+
   /** The blocks after an unfinished full backup cannot be restored yet. */
   #completeAt(atMs: number): void {
     if (this.#full !== undefined || this.#position === undefined) return;
@@ -208,12 +227,12 @@ export class Shipper {
 
   /** Never rejects. */
   async #makeFull(source: Source): Promise<void> {
-    const { repository, series, keep, signal, note, log } = this.#options;
+    const { repository, series, keep, discardOldBlocks, signal, note, log } = this.#options;
     const onBegin = (id: string, last: LastBlock): void => {
       this.#position = { timeline: { id, series }, last: lastBlockOf(last) };
     };
     try {
-      const options = { ...source, signal, series, keep, note: note(), onBegin };
+      const options = { ...source, signal, series, keep, discardOldBlocks, note: note(), onBegin };
       const { backup, pruned } = await createBackup(repository, options);
       [this.#lastFull, this.#fullFailure] = [backup, undefined];
       log(`verified ${backup.id}: blocks ${backup.firstHeight} to ${backup.height}`);

@@ -10,6 +10,7 @@ import { ATTEMPT_ANNOTATION, MEMBERS_ANNOTATION, NOT_BACKED_UP } from "../labels
 import { CONFIG_FOLDER } from "../member/paths.ts";
 import { portsOf } from "../ports.ts";
 import { resourcesBeside } from "../resources-beside.ts";
+import { discardsOldBlocks } from "../storage/retention.ts";
 import {
   CONTAINER_NAME,
   configMount,
@@ -127,6 +128,10 @@ export function backupPod(context: BuildContext, upload: Upload): Manifest {
       `--series=${network.uid}`,
       ...(keep === undefined ? [] : [`--keep=${keep}`]),
     ],
+    // An older image would refuse the flag.
+    env: discardsOldBlocks(network.spec)
+      ? [{ name: "TIMED_DISCARD_OLD_BLOCKS", value: "true" }]
+      : [],
     annotations: {
       [ATTEMPT_ANNOTATION]: `${attempt}`,
       [MEMBERS_ANNOTATION]: formatSavedMembers(genesis, network),

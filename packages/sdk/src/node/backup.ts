@@ -86,7 +86,7 @@ export type BackupRestored = z.infer<typeof BackupRestored>;
 export const ShippingStatus = z.object({
   /** The last block that a restore would reach. Absent while that is unknown. */
   shipped: LastBlock.optional(),
-  /** The time since the bucket last had every block of a node, or since the command started. */
+  /** The time since the bucket was last known to have every block of the chain, or since the command started. */
   lagSeconds: z.number().min(0),
   /** Why the command is making a full backup, while it does. */
   fullBackupReason: z.string().optional(),
@@ -105,7 +105,10 @@ export const BackupSeries = z.object({
   name: z.string().max(63),
   /** Of its backups in any state, and of its shipped blocks. To the second. */
   newestBlockTime: z.iso.datetime(),
-  /** The newest backup that is marked as verified, and that no restore has given up. It may be damaged. */
+  /**
+   * The newest backup that is marked as verified, and that no restore has given up. It may be damaged. If it is pruned,
+   * an older one with block 1 takes its place, here and in `backup`, provided that its shipped blocks reach as far.
+   */
   newestVerifiedId: z.string().optional(),
   /** The newest full backup that can be opened, and its note. A verified backup is preferred. */
   backup: Backup.optional(),

@@ -10,7 +10,7 @@ import {
   ON_REQUEST,
   type Spec,
 } from "../../../../test/backup-bench.ts";
-import { argsOf } from "../../../../test/fake-bucket.ts";
+import { argsOf, envOf } from "../../../../test/fake-bucket.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { KEPT_TASKS } from "../../../plan/backup/schedule.ts";
 import { MAX_ATTEMPTS } from "../../../plan/backup/upload.ts";
@@ -73,6 +73,16 @@ it("keeps the newest backups and a few tasks, makes up for missed runs once, and
     ["demo-node"],
   ]);
   expect(bench.cluster.evicted).toEqual([]);
+});
+
+it.each([
+  [{}, undefined],
+  [{ discardOldBlocksOf: "demo-1" }, "true"],
+])("lets a pruned backup displace a complete one only by name: %j", async (spec, value) => {
+  world.bucket.slow.add("create");
+  await begin(spec);
+  await world.until(isRunning);
+  expect(envOf(backupPod() ?? expect.unreachable())["TIMED_DISCARD_OLD_BLOCKS"]).toBe(value);
 });
 
 it("gives its pod no key, claim or credential in the open, and the connections that it needs", async () => {

@@ -58,11 +58,18 @@ function choiceOf(facts: Facts, { spec, status }: TimeCoinTask, subject: MemberF
 function ownBackupOf(facts: Facts, task: TaskSpec, subject: MemberFacts): StoredBackup | undefined {
   const { spec, status } = facts.network;
   const isForAll = task.member === undefined;
-  const isDefault = !isForAll && (task.backupId ?? task.lastHash ?? task.untilHeight) === undefined;
-  const own = isDefault ? backupFor(facts, subject) : status.backup?.last;
+  const isDefault = (task.backupId ?? task.lastHash ?? task.untilHeight) === undefined;
+  const preferred = isForAll ? backupForAll(facts) : backupFor(facts, subject);
+  const own = isDefault ? preferred : status.backup?.last;
   if (spec.restore?.bucket !== undefined) return isForAll ? undefined : own;
   const isRestored = spec.restore !== undefined && status.restore?.hasData === true;
   return own ?? (isRestored ? status.restore?.backup : undefined);
+}
+
+/** All members take an older backup that has block 1, if its shipped blocks continue beyond the last backup. */
+function backupForAll({ network }: Facts): StoredBackup | undefined {
+  const { last, lastComplete } = network.status.backup ?? {};
+  return (lastComplete?.shippedHeight ?? 0) > (last?.height ?? 0) ? lastComplete : last;
 }
 
 /** An archive takes an older backup that has block 1, if its peers still have the blocks after that backup. */
