@@ -57,6 +57,11 @@ it("drops nothing and creates nothing where no node has run", async () => {
   expect(files()).toEqual(before);
 });
 
+it("refuses to drop in the folder above a data directory", async () => {
+  await restoreChain(options("data"));
+  await expect(dropChain(options("."))).rejects.toMatchObject({ code: "DATA_DIR_MISSING" });
+});
+
 it("sets a chain aside once if the drop is repeated", async () => {
   await restoreChain(options("data"));
   const drop = (): Promise<string> => dropChain({ ...options("data"), keepOld: true });

@@ -177,7 +177,10 @@ export const signStateWarning = ({ dataDir }: Pick<ChainCopyOptions, "dataDir">)
 export async function dropChain({ dataDir, keepOld }: ChainCopyOptions): Promise<string> {
   const none = `nothing to drop: ${dataDir} has no chain`;
   refuseBackup(dataDir);
-  if (!isDataDir(dataDir) && !existsSync(chainDirectory(dataDir))) return none;
+  // The folder of a node's configuration is easily mistaken for the dataDir in it.
+  const names = existsSync(dataDir) ? readdirSync(dataDir) : [];
+  const hasData = [".", ...names].some((name) => isDataDir(join(dataDir, name)));
+  if (!hasData && !existsSync(chainDirectory(dataDir))) return none;
   requireDataDir(dataDir);
   return await whileDown(dataDir, async () => {
     const target = realDirectory(chainDirectory(dataDir));
