@@ -300,4 +300,27 @@ describe("at a node that names no block in its events", () => {
     expect((await resumed.next()).value).toMatchObject({ txid, height: blocks + 2 });
     await resumed.return();
   });
+
+  it("continues from the restored height if the last surviving sale is pruned", async () => {
+    await serve();
+    await job(1);
+    const running = network.payments(TO, { fromHeight: 0 });
+    const kept = (await running.next()).value?.networkCursor ?? "";
+    await running.return();
+    grow(2);
+    const { txid } = await job(2);
+    const { block, header } = node.api.store;
+    Object.assign(node.api.store, {
+      base: () => 2,
+      block: (height: number) => (height < 2 ? undefined : block(height)),
+      header: (height: number) => (height < 2 ? undefined : header(height)),
+    });
+    await expect(network.isUndone(kept)).rejects.toMatchObject({
+      code: "RPC_NOT_FOUND",
+      action: expect.stringContaining("the next height as fromHeight"),
+    });
+    const resumed = network.payments(TO, { fromHeight: 4 });
+    expect((await resumed.next()).value).toMatchObject({ txid, height: 4 });
+    await resumed.return();
+  });
 });

@@ -44,5 +44,9 @@ export async function checkMark(client: RpcClient, mark: BlockMark): Promise<Blo
   if (mark.hash === "") return mark;
   const reason = `${client.url} does not show block ${height}, so it cannot show that no restore has undone that block`;
   // A load balancer may have asked another node for the hash.
-  throw new CodedError(height < baseHeight ? "RPC_NOT_FOUND" : "NODE_BEHIND", reason);
+  if (height >= baseHeight) throw new CodedError("NODE_BEHIND", reason);
+  throw new CodedError("RPC_NOT_FOUND", reason, {
+    action:
+      "Add a node that keeps all blocks to connect(). If there is none and the chain was restored, take back the payments above the restored height, and start with the next height as fromHeight (docs/incidents/applications.md#shops).",
+  });
 }

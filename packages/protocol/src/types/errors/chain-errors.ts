@@ -31,7 +31,7 @@ export const CHAIN_ERRORS = {
   ),
   KEY_NOT_VALIDATOR: entry(
     "The validator key is not in the genesis, and has not joined in any block that this node has. It cannot vote unless it joined later.",
-    "Check keys.validatorKeyFile and genesisFile: was the genesis created with this key? A new validator joins with `time-cli validator register`. A full node needs no validator key.",
+    "If a restore has undone the rotation to this key, set keys.validatorKeyFile to the old key again. Otherwise check keys.validatorKeyFile and genesisFile: was the genesis created with this key? A new validator joins with `time-cli validator register`. A full node needs no validator key.",
   ),
   KEY_PAIR_MISMATCH: entry(
     "The chain lists a different node key for this validator. Other nodes accept its votes only over links authenticated with that key, so it could never sign.",
