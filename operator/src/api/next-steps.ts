@@ -397,6 +397,13 @@ export const NEXT_STEPS = {
     text: (_, { value }) =>
       `set spec.restore.untilHeight to ${value}, or repeat the plugin's restore with --until-height ${value}. That leaves out the later shipped blocks`,
   },
+  RestoreUntilHeight: {
+    meaning:
+      "Run a Restore task from the bucket with `untilHeight` set to `value`, for `member` or else for all members. The shipped blocks above that height are left out.",
+    guide: "incidents/restore.md#if-a-shipped-object-is-damaged",
+    text: (network, { member, value }) =>
+      `run ${plugin(network, `restore ${network.name}${member === undefined ? "" : ` --member ${member}`} --source Bucket --until-height ${value}`)}, which leaves out the later shipped blocks`,
+  },
   GiveUpBlocks: {
     meaning:
       "Set `spec.restore.giveUpBlocksUntil` to `value`. The payments in those blocks are undone.",
@@ -500,9 +507,14 @@ export interface Advice {
   readonly nextSteps: readonly NextStep[];
 }
 
+const STEPS_BEGIN = ". Next step: ";
+
+/** The cause in the message of an advice. */
+export const causeIn = (message: string): string => message.split(STEPS_BEGIN)[0] ?? message;
+
 export function advice(cause: string, ...nextSteps: readonly NextStep[]): Advice {
   const steps = nextSteps.map(({ message }) => message).join(". If you cannot, ");
-  return { message: steps === "" ? cause : `${cause}. Next step: ${steps}`, nextSteps };
+  return { message: steps === "" ? cause : `${cause}${STEPS_BEGIN}${steps}`, nextSteps };
 }
 
 export const MAX_NEXT_STEPS = 8;

@@ -79,7 +79,7 @@ import {
   signerObjectsOf,
   tasksOn,
 } from "./stores.ts";
-import { snapshotsOf } from "./task/task-runs.ts";
+import { lastBucketRestoreOf, snapshotsOf } from "./task/task-runs.ts";
 import { withHeldImages } from "./upgrade/held-images.ts";
 import { withKnownTag } from "./upgrade/ignored-tag.ts";
 import { withKeptPins, withoutPin } from "./upgrade/pins.ts";
@@ -152,7 +152,8 @@ export async function observe(
   const found = { network: held, genesis, live, ...keys, leftovers, experiments, tasks };
   const signers = await readSigners(options, { network, members, live }, from);
   const snapshots = snapshotsOf(options.reflectors, network);
-  const observation = factsFrom(options, { ...found, genesisObject, signers, snapshots });
+  const runs = { snapshots, lastBucketRestore: lastBucketRestoreOf(options.reflectors, network) };
+  const observation = factsFrom(options, { ...found, genesisObject, signers, ...runs });
   return from === "Stores" ? observation : await withBackup(options, observation);
 }
 
@@ -186,7 +187,10 @@ interface FactSources extends Pick<ObserveOptions, "clock" | "parsedNodes"> {
 }
 
 type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
-  Partial<Pick<Facts, "experiments" | "tasks" | "snapshots"> & Pick<Observation, "genesisObject">> &
+  Partial<
+    Pick<Facts, "experiments" | "tasks" | "snapshots" | "lastBucketRestore"> &
+      Pick<Observation, "genesisObject">
+  > &
   Pick<ReadContext, "live" | "signers" | keyof Identities>;
 
 /** Derives the facts from objects that were already read, as the plugin does too. */
@@ -218,6 +222,7 @@ export function factsFrom(options: FactSources, found: Found): Observation {
     experiments,
     tasks,
     snapshots: found.snapshots,
+    lastBucketRestore: found.lastBucketRestore,
     workers: workerFactsOf(live.pods.values()),
   };
   const held = mustHoldPruning(facts) ? { network: { ...network, holdsPruning: true } } : {};

@@ -460,6 +460,8 @@ export interface Facts {
   readonly workers: readonly WorkerFacts[];
   /** The finished Snapshot tasks, the oldest first. */
   readonly snapshots?: readonly Pick<TimeCoinTask, "spec" | "status">[] | undefined;
+  /** The newest Restore task whose source is the bucket, finished or not. */
+  readonly lastBucketRestore?: Pick<TimeCoinTask, "name" | "status"> | undefined;
 }
 
 /** The maximum age of a response that may justify a disruption. */

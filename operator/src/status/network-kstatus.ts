@@ -14,6 +14,7 @@ import { outdatedMembers } from "../plan/permits/rollout.ts";
 import { outdatedText } from "../plan/progress.ts";
 import { hasNeverStarted } from "../plan/validation/spec-checks.ts";
 import type { Assessment } from "./conditions.ts";
+import { avoidingDamagedObject } from "./damaged-object.ts";
 import { noProgress, repairUnderWay } from "./no-progress.ts";
 
 /** The other reasons of ScaleRefused may resolve by themselves (blocked-scaling.ts), or are a planned manual step. */
@@ -30,7 +31,7 @@ const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
 export function networkKstatus(facts: Facts, assessment: Assessment): Kstatus {
   const work = openWork(facts, assessment);
   const fault = whyStalled(facts, assessment);
-  if (fault !== undefined) return stalled(fault);
+  if (fault !== undefined) return stalled(avoidingDamagedObject(facts, fault));
   if (work === undefined) return SETTLED;
   const { DisruptionBlocked } = assessment.conditions;
   return DisruptionBlocked.reason === "DataAtRisk" ? stalled(DisruptionBlocked) : reconciling(work);

@@ -190,6 +190,10 @@ export const STEPS: Readonly<Record<NextAction, Step>> = {
   MoveMember: (_, { member }) => ({ action: "Move", member }),
 
   RestoreBackup: (run) => newestOwnBackup(run) !== undefined && restoreOf({ value: "Bucket" }),
+  RestoreUntilHeight: (_, { member, value }) => ({
+    ...restoreOf({ member, value: "Bucket" }),
+    untilHeight: Number(value),
+  }),
   ContinueFromBackup: (run, { value: expectedGenesisHash }) =>
     commit(run, {
       expectedGenesisHash,

@@ -33,5 +33,11 @@ export const runsOf = (
     })
     .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
 
+export const lastBucketRestoreOf = (
+  reflectors: Reflectors,
+  network: Network,
+): TaskRun | undefined =>
+  runsOf(reflectors, network, "Restore").findLast(({ spec }) => spec.source === "Bucket");
+
 export const snapshotsOf = (reflectors: Reflectors, network: Network): readonly TaskRun[] =>
   runsOf(reflectors, network, "Snapshot").filter(isFinished);

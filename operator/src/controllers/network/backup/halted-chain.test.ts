@@ -6,6 +6,7 @@ import { type Features, NO_OPERATIONS } from "../../../../test/model/recovery-fe
 import { runRecovery, type Script } from "../../../../test/model/recovery-histories.ts";
 import { MINUTE_MS } from "../../../../test/model/recovery-run.ts";
 import { approve, restoreKeys, STEPS } from "../../../../test/model/recovery-steps.ts";
+import type { TaskFields } from "../../../../test/task-bench.ts";
 import { STATEMENT } from "../../../api/backup-spec.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
 
@@ -103,6 +104,47 @@ it.each([
     expect(steps).toMatch(expected);
   },
 );
+
+it("advises a height after a damaged object has refused the Restore of a chain that had data", async () => {
+  const steps = await stepsAfter({ bucket: "own", shipping: "intact" }, async (run) => {
+    await run.runFor(2 * MINUTE_MS);
+    FAULTS.loseValidatorClaims(run);
+    const { shipped } = run.world.kubelet.commands.bucket;
+    const [intact, damaged] = shipped.timelines[0]?.objects.slice(-3) ?? [];
+    Object.assign(damaged ?? {}, { isDamaged: true });
+    run.hasUnnoticedLoss = true;
+    run.judge.acceptLosses();
+    const refusedTask = async (fields: TaskFields) => {
+      const name = run.createTask(fields);
+      await run.runFor(MINUTE_MS, () => approve(run, name));
+      await run.runFor(
+        10 * MINUTE_MS,
+        () =>
+          run.status.nextSteps?.some(
+            ({ action, object }) => action === "PutObjectBack" && object === name,
+          ) === true,
+      );
+      return name;
+    };
+    const object = await refusedTask({ action: "Restore", source: "Bucket" });
+    const until = { action: "RestoreUntilHeight", value: `${intact?.last.height}` };
+    expect(run.status.nextSteps?.slice(1, 3)).toMatchObject([
+      { action: "PutObjectBack", object },
+      until,
+    ]);
+    const name = run.createTask((await STEPS.RestoreUntilHeight(run, until)) as TaskFields);
+    await run.runFor(MINUTE_MS, () => approve(run, name));
+    await run.runFor(MINUTE_MS);
+    await run.runFor(10 * MINUTE_MS, () => run.status.nextSteps?.length === 2);
+    // The members have the intact blocks, so no height is advised again.
+    await refusedTask({ action: "Restore", source: "Bucket", member: "val-0" });
+    expect(run.status.nextSteps?.map(({ action }) => action)).toEqual([
+      "PutObjectBack",
+      "ContinueFromBackup",
+    ]);
+  });
+  expect(steps).toMatch(/^ContinueFromBackup \w+, RecoverQuorum$/);
+});
 
 it("continues a restore whose deleted task has filled some PVCs", async () => {
   await stepsAfter({ bucket: "own", others: "external" }, async (run) => {
