@@ -4,6 +4,7 @@ import type { TimeCoinNetwork } from "../../api/network.ts";
 import { parseSavedMembers } from "../../desired/backup/saved-members.ts";
 import type { GenesisValidatorFacts } from "../../desired/context.ts";
 import { genesisConfigMap } from "../../desired/keys/genesis-config-map.ts";
+import { VAULT_KEY_FILE } from "../../desired/keys/keys-secret.ts";
 import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
 import { keysName } from "../../desired/names.ts";
 import type { KubeObject } from "../../kube/types.ts";
@@ -75,7 +76,8 @@ function checkOther(network: string, key: KubeObject, file: KeysFile): KeyCheck 
   if (saved === undefined) return { name, secret, state: "Missing" };
   if (isTreasury(saved) && !fileIn(saved, TREASURY_KEY_FILE).ok)
     return { name, secret, state: "Damaged" };
-  return { name, secret, state: hasSameData(saved, key) ? "Saved" : "OtherKey" };
+  if (!hasSameData(saved, key)) return { name, secret, state: "OtherKey" };
+  return { name, secret, state: saved.data?.[VAULT_KEY_FILE] === undefined ? "Saved" : "InVault" };
 }
 
 function rotationNotes(
@@ -136,7 +138,7 @@ export async function checkKeys(
         ]),
       ]),
       `${file.path} has ${usable} of ${checks.length} validator keys of ${against}`,
-      ...vaultNote(checks),
+      ...vaultNote(keys),
       ...validators.flatMap((validator) => rotationNotes(network, validator, file)),
     ],
     // A backup has its own copy of the genesis.
