@@ -1,6 +1,7 @@
 /** Runs the plugin against the fake API server. The operator continues whenever the plugin waits for it. */
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
+import { objectIn } from "../src/observe/object-facts.ts";
 import { runPlugin } from "../src/plugin/program.ts";
 import type { BackupBench, Spec } from "./backup-bench.ts";
 import { NAMESPACE } from "./kube-harness.ts";
@@ -16,6 +17,8 @@ export class BenchKubectl {
   /** All arguments of kubectl, and all output of the plugin. */
   transcript = "";
   readonly #world: BackupBench;
+  /** The entries that the plugin has added to the network's managedFields. */
+  readonly #managers: JsonObject[] = [];
 
   constructor(world: BackupBench) {
     this.#world = world;
@@ -66,6 +69,17 @@ export class BenchKubectl {
     bench.applyNetwork({ spec: { ...Object.fromEntries(kept), ...spec } });
   }
 
+  /** `kubectl apply --server-side` takes over the fields of `kubectl create`, so only those of another manager stay. */
+  applyOnServer(spec: Spec): void {
+    const { bench } = this.#world;
+    const live = bench.object("TimeCoinNetwork", "demo");
+    const managed = this.#managers.flatMap((entry) =>
+      Object.keys(objectIn(objectIn(entry, "fieldsV1"), "f:spec") ?? {}),
+    );
+    const kept = Object.entries(live?.spec ?? {}).filter(([name]) => managed.includes(`f:${name}`));
+    bench.applyNetwork({ spec: { ...Object.fromEntries(kept), ...spec } });
+  }
+
   async #create(item: KubeObject): Promise<void> {
     const { bench } = this.#world;
     const metadata = { ...item.metadata, namespace: NAMESPACE };
@@ -80,11 +94,12 @@ export class BenchKubectl {
 
   async #patch(kind: Kind, name: string, flag: string): Promise<void> {
     const patch = JSON.parse(flag.replace("--patch=", "")) as JsonObject | JsonObject[];
-    // The plugin's only JSON patch sets the list of members in its last step.
-    const merge = Array.isArray(patch)
-      ? { spec: { validators: { members: patch.at(-1)?.["value"] } } }
-      : patch;
-    await this.#world.bench.patchForeign(kind, name, merge);
+    const { bench } = this.#world;
+    if (!Array.isArray(patch)) return await bench.patchForeign(kind, name, patch);
+    // The last step of a JSON patch of the plugin adds a field manager, or sets the list of members.
+    const { path, value } = patch.at(-1) ?? {};
+    if (path === "/metadata/managedFields/-") this.#managers.push(value as JsonObject);
+    else await bench.patchForeign(kind, name, { spec: { validators: { members: value } } });
   }
 
   async #get(kind: Kind, name: string): Promise<string> {

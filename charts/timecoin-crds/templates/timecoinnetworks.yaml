@@ -5499,6 +5499,15 @@ spec:
                         as the status shows it"
                       type: string
                       maxLength: 512
+                    revokedRecipients:
+                      maxItems: 4200
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 256
+                      description: Recipients that reencrypt-keys had revoked. The restored genesis lists them, so they
+                        get no keys. The plugin's restore takes them from the saved keys
+                      x-kubernetes-list-type: atomic
                     bucket:
                       description: Where the backup is. Defaults to spec.backup.bucket
                       type: object
@@ -6906,6 +6915,27 @@ spec:
                   required:
                     - state
                     - message
+                revoked:
+                  type: object
+                  properties:
+                    recipients:
+                      maxItems: 4200
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 256
+                      description: They get no keys, even if the spec lists them
+                      x-kubernetes-list-type: atomic
+                    genesisUID:
+                      type: string
+                      maxLength: 64
+                      description: UID of the ConfigMap that listed them
+                  required:
+                    - recipients
+                    - genesisUID
+                  description: The recipients that reencrypt-keys has revoked, copied from the annotation
+                    timecoin.dev/revoked-recipients of the genesis ConfigMap. A new ConfigMap
+                    inherits them
                 expiresAt:
                   description: When spec.ttl expires and the network is deleted
                   type: string

@@ -4,7 +4,7 @@
 import { z } from "zod";
 import { BucketSchema } from "./bucket-spec.ts";
 import { dateTime, duration, type Rule, text } from "./schema-parts.ts";
-import { StoredKeysSpecSchema } from "./stored-keys.ts";
+import { revokedList, StoredKeysSpecSchema } from "./stored-keys.ts";
 
 const DEFAULT_SCHEDULE = "0 2 * * *";
 const NEVER = "Never";
@@ -124,6 +124,9 @@ export const RestoreSpecSchema = z
       .describe(
         "Needed if spec.image may be older than the image that the chain last ran: that image, as the status shows it",
       ),
+    revokedRecipients: revokedList(
+      "Recipients that reencrypt-keys had revoked. The restored genesis lists them, so they get no keys. The plugin's restore takes them from the saved keys",
+    ).optional(),
     bucket: BucketSchema.optional().describe("Where the backup is. Defaults to spec.backup.bucket"),
   })
   .optional()

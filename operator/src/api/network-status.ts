@@ -17,7 +17,7 @@ import { RulesStatusSchema } from "./rules-spec.ts";
 import { atomic, dateTime } from "./schema-parts.ts";
 import { SignersStatusSchema } from "./signer-spec.ts";
 import { StorageStatusSchema } from "./storage-spec.ts";
-import { StoredKeysStatusSchema } from "./stored-keys.ts";
+import { RevokedRecipientsSchema, StoredKeysStatusSchema } from "./stored-keys.ts";
 import { TaskPermitSchema } from "./task-permit.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
 import { VotedOutSchema, VotesStatusSchema } from "./votes-spec.ts";
@@ -126,6 +126,7 @@ export const NetworkStatusSchema = z.object({
   backup: BackupStatusSchema,
   restore: RestoreStatusSchema,
   storedKeys: StoredKeysStatusSchema,
+  revoked: RevokedRecipientsSchema.optional(),
   expiresAt: dateTime.optional().describe("When spec.ttl expires and the network is deleted"),
   quorum: z
     .object({

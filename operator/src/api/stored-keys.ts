@@ -26,10 +26,35 @@ export const reencryptionOf = (network: {
  */
 export const REVOKED_ANNOTATION = "timecoin.dev/revoked-recipients";
 
-export const revokedRecipientsOf = (genesis: KubeObject | undefined): readonly string[] =>
-  genesis?.metadata.annotations?.[REVOKED_ANNOTATION]?.match(/[^\s,]+/g) ?? [];
-
 const RECIPIENT = /^\s*age1[02-9ac-hj-np-z]{58}\s*$/;
+
+/** Any other word is left out, because it may be an identity, and the list goes into the status. */
+export const revokedRecipientsOf = (genesis: KubeObject | undefined): readonly string[] =>
+  (genesis?.metadata.annotations?.[REVOKED_ANNOTATION] ?? "")
+    .split(/[\s,]+/)
+    .filter((each) => RECIPIENT.test(each));
+
+/** As many as fit into the 256 KiB of an object's annotations. */
+const MAX_REVOKED_RECIPIENTS = 4200;
+
+export const revokedList = (description: string) =>
+  z
+    .array(z.string().max(MAX_RECIPIENT_LENGTH))
+    .max(MAX_REVOKED_RECIPIENTS)
+    .describe(description)
+    .meta(atomic);
+
+export const RevokedRecipientsSchema = z
+  .object({
+    recipients: revokedList("They get no keys, even if the spec lists them"),
+    genesisUID: z.string().max(64).describe("UID of the ConfigMap that listed them"),
+  })
+  .describe(
+    `The recipients that reencrypt-keys has revoked, copied from the annotation ${REVOKED_ANNOTATION} of the genesis ConfigMap. A new ConfigMap inherits them`,
+  );
+
+export type RevokedRecipients = z.output<typeof RevokedRecipientsSchema>;
+
 const ONLY_RECIPIENTS =
   "each must be a public age recipient, age1 and 58 more characters, as `age-keygen -y` prints it. Never enter the identity AGE-SECRET-KEY-…";
 

@@ -64,6 +64,8 @@ export interface GenesisFacts {
   readonly roster: Roster;
   /** By member name, the UID of each validator's claim when the genesis was created. */
   readonly firstClaims: Readonly<Record<string, string>>;
+  /** As the ConfigMap lists them; absent if it lists none. */
+  readonly revokedRecipients?: readonly string[];
 }
 
 export interface OperatorSettings {

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { BackupBench, HOURLY } from "../../test/backup-bench.ts";
 import { BenchKubectl } from "../../test/bench-kubectl.ts";
+import { VAULT } from "../../test/fake-signers.ts";
 import { OWNED } from "../../test/operator-bench.ts";
 import { STATEMENT } from "../api/backup-spec.ts";
 import { KINDS } from "../kube/kinds.ts";
@@ -179,15 +180,34 @@ async function loseNamespace(fields: object = {}): Promise<string> {
   return `demo FILE --manifest=${manifest}`;
 }
 
+it("reports that the key of a former validator is in Vault", async () => {
+  const validators = { replicas: 4, signer: { vault: VAULT } };
+  world.bench.applyNetwork({ name: "other", spec: { validators } });
+  await world.bench.converge("other");
+  const { metadata, ...secret } =
+    world.bench.object("Secret", "other-val-0-keys") ?? expect.unreachable();
+  await world.restoreKey({
+    ...secret,
+    metadata: { ...metadata, name: "demo-val-4-keys", labels: {} },
+  });
+  await plugin("save-keys demo FILE");
+  expect(await plugin("check-keys demo FILE")).toMatch(
+    /^0 [^]*val-4-keys +InVault[^]*Back up Vault/,
+  );
+});
+
 const isFilling = () => world.bench.names("PersistentVolumeClaim").length > 0;
 
-it("continues a restore if the manifest is applied meanwhile", async () => {
-  await plugin(`restore ${await loseNamespace()} --statement=${STATEMENT} --no-wait`);
-  await world.until(isFilling);
-  kubectl.apply({ backup: HOURLY });
-  await world.reach("Ready", "Ready");
-  expect(world.status().restore?.state).toBe("Restored");
-});
+it.each(["apply", "applyOnServer"] as const)(
+  "continues a restore if the manifest is applied meanwhile (%s)",
+  async (apply) => {
+    await plugin(`restore ${await loseNamespace()} --statement=${STATEMENT} --no-wait`);
+    await world.until(isFilling);
+    kubectl[apply]({ backup: HOURLY });
+    await world.reach("Ready", "Ready");
+    expect(world.status().restore?.state).toBe("Restored");
+  },
+);
 
 it.each([
   ["has chosen its backup", () => world.status().restore?.backup !== undefined],

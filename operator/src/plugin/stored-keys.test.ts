@@ -19,7 +19,7 @@ import { GRANTED } from "../../test/kube-harness.ts";
 import { OWNED } from "../../test/operator-bench.ts";
 import { STATEMENT } from "../api/backup-spec.ts";
 import { parseNetwork } from "../api/network.ts";
-import { revokedRecipientsOf } from "../api/stored-keys.ts";
+import { REVOKED_ANNOTATION, revokedRecipientsOf } from "../api/stored-keys.ts";
 import { portable } from "../desired/keys/saved-objects.ts";
 import { ROSTER_ANNOTATION } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
@@ -71,6 +71,23 @@ async function plant(list: object, series = "intruder"): Promise<string> {
   const encrypter = new Encrypter();
   encrypter.addRecipient(RECIPIENT);
   return world.bucket.keys.add(series, await encrypter.encrypt(JSON.stringify(list)));
+}
+
+/** Returns the command that restores it, once the bucket's credentials are added. */
+function loseNamespace(): string {
+  const { bench, bucket } = world;
+  const manifest = saved("network.json", JSON.stringify(bench.object("TimeCoinNetwork", "demo")));
+  const hash = world.status().chain?.genesisHash;
+  for (const pod of bench.names("Pod").filter((name) => name.includes("-val-"))) {
+    bench.cluster.lostStates.add(pod);
+    bench.cluster.behind.set(pod, bucket.stored[0]?.backup.height ?? 0);
+  }
+  for (const kind of [...OWNED, "Pod", "TimeCoinTask", "TimeCoinNetwork"] as const)
+    for (const name of bench.names(kind)) bench.remove(kind, name);
+  bench.restart();
+
+  for (const [name, text] of Object.entries(CREDENTIALS)) saved(name, `${text}\r\n`);
+  return `restore demo --manifest=${manifest} --genesis-hash=${hash} --statement=${STATEMENT}`;
 }
 
 beforeEach(async () => {
@@ -286,11 +303,13 @@ it("leaves no file that a removed recipient opens, and loses no key of those fil
 
   bucket.keys.refusesDeletion = false;
   expect(await plugin("reencrypt-keys demo", both)).toMatch(/^0 [^]*deleted 2 earlier files/);
+  // The revocation changes the genesis, which is then stored again.
+  await nextUpload();
   await world.reach("Stored", "KeysSaved");
   expect(bucket.keys.files.map(({ name }) => name)).toContain(ofPartner);
   expect(bench.names("ConfigMap").filter((name) => name.includes("reencrypt"))).toEqual([]);
   bucket.keys.files = bucket.keys.files.filter(({ name }) => name !== ofPartner);
-  expect(await plugin("check-keys demo")).toContain("opens none of the 2 files");
+  expect(await plugin("check-keys demo")).toContain("opens none of the 3 files");
   expect(await plugin("restore-keys demo", OTHER)).toMatch(/^0 /);
   expect(bench.names("Secret").map(dataOf)).toEqual(expect.arrayContaining([...earlier, data]));
 });
@@ -313,8 +332,8 @@ it("reports each removal of a recipient, and deletes unread files only on reques
   }
 });
 
-it("stores no keys for a revoked recipient that an old manifest brings back", async () => {
-  const { bench, bucket } = world;
+/** Revokes RECIPIENT, and returns the recipient that is left. */
+async function revokeFirst(): Promise<string> {
   const other = await identityToRecipient(OTHER);
   await world.reach("Verified");
   for (const recipients of [[RECIPIENT, other], [other]]) {
@@ -322,21 +341,71 @@ it("stores no keys for a revoked recipient that an old manifest brings back", as
     await nextUpload();
   }
   expect(await plugin("reencrypt-keys demo", OTHER)).toMatch(/^0 /);
-  world.skip(60_000);
   await world.turns(10);
-  // A restore creates the genesis from this file.
+  return other;
+}
+
+const revokedInGenesis = () => revokedRecipientsOf(world.bench.object("ConfigMap", "demo-genesis"));
+
+async function expectRefusal(files: readonly object[]): Promise<void> {
+  await world.turns(10);
+  expect(world.bucket.keys.files).toEqual(files);
+  expect(world.state("KeysSaved")).toMatch(
+    `StoreFailed: spec.backup.keys.recipients lists ${RECIPIENT}`,
+  );
+  expect(revokedInGenesis()).toEqual([RECIPIENT]);
+}
+
+it("stores no keys for a revoked recipient that an old manifest brings back", async () => {
+  const { bench, bucket } = world;
+  const other = await revokeFirst();
+  // A restore takes the revoked recipients from this file.
   expect((await newest(OTHER)).items.flatMap(revokedRecipientsOf)).toEqual([RECIPIENT]);
 
   const files = [...bucket.keys.files];
   apply([RECIPIENT, other]);
-  await world.turns(10);
-  expect(bucket.keys.files).toEqual(files);
-  expect(world.state("KeysSaved")).toMatch(
-    `StoreFailed: spec.backup.keys.recipients lists ${RECIPIENT}`,
-  );
+  await expectRefusal(files);
   expect(bench.condition("Ready").status).toBe("True");
   apply([other]);
   await world.reach("Stored", "KeysSaved");
+});
+
+it("keeps a recipient revoked in each new genesis ConfigMap, until the user edits the annotation", async () => {
+  const { bench, bucket } = world;
+  const file = saved("keys.json", "");
+  await kubectl.plugin(`save-keys demo --file=${file}`);
+  await revokeFirst();
+  const files = [...bucket.keys.files];
+  const spec = { backup: { ...ON_REQUEST, keys: { recipients: [RECIPIENT] } } };
+
+  // The status is gone, and the operator remembers the genesis.
+  bench.remove("ConfigMap", "demo-genesis");
+  const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
+  bench.reapplyNetwork({ spec });
+  await bench.collect(uid);
+  await expectRefusal(files);
+
+  // The operator has forgotten the genesis, and the saved one is older than the revocation.
+  bench.remove("ConfigMap", "demo-genesis");
+  bench.restart();
+  await world.turns(2);
+  expect(await kubectl.plugin(`restore-keys demo --file=${file}`)).toContain("created ConfigMap");
+  await expectRefusal(files);
+
+  const annotations = { [REVOKED_ANNOTATION]: null };
+  await bench.patchForeign("ConfigMap", "demo-genesis", { metadata: { annotations } });
+  await world.reach("Stored", "KeysSaved");
+  expect([revokedInGenesis(), world.status().revoked]).toEqual([[], undefined]);
+});
+
+it("keeps a recipient revoked if a lost namespace is restored with an old manifest", async () => {
+  await revokeFirst();
+  const files = [...world.bucket.keys.files];
+  apply([RECIPIENT]);
+  const restore = `${loseNamespace()} --credentials-dir=${folder}`;
+  const output = await plugin(restore, OTHER);
+  expect(output).toMatch(/^0 [^]*which is revoked[^]*restored from backup/);
+  await expectRefusal(files);
 });
 
 it("leaves a removed recipient no file from before the network was applied again", async () => {
@@ -420,18 +489,7 @@ it("restores an empty namespace with one command, and takes nothing from a forge
     Buffer.from(bucket.keys.files[0]?.base64 ?? "", "base64").subarray(0, -1),
   );
 
-  const manifest = saved("network.json", JSON.stringify(bench.object("TimeCoinNetwork", "demo")));
-  const hash = world.status().chain?.genesisHash;
-  for (const pod of bench.names("Pod").filter((name) => name.includes("-val-"))) {
-    bench.cluster.lostStates.add(pod);
-    bench.cluster.behind.set(pod, bucket.stored[0]?.backup.height ?? 0);
-  }
-  for (const kind of [...OWNED, "Pod", "TimeCoinTask", "TimeCoinNetwork"] as const)
-    for (const name of bench.names(kind)) bench.remove(kind, name);
-  bench.restart();
-
-  for (const [name, text] of Object.entries(CREDENTIALS)) saved(name, `${text}\r\n`);
-  const lost = `restore demo --manifest=${manifest} --genesis-hash=${hash} --statement=${STATEMENT}`;
+  const lost = loseNamespace();
   const restore = `${lost} --credentials-dir=${folder}`;
   expect(await plugin(lost)).toContain("pass --credentials-dir");
   bucket.failing.set("fetch-keys", "BUCKET_DENIED");

@@ -11,6 +11,7 @@ import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { endpointsOf } from "../desired/access/services.ts";
 import { tagIn } from "../desired/upgrade/member-image.ts";
+import { revocationsOf } from "../plan/backup/revoked-recipients.ts";
 import { copiedFromOf } from "../plan/copy/copy.ts";
 import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { takesPart } from "../plan/health/failing.ts";
@@ -81,7 +82,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...accessStatus(facts, assessment.httpRoute),
     ...(assessment.faucet === undefined ? {} : { faucet: assessment.faucet }),
     ...bucket.fields,
-    ...(assessment.storedKeys && { storedKeys: assessment.storedKeys }),
+    ...keysStatus(facts, assessment),
     ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),
     quorum: quorumStatus(facts, assessment),
     ...consortiumStatus(facts, assessment),
@@ -140,6 +141,14 @@ export function unobservedStatus(
     ...nextStepsStatus(network, kstatus.Stalled),
     conditions: [...conditions, ...derived],
   };
+}
+
+function keysStatus(
+  facts: Facts,
+  { storedKeys }: Assessment,
+): Pick<NetworkStatus, "storedKeys" | "revoked"> {
+  const revoked = revocationsOf(facts);
+  return { ...(storedKeys && { storedKeys }), ...(revoked && { revoked }) };
 }
 
 function pinsStatus(facts: Facts, { upgrade }: Assessment): Pick<NetworkStatus, "pinnedImages"> {

@@ -128,6 +128,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   restore: rest.restore,
   copiedFrom: rest.copiedFrom,
   storedKeys: rest.storedKeys,
+  revoked: rest.revoked,
   nextSteps: rest.nextSteps,
   isChainFixed: chain !== undefined,
   genesisHash: chain?.genesisHash,

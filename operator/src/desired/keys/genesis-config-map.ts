@@ -15,6 +15,7 @@ import { NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
 import type { Allocation } from "../../api/allocation-spec.ts";
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { durationMs } from "../../api/quantity.ts";
+import { REVOKED_ANNOTATION } from "../../api/stored-keys.ts";
 import { type BuildContext, type GenesisFacts, ownedUnless } from "../context.ts";
 import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "../labels.ts";
 import { firstRoster, formatRoster } from "../membership/roster.ts";
@@ -143,10 +144,11 @@ export function genesisConfigMap(
     readonly firstMembers?: GenesisFacts["firstMembers"];
     /** The serialized roster; absent while the members are those of the genesis. */
     readonly rosterText?: string | undefined;
+    readonly revokedRecipients?: readonly string[] | undefined;
   },
 ): Manifest {
   const { network } = context;
-  const { firstMembers } = genesis;
+  const { firstMembers, revokedRecipients } = genesis;
   const retained = network.spec.template.storage.deletionPolicy === "Retain";
   return pruneProtected({
     apiVersion: "v1",
@@ -158,6 +160,7 @@ export function genesisConfigMap(
       annotations: {
         [GENESIS_HASH_ANNOTATION]: genesis.hash,
         ...(genesis.rosterText === undefined ? {} : { [ROSTER_ANNOTATION]: genesis.rosterText }),
+        ...(revokedRecipients && { [REVOKED_ANNOTATION]: revokedRecipients.join(",") }),
       },
       ...ownedUnless(retained, context),
     },

@@ -14,6 +14,7 @@ import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { durationMs } from "../../api/quantity.ts";
+import { revokedRecipientsOf } from "../../api/stored-keys.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import {
   FIRST_CLAIMS_KEY,
@@ -33,7 +34,8 @@ const MAX_KEPT = 200;
 
 type Network = Pick<TimeCoinNetwork, "namespace" | "name" | "spec" | "status">;
 
-export interface SeenGenesis extends Pick<GenesisFacts, "hash" | "firstClaims" | "firstMembers"> {
+export interface SeenGenesis
+  extends Pick<GenesisFacts, "hash" | "firstClaims" | "firstMembers" | "revokedRecipients"> {
   readonly text: string;
   /** The annotation with the roster; undefined if nobody has joined or left. */
   readonly rosterText: string | undefined;
@@ -201,8 +203,11 @@ export class GenesisReader {
     const { hash, firstClaims, firstMembers } = own;
     const text = configMap.data?.[GENESIS_KEY] ?? "";
     const rosterText = this.#rosterText(network, hash, configMap) ?? foundRoster;
-    this.#last.set(idOf(network), { text, hash, firstClaims, firstMembers, rosterText });
-    const genesis = { ...own, roster: parseRoster(rosterText) ?? own.roster };
+    const revokedRecipients = revokedRecipientsOf(configMap);
+    const revoked = revokedRecipients.length === 0 ? {} : { revokedRecipients };
+    const seen = { text, hash, firstClaims, firstMembers, rosterText, ...revoked };
+    this.#last.set(idOf(network), seen);
+    const genesis = { ...own, ...revoked, roster: parseRoster(rosterText) ?? own.roster };
     const isDeleting = configMap.metadata.deletionTimestamp !== undefined;
     const hasData = [...claims.values()].some((claim) => claimFactsOf(claim).signsFor === hash);
     return { state: "Present", genesis, hasData, ...(isDeleting ? { deleting: true } : {}) };

@@ -5,13 +5,16 @@
 import { isRestoreOpen, type RestoreSpec, STATEMENT } from "../../api/backup-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
+import { revokedRecipientsOf } from "../../api/stored-keys.ts";
 import { bucketUrlOf, restoreBucketOf } from "../../desired/backup/bucket.ts";
+import { isJsonObject } from "../../kube/errors.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { patchArgs } from "../changes.ts";
 import { type Dialog, poll, type Waiting } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
-import { genesisIdOf, idOf, readKeysFile } from "../keys/keys-file.ts";
+import { findItem, genesisIdOf, idOf, type KeysFile, readKeysFile } from "../keys/keys-file.ts";
 import { restoreKeys } from "../keys/restore-keys.ts";
+import { revoke } from "../keys/revoke.ts";
 import type { NetworkSource } from "../manifest-file.ts";
 import { networkPatch, type Output, printed } from "../output.ts";
 import { nextStepLines, withoutNextSteps } from "../suggestions.ts";
@@ -90,6 +93,11 @@ function requestOf(
   };
 }
 
+function withRevoked(request: RestoreSpec, recipients: readonly string[]): RestoreSpec {
+  const revokedRecipients = [...new Set([...(request.revokedRecipients ?? []), ...recipients])];
+  return revokedRecipients.length === 0 ? request : { ...request, revokedRecipients };
+}
+
 /** A new requestedAt would make the operator choose the backup again, so a repeated command only follows. */
 function isUnderWay({ spec: { restore }, status }: TimeCoinNetwork, flags: RestoreFlags): boolean {
   if (restore === undefined || status.restore?.state !== "Restoring") return false;
@@ -137,6 +145,59 @@ function submit(
   ]);
 }
 
+/** The fields of an object, as metadata.managedFields lists them. */
+const fieldSetOf = (value: unknown): object =>
+  Object.fromEntries(
+    Object.entries(isJsonObject(value) ? value : {})
+      .filter(([, inner]) => inner !== undefined)
+      .map(([name, inner]) => [`f:${name}`, fieldSetOf(inner)]),
+  );
+
+/**
+ * `kubectl apply --server-side` takes over all fields of the command that has created the network, and removes those
+ * that its manifest lacks. It keeps a field that has a second manager. That manager is added with a patch, because an
+ * apply of only the restore's fields would remove all others in the same way.
+ */
+async function protectFromApply(
+  { kubectl, network, unapplied }: NetworkSource,
+  spec: RestoreFields,
+): Promise<void> {
+  if (unapplied === undefined) return;
+  const value = {
+    manager: "timecoin-restore",
+    operation: "Update",
+    apiVersion: unapplied.apiVersion,
+    fieldsType: "FieldsV1",
+    fieldsV1: fieldSetOf({ spec }),
+  };
+  const patch = JSON.stringify([{ op: "add", path: "/metadata/managedFields/-", value }]);
+  await kubectl.run(["patch", NETWORKS, network.name, "--type=json", `--patch=${patch}`]);
+}
+
+/** Creates the file's objects except the genesis, which the operator takes from the backup with its validators. */
+async function restoreKeysOnly(
+  { kubectl, network: { name, spec } }: NetworkSource,
+  file: KeysFile,
+  dialog: Dialog,
+): Promise<void> {
+  const items = file.items.filter((item) => idOf(item) !== genesisIdOf(name));
+  const { lines, failure } = await restoreKeys(kubectl, name, { ...file, items });
+  for (const line of lines) dialog.progress(line);
+  // A restore needs only a quorum of the keys.
+  if (failure?.code === "PLUGIN_KEY_CONFLICT") throw failure;
+  const revoked = revokedIn(name, file);
+  // A genesis that the operator has yet to create gets them from the request.
+  await revoke(kubectl, name, revoked);
+  for (const each of spec.backup?.keys?.recipients ?? [])
+    if (revoked.includes(each.trim()))
+      dialog.progress(
+        `warning: spec.backup.keys.recipients lists ${each.trim()}, which is revoked. No keys are stored until you remove it`,
+      );
+}
+
+const revokedIn = (network: string, file: KeysFile | undefined): readonly string[] =>
+  revokedRecipientsOf(findItem(file?.items ?? [], genesisIdOf(network)));
+
 function follow(
   { kubectl, network: { name } }: NetworkSource,
   waiting: Waiting,
@@ -179,18 +240,18 @@ export async function restoreNetwork(
   flags: RestoreFlags,
   dialog: Dialog,
 ): Promise<Output> {
-  const { kubectl, network } = source;
+  const { network } = source;
   const { name } = network;
   const bucket = checkRestorable(network);
   const saved = flags.file === undefined ? undefined : readKeysFile(flags.file, name);
   const fetchKeys =
     flags.identity === undefined ? undefined : await prepareFetch(source, flags, dialog);
   const expectedGenesisHash = bucketChainOf(network, saved, flags.genesisHash);
-  const fieldsWith = (statement: RestoreFlags["statement"]): RestoreFields => ({
+  const fieldsWith = (statement: RestoreFlags["statement"], file?: KeysFile): RestoreFields => ({
     expectedGenesisHash,
-    restore: requestOf(network, flags, statement),
+    restore: withRevoked(requestOf(network, flags, statement), revokedIn(name, file)),
   });
-  const draft = fieldsWith(flags.statement);
+  const draft = fieldsWith(flags.statement, saved);
   if (flags.print) return printed(manifestOf(source, draft));
   const isNew = !isUnderWay(network, flags);
   if (isNew) await submit(source, draft, "--dry-run=server");
@@ -202,15 +263,12 @@ export async function restoreNetwork(
   const statement =
     isNew && (flags.statement ?? (await askForStatement(dialog, lastBlock, network.namespace)));
   const file = saved ?? (await fetchKeys?.());
-  if (file !== undefined) {
-    // The operator takes the genesis from the backup, with the validators of the backup's time.
-    const items = file.items.filter((item) => idOf(item) !== genesisIdOf(name));
-    const { lines, failure } = await restoreKeys(kubectl, name, { ...file, items });
-    for (const line of lines) dialog.progress(line);
-    // A restore needs only a quorum of the keys.
-    if (failure?.code === "PLUGIN_KEY_CONFLICT") throw failure;
+  if (file !== undefined) await restoreKeysOnly(source, file, dialog);
+  if (isNew) {
+    const fields = fieldsWith(statement, file);
+    await submit(source, fields);
+    await protectFromApply(source, fields);
   }
-  if (isNew) await submit(source, fieldsWith(statement));
   if (flags.wait !== false) return await follow(source, flags, dialog);
   return { value: { network: name }, lines: [`${name}: the restore is requested`] };
 }

@@ -6,16 +6,10 @@ import { randomBytes } from "node:crypto";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { KeysStored } from "@timecoin/sdk/internal/node/stored-keys";
 import type { TimeCoinNetwork } from "../../api/network.ts";
-import {
-  REENCRYPTED_ANNOTATION,
-  REVOKED_ANNOTATION,
-  reencryptionOf,
-  revokedRecipientsOf,
-} from "../../api/stored-keys.ts";
+import { REENCRYPTED_ANNOTATION, reencryptionOf } from "../../api/stored-keys.ts";
 import { counted } from "../../api/wording.ts";
 import { keysFileOf, storeKeysCommand } from "../../desired/backup/keys-pod.ts";
 import { listText } from "../../desired/keys/saved-objects.ts";
-import { genesisName } from "../../desired/names.ts";
 import { hasPeersOutside } from "../../plan/backup/restore.ts";
 import { fetchFiles } from "../backup/fetch-keys.ts";
 import { bucketChainOf, readBucket } from "../backup/read-bucket.ts";
@@ -23,8 +17,9 @@ import type { Dialog } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
 import type { NetworkSource } from "../manifest-file.ts";
 import type { Output } from "../output.ts";
-import { findBy, NETWORKS } from "../view.ts";
+import { NETWORKS } from "../view.ts";
 import { type Decrypt, readIdentities } from "./identity-file.ts";
+import { revoke } from "./revoke.ts";
 import { openStoredKeys } from "./stored-keys.ts";
 
 export interface ReencryptFlags {
@@ -85,21 +80,6 @@ async function store(
   }
 }
 
-async function revokeFormerRecipients({ kubectl, network }: NetworkSource): Promise<void> {
-  const { formerRecipients = [] } = network.status.storedKeys ?? {};
-  if (formerRecipients.length === 0) return;
-  const name = genesisName(network.name);
-  const earlier = revokedRecipientsOf(await findBy(kubectl, "configmaps", name));
-  const revoked = [...new Set([...earlier, ...formerRecipients])].join(",");
-  await kubectl.run([
-    "annotate",
-    "configmaps",
-    name,
-    `${REVOKED_ANNOTATION}=${revoked}`,
-    "--overwrite",
-  ]);
-}
-
 const seriesOf = (file: string): string => file.replace(/\/.*/, "");
 
 export async function reencryptKeys(
@@ -142,7 +122,11 @@ export async function reencryptKeys(
       "PLUGIN_BUCKET",
       `${deletionFailure}: all keys are in ${name}, but the earlier files could not be deleted`,
     );
-  await revokeFormerRecipients(found);
+  if (!(await revoke(kubectl, network.name, network.status.storedKeys?.formerRecipients ?? [])))
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      "the former recipients are not revoked, because the genesis is missing. Restore it, and repeat the command",
+    );
   const done = `${REENCRYPTED_ANNOTATION}=${reencryptionOf(network)}`;
   await kubectl.run(["annotate", NETWORKS, network.name, done, "--overwrite"]);
   const others = files.length - own.length;

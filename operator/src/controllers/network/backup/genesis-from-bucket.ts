@@ -57,7 +57,8 @@ async function readChoice(options: ReconcileOptions, { facts }: NetworkView, pod
   if ("nextSteps" in choice) throw new AdvisedError(choice);
   if ("candidateId" in choice) return choice;
   const { backup, members, otherSeries } = choice;
-  const genesis = { text, hash, firstClaims: {}, ...members };
+  const { revokedRecipients } = request;
+  const genesis = { text, hash, firstClaims: {}, revokedRecipients, ...members };
   const isOldImage = found.series === undefined;
   return { backup: storedBackupOf(backup), genesis, otherSeries: [...otherSeries], isOldImage };
 }

@@ -10,7 +10,6 @@ import { rfc3339 } from "../../../api/rfc3339.ts";
 import {
   REENCRYPTED_ANNOTATION,
   REVOKED_ANNOTATION,
-  revokedRecipientsOf,
   type StoredKeysStatus,
 } from "../../../api/stored-keys.ts";
 import { keysConfigMap, keysPod } from "../../../desired/backup/keys-pod.ts";
@@ -27,6 +26,7 @@ import {
   readSavedObjects,
 } from "../../../observe/backup/stored-keys.ts";
 import { stateOfRun } from "../../../plan/backup/facts.ts";
+import { revocationsOf } from "../../../plan/backup/revoked-recipients.ts";
 import {
   type KeysPodFacts,
   keysDestinationOf,
@@ -90,6 +90,7 @@ function signsOfChange({ network, members, tasks, nowMs }: Facts, genesis: Genes
     network.generation,
     network.status.faucet?.address,
     genesis.roster,
+    genesis.revokedRecipients,
     members.map(({ identity, nextIdentity }) =>
       [identity, nextIdentity].map((key) => key?.state === "Present" && key.identity.keyHash),
     ),
@@ -136,8 +137,8 @@ async function encrypt(facts: Facts, text: string): Promise<Uint8Array> {
 }
 
 /** An old manifest may list a recipient whose identity was stolen. */
-function refuseRevoked({ facts, genesisObject }: NetworkView, recipients: readonly string[]): void {
-  const revoked = revokedRecipientsOf(genesisObject).find((each) => recipients.includes(each));
+function refuseRevoked(facts: Facts, recipients: readonly string[]): void {
+  const revoked = revocationsOf(facts)?.recipients.find((each) => recipients.includes(each));
   if (revoked === undefined) return;
   const cause = `spec.backup.keys.recipients lists ${revoked}, which reencrypt-keys has revoked. It gets no keys while the annotation ${REVOKED_ANNOTATION} of ConfigMap ${genesisName(facts.network.name)} has it`;
   throw refused(facts, cause, "CorrectSpec");
@@ -154,7 +155,7 @@ async function upload(
   const { network } = facts;
   const [destination, bucket] = [keysDestinationOf(network), network.spec.backup?.bucket];
   if (destination === undefined || bucket === undefined) return;
-  refuseRevoked(view, destination.recipients);
+  refuseRevoked(facts, destination.recipients);
   const access = await accessTo(options.http, network, bucket);
   if ("fault" in access) throw refused(facts, access.fault, "RepairBucket");
   const items = await readSavedObjects(options, facts, genesis);
