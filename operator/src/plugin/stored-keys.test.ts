@@ -420,6 +420,20 @@ it("leaves a removed recipient no file from before the network was applied again
   expect(await plugin("check-keys demo")).toContain("opens none");
 });
 
+it("warns of a newer file for other recipients from after a restore, unless it may be a partner's", async () => {
+  const closed = new Encrypter();
+  closed.addRecipient(await identityToRecipient(OTHER));
+  const older = world.bucket.keys.add("earlier-uid", await closed.encrypt(""));
+  apply([RECIPIENT]);
+  await nextUpload();
+  const newer = world.bucket.keys.add("0-later-uid", await closed.encrypt(""));
+  const output = await plugin("check-keys demo");
+  expect(output).toContain(`${newer} is newer, and is for other recipients`);
+  expect(output).not.toContain(older);
+  apply([RECIPIENT], { externalPeers: [`${"ab".repeat(20)}@partner.example:24100`] });
+  expect(await plugin("check-keys demo")).not.toContain(newer);
+});
+
 it("names the pod, and no task, if the bucket is not read in time", async () => {
   apply([RECIPIENT]);
   world.bucket.slow.add("fetch-keys");

@@ -21,6 +21,7 @@ import {
 } from "../../desired/keys/keys-secret.ts";
 import { validatorsIn } from "../../observe/keys/genesis-reader.ts";
 import { fileIn } from "../../observe/keys/key-custody.ts";
+import { hasPeersOutside } from "../../plan/backup/restore.ts";
 import { PluginError } from "../errors.ts";
 import { checkValidator, isUsable, validatorsOf } from "./cluster-keys.ts";
 import type { Decrypt } from "./identity-file.ts";
@@ -131,12 +132,21 @@ function whyNone({ files, genesisHash }: StoredKeysInput, ignored: readonly stri
   return `no file of keys in the bucket can be used: ${ignored.slice(-5).join("; ")}`;
 }
 
-/** Names the uploads of a trusted writer that are later than all of its files that the identity opens. */
-function laterFiles(trusted: readonly Opened[], closed: readonly Unopened[]): string[] {
+/**
+ * Names the uploads that are later than all files that the identity opens. A restored network begins a new series, but
+ * in a bucket that may be shared, another series may also be a partner's.
+ */
+function laterFiles(
+  network: TimeCoinNetwork,
+  trusted: readonly Opened[],
+  closed: readonly Unopened[],
+): string[] {
   const newest = trusted.at(-1)?.path ?? "";
-  const series = newest.replace(/\/.*/, "/");
+  const series = hasPeersOutside({ network }) ? newest.replace(/\/.*/, "/") : "";
+  // The name of a file begins with its time.
+  const fileName = (path: string): string => path.replace(/.*\//, "");
   return closed
-    .filter(({ path }) => path.startsWith(series) && path > newest)
+    .filter(({ path }) => path.startsWith(series) && fileName(path) > fileName(newest))
     .map(({ path }) => `${path} is newer, and is for other recipients, so keys may be missing`);
 }
 
@@ -181,7 +191,7 @@ export async function openStoredKeys(input: StoredKeysInput): Promise<OpenedKeys
   const closed = unopened.filter(({ problem }) => problem === undefined);
   const storedAt = trusted.at(-1)?.storedAt ?? "";
   const lines = [
-    ...[...ignored, ...laterFiles(trusted, closed)].map((text) => `warning: ${text}`),
+    ...[...ignored, ...laterFiles(network, trusted, closed)].map((text) => `warning: ${text}`),
     ...notes,
     `decrypted ${counted(trusted.length, "file")} with ${usable.length} of ${validators.length} validator keys; the newest is of ${storedAt}`,
   ];
