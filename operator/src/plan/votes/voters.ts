@@ -3,7 +3,7 @@
 import type { Facts } from "../facts.ts";
 import { quorumOf } from "../health/quorum.ts";
 import { lacksKey } from "../keys/lost-keys.ts";
-import { isInVault, isSignerReady, reportsSignerFailure } from "../signers/signer-state.ts";
+import { isInVault, reportsSignerFailure } from "../signers/signer-state.ts";
 import { type Change, isSameChange } from "./wanted.ts";
 
 export interface Voter {
@@ -11,14 +11,17 @@ export interface Voter {
   readonly publicKey: string;
 }
 
-/** A validator that is down can vote too, because the operator signs with its Secret. A key in Vault needs its signer. */
+/**
+ * A validator that is down can vote too, because the operator signs with its Secret. A key in Vault needs its signer.
+ * That signer may be outdated, because its rollout may be waiting for this vote.
+ */
 export const votersOf = (facts: Facts): readonly Voter[] =>
   facts.members.flatMap((subject) => {
     const { member, identity, chainState, isKeyCurrent, signer } = subject;
     if (chainState !== "Voting" || isKeyCurrent === false || identity.state !== "Present")
       return [];
     const canSign =
-      !isInVault(identity) || (isSignerReady(signer) && !reportsSignerFailure(subject));
+      !isInVault(identity) || (signer?.pod?.ready === true && !reportsSignerFailure(subject));
     const { publicKey = "" } = identity.identity;
     return canSign && !lacksKey(facts, subject) ? [{ name: member.name, publicKey }] : [];
   });
