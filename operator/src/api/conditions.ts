@@ -398,7 +398,7 @@ export const NETWORK_CONDITIONS = {
       ),
       ...same("Ready", "AwaitingStatement", "RestoreFailed", "CopyFailed"),
       NoProgress:
-        "The network is not Ready, and has made no progress for ten minutes, or for one minute if only a person can remove the cause. A Ready network also gets this reason if a join or an exit has been blocked for ten minutes. A halted network reports its halt before an empty treasury or a removal by other parties, because both need a block. The operator keeps trying. A network that is suspended, paused, in an experiment or waiting for its genesis does not get this reason.",
+        "The network is not Ready, and has made no progress for ten minutes, or for one minute if only a person can remove the cause. A Ready network also gets this reason if a join or an exit has been blocked for ten minutes, or one minute after its task has failed. A halted network reports its halt before an empty treasury or a removal by other parties, because both need a block. The operator keeps trying. A network that is suspended, paused, in an experiment or waiting for its genesis does not get this reason.",
       DataAtRisk: "A change is pending, and DisruptionBlocked names data that must be saved first.",
     },
   },
@@ -528,7 +528,8 @@ export const TASK_CONDITIONS = {
       Running: "The task is running. The message says what it is doing or waiting for.",
       Failed:
         "A step failed, or has made no progress for 10 minutes. The member is left as it is, and the message says how to recover.",
-      Refused: "The task cannot be done, and is not retried. The message says why.",
+      Refused:
+        "The task cannot be done, or could stop none of its members for 10 minutes. It is not retried. The message says why.",
       Done: "The task succeeded.",
     },
   },

@@ -142,7 +142,7 @@ export interface Assessment extends Decision {
   readonly conditions: Conditions;
   /** A failure ended the actions early. */
   readonly isInterrupted?: boolean;
-  /** How long a network that should be Ready, or should scale, has made no progress. */
+  /** How long a network that should be Ready, or should finish a change, has made no progress. */
   readonly idleMs?: number;
   /** No condition depends on it. */
   readonly faucet?: FaucetStatus | undefined;

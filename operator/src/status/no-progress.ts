@@ -1,6 +1,7 @@
 /**
  * The bound on every wait: a network that should be Ready, is not, and makes no progress becomes Stalled with the
- * reason NoProgress. So does a Ready network whose scaling is blocked. The message has the cause and the next step.
+ * reason NoProgress. So does a Ready network whose scaling is blocked, or whose task has failed. The message has the
+ * cause and the next step.
  */
 
 import { DEFAULT_BACKUP_TIMEOUT, isRestoreOpen } from "../api/backup-spec.ts";
@@ -57,7 +58,8 @@ function goalOf(facts: Facts, assessment: Assessment): Goal | undefined {
   const restore = assessment.bucket?.restore;
   if (isRestoreOpen(restore)) return restore.state === "Restoring" ? "Ready" : undefined;
   if (Ready.status !== "True") return "Ready";
-  return isScalingBlocked(facts, assessment) ? "Scaled" : undefined;
+  const isBlocked = isScalingBlocked(facts, assessment) || failedTaskAdvice(facts) !== undefined;
+  return isBlocked ? "Finished" : undefined;
 }
 
 interface Reading {
@@ -73,9 +75,9 @@ export function withIdleTime(
   { clock, key, nowMs }: Reading,
 ): Assessment {
   const goal = goalOf(facts, assessment);
-  if (goal === "Scaled") clock.forget(key, ["Ready"]);
+  if (goal === "Finished") clock.forget(key, ["Ready"]);
   // A new validator in a crash loop makes Ready flap, which must not restart the time of its join.
-  else if (!isScalingBlocked(facts, assessment)) clock.forget(key, ["Scaled"]);
+  else if (!isScalingBlocked(facts, assessment)) clock.forget(key, ["Finished"]);
   if (goal !== undefined) return { ...assessment, idleMs: clock.idleMs(key, facts, goal, nowMs) };
   clock.forget(key);
   return assessment;
@@ -102,8 +104,8 @@ export function noProgress(facts: Facts, assessment: Assessment): Cause | undefi
   if (idleMs < KNOWN_CAUSE_MS) return undefined;
   const isLate = idleMs >= DEADLINE_MS;
   const found =
-    goalOf(facts, assessment) === "Scaled"
-      ? scalingCause(facts, assessment, isLate)
+    goalOf(facts, assessment) === "Finished"
+      ? (failedTaskAdvice(facts) ?? scalingCause(facts, assessment, isLate))
       : (knownCause(facts, assessment) ?? (isLate ? otherCause(facts, assessment) : undefined));
   return found && { reason: "NoProgress", ...found };
 }
@@ -131,13 +133,16 @@ function restoresSoundMember(facts: Facts, { spec }: TimeCoinTask): boolean {
   return mayHaveBlocks(facts, subject) && (subject.response?.height ?? 0) >= decidedHeight;
 }
 
+/** A failed task keeps the permit, and so blocks every other change. */
+function failedTaskAdvice(facts: Facts): Advice | undefined {
+  const holder = holderOf(facts);
+  const hasFailed = holder !== undefined && stateOfRun(holder).reason === "Failed";
+  return hasFailed ? taskAdvice(facts, holder, "DeleteTask") : undefined;
+}
+
 /** A task that has failed, or a repair that waits for its approval. spec.restore approves its own tasks. */
 function taskThatNeedsUser(facts: Facts): Advice | undefined {
-  const holder = holderOf(facts);
-  if (holder !== undefined)
-    return stateOfRun(holder).reason === "Failed"
-      ? taskAdvice(facts, holder, "DeleteTask")
-      : undefined;
+  if (holderOf(facts) !== undefined) return failedTaskAdvice(facts);
   const isRestoring = isRestoreOpen(facts.network.status.restore);
   const waiting = facts.tasks.find(
     (task) =>

@@ -9,8 +9,8 @@ import { validResponse } from "../plan/health/health.ts";
 
 const MAX_STAGES = 10_000;
 
-const GOALS = ["Ready", "Scaled"] as const;
-/** What a network waits for. Each goal has its own time. */
+const GOALS = ["Ready", "Finished"] as const;
+/** What a network waits for: to be Ready, or the end of a scaling step or a task. Each goal has its own time. */
 export type Goal = (typeof GOALS)[number];
 
 interface Progress {
@@ -47,7 +47,7 @@ export class ProgressClock {
 function isReportedIdle({ network }: Facts, goal: Goal): boolean {
   const { observedGeneration, conditions = [] } = network.status;
   const wasReady = conditions.some(({ type, status }) => type === "Ready" && status === "True");
-  if (observedGeneration !== network.generation || wasReady !== (goal === "Scaled")) return false;
+  if (observedGeneration !== network.generation || wasReady !== (goal === "Finished")) return false;
   return conditions.some(({ reason }) => reason === "NoProgress");
 }
 

@@ -110,8 +110,10 @@ it("leads out of the halt if a recovered validator is locked on a lost block", a
   const { height = 0 } = bench.cluster.chainOf("demo")?.head ?? {};
   for (const member of MEMBERS) bench.cluster.behind.set(`demo-${member}-0`, height);
   await tasks.turns(2);
-  bench.elapse(MINUTE_MS);
-  await tasks.turns(2);
+  for (let i = 0; i < 13; i++) {
+    bench.elapse(5_000);
+    await tasks.turns(1);
+  }
   expect(world.status().nextSteps).toMatchObject([
     { action: "RestoreVolumes" },
     { action: "AbandonBlock", value: hash },
@@ -182,6 +184,37 @@ it("fails while its pod or its member does not start, and then continues", async
   bench.cluster.schedule = undefined;
   bench.remove("Pod", "demo-val-2-0");
   await tasks.finish();
+});
+
+it("ends and returns the permit if it cannot stop its member", async () => {
+  const { bench, tasks } = world;
+  tasks.apply({ action: "RotateKey", member: "val-2" });
+  await tasks.until(() => bench.object("Secret", "demo-val-2-keys-2") !== undefined);
+  bench.cluster.lostStates.add("demo-val-0-0");
+  await tasks.turns(6);
+  expect(tasks.state()).toMatch(/^Running: val-2 may not stop yet/);
+  world.skip(11 * MINUTE_MS);
+  await tasks.turns(3);
+  expect(tasks.state()).toMatch(/^Refused: .*val-2 may not stop yet.*Create a new task/);
+  expect([world.status().task, bench.cluster.evicted]).toEqual([undefined, []]);
+  bench.cluster.lostStates.clear();
+  replaceTask({ action: "RotateKey", member: "val-2" });
+  await tasks.finish();
+});
+
+it("has a next step on a Ready network once it has failed", async () => {
+  const { bench, tasks } = world;
+  await approve(RESTORE);
+  await tasks.stopWorker({ terminated: { exitCode: 1 } });
+  await tasks.reach("Failed");
+  await tasks.turns(2);
+  expect(world.status().nextSteps).toBeUndefined();
+  for (let i = 0; i < 13; i++) {
+    bench.elapse(5_000);
+    await tasks.turns(1);
+  }
+  expect(bench.condition("Ready").status).toBe("True");
+  expect(world.status().nextSteps).toMatchObject([{ action: "DeleteTask" }]);
 });
 
 it("neither plans nor advises the Restore of a sound member while others lack their claims", async () => {
