@@ -134,8 +134,10 @@ it("fills every claim from the bucket without any key, so that a successor can r
   bench.applyNetwork({ spec: { backup: HOURLY } });
   await world.reach("Verified");
   await lose({ keys: MEMBERS, claims: MEMBERS });
+  expect(world.nextActions()).toEqual(["RestoreKeys", "RestoreBackup"]);
   await approve({ action: "Restore", source: "Bucket" });
-  await world.until(() => tasks.state().startsWith("Done"));
+  await world.until(() => tasks.state().startsWith("Done") && tasks.permit() === undefined);
+  expect(world.nextActions()).toEqual(["RestoreKeys", "StartSuccessor"]);
   expect(tasks.commands().filter((each) => each.includes("--public-key="))).toHaveLength(4);
   await approve({ action: "RecoverQuorum", successor: { name: "next", chainId: "next-1" } });
   expect(tasks.status().plan?.successor?.reads).toEqual(MEMBERS);

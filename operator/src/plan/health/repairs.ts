@@ -119,6 +119,12 @@ function stepsWithoutCopy(facts: Facts): readonly NextStep[] {
   ];
 }
 
+/** A successor reads its balances from the PVCs. If none exists, the steps that restore them replace that step. */
+export function withBlocksFirst(facts: Facts, step: NextStep): readonly NextStep[] {
+  const hasClaim = facts.members.some(({ claim }) => claim !== undefined);
+  return step.action === "StartSuccessor" && !hasClaim ? stepsWithoutCopy(facts) : [step];
+}
+
 /** The steps for validators whose PVCs are gone. One validator is restored at a time. */
 export function stepsForLostClaims(
   facts: Facts,

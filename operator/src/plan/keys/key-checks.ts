@@ -4,6 +4,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import { advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { keysName } from "../../desired/names.ts";
 import { type Facts, type MemberFacts, usableIdentity } from "../facts.ts";
+import { withBlocksFirst } from "../health/repairs.ts";
 import {
   hasQuorumOfKeys,
   isGivenUp,
@@ -82,7 +83,8 @@ function stepsForMissingKey(facts: Facts, subject: MemberFacts): readonly NextSt
     ? [subject]
     : facts.members.filter((each) => lacksKey(facts, each));
   const holder = candidates.find((each) => podWithLastCopy(facts, each) !== undefined);
-  if (holder === undefined) return [restore, stepWithoutKey(facts, subject)];
+  if (holder === undefined)
+    return [restore, ...withBlocksFirst(facts, stepWithoutKey(facts, subject))];
   const target = { member: holder.member.name, object: podWithLastCopy(facts, holder) };
   const mayDeclare = hasQuorumOfKeys(facts) && !isGivenUp(facts, holder);
   const last = mayDeclare ? stepWithoutKey(facts, holder) : nextStep(network, "DiscardKey", target);

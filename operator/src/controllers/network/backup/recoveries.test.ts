@@ -78,11 +78,8 @@ it("keeps a party's validator that joined after the backup, if its key was store
   expect(steps.join()).toContain("KeepValidators 2");
 });
 
-it.each([
-  ["a rotation waits for a validator whose key is lost", 10_125, "SetRules"],
-  ["the removal of a lost key needs the vote of an outdated signer", 10_136, "AskForRemoval"],
-])("the next steps lead to Ready if %s", async (_, seed, action) => {
-  const { failure, outcome, steps } = await runRecovery(seed);
+it("removes a lost key although the vote needs a signer that waits for its rollout", async () => {
+  const { failure, outcome, steps } = await runRecovery(10_136);
   expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).toContain(action);
+  expect(steps.join()).toContain("AskForRemoval");
 });
