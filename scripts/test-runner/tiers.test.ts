@@ -83,11 +83,16 @@ it.each(TIERS)("runs each step of the tier %s once, whichever levels are chosen"
 });
 
 it("starts the background only after the steps that need all cores", async () => {
-  const started: string[] = [];
-  await runPlan(testPlan("both", LEVELS), ({ name }) => Promise.resolve(started.push(name)));
-  const before = (name: string) => started[started.indexOf(name) - 1];
-  expect(before("format")).toBe("integration tests");
-  expect(before("integration-simulated tests")).toBe("cluster up");
+  const after = new Map<string, string>();
+  let foreground = "";
+  await runPlan(testPlan("both", LEVELS), ({ name }, isBackground) => {
+    after.set(name, foreground);
+    if (!isBackground) foreground = name;
+    return Promise.resolve();
+  });
+  expect(after.get("browser")).toBe("integration tests");
+  expect(after.get("format")).toBe("browser");
+  expect(after.get("integration-simulated tests")).toBe("cluster up");
 });
 
 it.each([
