@@ -150,7 +150,11 @@ const statesOf = async (): Promise<string[]> => (await members()).map(({ state }
 const activeCount = async () => (await statesOf()).filter((state) => state === "active").length;
 
 it("adopts admission by vote, admits a candidate, and withdraws it after a theft", async () => {
-  const [adopt = "", check = ""] = blocksOf("guides/production/admission.md", "Adopt it without Kubernetes", 2);
+  const [adopt = "", check = ""] = blocksOf(
+    "guides/production/admission.md",
+    "Adopt it without Kubernetes",
+    2,
+  );
   await asQuorum(adopt);
   await expect.poll(() => network.node(0).rpc("getvalidators")).toHaveProperty("admitsByVote");
   expect(await reader.type(check)).toContain("\n  admission by vote\n");

@@ -120,7 +120,10 @@ describe("a chain that admits by vote", () => {
     "guides/consortium/consortium-membership.md",
     "Join",
   );
-  const [TRY_OUT, VOTE_OUT, STATUS] = commandsOf("guides/production/vote-out.md", "In a consortium");
+  const [TRY_OUT, VOTE_OUT, STATUS] = commandsOf(
+    "guides/production/vote-out.md",
+    "In a consortium",
+  );
   const NEWCOMER = { PARTY: "fifth", INVITATION: "invitation-north.json" };
   const openVotes = () => statusOf(north).votes ?? [];
   let fifth: Founder;
