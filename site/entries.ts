@@ -7,7 +7,7 @@ import type Token from "markdown-it/lib/token.mjs";
 import type { MarkdownRenderer } from "vitepress";
 
 /** The text of a heading, paragraph or cell, without its markup. */
-export const textOf = (inline: Token | undefined): string =>
+export const textOf = (inline?: Token): string =>
   (inline?.children ?? [])
     .map(({ type, content }) => {
       if (type === "text" || type === "code_inline") return content;
@@ -27,7 +27,7 @@ function mark(token: Token, id: string, name: string): void {
 }
 
 /** The anchor moves to the item, and the name becomes a link to it. */
-function markItem(item: Token, inline: Token | undefined, md: MarkdownRenderer): void {
+function markItem(md: MarkdownRenderer, item: Token, inline?: Token): void {
   const [, id, name] = /^<a id="([\w-]+)"><\/a>\*\*`(.+?)`\*\*/.exec(inline?.content ?? "") ?? [];
   const [anchor, ...rest] = inline?.children ?? [];
   if (!inline || anchor === undefined || id === undefined || name === undefined) return;
@@ -56,12 +56,7 @@ function labelCells(tokens: readonly Token[]): void {
   }
 }
 
-function markRow(
-  row: Token,
-  cell: Token | undefined,
-  inline: Token | undefined,
-  ids: GithubSlugger,
-): void {
+function markRow(ids: GithubSlugger, row: Token, cell?: Token, inline?: Token): void {
   if (cell?.type !== "td_open") return;
   if (cell.attrGet("data-label") === "term" || /^`[^`]+`$/.test(inline?.content ?? "")) {
     mark(row, ids.slug(`row-${textOf(inline)}`), textOf(inline));
@@ -73,8 +68,8 @@ export function markEntries(md: MarkdownRenderer): void {
     labelCells(tokens);
     const rowIds = new GithubSlugger();
     for (const [i, token] of tokens.entries()) {
-      if (token.type === "list_item_open") markItem(token, tokens[i + 2], md);
-      if (token.type === "tr_open") markRow(token, tokens[i + 1], tokens[i + 2], rowIds);
+      if (token.type === "list_item_open") markItem(md, token, tokens[i + 2]);
+      if (token.type === "tr_open") markRow(rowIds, token, tokens[i + 1], tokens[i + 2]);
     }
   });
 }
