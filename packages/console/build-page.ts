@@ -1,16 +1,15 @@
 // Bundles the page. In a checkout the server calls this at the first request. A released program contains the result
-// instead of this module (scripts/packaging/bundle-programs.ts).
+// instead of this module (tools/packaging/bundle-programs.ts).
 
 import { basename, join } from "node:path";
-import { build } from "esbuild";
-import { BROWSER_BUILD } from "../../scripts/packaging/browser-build.ts";
-import { bundledFolders } from "../../scripts/packaging/bundled-packages.ts";
+import { build, type Metafile } from "esbuild";
+import { BROWSER_BUILD } from "./browser-build.ts";
 
 export interface BuiltPage {
   /** The text of each file, by its name. */
   readonly files: Readonly<Record<string, string>>;
-  /** The folders of the third-party packages in them. */
-  readonly bundled: readonly string[];
+  /** Names the packages that are in them. */
+  readonly metafile: Metafile;
 }
 
 export async function buildPage(): Promise<BuiltPage> {
@@ -29,5 +28,5 @@ export async function buildPage(): Promise<BuiltPage> {
     tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
   });
   const files = Object.fromEntries(outputFiles.map(({ path, text }) => [basename(path), text]));
-  return { files, bundled: bundledFolders(metafile) };
+  return { files, metafile };
 }

@@ -1,46 +1,37 @@
-// A clock for code that waits: time jumps to the next one who wakes as soon as nothing else is to be done. So minutes
+// A clock for code that sleeps. When nothing else is ready to run, time jumps to the end of the next sleep. So minutes
 // pass in milliseconds, and always in the same order.
 
-interface Sleeper {
-  readonly atMs: number;
-  readonly wake: () => void;
-}
+import { VirtualTime } from "@timecoin/runtime/test/virtual-time";
 
 export class VirtualClock {
-  #nowMs = 0;
-  readonly #sleepers = new Set<Sleeper>();
-  #isTurning = false;
+  readonly #time = new VirtualTime();
+  #isJumpScheduled = false;
 
   nowMs(): number {
-    return this.#nowMs;
+    return this.#time.monotonicMs();
   }
 
   sleep(durationMs: number, stop: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       if (stop.aborted) return resolve();
       const wake = (): void => {
-        this.#sleepers.delete(sleeper);
+        timer.cancel();
         stop.removeEventListener("abort", wake);
         resolve();
       };
-      const sleeper = { atMs: this.#nowMs + durationMs, wake };
-      this.#sleepers.add(sleeper);
+      const timer = this.#time.startTimer(durationMs, wake);
       stop.addEventListener("abort", wake);
-      this.#turn();
+      this.#scheduleJump();
     });
   }
 
   /** Promises that are ready go first. */
-  #turn(): void {
-    if (this.#isTurning) return;
-    this.#isTurning = true;
+  #scheduleJump(): void {
+    if (this.#isJumpScheduled) return;
+    this.#isJumpScheduled = true;
     setImmediate(() => {
-      this.#isTurning = false;
-      const [next] = [...this.#sleepers].toSorted((a, b) => a.atMs - b.atMs);
-      if (next === undefined) return;
-      this.#nowMs = Math.max(this.#nowMs, next.atMs);
-      next.wake();
-      this.#turn();
+      this.#isJumpScheduled = false;
+      if (this.#time.next()) this.#scheduleJump();
     });
   }
 }

@@ -36,16 +36,8 @@ import { bondOfTier } from "./types/tiers.ts";
 import { shortened } from "./types/user-text.ts";
 
 export { type GenesisFile, GenesisFileSchema } from "./genesis/genesis-file.ts";
-/** @public possessionContext has no user here, but it is a released export. */
-export { genesisValidatorOf, type MemberSeeds, possessionContext } from "./genesis/possession.ts";
-export type {
-  Genesis,
-  GenesisAllocation,
-  GenesisParameters,
-  GenesisProfile,
-  GenesisValidator,
-  InheritedState,
-} from "./genesis/types.ts";
+export { genesisValidatorOf, type MemberSeeds } from "./genesis/possession.ts";
+export type { Genesis, GenesisProfile, InheritedState } from "./genesis/types.ts";
 
 export { validatorSetOf } from "./genesis/validator-set.ts";
 export { FAST_VALIDATORS } from "./types/limits.ts";

@@ -259,7 +259,6 @@ export const MESSAGES = {
     request: { requestId: 9, height: 1843, blockHash: bytes(32, 0x50), indices: [0, 3, 4_999] },
   },
   ruleSupport: { type: "ruleSupport", isComplete: true },
-  proposing: { type: "proposing", height: 1843, round: 2 },
   getProposal: { type: "getProposal", height: 1843, blockHash: bytes(32, 0x50) },
   blockTxs: { type: "blockTxs", requestId: 9, transactions: [TRANSACTION] },
   vote: { type: "vote", vote: VOTE },

@@ -4,6 +4,6 @@ import { callersDirectory } from "./callers-directory.ts";
 it("is where npm was called for the programs, and none for anything else that npm runs", () => {
   const at = (script?: string) =>
     callersDirectory({ INIT_CWD: "/home/me/net", npm_lifecycle_event: script });
-  expect(["time-cli", "timed", "devnet"].map(at)).toEqual(Array(3).fill("/home/me/net"));
+  expect(["time-cli", "devnet"].map(at)).toEqual(Array(2).fill("/home/me/net"));
   expect(["test", undefined].map(at)).toEqual([undefined, undefined]);
 });

@@ -5,7 +5,7 @@
  * The npm scripts that run these programs. Under any other, such as the tests, the directory is
  * right.
  */
-const SCRIPTS: ReadonlySet<string | undefined> = new Set(["timed", "time-cli", "devnet"]);
+const SCRIPTS: ReadonlySet<string | undefined> = new Set(["time-cli", "devnet"]);
 
 /** Undefined if the process is already in the right directory. */
 export function callersDirectory(

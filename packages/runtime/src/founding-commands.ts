@@ -56,7 +56,7 @@ export const addAssemble = (parent: Command): Command =>
     .addOption(admittedByOption().makeOptionMandatory())
     .option(
       "--rules-version <number>",
-      "version of the chain's rules; defaults to the newest. Nodes of 0.2.0 need version 2, which cannot admit by vote",
+      "version of the chain's rules; defaults to the newest",
       wholeNumber(FIRST_RULES, NEWEST_RULES),
     )
     .option(

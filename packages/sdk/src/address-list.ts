@@ -11,7 +11,6 @@ import {
   type SubscribeParams,
 } from "./node/subscription-schema.ts";
 import { classifyPayment } from "./report-payment.ts";
-import { RemoteError } from "./rpc-client.ts";
 import { isBeyond, type PaymentsStart, type Position } from "./subscribe.ts";
 
 type Stream = EventStream<"addresses">;
@@ -59,12 +58,8 @@ export class AddressList implements Position<"addresses", ListedPayment> {
     return { topic: "addresses", ...this.#start };
   }
 
-  async begin(stream: Stream, url: string): Promise<void> {
-    await stream.opened().catch((cause: unknown) => {
-      if (!(cause instanceof RemoteError && cause.code === "RPC_INVALID_PARAMS")) throw cause;
-      const reason = `${url} cannot follow a list of addresses: that needs version 0.2.0`;
-      throw new CodedError("SUBSCRIPTION_UNSUPPORTED", reason, { cause });
-    });
+  async begin(stream: Stream): Promise<void> {
+    await stream.opened();
     const upload: Upload = { stream, sent: 0, last: Promise.resolve() };
     upload.last = this.#sendRest(upload);
     this.#upload = upload;

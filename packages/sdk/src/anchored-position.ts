@@ -17,7 +17,7 @@ export type Origin = BlockMark | number;
 
 /** The head, for a reader that starts with the next block. */
 export async function headMarkOf(client: RpcClient): Promise<BlockMark> {
-  const { blocks, bestblockhash = "", timeMs = Infinity } = await chainAt(client);
+  const { blocks, bestblockhash, timeMs } = await chainAt(client);
   return { height: blocks, hash: bestblockhash, timeMs };
 }
 
@@ -75,7 +75,7 @@ export function anchoredPayments<
   let block: BlockMark = { height: 0, hash: "", timeMs: 0 };
   return {
     params: () => position.params(),
-    begin: async (stream, url) => void (await (position.begin?.(stream, url) ?? stream.opened())),
+    begin: async (stream) => void (await (position.begin?.(stream) ?? stream.opened())),
     check: (client) => anchor.check(client),
     async prepare(event, client) {
       const { blockCursor, height, timeMs } = event;

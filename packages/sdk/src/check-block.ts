@@ -36,7 +36,7 @@ export async function blockHashAt(client: RpcClient, height: number): Promise<st
 export async function checkMark(client: RpcClient, mark: BlockMark): Promise<BlockMark> {
   const { height } = mark;
   if (height === 0) return mark;
-  const { blocks, bestblockhash, timeMs = 0, baseHeight = 1 } = await chainAt(client);
+  const { blocks, bestblockhash, timeMs, baseHeight } = await chainAt(client);
   const atHead = height === blocks ? bestblockhash : undefined;
   const hash = height > blocks ? undefined : (atHead ?? (await blockHashAt(client, height)));
   refuseUndone(mark, { height: blocks, timeMs }, hash);

@@ -84,8 +84,3 @@ export async function checkInput(coin: Coin, trust: InputTrust): Promise<string 
     `${trust.client.url}: output ${name} does not have the value that the node reports; do not trust this node`,
   );
 }
-
-/** @public checkInput for several coins of one address. */
-export async function checkInputs(coins: readonly Coin[], trust: InputTrust): Promise<void> {
-  for (const coin of coins) await checkInput(coin, trust);
-}

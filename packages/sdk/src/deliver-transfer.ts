@@ -3,29 +3,20 @@
 // failure is a result, and whatever fails, only the same bytes are sent again.
 
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
-import { orThrow } from "@timecoin/protocol/types/errors";
-import { advised } from "./advice.ts";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { SMALL_FEE } from "./build-transfer.ts";
 import { chainAt } from "./check-block.ts";
 import { codeOf } from "./error-code.ts";
 import { type Conflict, ConflictSearch, type ConflictSource } from "./find-conflict.ts";
 import { type FinalTransfer, finalIfPruned, pollOnce } from "./follow-transfer.ts";
 import type { Delivered, OpenDelivery } from "./internal/payment-result.ts";
-import { routeOver } from "./internal/pool-route.ts";
 import { type Ancestry, maySubmit, withLostAncestors } from "./lost-ancestors.ts";
-import { type Budget, isOperatingError, isPassing, type NodePool } from "./node-pool.ts";
+import { isOperatingError, isPassing } from "./node-pool.ts";
 import { unlessAborted } from "./pause.ts";
-import { errorOfPayment } from "./payment-errors.ts";
 import { proverOf } from "./payment-prover.ts";
 import { type BusyRetry, busyDelayMs } from "./retry-busy.ts";
 import { RemoteError } from "./rpc-client.ts";
 import { lineageOf, type SignedPayment } from "./signed-payment.ts";
-
-/**
- * @deprecated Import it from the main entry.
- * @public
- */
-export { isPaymentOpen } from "./payment-errors.ts";
 
 /** The network, and the time that a payment has on it. */
 export interface PaymentRoute extends ConflictSource, BusyRetry {
@@ -55,7 +46,7 @@ export interface DeliveryTerms {
   readonly signCancellation?:
     | ((payment: SignedPayment) => Promise<SignedPayment | undefined>)
     | undefined;
-  /** Finds the ancestors that a restore has undone. */
+  /** Finds the ancestors that a restore has undone. They can prove a conflict, and are never submitted. */
   readonly ancestry?: Ancestry | undefined;
   /** The block in which an earlier run saw the result. Waiting at a node that has pruned it does not help. */
   readonly decidedHeight?: number | undefined;
@@ -107,6 +98,9 @@ function submissionOf({ hex, fee = "0" }: SignedPayment): Submission {
 class DeliveryRun {
   readonly #route: PaymentRoute;
   readonly #terms: DeliveryTerms;
+  /** With the ancestors that may be submitted: those that were pending when it was signed, until it has a result. */
+  readonly #sendable: SignedPayment;
+  /** With the undone ancestors too. */
   #payment: SignedPayment;
   #prunedBelow: number | undefined;
   #search: ConflictSearch | undefined;
@@ -122,7 +116,9 @@ class DeliveryRun {
 
   constructor(route: PaymentRoute, payment: SignedPayment, terms: DeliveryTerms) {
     this.#route = route;
-    this.#payment = payment;
+    const wasDecided = terms.decidedHeight !== undefined && terms.ancestry !== undefined;
+    this.#sendable = wasDecided ? { ...payment, ancestors: [] } : payment;
+    this.#payment = this.#sendable;
     this.#terms = terms;
     this.#atNodeSinceMs = route.monotonicMs();
   }
@@ -192,7 +188,7 @@ class DeliveryRun {
         : codeOf(refusal) === "TX_INPUT_MISSING";
     if (!isResumed || !lacksCoins) return undefined;
     const chain = await chainAt(this.#route.client).catch(operating);
-    const base = chain instanceof Error ? 1 : (chain.baseHeight ?? 1);
+    const base = chain instanceof Error ? 1 : chain.baseHeight;
     return base > 1 ? base : undefined;
   }
 
@@ -203,14 +199,21 @@ class DeliveryRun {
     if (longer !== this.#payment) [this.#payment, this.#search] = [longer, undefined];
   }
 
+  /** @throws CodedError TX_INPUT_MISSING that names the oldest undone ancestor, if there is one. */
+  #refuseUndoneAncestor(): void {
+    const [oldest] = this.#payment === this.#sendable ? [] : lineageOf(this.#payment);
+    if (oldest === undefined) return;
+    const reason = `its coins descend from transaction ${oldest.txid}, which is not in the node's chain. If a restore has undone that transaction, repeat it or leave it undone first (docs/incidents/applications.md#if-a-payment-stays-open)`;
+    throw new CodedError("TX_INPUT_MISSING", reason);
+  }
+
   async #offer(): Promise<void> {
     const { signCancellation, checksNovelty = false } = this.#terms;
     if (signCancellation !== undefined) {
       if (this.#cancellation === undefined) await this.#findAncestors();
-      this.#cancellation ??= await signCancellation(this.#payment);
-      if (this.#cancellation !== undefined)
-        await this.#sendWithAncestors(this.#cancellation, false);
-      return;
+      this.#cancellation ??= await signCancellation(this.#sendable);
+      if (this.#cancellation === undefined) return this.#refuseUndoneAncestor();
+      return await this.#sendWithAncestors(this.#cancellation, false);
     }
     const onlyNew = checksNovelty && this.#submissions++ === 0;
     await this.#sendWithAncestors(this.#payment, onlyNew);
@@ -223,11 +226,14 @@ class DeliveryRun {
     } catch (error) {
       if (codeOf(error) !== "TX_INPUT_MISSING") throw error;
       await this.#findAncestors();
-      if (!this.#payment.ancestors?.length) throw error;
+      if (!this.#sendable.ancestors?.length) {
+        this.#refuseUndoneAncestor();
+        throw error;
+      }
     }
     const [{ client }, { ancestry }] = [this.#route, this.#terms];
     // A cancellation spends the payment's coins, so it has the same ancestors.
-    const lineage = lineageOf({ ...payment, ancestors: this.#payment.ancestors });
+    const lineage = lineageOf({ ...payment, ancestors: this.#sendable.ancestors });
     for (const { txid, hex } of lineage.slice(0, -1)) {
       if (ancestry !== undefined && !(await maySubmit(client, txid, ancestry))) continue;
       // An ancestor was pending or final once, so its fee was accepted.
@@ -311,67 +317,12 @@ class DeliveryRun {
   }
 }
 
-/** @deprecated Use SignedPayment. */
-export interface Delivery {
-  readonly txid: string;
-  readonly hex: string;
-  /** Whether a node is known to have accepted it. */
-  readonly isAccepted: boolean;
-}
-
-async function deliverOrThrow(
-  pool: NodePool,
-  transfer: Delivery,
-  budget: Budget,
-): Promise<FinalTransfer> {
-  const route: PaymentRoute = {
-    ...routeOver(pool, budget),
-    genesis: undefined,
-    isNodeTrusted: false,
-    // A pool may learn it only from its first response.
-    get genesisHash() {
-      return pool.genesisHash ?? "";
-    },
-  };
-  const delivered = await deliverTransfer(route, transfer, { until: "final", isResumed: true });
-  if (delivered.status === "final") {
-    pool.noteFinal(delivered.height);
-    return { height: delivered.height, blockhash: delivered.blockhash };
-  }
-  const seen = transfer.isAccepted && { wasSeen: true };
-  const result = { ...delivered, ...seen, transfer, isCancelled: false, isResumed: true };
-  const when = budget.signal?.aborted === true ? "before the wait was aborted" : "in time";
-  throw advised(errorOfPayment(result, { when }));
-}
-
-type PoolArguments = Parameters<typeof deliverOrThrow>;
-type RouteArguments = ConstructorParameters<typeof DeliveryRun>;
-
-/** A pool has a method `client`, and a route has an object of that name. */
-const hasPool = (args: PoolArguments | RouteArguments): args is PoolArguments =>
-  typeof args[0].client === "function";
-
-/**
- * Resolves only if the payment is final.
- * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if the payment may still become final, with its txid and hex in
- * `details`; PAYMENT_CONFLICT if it never can.
- * @deprecated Use Network.submit, or pass a PaymentRoute.
- */
-export function deliverTransfer(
-  pool: NodePool,
-  delivery: Delivery,
-  budget: Budget,
-): Promise<FinalTransfer>;
 /** Submits at least once, unless a resumed payment has its result already. It never throws. */
 export function deliverTransfer(
   route: PaymentRoute,
   payment: SignedPayment,
   terms: DeliveryTerms,
-): Promise<Delivered>;
-export function deliverTransfer(
-  ...args: PoolArguments | RouteArguments
-): Promise<FinalTransfer | Delivered> {
-  if (hasPool(args)) return deliverOrThrow(...args);
-  const delivery = new DeliveryRun(...args);
+): Promise<Delivered> {
+  const delivery = new DeliveryRun(route, payment, terms);
   return delivery.run().catch((thrown: unknown) => delivery.open(thrown));
 }

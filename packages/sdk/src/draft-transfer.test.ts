@@ -14,10 +14,11 @@ const RESULTS: Record<string, unknown> = {
     genesisHash: HASH,
     profile: "Testnet",
     blocks: 5,
-    bestblockhash: HASH,
+    baseHeight: 1,
+    readyblockhash: HASH,
     caughtUp: true,
   },
-  getmempoolinfo: { minFeeSatoshi: "1000", feePermille: 0, dustSatoshi: "546" },
+  getmempoolinfo: { minFeeSatoshi: "1000", feePermille: 0, dustSatoshi: "546", rulesVersion: 1 },
 };
 
 /** Its txid is the genesis hash, so it needs no proof. */

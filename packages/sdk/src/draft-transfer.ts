@@ -33,16 +33,15 @@ const ChainInfo = z.object({
   genesisHash: hash,
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
   blocks: z.int(),
-  baseHeight: z.int().optional(),
-  bestblockhash: hash,
-  readyblockhash: hash.optional(),
+  baseHeight: z.int(),
+  readyblockhash: hash,
   caughtUp: z.boolean(),
 });
 const MempoolInfo = z.object({
   minFeeSatoshi: satoshi,
   feePermille: z.int().min(0).max(1000),
   dustSatoshi: satoshi,
-  rulesVersion: z.int().min(0).default(1),
+  rulesVersion: z.int().min(0),
 });
 
 /** A validator request that a payment carries, and the bond that it locks. */
@@ -62,9 +61,6 @@ export interface AsyncValidatorRequest extends Pick<ValidatorRequest, "locked"> 
     ...context: Parameters<ValidatorRequest["payloadFor"]>
   ) => Uint8Array | Promise<Uint8Array>;
 }
-
-/** @deprecated Use ValidatorRequest. */
-export type Asking = ValidatorRequest;
 
 export interface Receiver {
   readonly to: string;
@@ -100,8 +96,6 @@ export interface DraftTerms {
   /** Pins the network, and the values of genesis outputs. */
   readonly genesis: Genesis | undefined;
   readonly validatorRequest?: AsyncValidatorRequest;
-  /** @deprecated Use validatorRequest. */
-  readonly asking?: ValidatorRequest;
   /** Only this many of the largest coins are considered. Default: 10,000. */
   readonly mostCoins?: number;
   /** Trust the node's values for coins whose transactions it has pruned. */
@@ -172,11 +166,18 @@ type Builder = (
 ) => Result<Transfer>;
 
 /** @throws CodedError ADDRESS_… */
-function builderOf(request: DraftRequest, network: AddressNetwork): Builder {
-  const { spending, validatorRequest = request.asking, leastFee, maxFee, salt, splitAt } = request;
+function builderOf(request: DraftRequest, { addresses, network }: Payers): Builder {
+  const { spending, validatorRequest, leastFee, maxFee, salt, splitAt } = request;
   if (spending.kind === "all") {
     const to = keyHashIn(spending.to, network);
-    return (coins, rules) => buildSweep({ coins, to, leastFee, maxFee, rules });
+    return (coins, rules) => {
+      const sweep = { coins, to, leastFee, maxFee, rules };
+      const plain = buildSweep(sweep);
+      if (!plain.ok || !addresses.includes(spending.to)) return plain;
+      // This excludes what a restore has undone, so it must differ from an undone sweep of the same coins.
+      const salted = buildSweep({ ...sweep, leastFee: plain.value.fee + (salt ?? 0n) });
+      return salted.ok ? salted : plain;
+    };
   }
   if (spending.kind === "merge") {
     const { minCoins = 2, maxCoins = MAX_COINS } = spending;
@@ -241,7 +242,7 @@ export async function payersOf(request: Pin & Pick<DraftRequest, "from">): Promi
   if (first === undefined) throw new CodedError("FUNDS_INSUFFICIENT", "no address pays");
   return {
     genesisHash: fromHex(chain.genesisHash, 32),
-    headHash: fromHex(chain.readyblockhash ?? chain.bestblockhash, 32),
+    headHash: fromHex(chain.readyblockhash, 32),
     network,
     addresses: [first, ...others],
     baseHeight: chain.baseHeight,
@@ -291,7 +292,7 @@ function choiceAmong(
 async function choose(request: DraftRequest, payers: Payers): Promise<Choice> {
   const { client, mostCoins: limit, spending, reserved, spendsPendingChange = false } = request;
   const { addresses, network } = payers;
-  const builder = builderOf(request, network);
+  const builder = builderOf(request, payers);
   const first = keyHashIn(addresses[0], network);
   const rules = await feeRulesOf(client);
   const build = (coins: readonly Coin[], changeTo: Uint8Array) => builder(coins, rules, changeTo);
@@ -356,7 +357,7 @@ async function chooseProven(
 
 /** Nothing is signed or submitted. */
 export async function draftTransfer(request: DraftRequest): Promise<Draft> {
-  const { validatorRequest = request.asking } = request;
+  const { validatorRequest } = request;
   const payers = await payersOf(request);
   const { genesisHash, headHash, network } = payers;
   const made = await chooseProven(request, payers);

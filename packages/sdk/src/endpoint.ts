@@ -25,6 +25,8 @@ export interface Access {
   readonly webSocket?:
     | ((url: string, headers: Record<string, string>) => SocketLike | Promise<SocketLike>)
     | undefined;
+  /** False sends each call in a request of its own, for a proxy that refuses JSON-RPC batches. Default: true. */
+  readonly batch?: boolean | undefined;
 }
 
 /** A WebSocket of the platform, or of a library with the same interface. */
@@ -86,6 +88,10 @@ export class Endpoint {
     const sent = search.slice(1).split("&");
     const values = sent.map((pair) => pair.slice(pair.indexOf("=") + 1));
     this.#querySecrets = [typed, ...sent, ...values, ...[...searchParams].map(([, text]) => text)];
+  }
+
+  get takesBatches(): boolean {
+    return this.#access.batch ?? true;
   }
 
   /** How long the server has asked to be left alone. */

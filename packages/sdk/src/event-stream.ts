@@ -4,9 +4,8 @@
 
 import { CodedError, type ErrorCode, faultsOf } from "@timecoin/protocol/types/errors";
 import type * as z from "zod";
-import { Endpoint, type OpenedSocket } from "./endpoint.ts";
+import type { Endpoint, OpenedSocket } from "./endpoint.ts";
 import { parseJson } from "./http-request.ts";
-import type { Chain } from "./network-client.ts";
 import {
   EVENTS,
   type EventOf,
@@ -28,15 +27,14 @@ export type StreamEnd = "complete" | "overflow" | Error;
 
 export interface StreamOptions {
   readonly endpoint: Endpoint;
-  /** What a node of the network has reported lately. */
-  readonly chain: Chain;
+  /** The network that the socket must serve. */
+  readonly genesisHash: string;
   readonly signal: AbortSignal | undefined;
 }
 
 const SUBSCRIBE_ID = 1;
-const PROBE_ID = 2;
-/** Of request(). The id after the probe's ends the probe. */
-const REQUEST_ID = 4;
+/** Of request(). */
+const REQUEST_ID = 2;
 const SOCKET_OPEN = 1;
 
 const NO_SOCKET =
@@ -47,7 +45,7 @@ const NO_HEADERS =
 type ParamsOf<T extends Topic> = SubscribeParams & { readonly topic: T };
 
 export class EventStream<T extends Topic> {
-  readonly #options: Omit<StreamOptions, "chain"> & { readonly chain?: Chain };
+  readonly #options: StreamOptions;
   readonly #schema: z.ZodType;
   readonly #queue: EventOf<T>[] = [];
   #socket: WebSocket | undefined;
@@ -58,14 +56,7 @@ export class EventStream<T extends Topic> {
   #isOfNetwork = false;
   #end: StreamEnd | undefined;
 
-  /** @deprecated Pass StreamOptions. With only a URL, the stream accepts a node of any network. */
-  constructor(url: string, params: ParamsOf<T>, signal: AbortSignal | undefined);
-  constructor(params: ParamsOf<T>, options: StreamOptions);
-  constructor(
-    ...args: [string, ParamsOf<T>, AbortSignal | undefined] | [ParamsOf<T>, StreamOptions]
-  ) {
-    const [params, options] =
-      args.length === 2 ? args : [args[1], { endpoint: new Endpoint(args[0]), signal: args[2] }];
+  constructor(params: ParamsOf<T>, options: StreamOptions) {
     const { endpoint, signal } = options;
     this.#options = options;
     this.#schema = EVENTS[params.topic];
@@ -173,74 +164,32 @@ export class EventStream<T extends Topic> {
     if (message === undefined)
       return this.#fail("RPC_BAD_ANSWER", "not a message of a subscription");
     if ("result" in message) this.#onResult(message.id, message.result);
-    else if ("error" in message) this.#onError(message.id === PROBE_ID, message.error);
+    else if ("error" in message) this.#onError(message.error);
     else if (message.method === "heartbeat") this.#onHeartbeat(message.params);
-    else if (message.params.subscription !== this.#subscription) this.#onProbe(message.params);
+    else if (message.params.subscription !== this.#subscription)
+      this.#fail("RPC_BAD_ANSWER", "a message of another subscription");
     else if (message.method === "event") this.#enqueue(message.params.data);
     else if (message.params.error === undefined) this.#finish("complete");
-    else this.#onError(false, message.params.error);
+    else this.#onError(message.params.error);
     this.#wake?.();
-  }
-
-  /** An older node shows its network by a block that the client knows: block 1 follows the genesis. */
-  get #probeHeight(): number {
-    return Math.max(1, this.#options.chain?.blocks ?? 0);
   }
 
   #onResult(id: unknown, result: Extract<Message, { result: unknown }>["result"]): void {
     if (id === REQUEST_ID) this.#onResponse?.(true);
     if (id !== SUBSCRIBE_ID || result === true) return;
     this.#subscription = result.subscription;
-    if (this.#options.chain === undefined) this.#admit(true);
-    else if (result.genesisHash !== undefined)
-      this.#admit(result.genesisHash === this.#options.chain.genesisHash);
-    else this.#send(PROBE_ID, "subscribe", { topic: "blocks", fromHeight: this.#probeHeight });
-  }
-
-  #onProbe({
-    subscription,
-    data,
-  }: {
-    readonly subscription: number;
-    readonly data?: unknown;
-  }): void {
-    if (this.#isOfNetwork || this.#options.chain === undefined) return;
-    const { blocks, bestblockhash, genesisHash } = this.#options.chain;
-    const block = EVENTS.blocks.safeParse(data).data;
-    if (block?.height !== this.#probeHeight)
-      return this.#fail("RPC_BAD_ANSWER", `it does not show block ${this.#probeHeight}`);
-    this.#send(PROBE_ID + 1, "unsubscribe", { subscription });
-    this.#admit(
-      blocks === 0 ? block.previousblockhash === genesisHash : block.hash === bestblockhash,
-    );
-  }
-
-  #admit(isOfNetwork: boolean): void {
-    const genesisHash = this.#options.chain?.genesisHash;
-    this.#isOfNetwork = isOfNetwork;
-    if (!isOfNetwork)
+    const { genesisHash } = this.#options;
+    this.#isOfNetwork = result.genesisHash === genesisHash;
+    if (!this.#isOfNetwork)
       this.#fail("CLI_CHAIN_MISMATCH", `its WebSocket serves another network than ${genesisHash}`);
   }
 
-  /** If the probed block is pruned, the next attempt knows a newer one. */
-  #onError(
-    isOfProbe: boolean,
-    { message, data }: Extract<Message, { error: unknown }>["error"],
-  ): void {
-    if (isOfProbe) this.#fail("RPC_BAD_ANSWER", message);
-    else this.#finish(new RemoteError(data.code, message, data.action));
+  #onError({ message, data }: Extract<Message, { error: unknown }>["error"]): void {
+    this.#finish(new RemoteError(data.code, message, data.action));
   }
 
-  #onHeartbeat({
-    height,
-    caughtUp,
-  }: {
-    readonly height: number;
-    readonly caughtUp: boolean;
-  }): void {
-    const isProbing = this.#subscription !== undefined && !this.#isOfNetwork;
-    if (!caughtUp || (isProbing && height < this.#probeHeight))
-      this.#fail("NODE_BEHIND", "the node has fallen behind");
+  #onHeartbeat({ caughtUp }: { readonly caughtUp: boolean }): void {
+    if (!caughtUp) this.#fail("NODE_BEHIND", "the node has fallen behind");
   }
 
   #enqueue(data: unknown): void {

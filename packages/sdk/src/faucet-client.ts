@@ -56,14 +56,7 @@ export async function requestFunds(
   options: HttpOptions,
 ): Promise<Funding> {
   const requestId = toHex(crypto.getRandomValues(new Uint8Array(16)));
-  try {
-    return await post(target, { ...request, requestId }, options);
-  } catch (error) {
-    // A faucet before version 0.2.0 refuses the field.
-    const isOlder = error instanceof RemoteError && error.code === "FAUCET_REQUEST";
-    if (!isOlder || !error.message.includes("requestId")) throw error;
-    return await post(target, request, options);
-  }
+  return await post(target, { ...request, requestId }, options);
 }
 
 /** Undefined unless a short wait helps. FAUCET_LIMIT lasts for a period, which is the caller's to decide. */

@@ -49,8 +49,7 @@ const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const Chain = z.object({ profile: z.enum(["Mainnet", "Testnet", "Devnet"]), blocks: z.int() });
 const Entry = z.object({
   txid: hash,
-  /** A node before version 0.2.0 has none. */
-  networkCursor: z.string().default(""),
+  networkCursor: z.string(),
   kind: z.string(),
   height: z.int().min(0),
   satoshi: z

@@ -6,6 +6,8 @@ import type { HttpResponse } from "./http-request.ts";
 
 /** How an application gives credentials. time-cli replaces these words with its own way. */
 export const HOW_TO_LOG_IN = "in the option headers of connect()";
+/** How an application turns batches off. time-cli replaces these words too. */
+export const HOW_TO_AVOID_BATCHES = "give connect() the option batch: false";
 
 const OUTAGE = [
   "a proxy or the node behind it has failed",

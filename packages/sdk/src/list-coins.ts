@@ -5,7 +5,7 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { outPointText } from "@timecoin/protocol/codec/out-point";
 import * as z from "zod";
 import type { Coin } from "./build-transfer.ts";
-import { ask, boundedArray, RemoteError, type RpcClient } from "./rpc-client.ts";
+import { ask, boundedArray, type RpcClient } from "./rpc-client.ts";
 
 const MAX_UNSPENT = 10_000;
 /** Final outputs, and as many pending ones. */
@@ -52,27 +52,15 @@ export interface CoinList {
   readonly note: string;
 }
 
-async function unspentOf(address: string, limit: number, { client, pendingChange }: CoinQuery) {
-  if (pendingChange) {
-    try {
-      return await ask(client, "listunspent", { address, limit, pendingChange }, Unspent);
-    } catch (error) {
-      // An older node lacks the parameter.
-      if (!(error instanceof RemoteError) || error.code !== "RPC_INVALID_PARAMS") throw error;
-    }
-  }
-  return await ask(client, "listunspent", { address, limit }, Unspent);
-}
-
 export async function listCoins(query: CoinQuery): Promise<CoinList> {
-  const { limit = MAX_UNSPENT } = query;
+  const { client, limit = MAX_UNSPENT, pendingChange } = query;
   const coins: OwnedCoin[] = [];
   const notes = new Set<string>();
   const pending: string[] = [];
   let held = 0n;
   let lacksOpenPayment = false;
   for (const address of query.addresses) {
-    const unspent = await unspentOf(address, limit, query);
+    const unspent = await ask(client, "listunspent", { address, limit, pendingChange }, Unspent);
     if (unspent.length >= limit)
       notes.add(`only the largest ${limit} of its outputs are considered: merge small ones first`);
     for (const { txid, vout: index, satoshi: value, height, spentByPending } of unspent) {

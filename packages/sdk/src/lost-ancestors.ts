@@ -1,5 +1,6 @@
-// A restore can undo the transaction that created a payment's coin. That transaction is then an ancestor like a pending
-// one: the payment needs it submitted again, or a proof that it can never be final.
+// A restore can undo the transaction that created a payment's coin. The payment then waits until someone repeats that
+// transaction, or until the chain proves that it can never be final. The payment never submits it, because it may be the
+// mistake that the chain was restored for.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { OutPoint } from "@timecoin/protocol/types/chain";

@@ -3,6 +3,319 @@
 
 import type { SatoshiText } from "./node/payment-schema.ts";
 
+type TimeAmount = {
+  /** TIME, decimal */
+  amount: string;
+  /** The same in satoshi (1 TIME = 100000000) */
+  satoshi: SatoshiText;
+};
+
+type BlockHeader = {
+  /** Block hash */
+  hash: string;
+  /** Height */
+  height: number;
+  /** 1 for the newest block; every block is final */
+  confirmations: number;
+  /** Round of its first proposal */
+  round: number;
+  /** Milliseconds since the Unix epoch */
+  timeMs: number;
+  /** Parent */
+  previousblockhash: string;
+  /** Child */
+  nextblockhash?: string;
+  /** Merkle root of the transactions */
+  txroot: string;
+  /** State after the block */
+  stateroot: string;
+  /** Validators that the block ejects, and why */
+  evidence: {
+    /** Which message it signed twice */
+    kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
+    /** Validator key that signed both */
+    publicKey: string;
+    /** Height that it signed twice */
+    height: number;
+    /** Round in which it signed twice */
+    round: number;
+  }[];
+  /** Validator key of the original proposer */
+  proposer: string;
+  /** The quorum that made it final */
+  certificate: {
+    /** Round that decided the block */
+    round: number;
+    /** Validators in the certificate */
+    signers: number;
+    /** Validators of that height */
+    validators: number;
+  };
+  /** A digit for each validator, in the order of getlightblock: 1 if that certificate, or the one in the next block, has its signature */
+  signed: string;
+  /** Hash of the validators of its height */
+  validatorsHash: string;
+  /** Number of transactions */
+  nTx: number;
+};
+
+type Block = BlockHeader & {
+  /** Bytes */
+  size: number;
+  /** txids, or whole at verbosity 2 */
+  tx: (string | Transaction)[];
+};
+
+type Transaction = {
+  /** Transaction id */
+  txid: string;
+  /** Version of the transaction format */
+  version: number;
+  /** Bytes */
+  size: number;
+  /** The inputs */
+  vin: {
+    /** Transaction whose output is spent */
+    txid: string;
+    /** Index of that output */
+    vout: number;
+    /** The sender; absent if the input is not signed */
+    address?: string;
+  }[];
+  /** The outputs */
+  vout: {
+    /** Index of the output */
+    n: number;
+    /** The receiver */
+    address: string;
+    /** TIME, decimal */
+    amount: string;
+    /** The same in satoshi (1 TIME = 100000000) */
+    satoshi: SatoshiText;
+  }[];
+  /** A vote or a validator request; absent for a payment */
+  request?: {
+    /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
+    kind:
+      | "register"
+      | "ready"
+      | "exit"
+      | "rotate"
+      | "approve"
+      | "report"
+      | "memberVote"
+      | "withdraw";
+    /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
+    publicKey: string;
+    /** register, withdraw: the validator's node */
+    nodeId?: string;
+    /** register: its tier */
+    tier?: "Bronze" | "Silver" | "Gold";
+    /** register: what it locks */
+    bond?: TimeAmount;
+    /** register: the address that gets the bond back */
+    owner?: string;
+    /** rotate: the key that replaces publicKey */
+    newKey?: string;
+    /** approve: the change, as getrules shows it */
+    change?: RuleChange;
+    /** report: the height of the false header */
+    height?: number;
+    /** memberVote: the admission or removal */
+    memberChange?: MemberChange;
+    /** memberVote: false if it revokes an approval */
+    approves?: boolean;
+  };
+};
+
+type DecodedTransaction = Transaction & {
+  /** A validator's request as hex; empty for a payment */
+  payload: string;
+};
+
+type TransactionWithStatus = Transaction & {
+  /** pending while it is in the mempool */
+  status: "pending" | "final";
+  /** 0 while pending */
+  confirmations: number;
+  /** The block that made it final, if any */
+  finality: {
+    /** True if it is in a committed block */
+    final: boolean;
+    /** Height of that block */
+    height?: number;
+    /** Block that holds it */
+    blockhash?: string;
+    /** Validators in the certificate */
+    signers?: number;
+    /** Validators of that height */
+    validators?: number;
+  };
+  /** Time of its block */
+  timeMs?: number;
+  /** SSZ as hex */
+  hex: string;
+};
+
+type TransactionWithFee = Omit<TransactionWithStatus, "vin"> & {
+  /** The inputs */
+  vin: {
+    /** Transaction whose output is spent */
+    txid: string;
+    /** Index of that output */
+    vout: number;
+    /** The sender; absent if the input is not signed */
+    address?: string;
+    /** TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read */
+    amount?: string;
+    /** The same in satoshi (1 TIME = 100000000) */
+    satoshi?: SatoshiText;
+  }[];
+  /** Absent if an input has no amount */
+  fee?: TimeAmount;
+};
+
+type TransactionFinality = {
+  /** Transaction id */
+  txid: string;
+  /** True if it is in a committed block */
+  finalized: boolean;
+  /** pending while it is in the mempool */
+  status: "pending" | "final";
+  /** True while it is pending */
+  in_mempool: boolean;
+  /** 0 while pending */
+  confirmations: number;
+  /** Of its block */
+  height?: number;
+  /** Set if it is final */
+  finality_type?: "bft";
+};
+
+type AwaitedFinality = TransactionFinality & {
+  /** How long the call waited */
+  wait_time_ms: number;
+};
+
+type Masternode = {
+  /** Node id */
+  address: string;
+  /** Validator key */
+  public_key: string;
+  /** Address that receives its rewards */
+  wallet_address: string;
+  /** Its locked bond in TIME, decimal */
+  collateral: string;
+  /** As in getvalidators */
+  tier: "Bronze" | "Silver" | "Gold";
+  /** As in getvalidators */
+  state: "registered" | "joining" | "active" | "leaving" | "left";
+  /** It votes, and has signed one of the last 10 blocks */
+  is_active: boolean;
+  /** Last height for which a block holds its signature */
+  last_signed_height?: number;
+};
+
+type MasternodeStatus = Masternode & {
+  /** The same as state */
+  status: "registered" | "joining" | "active" | "leaving" | "left";
+  /** The same as wallet_address */
+  reward_address: string;
+};
+
+type RuleChange = {
+  /** Hash of the change */
+  id: string;
+  /** Version of the rules */
+  version: number;
+  /** Their first block; 0 for two blocks after the deciding approval */
+  activationHeight: number;
+  /** The new values */
+  parameters: {
+    /** Satoshi */
+    minFee?: string;
+    /** Satoshi */
+    dust?: string;
+    /** Satoshi */
+    slotReward?: string;
+    /** Validators */
+    minValidators?: string;
+    /** Joins and exits */
+    setChangesPerEpoch?: string;
+    /** Blocks; 0 if silent validators stay */
+    maxSilentBlocks?: string;
+    /** Bytes */
+    maxBlockBytes?: string;
+  };
+  /** The new admission key; zeros remove it */
+  admissionKey?: string;
+};
+
+type RuleProposal = RuleChange & {
+  /** Voting power that approves it */
+  power: number;
+  /** The validators that approve it */
+  approvals: Approval[];
+};
+
+type MemberChange = {
+  /** Whether it admits a candidate or removes a validator */
+  kind: "admit" | "remove";
+  /** Node key of the candidate, or of the validator to remove */
+  nodeKey: string;
+  /** The id of that node */
+  nodeId: string;
+  /** admit: validator key of the candidate */
+  publicKey?: string;
+};
+
+type MemberProposal = MemberChange & {
+  /** Voting power that approves it */
+  power: number;
+  /** The validators that approve it */
+  approvals: Approval[];
+  /** remove: the limit that delays it although a quorum approves */
+  delayedBy?: string;
+};
+
+type Approval = {
+  /** Validator key */
+  publicKey: string;
+  /** Block time at which the approval ends */
+  expiresAtMs: number;
+};
+
+type SignedMessage = {
+  /** The block that it signed; all zeros for a nil vote */
+  blockhash: string;
+  /** A proposal's valid round; -1 if it has none, and for a vote */
+  validRound: number;
+  /** Ed25519 signature as hex */
+  signature: string;
+};
+
+type ValidatorRequestStatus = {
+  /** The validator key of this node */
+  publicKey: string;
+  /** sent: this call sent the request. pending: an earlier request is waiting for a block. done: it is already on chain. Only sent pays a fee */
+  status: "sent" | "pending" | "done";
+  /** Set if the status is sent or pending */
+  txid?: string;
+};
+
+type MethodParameter = {
+  /** Name of the parameter */
+  name: string;
+  /** Its meaning */
+  description: string;
+  /** False if it may be omitted */
+  required: boolean;
+  /** Its JSON Schema */
+  schema: {
+    [k: string]: unknown;
+  };
+};
+
 export interface Methods {
   /** The chain's identity and its newest block. */
   getblockchaininfo: {
@@ -41,19 +354,9 @@ export interface Methods {
       /** Every committed block is final */
       instant_finality: true;
       /** Sum of all unspent outputs */
-      supply: {
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      };
+      supply: TimeAmount;
       /** Fees collected and not yet paid out */
-      feePot: {
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      };
+      feePot: TimeAmount;
     };
   };
   /** Height of the newest block. */
@@ -76,163 +379,7 @@ export interface Methods {
       /** 0: SSZ as hex; 1: with txids; 2: with whole transactions */
       verbosity?: number;
     };
-    result:
-      | string
-      | {
-          /** Block hash */
-          hash: string;
-          /** Height */
-          height: number;
-          /** 1 for the newest block; every block is final */
-          confirmations: number;
-          /** Round of its first proposal */
-          round: number;
-          /** Milliseconds since the Unix epoch */
-          timeMs: number;
-          /** Parent */
-          previousblockhash: string;
-          /** Child */
-          nextblockhash?: string;
-          /** Merkle root of the transactions */
-          txroot: string;
-          /** State after the block */
-          stateroot: string;
-          /** Validators that the block ejects, and why */
-          evidence: {
-            /** Which message it signed twice */
-            kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
-            /** Validator key that signed both */
-            publicKey: string;
-            /** Height that it signed twice */
-            height: number;
-            /** Round in which it signed twice */
-            round: number;
-          }[];
-          /** Validator key of the original proposer */
-          proposer: string;
-          /** The quorum that made it final */
-          certificate: {
-            /** Round that decided the block */
-            round: number;
-            /** Validators in the certificate */
-            signers: number;
-            /** Validators of that height */
-            validators: number;
-          };
-          /** A digit for each validator, in the order of getlightblock: 1 if that certificate, or the one in the next block, has its signature */
-          signed: string;
-          /** Hash of the validators of its height */
-          validatorsHash: string;
-          /** Bytes */
-          size: number;
-          /** Number of transactions */
-          nTx: number;
-          /** txids, or whole at verbosity 2 */
-          tx: (
-            | string
-            | {
-                /** Transaction id */
-                txid: string;
-                /** Version of the transaction format */
-                version: number;
-                /** Bytes */
-                size: number;
-                /** The inputs */
-                vin: {
-                  /** Transaction whose output is spent */
-                  txid: string;
-                  /** Index of that output */
-                  vout: number;
-                  /** The sender; absent if the input is not signed */
-                  address?: string;
-                }[];
-                /** The outputs */
-                vout: {
-                  /** Index of the output */
-                  n: number;
-                  /** The receiver */
-                  address: string;
-                  /** TIME, decimal */
-                  amount: string;
-                  /** The same in satoshi (1 TIME = 100000000) */
-                  satoshi: SatoshiText;
-                }[];
-                /** A vote or a validator request; absent for a payment */
-                request?: {
-                  /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
-                  kind:
-                    | "register"
-                    | "ready"
-                    | "exit"
-                    | "rotate"
-                    | "approve"
-                    | "report"
-                    | "memberVote"
-                    | "withdraw";
-                  /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
-                  publicKey: string;
-                  /** register, withdraw: the validator's node */
-                  nodeId?: string;
-                  /** register: its tier */
-                  tier?: "Bronze" | "Silver" | "Gold";
-                  /** register: what it locks */
-                  bond?: {
-                    /** TIME, decimal */
-                    amount: string;
-                    /** The same in satoshi (1 TIME = 100000000) */
-                    satoshi: SatoshiText;
-                  };
-                  /** register: the address that gets the bond back */
-                  owner?: string;
-                  /** rotate: the key that replaces publicKey */
-                  newKey?: string;
-                  /** approve: the change, as getrules shows it */
-                  change?: {
-                    /** Hash of the change */
-                    id: string;
-                    /** Version of the rules */
-                    version: number;
-                    /** Their first block; 0 for two blocks after the deciding approval */
-                    activationHeight: number;
-                    /** The new values */
-                    parameters: {
-                      /** Satoshi */
-                      minFee?: string;
-                      /** Satoshi */
-                      dust?: string;
-                      /** Satoshi */
-                      slotReward?: string;
-                      /** Validators */
-                      minValidators?: string;
-                      /** Joins and exits */
-                      setChangesPerEpoch?: string;
-                      /** Blocks; 0 if silent validators stay */
-                      maxSilentBlocks?: string;
-                      /** Bytes */
-                      maxBlockBytes?: string;
-                    };
-                    /** The new admission key; zeros remove it */
-                    admissionKey?: string;
-                  };
-                  /** report: the height of the false header */
-                  height?: number;
-                  /** memberVote: the admission or removal */
-                  memberChange?: {
-                    /** Whether it admits a candidate or removes a validator */
-                    kind: "admit" | "remove";
-                    /** Node key of the candidate, or of the validator to remove */
-                    nodeKey: string;
-                    /** The id of that node */
-                    nodeId: string;
-                    /** admit: validator key of the candidate */
-                    publicKey?: string;
-                  };
-                  /** memberVote: false if it revokes an approval */
-                  approves?: boolean;
-                };
-              }
-          )[];
-        };
+    result: string | Block;
   };
   /** A block without its transactions, by height or hash. */
   getblockheader: {
@@ -242,56 +389,7 @@ export interface Methods {
       /** If false, the header's SSZ as hex */
       verbose?: boolean | 0 | 1;
     };
-    result:
-      | string
-      | {
-          /** Block hash */
-          hash: string;
-          /** Height */
-          height: number;
-          /** 1 for the newest block; every block is final */
-          confirmations: number;
-          /** Round of its first proposal */
-          round: number;
-          /** Milliseconds since the Unix epoch */
-          timeMs: number;
-          /** Parent */
-          previousblockhash: string;
-          /** Child */
-          nextblockhash?: string;
-          /** Merkle root of the transactions */
-          txroot: string;
-          /** State after the block */
-          stateroot: string;
-          /** Validators that the block ejects, and why */
-          evidence: {
-            /** Which message it signed twice */
-            kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
-            /** Validator key that signed both */
-            publicKey: string;
-            /** Height that it signed twice */
-            height: number;
-            /** Round in which it signed twice */
-            round: number;
-          }[];
-          /** Validator key of the original proposer */
-          proposer: string;
-          /** The quorum that made it final */
-          certificate: {
-            /** Round that decided the block */
-            round: number;
-            /** Validators in the certificate */
-            signers: number;
-            /** Validators of that height */
-            validators: number;
-          };
-          /** A digit for each validator, in the order of getlightblock: 1 if that certificate, or the one in the next block, has its signature */
-          signed: string;
-          /** Hash of the validators of its height */
-          validatorsHash: string;
-          /** Number of transactions */
-          nTx: number;
-        };
+    result: string | BlockHeader;
   };
   /** Hash of the block at a height; the genesis hash at height 0. */
   getblockhash: {
@@ -484,139 +582,7 @@ export interface Methods {
       /** Transaction id */
       txid: string;
     };
-    result: {
-      /** Transaction id */
-      txid: string;
-      /** Version of the transaction format */
-      version: number;
-      /** Bytes */
-      size: number;
-      /** The inputs */
-      vin: {
-        /** Transaction whose output is spent */
-        txid: string;
-        /** Index of that output */
-        vout: number;
-        /** The sender; absent if the input is not signed */
-        address?: string;
-        /** TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read */
-        amount?: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi?: SatoshiText;
-      }[];
-      /** The outputs */
-      vout: {
-        /** Index of the output */
-        n: number;
-        /** The receiver */
-        address: string;
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      }[];
-      /** A vote or a validator request; absent for a payment */
-      request?: {
-        /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
-        kind:
-          | "register"
-          | "ready"
-          | "exit"
-          | "rotate"
-          | "approve"
-          | "report"
-          | "memberVote"
-          | "withdraw";
-        /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
-        publicKey: string;
-        /** register, withdraw: the validator's node */
-        nodeId?: string;
-        /** register: its tier */
-        tier?: "Bronze" | "Silver" | "Gold";
-        /** register: what it locks */
-        bond?: {
-          /** TIME, decimal */
-          amount: string;
-          /** The same in satoshi (1 TIME = 100000000) */
-          satoshi: SatoshiText;
-        };
-        /** register: the address that gets the bond back */
-        owner?: string;
-        /** rotate: the key that replaces publicKey */
-        newKey?: string;
-        /** approve: the change, as getrules shows it */
-        change?: {
-          /** Hash of the change */
-          id: string;
-          /** Version of the rules */
-          version: number;
-          /** Their first block; 0 for two blocks after the deciding approval */
-          activationHeight: number;
-          /** The new values */
-          parameters: {
-            /** Satoshi */
-            minFee?: string;
-            /** Satoshi */
-            dust?: string;
-            /** Satoshi */
-            slotReward?: string;
-            /** Validators */
-            minValidators?: string;
-            /** Joins and exits */
-            setChangesPerEpoch?: string;
-            /** Blocks; 0 if silent validators stay */
-            maxSilentBlocks?: string;
-            /** Bytes */
-            maxBlockBytes?: string;
-          };
-          /** The new admission key; zeros remove it */
-          admissionKey?: string;
-        };
-        /** report: the height of the false header */
-        height?: number;
-        /** memberVote: the admission or removal */
-        memberChange?: {
-          /** Whether it admits a candidate or removes a validator */
-          kind: "admit" | "remove";
-          /** Node key of the candidate, or of the validator to remove */
-          nodeKey: string;
-          /** The id of that node */
-          nodeId: string;
-          /** admit: validator key of the candidate */
-          publicKey?: string;
-        };
-        /** memberVote: false if it revokes an approval */
-        approves?: boolean;
-      };
-      /** pending while it is in the mempool */
-      status: "pending" | "final";
-      /** 0 while pending */
-      confirmations: number;
-      /** The block that made it final, if any */
-      finality: {
-        /** True if it is in a committed block */
-        final: boolean;
-        /** Height of that block */
-        height?: number;
-        /** Block that holds it */
-        blockhash?: string;
-        /** Validators in the certificate */
-        signers?: number;
-        /** Validators of that height */
-        validators?: number;
-      };
-      /** Time of its block */
-      timeMs?: number;
-      /** SSZ as hex */
-      hex: string;
-      /** Absent if an input has no amount */
-      fee?: {
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      };
-    };
+    result: TransactionWithFee;
   };
   /** A transaction, pending or final, as hex. */
   getrawtransaction: {
@@ -626,141 +592,7 @@ export interface Methods {
       /** If true, the result of gettransaction */
       verbose?: boolean | 0 | 1;
     };
-    result:
-      | string
-      | {
-          /** Transaction id */
-          txid: string;
-          /** Version of the transaction format */
-          version: number;
-          /** Bytes */
-          size: number;
-          /** The inputs */
-          vin: {
-            /** Transaction whose output is spent */
-            txid: string;
-            /** Index of that output */
-            vout: number;
-            /** The sender; absent if the input is not signed */
-            address?: string;
-            /** TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read */
-            amount?: string;
-            /** The same in satoshi (1 TIME = 100000000) */
-            satoshi?: SatoshiText;
-          }[];
-          /** The outputs */
-          vout: {
-            /** Index of the output */
-            n: number;
-            /** The receiver */
-            address: string;
-            /** TIME, decimal */
-            amount: string;
-            /** The same in satoshi (1 TIME = 100000000) */
-            satoshi: SatoshiText;
-          }[];
-          /** A vote or a validator request; absent for a payment */
-          request?: {
-            /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
-            kind:
-              | "register"
-              | "ready"
-              | "exit"
-              | "rotate"
-              | "approve"
-              | "report"
-              | "memberVote"
-              | "withdraw";
-            /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
-            publicKey: string;
-            /** register, withdraw: the validator's node */
-            nodeId?: string;
-            /** register: its tier */
-            tier?: "Bronze" | "Silver" | "Gold";
-            /** register: what it locks */
-            bond?: {
-              /** TIME, decimal */
-              amount: string;
-              /** The same in satoshi (1 TIME = 100000000) */
-              satoshi: SatoshiText;
-            };
-            /** register: the address that gets the bond back */
-            owner?: string;
-            /** rotate: the key that replaces publicKey */
-            newKey?: string;
-            /** approve: the change, as getrules shows it */
-            change?: {
-              /** Hash of the change */
-              id: string;
-              /** Version of the rules */
-              version: number;
-              /** Their first block; 0 for two blocks after the deciding approval */
-              activationHeight: number;
-              /** The new values */
-              parameters: {
-                /** Satoshi */
-                minFee?: string;
-                /** Satoshi */
-                dust?: string;
-                /** Satoshi */
-                slotReward?: string;
-                /** Validators */
-                minValidators?: string;
-                /** Joins and exits */
-                setChangesPerEpoch?: string;
-                /** Blocks; 0 if silent validators stay */
-                maxSilentBlocks?: string;
-                /** Bytes */
-                maxBlockBytes?: string;
-              };
-              /** The new admission key; zeros remove it */
-              admissionKey?: string;
-            };
-            /** report: the height of the false header */
-            height?: number;
-            /** memberVote: the admission or removal */
-            memberChange?: {
-              /** Whether it admits a candidate or removes a validator */
-              kind: "admit" | "remove";
-              /** Node key of the candidate, or of the validator to remove */
-              nodeKey: string;
-              /** The id of that node */
-              nodeId: string;
-              /** admit: validator key of the candidate */
-              publicKey?: string;
-            };
-            /** memberVote: false if it revokes an approval */
-            approves?: boolean;
-          };
-          /** pending while it is in the mempool */
-          status: "pending" | "final";
-          /** 0 while pending */
-          confirmations: number;
-          /** The block that made it final, if any */
-          finality: {
-            /** True if it is in a committed block */
-            final: boolean;
-            /** Height of that block */
-            height?: number;
-            /** Block that holds it */
-            blockhash?: string;
-            /** Validators in the certificate */
-            signers?: number;
-            /** Validators of that height */
-            validators?: number;
-          };
-          /** Time of its block */
-          timeMs?: number;
-          /** SSZ as hex */
-          hex: string;
-          /** Absent if an input has no amount */
-          fee?: {
-            /** TIME, decimal */
-            amount: string;
-            /** The same in satoshi (1 TIME = 100000000) */
-            satoshi: SatoshiText;
-          };
-        };
+    result: string | TransactionWithFee;
   };
   /** Waits until a transaction is final. Fails with -11 on timeout, and with -28 if the node stops. */
   waitfortransaction: {
@@ -770,128 +602,7 @@ export interface Methods {
       /** Maximum wait */
       timeoutMs?: number;
     };
-    result: {
-      /** Transaction id */
-      txid: string;
-      /** Version of the transaction format */
-      version: number;
-      /** Bytes */
-      size: number;
-      /** The inputs */
-      vin: {
-        /** Transaction whose output is spent */
-        txid: string;
-        /** Index of that output */
-        vout: number;
-        /** The sender; absent if the input is not signed */
-        address?: string;
-      }[];
-      /** The outputs */
-      vout: {
-        /** Index of the output */
-        n: number;
-        /** The receiver */
-        address: string;
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      }[];
-      /** A vote or a validator request; absent for a payment */
-      request?: {
-        /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
-        kind:
-          | "register"
-          | "ready"
-          | "exit"
-          | "rotate"
-          | "approve"
-          | "report"
-          | "memberVote"
-          | "withdraw";
-        /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
-        publicKey: string;
-        /** register, withdraw: the validator's node */
-        nodeId?: string;
-        /** register: its tier */
-        tier?: "Bronze" | "Silver" | "Gold";
-        /** register: what it locks */
-        bond?: {
-          /** TIME, decimal */
-          amount: string;
-          /** The same in satoshi (1 TIME = 100000000) */
-          satoshi: SatoshiText;
-        };
-        /** register: the address that gets the bond back */
-        owner?: string;
-        /** rotate: the key that replaces publicKey */
-        newKey?: string;
-        /** approve: the change, as getrules shows it */
-        change?: {
-          /** Hash of the change */
-          id: string;
-          /** Version of the rules */
-          version: number;
-          /** Their first block; 0 for two blocks after the deciding approval */
-          activationHeight: number;
-          /** The new values */
-          parameters: {
-            /** Satoshi */
-            minFee?: string;
-            /** Satoshi */
-            dust?: string;
-            /** Satoshi */
-            slotReward?: string;
-            /** Validators */
-            minValidators?: string;
-            /** Joins and exits */
-            setChangesPerEpoch?: string;
-            /** Blocks; 0 if silent validators stay */
-            maxSilentBlocks?: string;
-            /** Bytes */
-            maxBlockBytes?: string;
-          };
-          /** The new admission key; zeros remove it */
-          admissionKey?: string;
-        };
-        /** report: the height of the false header */
-        height?: number;
-        /** memberVote: the admission or removal */
-        memberChange?: {
-          /** Whether it admits a candidate or removes a validator */
-          kind: "admit" | "remove";
-          /** Node key of the candidate, or of the validator to remove */
-          nodeKey: string;
-          /** The id of that node */
-          nodeId: string;
-          /** admit: validator key of the candidate */
-          publicKey?: string;
-        };
-        /** memberVote: false if it revokes an approval */
-        approves?: boolean;
-      };
-      /** pending while it is in the mempool */
-      status: "pending" | "final";
-      /** 0 while pending */
-      confirmations: number;
-      /** The block that made it final, if any */
-      finality: {
-        /** True if it is in a committed block */
-        final: boolean;
-        /** Height of that block */
-        height?: number;
-        /** Block that holds it */
-        blockhash?: string;
-        /** Validators in the certificate */
-        signers?: number;
-        /** Validators of that height */
-        validators?: number;
-      };
-      /** Time of its block */
-      timeMs?: number;
-      /** SSZ as hex */
-      hex: string;
-    };
+    result: TransactionWithStatus;
   };
   /** Whether a transaction is pending or final. It reads no block. */
   gettransactionfinality: {
@@ -899,22 +610,7 @@ export interface Methods {
       /** Transaction id */
       txid: string;
     };
-    result: {
-      /** Transaction id */
-      txid: string;
-      /** True if it is in a committed block */
-      finalized: boolean;
-      /** pending while it is in the mempool */
-      status: "pending" | "final";
-      /** True while it is pending */
-      in_mempool: boolean;
-      /** 0 while pending */
-      confirmations: number;
-      /** Of its block */
-      height?: number;
-      /** Set if it is final */
-      finality_type?: "bft";
-    };
+    result: TransactionFinality;
   };
   /** Like `waitfortransaction`, with a timeout in seconds and a shorter result. */
   waittransactionfinality: {
@@ -924,24 +620,7 @@ export interface Methods {
       /** Maximum wait */
       timeoutSeconds?: number;
     };
-    result: {
-      /** Transaction id */
-      txid: string;
-      /** True if it is in a committed block */
-      finalized: boolean;
-      /** pending while it is in the mempool */
-      status: "pending" | "final";
-      /** True while it is pending */
-      in_mempool: boolean;
-      /** 0 while pending */
-      confirmations: number;
-      /** Of its block */
-      height?: number;
-      /** Set if it is final */
-      finality_type?: "bft";
-      /** How long the call waited */
-      wait_time_ms: number;
-    };
+    result: AwaitedFinality;
   };
   /** An unsigned payment: a transaction without witnesses. The inputs are not looked up and no change is added, so all that the outputs leave over is the fee. */
   createrawtransaction: {
@@ -971,109 +650,7 @@ export interface Methods {
       /** SSZ of the transaction as hex */
       hex: string;
     };
-    result: {
-      /** Transaction id */
-      txid: string;
-      /** Version of the transaction format */
-      version: number;
-      /** Bytes */
-      size: number;
-      /** The inputs */
-      vin: {
-        /** Transaction whose output is spent */
-        txid: string;
-        /** Index of that output */
-        vout: number;
-        /** The sender; absent if the input is not signed */
-        address?: string;
-      }[];
-      /** The outputs */
-      vout: {
-        /** Index of the output */
-        n: number;
-        /** The receiver */
-        address: string;
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      }[];
-      /** A vote or a validator request; absent for a payment */
-      request?: {
-        /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
-        kind:
-          | "register"
-          | "ready"
-          | "exit"
-          | "rotate"
-          | "approve"
-          | "report"
-          | "memberVote"
-          | "withdraw";
-        /** Key of the validator that it is about. memberVote: the voter. withdraw: the owner */
-        publicKey: string;
-        /** register, withdraw: the validator's node */
-        nodeId?: string;
-        /** register: its tier */
-        tier?: "Bronze" | "Silver" | "Gold";
-        /** register: what it locks */
-        bond?: {
-          /** TIME, decimal */
-          amount: string;
-          /** The same in satoshi (1 TIME = 100000000) */
-          satoshi: SatoshiText;
-        };
-        /** register: the address that gets the bond back */
-        owner?: string;
-        /** rotate: the key that replaces publicKey */
-        newKey?: string;
-        /** approve: the change, as getrules shows it */
-        change?: {
-          /** Hash of the change */
-          id: string;
-          /** Version of the rules */
-          version: number;
-          /** Their first block; 0 for two blocks after the deciding approval */
-          activationHeight: number;
-          /** The new values */
-          parameters: {
-            /** Satoshi */
-            minFee?: string;
-            /** Satoshi */
-            dust?: string;
-            /** Satoshi */
-            slotReward?: string;
-            /** Validators */
-            minValidators?: string;
-            /** Joins and exits */
-            setChangesPerEpoch?: string;
-            /** Blocks; 0 if silent validators stay */
-            maxSilentBlocks?: string;
-            /** Bytes */
-            maxBlockBytes?: string;
-          };
-          /** The new admission key; zeros remove it */
-          admissionKey?: string;
-        };
-        /** report: the height of the false header */
-        height?: number;
-        /** memberVote: the admission or removal */
-        memberChange?: {
-          /** Whether it admits a candidate or removes a validator */
-          kind: "admit" | "remove";
-          /** Node key of the candidate, or of the validator to remove */
-          nodeKey: string;
-          /** The id of that node */
-          nodeId: string;
-          /** admit: validator key of the candidate */
-          publicKey?: string;
-        };
-        /** memberVote: false if it revokes an approval */
-        approves?: boolean;
-      };
-      /** A validator's request as hex; empty for a payment */
-      payload: string;
-    };
+    result: DecodedTransaction;
   };
   /** Whether the mempool would admit signed transactions now. It admits none, so each is judged without the others. */
   testmempoolaccept: {
@@ -1095,12 +672,7 @@ export interface Methods {
       /** Bytes */
       size: number;
       /** Set if it is allowed */
-      fee?: {
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      };
+      fee?: TimeAmount;
       /** Error code */
       "reject-reason"?: string;
       /** The error's message */
@@ -1119,19 +691,9 @@ export interface Methods {
     };
     result: {
       /** The lowest valid fee */
-      fee: {
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      };
+      fee: TimeAmount;
       /** Set while this node makes payments wait: the fee that would pass them now */
-      priorityFee?: {
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      };
+      priorityFee?: TimeAmount;
       /** Bytes of the signed transaction */
       size: number;
       /** Version of the rules that set this fee */
@@ -1340,18 +902,7 @@ export interface Methods {
         /** What it does */
         description: string;
         /** Its parameters, in the order of their positions */
-        params: {
-          /** Name of the parameter */
-          name: string;
-          /** Its meaning */
-          description: string;
-          /** False if it may be omitted */
-          required: boolean;
-          /** Its JSON Schema */
-          schema: {
-            [k: string]: unknown;
-          };
-        }[];
+        params: MethodParameter[];
         /** What it returns */
         result: {
           /** Always result */
@@ -1362,18 +913,7 @@ export interface Methods {
           };
         };
         /** The original node's form */
-        "x-original-params"?: {
-          /** Name of the parameter */
-          name: string;
-          /** Its meaning */
-          description: string;
-          /** False if it may be omitted */
-          required: boolean;
-          /** Its JSON Schema */
-          schema: {
-            [k: string]: unknown;
-          };
-        }[];
+        "x-original-params"?: MethodParameter[];
       }[];
     };
   };
@@ -1411,12 +951,7 @@ export interface Methods {
         /** 1, 10 or 100 bonds, and as many shares of the rewards; always one vote */
         tier: "Bronze" | "Silver" | "Gold";
         /** Its locked bond */
-        bond: {
-          /** TIME, decimal */
-          amount: string;
-          /** The same in satoshi (1 TIME = 100000000) */
-          satoshi: SatoshiText;
-        };
+        bond: TimeAmount;
         /** Address that gets the bond back */
         owner?: string;
         /** Address that receives its rewards. From rules version 2 on, the address of a replaced key gives way to that of the new one */
@@ -1433,12 +968,7 @@ export interface Methods {
        */
       signedRecently?: string[];
       /** Bond of a new Bronze validator */
-      validatorBond: {
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      };
+      validatorBond: TimeAmount;
       /** Exits that would leave fewer validators are rejected */
       minValidators: number;
       /** Joins and exits in this epoch */
@@ -1495,52 +1025,14 @@ export interface Methods {
       /** Number of members */
       total: number;
       /** One entry for each member */
-      masternodes: {
-        /** Node id */
-        address: string;
-        /** Validator key */
-        public_key: string;
-        /** Address that receives its rewards */
-        wallet_address: string;
-        /** Its locked bond in TIME, decimal */
-        collateral: string;
-        /** As in getvalidators */
-        tier: "Bronze" | "Silver" | "Gold";
-        /** As in getvalidators */
-        state: "registered" | "joining" | "active" | "leaving" | "left";
-        /** It votes, and has signed one of the last 10 blocks */
-        is_active: boolean;
-        /** Last height for which a block holds its signature */
-        last_signed_height?: number;
-      }[];
+      masternodes: Masternode[];
     };
   };
   /** This node's entry of `masternodelist`. If it has none, the result is only the status "Not a masternode" and a `message`. */
   masternodestatus: {
     params: Record<string, never>;
     result:
-      | {
-          /** Node id */
-          address: string;
-          /** Validator key */
-          public_key: string;
-          /** Address that receives its rewards */
-          wallet_address: string;
-          /** Its locked bond in TIME, decimal */
-          collateral: string;
-          /** As in getvalidators */
-          tier: "Bronze" | "Silver" | "Gold";
-          /** As in getvalidators */
-          state: "registered" | "joining" | "active" | "leaving" | "left";
-          /** It votes, and has signed one of the last 10 blocks */
-          is_active: boolean;
-          /** Last height for which a block holds its signature */
-          last_signed_height?: number;
-          /** The same as state */
-          status: "registered" | "joining" | "active" | "leaving" | "left";
-          /** The same as wallet_address */
-          reward_address: string;
-        }
+      | MasternodeStatus
       | {
           status: "Not a masternode";
           /** Why this node has no entry */
@@ -1610,12 +1102,7 @@ export interface Methods {
     };
     result: {
       /** Sum of the listed bonds */
-      total: {
-        /** TIME, decimal */
-        amount: string;
-        /** The same in satoshi (1 TIME = 100000000) */
-        satoshi: SatoshiText;
-      };
+      total: TimeAmount;
       /** One entry for each locked bond */
       bonds: {
         /** Validator key */
@@ -1655,23 +1142,9 @@ export interface Methods {
         /** Round in which it signed twice */
         round: number;
         /** One of the two conflicting messages */
-        first: {
-          /** The block that it signed; all zeros for a nil vote */
-          blockhash: string;
-          /** A proposal's valid round; -1 if it has none, and for a vote */
-          validRound: number;
-          /** Ed25519 signature as hex */
-          signature: string;
-        };
+        first: SignedMessage;
         /** The other one */
-        second: {
-          /** The block that it signed; all zeros for a nil vote */
-          blockhash: string;
-          /** A proposal's valid round; -1 if it has none, and for a vote */
-          validRound: number;
-          /** Ed25519 signature as hex */
-          signature: string;
-        };
+        second: SignedMessage;
       };
       /** The transaction that reported its false header */
       report?: string;
@@ -1712,97 +1185,16 @@ export interface Methods {
         admitsByVote?: boolean;
       };
       /** A change that a quorum has approved */
-      scheduled?: {
-        /** Hash of the change */
-        id: string;
-        /** Version of the rules */
-        version: number;
-        /** Their first block; 0 for two blocks after the deciding approval */
-        activationHeight: number;
-        /** The new values */
-        parameters: {
-          /** Satoshi */
-          minFee?: string;
-          /** Satoshi */
-          dust?: string;
-          /** Satoshi */
-          slotReward?: string;
-          /** Validators */
-          minValidators?: string;
-          /** Joins and exits */
-          setChangesPerEpoch?: string;
-          /** Blocks; 0 if silent validators stay */
-          maxSilentBlocks?: string;
-          /** Bytes */
-          maxBlockBytes?: string;
-        };
-        /** The new admission key; zeros remove it */
-        admissionKey?: string;
-      };
+      scheduled?: RuleChange;
       /** The changes that validators approve */
-      proposals: {
-        /** Hash of the change */
-        id: string;
-        /** Version of the rules */
-        version: number;
-        /** Their first block; 0 for two blocks after the deciding approval */
-        activationHeight: number;
-        /** The new values */
-        parameters: {
-          /** Satoshi */
-          minFee?: string;
-          /** Satoshi */
-          dust?: string;
-          /** Satoshi */
-          slotReward?: string;
-          /** Validators */
-          minValidators?: string;
-          /** Joins and exits */
-          setChangesPerEpoch?: string;
-          /** Blocks; 0 if silent validators stay */
-          maxSilentBlocks?: string;
-          /** Bytes */
-          maxBlockBytes?: string;
-        };
-        /** The new admission key; zeros remove it */
-        admissionKey?: string;
-        /** Voting power that approves it */
-        power: number;
-        /** The validators that approve it */
-        approvals: {
-          /** Validator key */
-          publicKey: string;
-          /** Block time at which the approval ends */
-          expiresAtMs: number;
-        }[];
-      }[];
+      proposals: RuleProposal[];
       /** From rules version 3 on: the admissions and removals that validators approve */
-      memberProposals?: {
-        /** Whether it admits a candidate or removes a validator */
-        kind: "admit" | "remove";
-        /** Node key of the candidate, or of the validator to remove */
-        nodeKey: string;
-        /** The id of that node */
-        nodeId: string;
-        /** admit: validator key of the candidate */
-        publicKey?: string;
-        /** Voting power that approves it */
-        power: number;
-        /** The validators that approve it */
-        approvals: {
-          /** Validator key */
-          publicKey: string;
-          /** Block time at which the approval ends */
-          expiresAtMs: number;
-        }[];
-        /** remove: the limit that delays it although a quorum approves */
-        delayedBy?: string;
-      }[];
+      memberProposals?: MemberProposal[];
       /** Voting power that schedules a change, or that admits or removes a validator */
       quorum: number;
       /** Newest version that this node can execute */
       newestVersion: number;
-      /** Validators that are not connected to this node, or run a release without rule changes. The chain's first vote is refused unless it is 0 */
+      /** Always 0. A node of 0.3.0 counts the validators that keep it from accepting the chain's first vote on the rules */
       missingSupport: number;
       /** Those validators */
       missingValidators?: {
@@ -1825,14 +1217,7 @@ export interface Methods {
       /** Maximum fee in TIME, like time-cli's --max-fee. Default: 0.1 */
       maxFee?: string;
     };
-    result: {
-      /** The validator key of this node */
-      publicKey: string;
-      /** sent: this call sent the request. pending: an earlier request is waiting for a block. done: it is already on chain. Only sent pays a fee */
-      status: "sent" | "pending" | "done";
-      /** Set if the status is sent or pending */
-      txid?: string;
-    };
+    result: ValidatorRequestStatus;
   };
   /** Lets this node's registered validator vote. Needs the admin token. */
   readyvalidator: {
@@ -1840,14 +1225,7 @@ export interface Methods {
       /** Maximum fee in TIME, like time-cli's --max-fee. Default: 0.1 */
       maxFee?: string;
     };
-    result: {
-      /** The validator key of this node */
-      publicKey: string;
-      /** sent: this call sent the request. pending: an earlier request is waiting for a block. done: it is already on chain. Only sent pays a fee */
-      status: "sent" | "pending" | "done";
-      /** Set if the status is sent or pending */
-      txid?: string;
-    };
+    result: ValidatorRequestStatus;
   };
   /** Lets this node's validator leave. Needs the admin token. */
   exitvalidator: {
@@ -1857,14 +1235,7 @@ export interface Methods {
       /** Exit even if too few of the remaining validators are signing */
       force?: boolean;
     };
-    result: {
-      /** The validator key of this node */
-      publicKey: string;
-      /** sent: this call sent the request. pending: an earlier request is waiting for a block. done: it is already on chain. Only sent pays a fee */
-      status: "sent" | "pending" | "done";
-      /** Set if the status is sent or pending */
-      txid?: string;
-    };
+    result: ValidatorRequestStatus;
   };
   /** Pays from admin.walletKeyFile, and returns once the payment is pending. Needs the admin token and admin.allowPayments. Without a requestId, an equal call within ten minutes pays nothing and fails with PAYMENT_REPEATED. */
   sendtoaddress: {

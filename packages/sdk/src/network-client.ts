@@ -2,13 +2,12 @@
 // (docs/design/payments.md#network-check). Each call travels in a batch behind getblockchaininfo. One node runs a
 // batch, in order, so the result is from the network that the first response names, and at least as new as its height.
 //
-// If a proxy refuses batches, getblockchaininfo is called before and after each call. That gives the same guarantee
+// With `batch: false`, getblockchaininfo is called before and after each call. That gives the same guarantee
 // unless a load balancer sends the call to another node than both checks.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import type { Endpoint } from "./endpoint.ts";
-import { postBatch } from "./internal/post-batch.ts";
 import { hasReplaced } from "./node/payment-schema.ts";
 import { pause } from "./pause.ts";
 import {
@@ -20,6 +19,7 @@ import {
   type RpcClientOptions,
   repeatWhileBusy,
   requestOf,
+  rethrowBatchError,
   waitOf,
 } from "./rpc-client.ts";
 
@@ -28,9 +28,10 @@ const ChainSchema = z.object({
   genesisHash: z.string().regex(/^[0-9a-f]{64}$/),
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
   blocks: z.int().min(0),
-  bestblockhash: z.string().optional(),
-  timeMs: z.int().optional(),
-  baseHeight: z.int().optional(),
+  bestblockhash: z.string(),
+  timeMs: z.int(),
+  baseHeight: z.int(),
+  /** A node of 0.3.0 does not report it. */
   inheritsState: z.boolean().optional(),
   caughtUp: z.boolean(),
 });
@@ -138,12 +139,10 @@ async function callIdentity(
   return { chain: checkedChain(outcome.result, context), outcome };
 }
 
-/** Undefined if a proxy refuses batches. */
-async function callInBatch(context: CallContext, call: Call): Promise<Checked | undefined> {
+async function callInBatch(context: CallContext, call: Call): Promise<Checked> {
   const { endpoint, options } = context;
   const calls = [requestOf(IDENTITY, {}, 0), call];
-  const json = await postBatch(endpoint, calls, (body) => postJson(endpoint, body, options));
-  if (json === undefined) return undefined;
+  const json = await postJson(endpoint, calls, options);
   const pair = Pair.safeParse(json).data;
   if (pair === undefined) {
     const whole = outcomeOf(json, endpoint);
@@ -154,7 +153,10 @@ async function callInBatch(context: CallContext, call: Call): Promise<Checked | 
   const [identity, outcome] = [outcomeOf(first, endpoint, 0), outcomeOf(second, endpoint)];
   throwIfBusy(outcome);
   if (identity instanceof RemoteError) throw failedCheck(endpoint, identity);
-  return { chain: checkedChain(identity.result, context), outcome };
+  const chain = checkedChain(identity.result, context);
+  // A proxy may serve the first call of a batch, and refuse the others.
+  if (outcome instanceof RemoteError && outcome.code.startsWith("RPC ")) throw outcome;
+  return { chain, outcome };
 }
 
 async function callBetweenChecks(context: CallContext, call: Call): Promise<Checked> {
@@ -196,7 +198,8 @@ export function createNetworkClient(
     const call = requestOf(method, params);
     const context = { endpoint, guard, options: { ...options, timeoutMs } };
     if (method === IDENTITY) return await callIdentity(context, call);
-    return (await callInBatch(context, call)) ?? (await callBetweenChecks(context, call));
+    if (!endpoint.takesBatches) return await callBetweenChecks(context, call);
+    return await callInBatch(context, call).catch(rethrowBatchError);
   };
   return {
     url: name,

@@ -164,6 +164,7 @@ const Settings = z.strictObject({
     .optional(),
   fetch: functionOf<Access["fetch"]>().optional(),
   webSocket: functionOf<Access["webSocket"]>().optional(),
+  batch: z.boolean().optional(),
   faucet: UrlArgument.optional(),
   genesisHash: HashArgument.optional(),
   genesis: z.unknown().optional(),

@@ -6,6 +6,9 @@ const CHAIN = {
   genesisHash: "ab".repeat(32),
   profile: "Devnet",
   blocks: 1,
+  baseHeight: 1,
+  bestblockhash: "cd".repeat(32),
+  timeMs: 0,
   caughtUp: true,
 };
 const BUSY = {

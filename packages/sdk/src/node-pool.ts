@@ -55,14 +55,14 @@ const isRefusal = (error: CodedError | RemoteError): boolean =>
   [401, 403].includes(statusOf(error) ?? 0);
 
 /** URLs that differ only in their query strings get numbers. */
-function endpointsOf({ urls, headers, fetch, webSocket }: PoolOptions): readonly Endpoint[] {
+function endpointsOf({ urls, headers, fetch, webSocket, batch }: PoolOptions): readonly Endpoint[] {
   const seen = new Set<string>();
   return urls.map((target, index) => {
     if (typeof target !== "string") return target;
     const shown = shownUrl(target);
     const name = seen.has(shown) ? `${shown} (node ${index + 1})` : shown;
     seen.add(shown);
-    return new Endpoint(target, { headers, fetch, webSocket }, name);
+    return new Endpoint(target, { headers, fetch, webSocket, batch }, name);
   });
 }
 

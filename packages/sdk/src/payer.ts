@@ -108,27 +108,6 @@ async function soonAfterAbort<T>(
   }
 }
 
-type Trust = Pick<PayerOptions, "genesis" | "isNodeTrusted">;
-
-/** Its genesis hash is empty until a node has responded. */
-const optionsOf = (pool: NodePool, { genesis, isNodeTrusted }: Trust): PayerOptions => ({
-  pool,
-  genesis,
-  isNodeTrusted,
-  get genesisHash() {
-    return pool.genesisHash ?? "";
-  },
-  // Each call brings its own time, as a Budget.
-  timeoutMs: 0,
-  store: undefined,
-  whenReady: () => Promise.resolve(),
-});
-
-const asWait = (limit: Wait | Budget): Wait =>
-  "leftMs" in limit
-    ? { timeoutMs: Math.max(0, Math.ceil(limit.leftMs())), signal: limit.signal }
-    : limit;
-
 export class Payer {
   readonly #options: PayerOptions;
   readonly #turns = new AddressTurns();
@@ -138,16 +117,13 @@ export class Payer {
   /** By txid, the oldest first. A caller that has kept only the hex gets its ancestors from here. */
   readonly #recent = new Map<string, SignedPayment>();
 
-  /** @deprecated Pass PayerOptions. */
-  constructor(pool: NodePool, trust: Trust);
-  constructor(options: PayerOptions);
-  constructor(...args: [NodePool, Trust] | [PayerOptions]) {
-    this.#options = args.length === 1 ? args[0] : optionsOf(...args);
+  constructor(options: PayerOptions) {
+    this.#options = options;
   }
 
   /** With a timeout of 0, each step is tried once. */
-  async #timed<T>(wait: Wait | Budget, work: (call: Call) => Promise<T>): Promise<T> {
-    const { timeoutMs = this.#options.timeoutMs, signal: callerSignal } = asWait(wait);
+  async #timed<T>(wait: Wait, work: (call: Call) => Promise<T>): Promise<T> {
+    const { timeoutMs = this.#options.timeoutMs, signal: callerSignal } = wait;
     const late = new AbortController();
     const signal = AbortSignal.any([late.signal, ...(callerSignal ? [callerSignal] : [])]);
     const call = { ...retryFor(timeoutMs, signal), signal, timeoutMs, callerSignal };
@@ -310,16 +286,16 @@ export class Payer {
     return { ...(payment.ancestors?.length ? payment : (known ?? payment)), fee };
   }
 
-  prepare(order: CheckedOrder, budget?: Budget): Promise<PreparedTransfer> {
-    return this.#timed(budget ?? order, async (call) => {
+  prepare(order: CheckedOrder): Promise<PreparedTransfer> {
+    return this.#timed(order, async (call) => {
       const { transfer } = await this.#sign(order, call);
       if (transfer.ancestors !== undefined) this.#remember(transfer);
       return transfer;
     });
   }
 
-  send(order: CheckedOrder, budget?: Budget): Promise<Receipt> {
-    return this.#timed(budget ?? order, async (call) => {
+  send(order: CheckedOrder): Promise<Receipt> {
+    return this.#timed(order, async (call) => {
       const { idempotencyKey, spending, keys } = order;
       const stored = idempotencyKey === undefined ? undefined : this.#stored(idempotencyKey, call);
       const claim = (txid: string) => stored?.claim(txid) ?? !this.#recent.has(txid);
@@ -362,7 +338,7 @@ export class Payer {
   /** Submits bytes that may have been submitted before. */
   submit(
     signed: SignedBytes | string,
-    wait: Wait | Budget,
+    wait: Wait,
   ): Promise<FinalTransfer & { readonly txid: string }> {
     return this.#timed(wait, async (call) => {
       const bytes = typeof signed === "string" ? { hex: signed } : signed;

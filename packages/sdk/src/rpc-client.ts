@@ -6,11 +6,16 @@ import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { type Endpoint, endpointAt, type Target } from "./endpoint.ts";
 import { type HttpOptions, parseJson } from "./http-request.ts";
-import { actionFor, detailsOf, statusError, statusOf } from "./http-status.ts";
-import { postBatch } from "./internal/post-batch.ts";
+import {
+  actionFor,
+  detailsOf,
+  HOW_TO_AVOID_BATCHES,
+  statusError,
+  statusOf,
+} from "./http-status.ts";
 import { type BusyRetry, pauseWhileBusy, RetryAfterMs, retryFor } from "./retry-busy.ts";
 
-export { boundedText, type Fetch } from "./http-request.ts";
+export { boundedText } from "./http-request.ts";
 
 /** An error that the node returned. */
 export class RemoteError extends Error {
@@ -137,6 +142,24 @@ export async function postJson(
   if (remote === undefined) throw statusError(endpoint.name, response);
   remote.details = { ...remote.details, ...detailsOf(response) };
   throw remote;
+}
+
+/** `RPC -32600` is an example of a JSON-RPC error that a proxy made: it has no code from the node's catalogue. */
+const BATCH_REFUSAL_CODE = /^RPC |^RPC_(BAD_ANSWER|BATCH_TOO_LARGE|INVALID_REQUEST|PARSE)$/;
+/** These statuses report a missing login, a rate limit or an outage. */
+const UNRELATED_STATUSES = [401, 408, 429, 502, 503, 504];
+
+/** Rethrows the error of a batch. If a proxy that refuses batches could be the cause, its next step says so. */
+export function rethrowBatchError(error: unknown): never {
+  if (!(error instanceof CodedError || error instanceof RemoteError)) throw error;
+  if (!BATCH_REFUSAL_CODE.test(error.code) || UNRELATED_STATUSES.includes(statusOf(error) ?? 200))
+    throw error;
+  const action =
+    `${error.action} If a proxy refuses JSON-RPC batches, ${HOW_TO_AVOID_BATCHES}.`.trim();
+  const { message, details, cause } = error;
+  if (error instanceof CodedError)
+    throw new CodedError(error.code, message, { details, cause, action });
+  throw Object.assign(new RemoteError(error.code, message, action), { details });
 }
 
 export interface RpcClientOptions extends HttpOptions {
@@ -274,7 +297,7 @@ async function postInOrder(
 }
 
 /**
- * Sends one batch, or single calls if a proxy refuses batches. Returns the responses in the order of the calls, each
+ * Sends one batch, or single calls if the endpoint takes no batches. Returns the responses in the order of the calls, each
  * with a result or an error.
  * @throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
  */
@@ -287,18 +310,17 @@ export async function callBatch(
   const body = calls.map(({ method, params }, id) => requestOf(method, params, id));
   const options = { timeoutMs, maxAnswerBytes: MAX_BATCH_BYTES };
   const attempt = (attemptMs: number): Promise<unknown> =>
-    postBatch(endpoint, body, (sent) =>
-      postJson(endpoint, sent, { ...options, timeoutMs: attemptMs }),
-    );
-  const json = await repeatWhileBusy(attempt, { timeoutMs })
-    .then((batch) => (batch === undefined ? postInOrder(endpoint, body, options) : batch))
-    .catch((error: unknown) => {
-      if (!(error instanceof RemoteError)) throw error;
-      const { message, details, action } = error;
-      throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: ${message}`, { details, action });
-    });
+    postJson(endpoint, body, { ...options, timeoutMs: attemptMs });
+  const sent = endpoint.takesBatches
+    ? repeatWhileBusy(attempt, { timeoutMs }).catch(rethrowBatchError)
+    : postInOrder(endpoint, body, options);
+  const json = await sent.catch((error: unknown) => {
+    if (!(error instanceof RemoteError)) throw error;
+    const { message, details, action } = error;
+    throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: ${message}`, { details, action });
+  });
   const responses = boundedArray(Numbered, calls.length).safeParse(json).data;
-  if (responses?.length !== calls.length) throw badBatch(endpoint, calls, json);
+  if (responses?.length !== calls.length) return rethrowBatchError(badBatch(endpoint, calls, json));
   return responses.toSorted((a, b) => a.id - b.id);
 }
 

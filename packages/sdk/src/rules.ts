@@ -106,7 +106,7 @@ export const RulesSchema = z.object({
   quorum: whole("Voting power that schedules a change, or that admits or removes a validator"),
   newestVersion: whole("Newest version that this node can execute"),
   missingSupport: whole(
-    "Validators that are not connected to this node, or run a release without rule changes. The chain's first vote is refused unless it is 0",
+    "Always 0. A node of 0.3.0 counts the validators that keep it from accepting the chain's first vote on the rules",
   ),
   missingValidators: z
     .array(

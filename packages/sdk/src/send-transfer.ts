@@ -17,7 +17,7 @@ import {
   type Spending,
 } from "./draft-transfer.ts";
 
-export type { Asking, ValidatorRequest } from "./draft-transfer.ts";
+export type { ValidatorRequest } from "./draft-transfer.ts";
 
 /**
  * The amount that a validator request pays back to its sender, because a transaction needs an output. A registration
@@ -26,12 +26,6 @@ export type { Asking, ValidatorRequest } from "./draft-transfer.ts";
  */
 export const refundAmount = ({ locked }: AsyncValidatorRequest): Satoshi =>
   locked > 0n ? 1_000_000n : 10_000n;
-
-/**
- * @deprecated Use refundAmount.
- * @public
- */
-export { refundAmount as backOf };
 
 export interface SendRequest extends DraftTerms {
   readonly key: KeyPair;

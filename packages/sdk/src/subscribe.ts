@@ -21,7 +21,7 @@ export interface Position<T extends Topic, Event = EventOf<T>> {
   /** Subscribes to the events from here on. */
   params(): SubscribeParams & { readonly topic: T };
   /** Takes the place of `stream.opened()`, if the topic needs more than its parameters. */
-  begin?(stream: EventStream<T>, url: string): Promise<void>;
+  begin?(stream: EventStream<T>): Promise<void>;
   /** Throws unless the node's chain has what the reader has read. It is called before the first event of each stream. */
   check?(client: RpcClient): Promise<void>;
   /** Fetches what `advance` needs for this event. If it throws, the stream ends before the event. */
@@ -80,13 +80,7 @@ export interface SubscribeOptions {
 const RECONNECT_MS = 250;
 
 /** Another node may keep more blocks or a history, have more capacity, or be newer. */
-const LOCAL = new Set([
-  "RPC_NOT_FOUND",
-  "HISTORY_OFF",
-  "HISTORY_INCOMPLETE",
-  "SUBSCRIPTION_LIMIT",
-  "SUBSCRIPTION_UNSUPPORTED",
-]);
+const LOCAL = new Set(["RPC_NOT_FOUND", "HISTORY_OFF", "HISTORY_INCOMPLETE", "SUBSCRIPTION_LIMIT"]);
 const isLocal = (error: unknown): boolean => isOperatingError(error) && LOCAL.has(error.code);
 
 /** A generator's own return() and throw() wait behind a pending next(). These abort `stop` first, which ends that. */
@@ -114,14 +108,14 @@ export async function* subscribe<T extends Topic, Event = EventOf<T>>(
   let budget = newBudget();
   const { signal } = budget;
   const open = async ({ url, chain }: PoolNode) => {
-    const options = { endpoint: pool.endpointOf(url), chain, signal };
+    const options = { endpoint: pool.endpointOf(url), genesisHash: chain.genesisHash, signal };
     const stream = new EventStream<T>(position.params(), options);
     const client: RpcClient = {
       url,
       call: (method, params) => pool.clientOf(url, signal, newBudget()).call(method, params),
     };
     try {
-      await (position.begin?.(stream, url) ?? stream.opened());
+      await (position.begin?.(stream) ?? stream.opened());
       // Only now: a restore after this check also closes the stream.
       await position.check?.(client);
     } catch (error) {

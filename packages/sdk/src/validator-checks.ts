@@ -1,5 +1,5 @@
 // What is checked before a validator's request is sent. The ledger accepts a join or an exit that leaves too few
-// signers, and no block can undo it afterwards. Nodes of older versions lack some fields; those checks are skipped.
+// signers, and no block can undo it afterwards.
 
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -12,23 +12,21 @@ const Signer = z.object({
   nextKey: z.string().optional(),
   signer: z
     .object({ publicKey: z.string(), isStateLost: z.boolean(), signsFrom: z.int() })
-    .nullable()
-    .optional(),
+    .nullable(),
   remoteSigner: z.object({ problem: z.string().nullable() }).optional(),
 });
 
 /**
- * `client` is the validator's own node. False if that node does not report on its key.
+ * `client` is the validator's own node.
  * @throws CodedError VALIDATOR_NODE_ABSENT, VALIDATOR_KEY_WAITS.
  */
-export async function requireKeyMaySign(client: RpcClient, publicKey: string): Promise<boolean> {
+export async function requireKeyMaySign(client: RpcClient, publicKey: string): Promise<void> {
   const { height, nextKey, signer, remoteSigner } = await ask(
     client,
     "getconsensusinfo",
     {},
     Signer,
   );
-  if (signer === undefined) return false;
   if (signer === null || ![signer.publicKey, nextKey].includes(publicKey))
     throw new CodedError(
       "VALIDATOR_NODE_ABSENT",
@@ -51,7 +49,6 @@ export async function requireKeyMaySign(client: RpcClient, publicKey: string): P
       "VALIDATOR_KEY_WAITS",
       `${client.url} signs only from height ${signer.signsFrom} on, and the chain is at ${height}`,
     );
-  return true;
 }
 
 const Members = z.object({
@@ -65,7 +62,7 @@ const Members = z.object({
 
 type Members = z.output<typeof Members>;
 
-/** If the node does not report who signs now, a signature in one of this many recent blocks counts. */
+/** A node of 0.3.0 does not report who signs now. Then a signature in one of this many recent blocks counts. */
 const SIGNING_BLOCKS = 10;
 
 /** @throws CodedError VALIDATOR_NEEDED if the validators that stay and sign are no quorum of those that stay. */

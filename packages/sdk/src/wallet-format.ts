@@ -7,8 +7,8 @@ import { concatBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 import { DOMAINS } from "@timecoin/protocol/codec/domains";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { type KeyPair, verifyPure } from "@timecoin/protocol/crypto/pure-keys";
-import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import {
   STORED_FORMATS,
   typeInJson,

@@ -10,6 +10,7 @@ export const fakeStatus = (changes: Partial<NodeStatus> = {}): NodeStatus => ({
   blockHash: "bb".repeat(32),
   lastCommitAtMs: 1_700_000_000_000,
   emptyBlockIntervalMs: 1000,
+  rules: { version: 3, since: 0, newest: 3, hasVotes: true },
   round: 0,
   step: "propose",
   validators: {
@@ -35,7 +36,6 @@ export const fakeStatus = (changes: Partial<NodeStatus> = {}): NodeStatus => ({
   peers: { connected: 3, inbound: 1, validators: 3 },
   sync: { joining: null, state: "caughtUp", targetHeight: 5 },
   draining: false,
-  halted: null,
   faults: [],
   ...changes,
 });

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
-import type { ApplicationCommand } from "@timecoin/runtime/internal/application-options";
+import type { ApplicationCommand } from "@timecoin/runtime/application-options";
 import { formatDuration } from "@timecoin/runtime/pure/duration";
 import type { StopSignals } from "@timecoin/runtime/stop-on-signals";
 import type { ApplicationFacts } from "../verdict/application.ts";

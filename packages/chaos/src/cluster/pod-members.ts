@@ -43,7 +43,7 @@ export class PodMembers implements MemberHost {
   #rolled: Set<string> | undefined;
   #upgrade: RunnerRequest["upgrade"];
   #pods: RunnerRequest["pods"] | undefined;
-  /** Undefined if the operator is too old to report it. */
+  /** Undefined until the operator's first request. */
   #withoutReplica: RunnerRequest["withoutReplica"];
 
   constructor(options: PodMembersOptions) {

@@ -34,7 +34,13 @@ function answerTo(
 ): unknown {
   const supply = { satoshi: head < REWARDED_AT ? "0" : String(reward) };
   if (method === "getblockchaininfo")
-    return { blocks: head, stateroot: `root ${head}`, supply, feePot: { satoshi: "0" } };
+    return {
+      blocks: head,
+      baseHeight: 1,
+      stateroot: `root ${head}`,
+      supply,
+      feePot: { satoshi: "0" },
+    };
   const bond = { satoshi: head < CONVICTED_AT ? "1000" : "950" };
   if (method === "getvalidators")
     return { height: head, members: [{ publicKey: "culprit", bond }] };
@@ -234,6 +240,9 @@ describe("on a network that prunes", () => {
       JSON.parse(JSON.stringify(answerTo(...request)).replace('"0000', '"ffff')) as unknown,
   );
 
+  /** By member: the outdated base heights that it reports before its real one. */
+  const reportedBases = new Map<string, number[]>();
+
   /** A member with the blocks from `base` to `head`. */
   async function holding(
     name: string,
@@ -245,7 +254,7 @@ describe("on a network that prunes", () => {
       if ((request.params[0] ?? base) < base) return undefined;
       const result = answer(request, ...rest) as object;
       if (request.method !== "getblockchaininfo") return result;
-      return { baseHeight: base, ...result };
+      return { ...result, baseHeight: reportedBases.get(name)?.shift() ?? base };
     });
     return { member: { name, publicKey: name, nodeId: name, power: 1 }, url };
   }
@@ -284,11 +293,8 @@ describe("on a network that prunes", () => {
 
   it("reads a member that prunes meanwhile, but not one that lacks a block it should hold", async () => {
     const withBases = (...reported: number[]) => {
-      const outdated: typeof answerTo = (request, ...rest) =>
-        request.method === "getblockchaininfo"
-          ? { ...(honest(request, ...rest) as object), baseHeight: reported.shift() ?? 20 }
-          : honest(request, ...rest);
-      return runWith([], [holding("a", 20, 30, outdated), holding("b", 1, 30)]);
+      reportedBases.set("late", reported);
+      return runWith([], [holding("late", 20, 30), holding("b", 1, 30)]);
     };
     expect(await withBases(8)).toEqual(COMPLETE);
     expect(await withBases(8, 8)).toMatchObject({ responding: 1, unread: [] });

@@ -7,7 +7,7 @@ import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
-import { firstSupplyOf } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { firstSupplyOf } from "@timecoin/protocol/genesis/inherited-state";
 import { BURNED_PART } from "@timecoin/protocol/ledger/block-members";
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -58,7 +58,7 @@ const STATE_TRIES = 100;
 const Satoshi = z.object({ satoshi: z.string().transform((text) => BigInt(text)) });
 const Info = z.object({
   blocks: z.int(),
-  baseHeight: z.int().default(1),
+  baseHeight: z.int(),
   stateroot: z.string(),
   supply: Satoshi,
   feePot: Satoshi,

@@ -39,7 +39,7 @@ it("has its status read up to a limit", async () => {
 it("is asked for ten blocks at a time, whatever height it claims", async () => {
   const height = 2 ** 40;
   const none = { satoshi: "0" };
-  const info = { blocks: height, stateroot: "", supply: none, feePot: none };
+  const info = { blocks: height, baseHeight: 1, stateroot: "", supply: none, feePot: none };
   const state = [info, { height, members: [] }].map((result, id) => ({ id, result }));
   const sizes: number[] = [];
   vi.stubGlobal("fetch", (_url: string, { body }: { body: string }) => {
@@ -47,6 +47,5 @@ it("is asked for ten blocks at a time, whatever height it claims", async () => {
     return Promise.resolve(Response.json(state));
   });
   const facts = await new ChainReader(sampleGenesis(), []).read([{ member, url: "http://a" }], 0);
-  // After the wrong response, one single call checks whether a proxy refuses batches.
-  expect([facts.members, sizes]).toEqual([[], [2, 10, 1]]);
+  expect([facts.members, sizes]).toEqual([[], [2, 10]]);
 });

@@ -1,7 +1,7 @@
 // Injects, clears and measures faults inside the nodes through their admin API.
 
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
-import { Reloading, readCompleteText } from "@timecoin/runtime/internal/reloading";
+import { Reloading, readCompleteText } from "@timecoin/runtime/reloading";
 import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
 import { listOf } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";

@@ -4,6 +4,8 @@ import { orThrow } from "@timecoin/protocol/types/errors";
 import type { ExperimentInput } from "./experiment.ts";
 import { experimentOf } from "./parse-experiment.ts";
 
+export type { ExperimentInput };
+
 type StepInput = ExperimentInput["steps"][number];
 export type FaultInput = StepInput["faults"][number];
 type Settings<Kind extends keyof FaultInput> = NonNullable<FaultInput[Kind]>;

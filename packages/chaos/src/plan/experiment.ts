@@ -14,8 +14,6 @@ import { Schedule } from "./schedule.ts";
 import { ServiceLevels, StepLevels, unreachableLevels } from "./service-levels.ts";
 import { Upgrade, whyNoUpgrade } from "./upgrade.ts";
 
-export { withPlainDurations } from "./duration.ts";
-
 const MAX_STEPS = 32;
 const MAX_FAULTS = 16;
 const MAX_REPEAT = 1_000;
@@ -206,8 +204,6 @@ export const Load = z.strictObject({
     .describe("Bursts of payments on top of the constant rate"),
 });
 export type Load = z.output<typeof Load>;
-
-export type ServiceLevels = z.output<typeof ServiceLevels>;
 
 /** The minimum length of a run, excluding funding, recovery and checks. */
 export const plannedMs = (spec: { baseline: number; steps: readonly Step[] }): number =>

@@ -4,8 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { twinMembers } from "../../test/chaos-twin.ts";
 import { checkedHits, checkPlan, hitsOf } from "./check-plan.ts";
-import { withPlainDurations } from "./duration.ts";
-import { ExperimentSpec, type Target } from "./experiment.ts";
+import type { Target } from "./experiment.ts";
 import { powerOf } from "./member.ts";
 import { parseExperiment } from "./parse-experiment.ts";
 import { targetsOf } from "./prediction.ts";
@@ -56,18 +55,6 @@ describe("parseExperiment", () => {
     ],
     [`${SPEC}  change: Join\nschedule: {cron: "0 * * * *"}`, "schedule: cannot repeat a Join"],
   ])("refuses %j", (text, reason) => expect(refusal(text)).toContain(reason));
-});
-
-it("rewrites for an older runner the durations that it cannot read, and nothing else", () => {
-  const specOf = (deadline: string, length: string, skew: string) => ({
-    baseline: "10s",
-    deadline,
-    steps: [{ name: "1h", for: length, faults: [{ target: { count: 1 }, clock: { skew } }] }],
-  });
-  const written = specOf("3h", "1m30s", "-1.5 s");
-  const plain = withPlainDurations(written, ExperimentSpec.parse(written));
-  expect(plain).toEqual(specOf("10800s", "90000ms", "-1500ms"));
-  expect(ExperimentSpec.parse(plain)).toEqual(ExperimentSpec.parse(written));
 });
 
 describe("chooseTargets", () => {

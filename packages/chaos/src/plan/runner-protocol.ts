@@ -9,7 +9,7 @@ import { Setup } from "./tested.ts";
 import { StageName, UpgradeFailure } from "./upgrade.ts";
 
 export const RUNNER_PORT = 8080;
-/** A GET of this path on that port returns the timeline so far, as JSON. An older runner refuses it. */
+/** A GET of this path on that port returns the timeline so far, as JSON. */
 export const TIMELINE_PATH = "/timeline";
 export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 

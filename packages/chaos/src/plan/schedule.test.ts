@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseCron } from "./schedule.ts";
+import { nextCronTime, Schedule } from "./schedule.ts";
 
 // The first of March 2026 is a Sunday.
 it.each([
@@ -24,13 +24,29 @@ it.each([
   ["0 0 2 * */2", "04T00:00", false],
   ["0 0 */1 * 1", "03T00:00", false],
   ["0 0 3,* * 1", "03T00:00", false],
+  ["*/90 * * * *", "01T01:00", true],
+  ["*/90 * * * *", "01T01:30", false],
   ["0 0 1-31 * 1", "03T00:00", true],
   ["0 0 2/10 * *", "22T00:00", true],
   ["0 0 2/10 * *", "23T00:00", false],
   ["0 0 * * 1/2", "06T00:00", true],
   ["0 0 * * 1/2", "01T00:00", false],
 ])("%s at 2026-03-%s is %s", (line, time, isNamed) => {
-  expect(parseCron(line)?.(Date.parse(`2026-03-${time}:30Z`))).toBe(isNamed);
+  const atMs = Date.parse(`2026-03-${time}:00Z`);
+  expect(nextCronTime(line, atMs - 1) === atMs).toBe(isNamed);
+});
+
+it.each([
+  ["* * * * *", "2027-01-30T22:59"],
+  ["30 2 * * *", "2027-01-31T02:30"],
+  ["*/20 9-17 * * 1-5", "2027-02-01T09:00"],
+  [" 5  4 31 * * ", "2027-01-31T04:05"],
+  ["0 0 30 * *", "2027-03-30T00:00"],
+  ["0 0 29 2 *", "2028-02-29T00:00"],
+  ["0 0 30 2 *", undefined],
+])("the next time of %s is %s", (line, time) => {
+  const nextMs = nextCronTime(line, Date.parse("2027-01-30T22:58:30Z"));
+  expect(nextMs).toBe(time && Date.parse(`${time}Z`));
 });
 
 it.each([
@@ -44,4 +60,5 @@ it.each([
   "*/0 * * * *",
   "60/5 * * * *",
   "* * * * MON",
-])("%j is no cron line", (line) => expect(parseCron(line)).toBeUndefined());
+  "* * L * *",
+])("%j is no cron line", (line) => expect(Schedule.safeParse({ cron: line }).success).toBe(false));

@@ -1,69 +1,41 @@
-// The schedule of a recurring experiment (docs/design/experiments.md#schedules), and a cron parser. All times are UTC.
-// Pure.
+// The schedule of a recurring experiment (docs/design/experiments.md#schedules), and the times of a cron line. All
+// times are UTC. Pure.
 
+import { Cron } from "croner";
 import * as z from "zod";
 
-interface Field {
-  readonly min: number;
-  readonly max: number;
-  /** The end of `*` and `5/2`, if it is not `max`. */
-  readonly openEnd?: number;
+/** One entry of a field's list. The library also reads names and letters, which a schedule may not have. */
+const ENTRY = /^(\*|\d+(-\d+)?)(\/[1-9]\d*)?$/;
+/** The number of minutes, hours, days of a month, months and days of a week. */
+const FIELD_SIZES = [60, 24, 31, 12, 7];
+
+/**
+ * Rewrites the two forms that the library reads differently from a Kubernetes CronJob. A list with a plain star is a
+ * star, which matters when both kinds of day are given. A step may be longer than its field.
+ */
+function normalizeField(field: string, position: number): string {
+  if (field.split(",").some((entry) => entry === "*" || entry === "*/1")) return "*";
+  const size = FIELD_SIZES[position] ?? 1;
+  return field.replace(/\/(\d+)/g, (_, step: string) => `/${Math.min(Number(step), size)}`);
 }
 
-/** Minute, hour, day of the month, month and day of the week. Sunday is 0 and 7. */
-const FIELDS: readonly Field[] = [
-  { min: 0, max: 59 },
-  { min: 0, max: 23 },
-  { min: 1, max: 31 },
-  { min: 1, max: 12 },
-  { min: 0, max: 7, openEnd: 6 },
-];
-
-/** The values of a field such as `1,10-20/5`; undefined if it is invalid. */
-function numbersOf(
-  text: string,
-  { min, max, openEnd = max }: Field,
-): readonly number[] | undefined {
-  const numbers: number[] = [];
-  for (const part of text.split(",")) {
-    const found = /^(?:\*|(\d+)(?:-(\d+))?)(?:\/([1-9]\d*))?$/.exec(part);
-    if (found === null) return undefined;
-    const [, first, last, step] = found;
-    const from = Number(first ?? min);
-    const isOpen = first === undefined || step !== undefined;
-    const to = Number(last ?? (isOpen ? openEnd : first));
-    if (from < min || to > max || from > to) return undefined;
-    for (let number = from; number <= to; number += Number(step ?? 1)) numbers.push(number);
-  }
-  return numbers;
-}
-
-/** As in robfig/cron, the parser of CronJobs: a step above 1 restricts, and a list with a plain star does not. */
-const isRestricted = (text = ""): boolean =>
-  !text.split(",").some((part) => part === "*" || part === "*/1");
-
-/** Returns a predicate for the minutes that the line matches; undefined if the line is invalid. */
-export function parseCron(line: string): ((atMs: number) => boolean) | undefined {
-  const texts = line.trim().split(/\s+/);
-  const [minutes, hours, days, months, weekdays] = FIELDS.map((field, position) =>
-    numbersOf(texts[position] ?? "", field),
-  );
-  if (texts.length > FIELDS.length || !(minutes && hours && days && months && weekdays))
+/** Undefined if the line is invalid. */
+function parseCron(line: string): Cron | undefined {
+  const fields = line.trim().split(/\s+/);
+  const entries = fields.flatMap((field) => field.split(","));
+  if (fields.length !== FIELD_SIZES.length || !entries.every((entry) => ENTRY.test(entry)))
     return undefined;
-  // If both kinds of day are restricted, one of them is enough.
-  const isEither = isRestricted(texts[2]) && isRestricted(texts[4]);
-  return (atMs) => {
-    const time = new Date(atMs);
-    const isDay = days.includes(time.getUTCDate());
-    const isWeekday = weekdays.some((day) => day % 7 === time.getUTCDay());
-    return (
-      minutes.includes(time.getUTCMinutes()) &&
-      hours.includes(time.getUTCHours()) &&
-      months.includes(time.getUTCMonth() + 1) &&
-      (isEither ? isDay || isWeekday : isDay && isWeekday)
-    );
-  };
+  try {
+    // Without a callback, it starts no timer.
+    return new Cron(fields.map(normalizeField).join(" "), { utcOffset: 0, sloppyRanges: true });
+  } catch {
+    return undefined;
+  }
 }
+
+/** The first minute after `afterMs` that the line names; undefined if it is invalid or names no day that exists. */
+export const nextCronTime = (line: string, afterMs: number): number | undefined =>
+  Number.isNaN(afterMs) ? undefined : parseCron(line)?.nextRun(new Date(afterMs))?.getTime();
 
 const CRON_HELP = "Minute, hour, day of the month, month and day of the week, as numbers, in UTC";
 

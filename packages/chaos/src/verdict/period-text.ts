@@ -40,7 +40,7 @@ export const periodNotes = (periods: readonly Period[]): readonly string[] =>
     .filter(({ mayHalt }) => mayHalt)
     .map(({ name }) => `${name} may halt the chain, so only its own limits apply to its figures.`);
 
-/** Nothing for the report of an older runner. */
+/** Nothing for a stored report that has no periods. */
 export function periodLines(periods: readonly Period[] = []): readonly string[] {
   if (periods.length === 0) return [];
   const columns = columnsOf(periods);

@@ -104,7 +104,7 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
 /** The object of report.json. */
 export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations, verdict: Verdict) {
   const { unreadBlocks = [] } = seen;
-  // Optional, because the report of an older runner lacks it.
+  // Optional, because a stored report of an earlier release lacks it.
   const bySteps: { periods?: readonly Period[] } = {
     periods: periodsOf(spec, seen, verdict.checks),
   };

@@ -1,5 +1,5 @@
 // A report in plain text: its checks, its load and the proofs of its faults. The schemas accept the report.json of any
-// version, because a runner in a cluster may be older than the program that reads its report. Pure.
+// version, because a cluster keeps the reports of earlier releases. Pure.
 
 import { formatDuration } from "@timecoin/runtime/pure/duration";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
@@ -89,7 +89,7 @@ export function loadLines(load: LoadCounts | null): readonly string[] {
     .filter(({ outcome, count }) => outcome === "final" || count > 0)
     .map(({ outcome, count }) => `${count} ${outcome}`);
   const other = outcomesOf(load).reduce((rest, { count }) => rest - count, load.offered);
-  // An older runner counts neither invalid nor superseded payments.
+  // A report of an earlier release counts neither invalid nor superseded payments.
   if (other > 0) parts.push(`${other} invalid or superseded`);
   const { p50, p99, max } = load.finalityMs;
   const times = Object.entries({ p50, p99, max }).flatMap(([name, ms]) =>

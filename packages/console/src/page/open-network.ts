@@ -10,9 +10,6 @@ import { type Path, pathIn } from "./location.ts";
 import { type Listed, Parties } from "./parties.ts";
 import type { RecentBlocks } from "./recent-blocks.ts";
 
-/** @deprecated Import it from finality-readings. */
-export type { Point } from "./finality-readings.ts";
-
 const VALIDATORS_MS = 10_000;
 
 export interface OpenNetwork {

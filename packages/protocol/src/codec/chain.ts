@@ -31,9 +31,6 @@ import {
   ValidatorSetSchema,
 } from "./schemas.ts";
 
-/** @public `@timecoin/node/codec/chain` exports it. */
-export { bodyWithin } from "./transaction.ts";
-
 export type BlockWire = ValueOf<typeof BlockSchema> & {
   latePrecommits?: LatePrecommit[] | undefined;
 };

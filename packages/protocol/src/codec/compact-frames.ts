@@ -45,10 +45,10 @@ export type ProposalFrames =
       readonly type: "compactProposal";
       readonly proposal: ProposalMessage;
       readonly witnessIds: readonly Uint8Array[];
-      /** The sender delivers all transactions next, without a request. From peer protocol 7 on. */
+      /** The sender delivers all transactions next, without a request. */
       readonly partsFollow?: true;
     }
-  /** The transactions at `indices`, ascending, of a proposed block with this `txRoot`. From peer protocol 7 on. */
+  /** The transactions at `indices`, ascending, of a proposed block with this `txRoot`. */
   | {
       readonly type: "blockPart";
       readonly height: number;
@@ -56,8 +56,6 @@ export type ProposalFrames =
       readonly indices: readonly number[];
       readonly transactions: readonly Transaction[];
     }
-  /** The sender leads this round, and is about to propose a large block. Only peer protocols 4 to 6 use it. */
-  | { readonly type: "proposing"; readonly height: number; readonly round: number }
   /**
    * Requests a proposal of this block, or with the zero hash the commit certificate of the height. A peer that lacks it
    * does not respond.
@@ -89,7 +87,6 @@ const BlockPartSchema = new ContainerType({
   indices: new ListBasicType(uint16, MAX_BLOCK_TXS),
   transactions: new TransactionListType(MAX_BLOCK_TXS, "shared"),
 });
-const ProposingSchema = new ContainerType({ height: uint64, round: uint32 });
 const GetProposalSchema = new ContainerType({ height: uint64, blockHash: bytes32 });
 const GetBlockTxsSchema = new ContainerType({
   requestId: uint32,
@@ -176,15 +173,6 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
       transactions: transactions as BlockTxsWire["transactions"],
     }),
     ({ requestId, transactions }) => ({ type: "blockTxs", requestId, transactions }),
-  ),
-  proposing: frameCodec(
-    { byte: 0x1b, name: "announcement of a proposal", maxBytes: SMALL_BYTES },
-    ProposingSchema,
-    (message) => message,
-    ({ height, round }) => {
-      safeInteger(height, "announced height");
-      return { type: "proposing", height, round };
-    },
   ),
   getProposal: frameCodec(
     { byte: 0x17, name: "request of a proposal", maxBytes: SMALL_BYTES },

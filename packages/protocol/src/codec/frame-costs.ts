@@ -21,7 +21,6 @@ export const FRAME_COSTS: Readonly<Record<MessageType, FrameCost>> = {
   getBlockTxs: { baseUs: 50, perKibUs: 50 },
   blockTxs: { baseUs: 50, perKibUs: 10 },
   blockPart: { baseUs: 50, perKibUs: 10 },
-  proposing: { baseUs: 30, perKibUs: 0 },
   getProposal: { baseUs: 30, perKibUs: 0 },
   vote: { baseUs: 70, perKibUs: 0 },
   certificate: { baseUs: 50, perKibUs: 500 },

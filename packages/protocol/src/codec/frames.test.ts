@@ -2,12 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MESSAGES } from "../../test/sample-messages.ts";
 import type { Block, BlockHeader, Certificate, Transaction, VoteType } from "../types/chain.ts";
-import type {
-  HeightReport,
-  ProposalMessage,
-  RoundCertificate,
-  RoundReason,
-} from "../types/consensus.ts";
+import type { ProposalMessage, RoundCertificate, RoundReason } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import type { Evidence, EvidenceKind, SignedStatement } from "../types/evidence.ts";
 import { MAX_FRAME_BYTES } from "../types/limits.ts";
@@ -222,7 +217,6 @@ const message: fc.Arbitrary<Message> = fc.oneof(
     }),
   }),
   fc.record({ type: is("ruleSupport"), isComplete: fc.boolean() }),
-  fc.record({ type: is("proposing"), height: safe, round: uint32 }),
   fc.record({ type: is("getProposal"), height: safe, blockHash: hash }),
   fc.record({
     type: is("blockTxs"),
@@ -425,23 +419,4 @@ describe("frames", () => {
     for (const indices of [[0], [0, 1, 2], [1, 1], [1, 0]])
       expect(codeOf(encodeFrame({ ...blockPart, indices, transactions }))).toBe("CODEC_MALFORMED");
   });
-});
-
-it("reads and writes a height report by the deprecated names of its nonces", () => {
-  const frame = encodeFrame(MESSAGES.heightReports);
-  const { reports } = decodeFrame(frame) as Extract<Message, { type: "heightReports" }>;
-  expect(reports.map(({ question, answers }) => [question, answers])).toEqual([[7n, [8n, 9n]]]);
-  const former: HeightReport[] = reports.map(({ requestNonce, responseNonces, ...rest }) => ({
-    ...rest,
-    question: requestNonce,
-    answers: responseNonces,
-  }));
-  expect(encodeFrame({ type: "heightReports", reports: former })).toEqual(frame);
-  const nonces = (report: HeightReport): bigint[] => [
-    report.question,
-    report.requestNonce,
-    ...report.answers,
-    ...report.responseNonces,
-  ];
-  expect(reports.flatMap(nonces)).toEqual([7n, 7n, 8n, 9n, 8n, 9n]);
 });

@@ -4,7 +4,7 @@
 
 import { ContainerType, ListCompositeType, type ValueOf } from "@chainsafe/ssz";
 import type { Certificate, CertifiedBlock, Transaction } from "../types/chain.ts";
-import type { CompleteHeightReport, RoundCertificate, Vote } from "../types/consensus.ts";
+import type { RoundCertificate, Vote } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import type { Evidence } from "../types/evidence.ts";
 import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "../types/limits.ts";
@@ -77,11 +77,6 @@ export type Message =
   /** `nowMs` is the sender's wall clock. Only the median over all peers is used. */
   | { readonly type: "pong"; readonly nonce: number; readonly nowMs: number }
   | NeighbourMessage;
-
-/** A Message as decodeFrame returns it. */
-export type DecodedMessage =
-  | Exclude<Message, { readonly type: "heightReports" }>
-  | { readonly type: "heightReports"; readonly reports: readonly CompleteHeightReport[] };
 
 export type MessageType = Message["type"];
 
@@ -212,7 +207,7 @@ export function encodeFrame(message: Message): Uint8Array {
 }
 
 /** @throws CodedError CODEC_UNKNOWN_MESSAGE, CODEC_TOO_LARGE (before decoding) or CODEC_MALFORMED. */
-export function decodeFrame(frame: Uint8Array): DecodedMessage {
+export function decodeFrame(frame: Uint8Array): Message {
   const type = frameTypeOf(frame);
   if (type === undefined) {
     throw new CodedError(
@@ -220,5 +215,5 @@ export function decodeFrame(frame: Uint8Array): DecodedMessage {
       `no message has the type byte ${frame[0] ?? "(none)"}`,
     );
   }
-  return CODECS[type].decode(frame.subarray(1)) as DecodedMessage;
+  return CODECS[type].decode(frame.subarray(1));
 }

@@ -1,4 +1,4 @@
-// The node's only hex conversion. Hashes are shown, logged and used as map keys in lowercase.
+// Converts between bytes and hex, in Node and in browsers. Hashes are shown, logged and used as map keys in lowercase.
 
 import { CodedError } from "../types/errors.ts";
 

@@ -69,9 +69,6 @@ const APPROVE_KIND = 7;
 const APPROVE_MEMBER_KIND = 9;
 const REVOKE_MEMBER_KIND = 10;
 
-/** Whether a payload claims to be an approval, valid or not. */
-export const isApproval = (payload: Uint8Array): boolean => payload[0] === APPROVE_KIND;
-
 export function encodeMemberRequest(request: MemberRequest): Uint8Array {
   switch (request.kind) {
     case "register":

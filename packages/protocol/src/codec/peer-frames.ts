@@ -1,12 +1,12 @@
-// Frames about other nodes: peer addresses, unreachable validators, height reports and support for rule changes.
+// Frames about other nodes: peer addresses, unreachable validators and height reports.
 
 import { BooleanType, ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
-import type { CompleteHeightReport, HeightReport } from "../types/consensus.ts";
+import type { HeightReport } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import { MAX_PEER_ADDRESS_BYTES, MAX_PEER_ADDRESSES, MAX_VALIDATORS } from "../types/limits.ts";
 import { safeInteger } from "./decode.ts";
 import { type FrameCodecs, frameCodec, SMALL_BYTES } from "./frame-codec.ts";
-import { bytes32, bytes64, HeightReportBodySchema, heightReportToWire } from "./schemas.ts";
+import { bytes32, bytes64, HeightReportBodySchema } from "./schemas.ts";
 
 /** The public keys of the validators that the sender does not hear from directly (docs/design/peers.md#forwarding). */
 interface ReachMessage {
@@ -26,7 +26,7 @@ interface HeightReportsMessage {
   readonly reports: readonly HeightReport[];
 }
 
-/** Whether every validator has announced support for rule changes to the sender. From peer protocol 6 on. */
+/** Validators of 0.3.0 send it until a chain's first vote on the rules. It is decoded, and then ignored. */
 interface RuleSupportMessage {
   readonly type: "ruleSupport";
   readonly isComplete: boolean;
@@ -65,8 +65,8 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
   heightReports: frameCodec(
     { byte: 0x1a, name: "height reports", maxBytes: 576 * 1024 },
     HeightReportsSchema,
-    ({ reports }) => ({ reports: reports.map(heightReportToWire) }),
-    ({ reports }) => ({ type: "heightReports", reports: reports.map(completeHeightReport) }),
+    ({ reports }) => ({ reports: [...reports] }),
+    ({ reports }) => ({ type: "heightReports", reports: reports.map(heightReportFromWire) }),
   ),
   ruleSupport: frameCodec(
     { byte: 0x1c, name: "rule support", maxBytes: SMALL_BYTES },
@@ -82,23 +82,13 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
   ),
 };
 
-/** The report with its nonces under both names. @throws CodedError CODEC_MALFORMED if a number is too large. */
-export function completeHeightReport(written: HeightReport): CompleteHeightReport {
-  const { question, answers, ...rest } = heightReportToWire(written);
-  const report = {
-    ...rest,
-    height: safeInteger(rest.height, "height of a report"),
-    timeMs: safeInteger(rest.timeMs, "time of a report"),
-    requestNonce: question,
-    responseNonces: answers,
-    question,
-    answers,
+/** @throws CodedError CODEC_MALFORMED if a number is too large. */
+function heightReportFromWire(report: HeightReport): HeightReport {
+  return {
+    ...report,
+    height: safeInteger(report.height, "height of a report"),
+    timeMs: safeInteger(report.timeMs, "time of a report"),
   };
-  // The deprecated names can be read, but are not enumerable: a changed copy must not carry their old values.
-  return Object.defineProperties(report, {
-    question: { enumerable: false },
-    answers: { enumerable: false },
-  });
 }
 
 function addressFromWire(bytes: Uint8Array): string {

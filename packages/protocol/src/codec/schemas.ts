@@ -16,7 +16,6 @@ import {
   type ValueOf,
 } from "@chainsafe/ssz";
 import type { Transaction } from "../types/chain.ts";
-import type { HeightReport } from "../types/consensus.ts";
 import {
   HORIZON_CHECKPOINTS,
   MAX_BLOCK_EVIDENCE,
@@ -344,21 +343,9 @@ export const ValidatorStateSchema = new ExtendedContainerType(
   RuleStateSchema,
 );
 
-/** `question` is a report's requestNonce, and `answers` its responseNonces. */
 export const HeightReportBodySchema = new ContainerType({
   height: uint64,
   timeMs: uint64,
-  question: uint64Big,
-  answers: new ListBasicType(uint64Big, MAX_VALIDATORS),
-});
-
-/** A report with the field names of its schema. One that uses the deprecated names has them already. */
-export const heightReportToWire = <
-  T extends Pick<HeightReport, "requestNonce" | "responseNonces" | "question" | "answers">,
->(
-  report: T,
-): T & { question: bigint; answers: bigint[] } => ({
-  question: report.requestNonce,
-  answers: report.responseNonces,
-  ...report,
+  requestNonce: uint64Big,
+  responseNonces: new ListBasicType(uint64Big, MAX_VALIDATORS),
 });

@@ -14,7 +14,6 @@ import { encodeMemberChange } from "./member-votes.ts";
 import { encodeRuleChange } from "./rules.ts";
 import {
   HeightReportBodySchema,
-  heightReportToWire,
   OutPointSchema,
   ProposalBodySchema,
   VoteBodySchema,
@@ -58,7 +57,7 @@ export function heightReportSignBytes(
   genesisHash: Uint8Array,
   report: Omit<HeightReport, "nodeKey" | "signature">,
 ): Uint8Array {
-  const body = HeightReportBodySchema.serialize(heightReportToWire(report));
+  const body = HeightReportBodySchema.serialize(report);
   return concatBytes(DOMAINS.heightReport, genesisHash, body);
 }
 

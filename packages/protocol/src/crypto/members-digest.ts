@@ -15,7 +15,7 @@ export interface MemberTimes {
   readonly signsFrom?: number | undefined;
 }
 
-/** The digest of the members in the chain's order, without their former keys. Older operators and nodes know only this one. */
+/** The digest of the members in the chain's order, without their former keys. */
 export function membersDigest(members: readonly MemberTimes[]): HashHex {
   const lines = members.map(({ publicKey, from, until, convictedAt }) =>
     [publicKey, from ?? "", until ?? "", convictedAt ?? ""].join(" "),

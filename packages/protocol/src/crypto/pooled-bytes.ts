@@ -5,22 +5,11 @@
 // Do not keep them for long: each keeps its whole slab of the pool in memory. A browser has no pool, and gets arrays.
 
 import type { Type } from "@chainsafe/ssz";
-import { concatBytes } from "../codec/bytes.ts";
+import { pooledBytes, pooledConcat } from "./platform.ts";
 
-const hasPool = typeof Buffer !== "undefined";
+export { pooledBytes, pooledConcat };
 
 export type Encoder<T> = Pick<Type<T>, "value_serializedSize" | "value_serializeToBytes">;
-
-/** Zero-filled. */
-export function pooledBytes(sizeBytes: number): Uint8Array {
-  if (!hasPool) return new Uint8Array(sizeBytes);
-  const { buffer, byteOffset } = Buffer.allocUnsafe(sizeBytes);
-  return new Uint8Array(buffer, byteOffset, sizeBytes).fill(0);
-}
-
-/** Like concatBytes. */
-export const pooledConcat = (...parts: readonly Uint8Array[]): Uint8Array =>
-  hasPool ? Buffer.concat(parts) : concatBytes(...parts);
 
 /** Up to this length, joinedOnce allocates nothing. */
 const SCRATCH_BYTES = 512;

@@ -1,7 +1,6 @@
 // The consensus messages. Signatures cover only the bytes that codec/sign-bytes.ts builds from them.
 
 import type { Block, Certificate, Height, Round, VoteType } from "./chain.ts";
-import type { VersionedMembers } from "./versioned-members.ts";
 
 export interface Vote {
   readonly type: VoteType;
@@ -57,7 +56,7 @@ export interface RoundCertificate {
 }
 
 /** A validator's height, signed with its node key, for validators that have no link to it. */
-export interface CompleteHeightReport {
+export interface HeightReport {
   readonly nodeKey: Uint8Array;
   /** The height of its last block. */
   readonly height: Height;
@@ -67,16 +66,5 @@ export interface CompleteHeightReport {
   readonly requestNonce: bigint;
   /** The nonces of the requests that this report responds to. */
   readonly responseNonces: bigint[];
-  /** @deprecated Use requestNonce. */
-  readonly question: bigint;
-  /** @deprecated Use responseNonces. */
-  readonly answers: bigint[];
   readonly signature: Uint8Array;
 }
-
-type NonceField = "requestNonce" | "responseNonces" | "question" | "answers";
-
-/** A report as a program writes it: with `requestNonce` and `responseNonces`, or with their deprecated names. */
-export interface HeightReport
-  extends Omit<CompleteHeightReport, NonceField>,
-    VersionedMembers<NonceField> {}

@@ -31,7 +31,16 @@ describe("ip addresses", () => {
       "1:",
       "1.2.3.4:1",
     ];
-    const nested = ["::1.2.3", "1.2.3.4::", "::1.2.3.4:5", "host", " 1.2.3.4"];
+    const nested = [
+      "::1.2.3",
+      "1.2.3.4::",
+      "::1.2.3.4:5",
+      "host",
+      " 1.2.3.4",
+      "::ffff:01.2.3.4",
+      "::1]:80/[",
+      "::\t1",
+    ];
     for (const text of [...texts, ...more, ...nested]) {
       expect(isIP(text), text).toBe(0);
       expect(parseIp(text), text).toBeUndefined();

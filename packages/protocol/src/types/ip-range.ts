@@ -13,13 +13,13 @@ export interface IpRange {
 export const SIDECAR_ADDRESSES: readonly string[] = ["127.0.0.6", "::6"];
 
 const IPV4_BITS = 32;
-const IPV6_BITS = 128;
+const IPV6_GROUPS = 8;
 
 /** The 4 or 16 bytes of an address; undefined if the text is invalid. A zone (%eth0) is dropped. */
 export function parseIp(text: string): readonly number[] | undefined {
   const plain = text.replace(/%.*$/, "");
   if (!plain.includes(":")) return parseIpv4(plain);
-  const bytes = parseIpv6(plain.toLowerCase());
+  const bytes = parseIpv6(plain);
   const isMapped = bytes?.slice(0, 10).every((byte) => byte === 0) === true;
   return isMapped && bytes[10] === 0xff && bytes[11] === 0xff ? bytes.slice(12) : bytes;
 }
@@ -58,55 +58,27 @@ function parseIpv4(text: string): readonly number[] | undefined {
   return isSound && bytes.every((byte) => byte <= 255) ? bytes : undefined;
 }
 
+/**
+ * The text of RFC 5952: groups in lower case, and "::" for the longest run of zeros. The URL parser reads and writes
+ * exactly that, in Node and in browsers. Undefined if the text is invalid.
+ */
+const normalizeIpv6 = (text: string): string | undefined =>
+  /^[0-9a-f:.]+$/i.test(text) ? URL.parse(`http://[${text}]`)?.hostname.slice(1, -1) : undefined;
+
 function parseIpv6(text: string): readonly number[] | undefined {
-  const [head = "", tail, ...more] = text.split("::");
-  if (more.length > 0) return undefined;
-  const before = groupBytes(head, tail === undefined);
-  const after = groupBytes(tail ?? "", true);
-  if (before === undefined || after === undefined) return undefined;
-  const missing = IPV6_BITS / 8 - before.length - after.length;
-  if (tail === undefined ? missing !== 0 : missing < 2) return undefined;
-  return [...before, ...Array<number>(missing).fill(0), ...after];
+  const [head, tail = []] = normalizeIpv6(text)?.split("::").map(parseGroups) ?? [];
+  if (head === undefined) return undefined;
+  const zeros = Array<number>(IPV6_GROUPS - head.length - tail.length).fill(0);
+  return [...head, ...zeros, ...tail].flatMap((group) => [group >> 8, group & 0xff]);
 }
 
-/** Groups of hex digits as bytes. The last group of an address may be an IPv4 address. */
-function groupBytes(text: string, endsAddress: boolean): readonly number[] | undefined {
-  if (text === "") return [];
-  const bytes: number[] = [];
-  const groups = text.split(":");
-  for (const [i, group] of groups.entries()) {
-    const isLast = i === groups.length - 1;
-    if (isLast && endsAddress && group.includes(".")) {
-      const ipv4 = parseIpv4(group);
-      if (ipv4 === undefined) return undefined;
-      bytes.push(...ipv4);
-    } else {
-      if (!/^[0-9a-f]{1,4}$/.test(group)) return undefined;
-      const value = Number.parseInt(group, 16);
-      bytes.push(value >> 8, value & 0xff);
-    }
-  }
-  return bytes;
-}
+const parseGroups = (text: string): readonly number[] =>
+  text === "" ? [] : text.split(":").map((group) => Number.parseInt(group, 16));
 
 function formatIp(bytes: readonly number[]): string {
   if (bytes.length * 8 === IPV4_BITS) return bytes.join(".");
-  const groups = Array.from({ length: 8 }, (_, i) =>
+  const text = Array.from({ length: IPV6_GROUPS }, (_, i) =>
     (((bytes[2 * i] ?? 0) << 8) | (bytes[2 * i + 1] ?? 0)).toString(16),
-  );
-  const zeros = longestZeros(groups);
-  if (zeros.length < 2) return groups.join(":");
-  const head = groups.slice(0, zeros.start).join(":");
-  return `${head}::${groups.slice(zeros.start + zeros.length).join(":")}`;
-}
-
-/** The first longest run of zero groups, which RFC 5952 writes as "::". */
-function longestZeros(groups: readonly string[]): { start: number; length: number } {
-  let best = { start: 0, length: 0 };
-  let start = 0;
-  for (const [i, group] of groups.entries()) {
-    if (group !== "0") start = i + 1;
-    else if (i + 1 - start > best.length) best = { start, length: i + 1 - start };
-  }
-  return best;
+  ).join(":");
+  return normalizeIpv6(text) ?? text;
 }

@@ -1,11 +1,7 @@
 // Makes pasted spaces in YAML mean what they look like. To the parser, a no-break space is a letter: it would join a key
 // with its value, or make an indented key a key of the top level. Pure.
 
-import {
-  EMPTY_SPACES,
-  hasPastedSpaces,
-  WIDE_SPACES,
-} from "@timecoin/protocol/internal/types/pasted-spaces";
+import { EMPTY_SPACES, hasPastedSpaces, WIDE_SPACES } from "@timecoin/protocol/types/pasted-spaces";
 import { CST, Lexer } from "yaml";
 
 const WIDE = new RegExp(`[${WIDE_SPACES}]`, "g");

@@ -19,18 +19,23 @@ function scalar(value: unknown): string {
   return printable(JSON.stringify(value));
 }
 
-function table(rows: readonly Fields[]): readonly string[] {
-  const names = [...new Set(rows.flatMap((row) => Object.keys(row)))];
-  const cells = [names, ...rows.map((row) => names.map((name) => scalar(row[name])))];
-  const widths = names.map((_, column) =>
-    Math.max(...cells.map((line) => line[column]?.length ?? 0)),
-  );
-  return cells.map((line) =>
-    line
+/** One line for each row, with two spaces between the columns. */
+export function alignColumns(rows: readonly (readonly string[])[]): string[] {
+  const widths: number[] = [];
+  for (const row of rows)
+    for (const [column, cell] of row.entries())
+      widths[column] = Math.max(widths[column] ?? 0, cell.length);
+  return rows.map((row) =>
+    row
       .map((cell, column) => cell.padEnd(widths[column] ?? 0))
       .join("  ")
       .trimEnd(),
   );
+}
+
+function table(rows: readonly Fields[]): readonly string[] {
+  const names = [...new Set(rows.flatMap((row) => Object.keys(row)))];
+  return alignColumns([names, ...rows.map((row) => names.map((name) => scalar(row[name])))]);
 }
 
 function lines(value: unknown, leastWidth = 0): readonly string[] {

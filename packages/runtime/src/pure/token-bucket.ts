@@ -22,6 +22,14 @@ export class TokenBucket {
     return this.#tokens >= 0 ? 0 : Math.ceil((-this.#tokens / this.#perSecond) * 1000);
   }
 
+  /** As take(), but takes nothing and returns undefined if the wait would exceed `maxWaitMs`. */
+  reserve(cost: number, nowMs: number, maxWaitMs: number): number | undefined {
+    const waitMs = this.take(cost, nowMs);
+    if (waitMs <= maxWaitMs) return waitMs;
+    this.#tokens += cost;
+    return undefined;
+  }
+
   /** Takes `cost` only if it can be paid without debt. */
   affords(cost: number, nowMs: number): boolean {
     this.#refill(nowMs);

@@ -35,10 +35,10 @@ type Row = ReturnType<typeof coin>;
 /** @param reportedBase differs from BASE at a node that prunes while the payment is drafted. */
 function nodeWith(coins: readonly Row[], reportedBase = BASE) {
   const asked: unknown[] = [];
-  const chain = { chainId: "test", genesisHash: HASH, profile: "Testnet", bestblockhash: HASH };
+  const chain = { chainId: "test", genesisHash: HASH, profile: "Testnet", readyblockhash: HASH };
   const results: Record<string, unknown> = {
     getblockchaininfo: { ...chain, blocks: 200, baseHeight: reportedBase, caughtUp: true },
-    getmempoolinfo: { minFeeSatoshi: "1000", feePermille: 0, dustSatoshi: "546" },
+    getmempoolinfo: { minFeeSatoshi: "1000", feePermille: 0, dustSatoshi: "546", rulesVersion: 1 },
     listunspent: coins,
   };
   const call = (method: string, params: unknown): Promise<unknown> => {

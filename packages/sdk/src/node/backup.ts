@@ -123,8 +123,8 @@ export const BackupGenesis = z.object({
   note: z.string().optional(),
   /** Of all backups and shipped blocks of the chain, in any state and series. To the second. */
   newestBlockTime: z.iso.datetime(),
-  /** The series with the newest blocks first. Absent before 0.3.0. */
-  series: z.array(BackupSeries).max(MAX_REPORTED_SERIES).optional(),
+  /** The series with the newest blocks first. */
+  series: z.array(BackupSeries).max(MAX_REPORTED_SERIES),
   /** Set if an earlier restore left out the last block of `backup`, and may have given it up: where that restore ended. */
   earlierEnd: BlockPosition.optional(),
   /** The bucket has blocks from after that restore, so only its hash selects the last block of `backup`. */

@@ -47,8 +47,7 @@ export const NodeStatusSchema = z.object({
         .boolean()
         .describe("True if releases without rule changes can no longer follow the chain"),
     })
-    .optional()
-    .describe("The chain's rules; absent in releases without rule changes. getrules has more"),
+    .describe("The chain's rules. getrules has more"),
   round: whole("Current consensus round"),
   step: z.string().describe("Step of that round"),
   timeouts: z
@@ -117,7 +116,7 @@ export const NodeStatusSchema = z.object({
         .string()
         .nullish()
         .describe(
-          "The nonce for POST /first-start, while the sign state is lost and nothing shows that the key has signed; otherwise null. Absent before 0.2.0",
+          "The nonce for POST /first-start, while the sign state is lost and nothing shows that the key has signed; otherwise null",
         ),
       signer: z
         .object({
@@ -220,7 +219,7 @@ export const NodeStatusSchema = z.object({
         .describe("Newest snapshot on offer; null if there is none"),
     })
     .optional()
-    .describe("What the node keeps of the chain; absent in earlier releases"),
+    .describe("What the node keeps of the chain"),
   disk: z
     .object({
       freeBytes: whole("Space that the node can still use on its data directory's file system"),
@@ -239,7 +238,7 @@ export const NodeStatusSchema = z.object({
         ),
     })
     .optional()
-    .describe("The data directory's disk, as of a few seconds ago; absent in earlier releases"),
+    .describe("The data directory's disk, as of a few seconds ago"),
   limitedPeer: z
     .object({
       address: z.string().max(64).describe("Its IP address, or its IPv6 prefix"),
@@ -254,13 +253,6 @@ export const NodeStatusSchema = z.object({
       "The source of RPC connections that last reached the limit of one client, within ten minutes. Clients behind a trusted proxy are not shown",
     ),
   draining: z.boolean().describe("True while the node is draining or stopping"),
-  halted: z
-    .string()
-    .nullable()
-    .default(null)
-    .describe(
-      "Deprecated: use self.notSigning and `timed halt show`. Always null, because a node that halts exits with code 71",
-    ),
   faults: z
     .array(
       z.object({

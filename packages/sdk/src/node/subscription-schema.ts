@@ -105,10 +105,6 @@ export const ServerMessage = z.union([
   /** The response to `subscribe`, which comes before its first event, or `true` for other requests. */
   z.object({
     id: z.unknown(),
-    result: z.union([
-      /** A node before version 0.2.0 does not name its network. */
-      z.object({ subscription: z.int(), genesisHash: hash.optional() }),
-      z.literal(true),
-    ]),
+    result: z.union([z.object({ subscription: z.int(), genesisHash: hash }), z.literal(true)]),
   }),
 ]);

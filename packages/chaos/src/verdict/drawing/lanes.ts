@@ -67,7 +67,7 @@ function stageRow({ steps }: Timeline, x: Scale): Content {
   return row(1, "stage", "Stages", marks);
 }
 
-/** The members that a step stopped or froze. The report of an older runner names only the kind of a fault. */
+/** The members that a step stopped or froze. A stored report of an earlier release names only the kind of a fault. */
 const downIn = ({ injections }: Step): ReadonlySet<string> =>
   new Set(
     injections

@@ -29,7 +29,7 @@ function periodRow(period: Period, columns: readonly Column[]): Markup {
 ${cells}</tr>`;
 }
 
-/** Nothing for the report of an older runner. */
+/** Nothing for a stored report that has no periods. */
 export function periodSection({ periods = [] }: Report): Content {
   if (periods.length === 0) return false;
   const columns = columnsOf(periods);

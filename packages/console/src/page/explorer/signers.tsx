@@ -18,8 +18,7 @@ interface Signer {
 /** Empty if the member no longer knows the validators of that height. */
 async function signersOf(chain: Chain, block: FoundBlock): Promise<readonly Signer[]> {
   const { toHex } = await import("../sdk.ts");
-  // An older node reports neither.
-  const { signed = "", validatorsHash } = block as Partial<FoundBlock>;
+  const { signed, validatorsHash } = block;
   const own = await unlessMissing(chain.lightBlock(block.height));
   const light = own ?? (await chain.lightBlock(await chain.call("getblockcount", {})));
   // The newest block has the same validators, unless they have changed since.

@@ -46,8 +46,8 @@ function Inputs({ open, found: { vin } }: Props): JSX.Element {
       </Table>
       {vin.some(({ amount }) => amount === undefined) && (
         <small>
-          A member reports no amount for a reward or a returned bond, if the coin's block is pruned
-          or one of too many, or if it runs an older release.
+          A member reports no amount for a reward or a returned bond, or if the coin's block is
+          pruned or one of too many.
         </small>
       )}
     </Panel>

@@ -89,8 +89,8 @@ function Timeline({ url, name }: { readonly url: string; readonly name: string }
       {state === "loading" && <p class="empty loading">Loading…</p>}
       {state === "failed" && (
         <Empty>
-          No timeline is available: the runner has just started or is of an older release, or the
-          report was too large to store.
+          No timeline is available: the runner has just started, or the report was too large to
+          store.
         </Empty>
       )}
       <img

@@ -23,10 +23,6 @@ export const HISTORY_ERRORS = {
     "The node has rpc.maxSubscribers subscribers or follows rpc.maxSubscribedAddresses addresses, or a connection or a subscription is full.",
     "Use another node or connection, end a subscription, or raise that limit on the node.",
   ),
-  SUBSCRIPTION_UNSUPPORTED: entry(
-    "The node's version has no subscription to a list of addresses.",
-    "Use a node of version 0.2.0 or newer, or follow each address on its own.",
-  ),
   RPC_ORIGIN_REFUSED: entry(
     "The WebSocket handshake has an Origin header that the node does not list.",
     "Add the page's origin to rpc.corsOrigins. A program that is not a browser should send no Origin header.",

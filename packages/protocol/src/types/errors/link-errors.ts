@@ -18,7 +18,7 @@ export const LINK_ERRORS = {
   ),
   PEER_PROTOCOL_VERSION: entry(
     "The peer uses a different version of the peer protocol.",
-    "Upgrade the older of the two nodes.",
+    "Upgrade the older of the two nodes, one release at a time. A node of 0.4.0 links only to nodes of 0.3.0 or newer.",
   ),
   PEER_IDENTITY: entry(
     "The peer did not prove that it has the expected node id.",
@@ -183,8 +183,8 @@ export const LINK_ERRORS = {
     "Check the disk's space and permissions, then restart.",
   ),
   CHAIN_FORKED: entry(
-    "Two certified blocks exist at one height: more than f validators broke the protocol. The node has halted permanently.",
-    "`timed halt show` lists who signed both. Agree with the other operators on which chain continues (usually a new genesis from the last common block). Only then run `timed halt clear`. On each node that has the abandoned chain, also run `timed chain drop --keep-old` before it starts.",
+    "Two certified blocks exist at one height: the chain was restored to an earlier block without this node or its peer, or more than f validators broke the protocol. The node has halted permanently.",
+    "`timed halt show` lists who signed both. Agree with the other operators on which chain continues: the restored one, or otherwise usually a new genesis from the last common block. Only then run `timed halt clear`. On each node that has the abandoned chain, also run `timed chain drop --keep-old` before it starts.",
   ),
   STATE_DIVERGED: entry(
     "A quorum certified a block that this node's ledger rejects. Either this node's state differs from theirs (corruption that no checksum detects, or a different version of the rules), or more than f validators broke the protocol. The node has halted permanently.",

@@ -31,7 +31,7 @@ export const PAYMENT_ERRORS = {
     "Nothing was paid. Check that the nodes respond, and pay again or allow more time.",
   ),
   PAYMENT_KNOWN: entry(
-    "This payment would be the same transaction as an earlier one: it has the same coins, receivers and fee, and nothing in it can vary. Nothing more was paid. With the deprecated submitNew, the earlier one may be this very payment, which a proxy sent twice.",
+    "This payment would be the same transaction as an earlier one: it has the same coins, receivers and fee, and nothing in it can vary. Nothing more was paid.",
     "Resume the earlier payment, or wait until it is final. A --max-fee above --fee lets equal payments differ.",
   ),
   PAYMENT_STORE: entry(

@@ -4,16 +4,16 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import type { KeyPair, Seed } from "@timecoin/protocol/crypto/pure-keys";
-import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { fail, faultsOf, ok, type Result } from "@timecoin/protocol/types/errors";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import {
   STORED_FORMATS,
   typeInJson,
   whyOtherVersion,
 } from "@timecoin/protocol/types/stored-formats";
 import { plainHex } from "@timecoin/protocol/types/user-text";
-import { type PeerAddress, parsePeerAddress } from "@timecoin/runtime/peer-address";
 import * as z from "zod";
+import { type PeerAddress, parsePeerAddress } from "../peer-address.ts";
 
 export interface KeyReference {
   /** 32 bytes. */

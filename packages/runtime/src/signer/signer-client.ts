@@ -5,8 +5,8 @@
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { nodeIdOf, type Seed } from "@timecoin/protocol/crypto/pure-keys";
 import { fail, faultsOf, ok } from "@timecoin/protocol/types/errors";
-import type { PeerAddress } from "@timecoin/runtime/peer-address";
-import { certifiedKeyOf, MUTUAL_TLS, pinnedTlsSettings } from "@timecoin/runtime/pinned-tls";
+import type { PeerAddress } from "../peer-address.ts";
+import { certifiedKeyOf, MUTUAL_TLS, pinnedTlsSettings } from "../pinned-tls.ts";
 import {
   MAX_RESPONSE_BYTES,
   parseSignerLine,

@@ -1,7 +1,7 @@
 // One layer of configuration: a tree of values, and where each was set. Layers are merged in order
 // (file < environment < flags): objects are merged, and everything else is replaced.
 
-import { settingInMs } from "@timecoin/runtime/pure/duration";
+import { settingInMs } from "../pure/duration.ts";
 import { CONFIG_LEAVES, type ConfigLeaf } from "./config-leaves.ts";
 
 export type Path = readonly PropertyKey[];

@@ -4,8 +4,8 @@
 import { firstFaults } from "@timecoin/protocol/types/errors";
 import { closest } from "@timecoin/protocol/types/errors/closest";
 import { shortened } from "@timecoin/protocol/types/user-text";
-import { DURATION_EXAMPLES } from "@timecoin/runtime/pure/duration";
 import type { z } from "zod";
+import { DURATION_EXAMPLES } from "../pure/duration.ts";
 import { type ConfigLayer, type Path, valueAt } from "./config-layer.ts";
 import { CONFIG_LEAVES, leafAt } from "./config-leaves.ts";
 

@@ -5,8 +5,8 @@
 
 import { parseIp, parseIpRange } from "@timecoin/protocol/types/ip-range";
 import { FAST_VALIDATORS, MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
-import { ORIGIN_HINT, originOf } from "@timecoin/runtime/pure/cors";
 import * as z from "zod";
+import { ORIGIN_HINT, originOf } from "../pure/cors.ts";
 import { MAX_PROXIES, PROXY_HINT, proxyRangeOf } from "./trusted-proxies.ts";
 
 export type Profile = "Mainnet" | "Testnet" | "Devnet";
@@ -344,7 +344,7 @@ const Consensus = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Accepts the chain's first vote on the rules although a validator is not connected, or runs a release without rule changes. That validator halts at the vote",
+      "Ignored. It makes a node of 0.3.0 accept the chain's first vote on the rules although a validator is not connected",
     ),
   stopHeight: z
     .int()
@@ -435,9 +435,7 @@ const StoreSettings = z.strictObject({
   singleCertificate: z
     .boolean()
     .optional()
-    .describe(
-      "Store new blocks with one certificate instead of two. Releases that know only format 6 then refuse the database permanently. Default: true for a new database of a chain that has rules version 2 or a vote; otherwise as the database has it",
-    ),
+    .describe("Ignored. Every new block is stored with one certificate"),
   reserveBytes: z
     .int()
     .min(0)

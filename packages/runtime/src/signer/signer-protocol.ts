@@ -16,9 +16,6 @@ export const MAX_REQUEST_BYTES = 8 * 1024;
 export const MAX_RESPONSE_BYTES = 256 * 1024;
 export const MAX_KEY_VERSION = 1_000;
 
-/** The reason with which every release of the signer refuses bytes of a purpose that it does not know. */
-export const UNREADABLE_BYTES = "the bytes are no message that a validator signs";
-
 const hex = (sizeBytes: number) => z.string().regex(new RegExp(`^[0-9a-f]{${2 * sizeBytes}}$`));
 const whole = z.int().min(0);
 

@@ -1,17 +1,13 @@
 // The port through which the CLI, the node's wallet and the operator sign with a validator's key,
 // whether they have its seed or a signer holds it. Votes and proposals take the node's guarded port.
 
-import { equalBytes } from "@timecoin/protocol/codec/bytes";
-import { DOMAINS } from "@timecoin/protocol/codec/domains";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { possessionMessage, verifyPure } from "@timecoin/protocol/crypto/pure-keys";
 import type { GenesisFile } from "@timecoin/protocol/genesis/genesis-file";
 import { possessionContext } from "@timecoin/protocol/genesis/possession";
 import { CodedError, invariant, orThrow } from "@timecoin/protocol/types/errors";
-import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
-import type { AsyncValidatorRequest, ValidatorRequest } from "../draft-transfer.ts";
-import type { SignerClient } from "./signer-client.ts";
-import { UNREADABLE_BYTES } from "./signer-protocol.ts";
+import type { SignerClient } from "@timecoin/runtime/signer/signer-client";
+import type { AsyncValidatorRequest, ValidatorRequest } from "./draft-transfer.ts";
 
 /** signerOf() in validator-requests.ts makes one from a key pair. */
 export interface ValidatorKey {
@@ -30,23 +26,11 @@ export const keyInSigner = (
   async sign(message) {
     const request = { method: "sign", publicKey: toHex(publicKey), bytes: toHex(message) } as const;
     const response = await client.request(request);
-    if (!response.ok && response.reason === UNREADABLE_BYTES) explainOlderSigner(message);
     const signature = fromHex(orThrow(response).signature);
     if (verifyPure(signature, message, publicKey)) return signature;
     throw new CodedError("SIGNER_PROTOCOL", "the signer returned an invalid signature");
   },
 });
-
-/** @throws CodedError SIGNER_PROTOCOL if only a newer release of the signer can read `message`. */
-function explainOlderSigner(message: Uint8Array): void {
-  const has = (domain: Uint8Array) => equalBytes(message.subarray(0, domain.length), domain);
-  if (!has(DOMAINS.memberVote) && !has(DOMAINS.withdraw)) return;
-  throw new CodedError(
-    "SIGNER_PROTOCOL",
-    `the signer cannot sign ${has(DOMAINS.withdraw) ? "a withdrawal" : "a vote on a member"}, because its release lacks rules version ${MEMBER_VOTES_RULES}`,
-    { action: "Upgrade the signer to 0.3.0 or later, and try again." },
-  );
-}
 
 /** Gives a key the synchronous form that the builders of requests take. */
 type Immediate = (key: ValidatorKey) => {
