@@ -22,16 +22,15 @@ COPY e2e/package.json e2e/
 RUN if [ -n "$NPM_REGISTRY" ]; then npm config set registry "$NPM_REGISTRY" --location=user; fi \
  && npm ci --workspace node --workspace operator --no-audit --no-fund --ignore-scripts
 COPY tsconfig.base.json ./
-COPY scripts/packaging scripts/packaging
+COPY tools/packaging tools/packaging
 COPY packages/protocol/src packages/protocol/src
 COPY packages/runtime/src packages/runtime/src
 COPY packages/sdk/src packages/sdk/src
 COPY packages/chaos/src packages/chaos/src
-COPY packages/console/build-page.ts packages/console/
+COPY packages/console/browser-build.ts packages/console/build-page.ts packages/console/
 COPY packages/console/src packages/console/src
-COPY node/build.ts node/
 COPY node/src node/src
-RUN npm run build --workspace node
+RUN node tools/packaging/build-node.ts
 
 FROM node:24-trixie-slim
 ARG VERSION=0.0.0

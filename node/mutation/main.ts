@@ -1,29 +1,33 @@
-// npm run mutation -- [--only TEXT] [--every N] [--equivalent TEXT] [--jobs J] [--json FILE]: tries the mutants of the
-// consensus rules and lists the survivors. --only keeps mutants whose id contains the text, --every N every Nth of them.
-// --equivalent adds the known equivalents whose id contains the text, which survive. Exit code 0 if no mutant survives;
-// 2 for a wrong option.
+// Tries the mutants of the consensus rules, and lists the survivors. Exit code 0 if no mutant survives; 2 for a wrong
+// option.
 
 import { writeFileSync } from "node:fs";
-import { readToolOptions } from "../sim/command/tool-options.ts";
+import { createToolCommand, wholeFrom } from "../sim/command/tool-options.ts";
 import { EQUIVALENTS } from "./equivalents.ts";
 import { checkBaseline, runMutants } from "./run-mutants.ts";
 import { allMutants } from "./targets.ts";
 
-const values = readToolOptions(
-  {
-    only: { type: "string", default: "" },
-    every: { type: "string", default: "1" },
-    equivalent: { type: "string" },
-    jobs: { type: "string" },
-    json: { type: "string" },
-  },
-  "npm run mutation -- [--only TEXT] [--every N] [--equivalent TEXT] [--jobs J] [--json FILE]",
-);
+interface Flags {
+  readonly only: string;
+  readonly every: number;
+  readonly equivalent?: string;
+  readonly jobs?: number;
+  readonly json?: string;
+}
+
+const values = createToolCommand("npm run mutation --")
+  .option("--only <text>", "only the mutants whose id contains the text", "")
+  .option("--every <N>", "only every Nth of them", wholeFrom(1), 1)
+  .option("--equivalent <text>", "add the known equivalents whose id contains the text")
+  .option("--jobs <count>", "parallel trials", wholeFrom(1))
+  .option("--json <file>", "write the verdicts to this file")
+  .parse()
+  .opts<Flags>();
 
 const equivalents = new Set(EQUIVALENTS.map(({ id }) => id));
 const mutants = allMutants()
   .filter(({ id }) => id.includes(values.only) && !equivalents.has(id))
-  .filter((_, place) => place % Number(values.every) === 0);
+  .filter((_, place) => place % values.every === 0);
 const { equivalent } = values;
 if (equivalent !== undefined)
   mutants.push(...allMutants().filter(({ id }) => equivalents.has(id) && id.includes(equivalent)));
@@ -33,7 +37,7 @@ if (broken !== undefined) throw new Error(`the unchanged core does not pass: ${b
 const startedAtMs = performance.now();
 const verdicts = await runMutants({
   mutants,
-  ...(values.jobs === undefined ? {} : { jobs: Number(values.jobs) }),
+  ...(values.jobs === undefined ? {} : { jobs: values.jobs }),
   judged: ({ mutant, killedBy }, done) => {
     if (killedBy === undefined) console.log(`survives: ${mutant.file}:${mutant.line} ${mutant.id}`);
     else if (/no end after|timed out|Timeout waiting/.test(killedBy))

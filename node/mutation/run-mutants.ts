@@ -109,7 +109,7 @@ async function inCopy(work: (copy: string) => Promise<void>): Promise<void> {
       mkdirSync(join(copy, folder, "node_modules"), { recursive: true });
       symlinkSync(join(copy, "packages"), join(copy, folder, "node_modules/@timecoin"));
     }
-    for (const path of ["package.json", "scripts/test-runner"])
+    for (const path of ["package.json", "tools/test-runner"])
       cpSync(join(ROOT, path), join(copy, path), { recursive: true });
     symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
     await work(copy);

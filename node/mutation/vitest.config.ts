@@ -8,7 +8,7 @@ export default defineConfig({
   test: {
     include: ["node/{src,sim}/**/*.test.ts", "packages/protocol/src/**/*.test.ts"],
     // The copy has no commit, so the seed is fixed unless TEST_SEED is set.
-    setupFiles: "scripts/test-runner/apply-seed.ts",
+    setupFiles: "tools/test-runner/apply-seed.ts",
     testTimeout: 180_000,
     maxWorkers: 1,
     // The files share one worker, as starting one for each takes longer than the tests.

@@ -218,9 +218,6 @@ export function accountedHeight(
   return isLost || minHeight === 0 ? minHeight : minHeight + 1;
 }
 
-/** @deprecated Use DurableSigner. */
-export type LastingSigner = DurableSigner;
-
 export interface RemoteRequest extends SignRequest {
   readonly publicKey: Uint8Array;
   /** The last signature in the node's sign state. */
@@ -256,8 +253,6 @@ export interface Peer {
   readonly linkIp?: string | undefined;
   readonly outbound: boolean;
   readonly connectedAtMs: UnixMs;
-  /** The version of the peer protocol, as both ends speak it. */
-  readonly version: number;
 }
 
 /** Points against a peer. 100 points ban it. */

@@ -9,7 +9,7 @@ import { crc32 } from "node:zlib";
 import { CachedScript } from "./adapters/cached-script.ts";
 import { LOADED_CHANNEL } from "./daemon/held-start.ts";
 
-/** What scripts/packaging/bundle-programs.ts wraps the bundle in. */
+/** What tools/packaging/bundle-programs.ts wraps the bundle in. */
 type Program = (require: NodeJS.Require, importMeta: ImportMeta) => Promise<void>;
 
 const BUNDLE = join(import.meta.dirname, "timed-bundle.js");

@@ -16,14 +16,8 @@ import {
   type NodeOptions,
   type NodePorts,
 } from "../src/daemon/consensus-node.ts";
-import type {
-  Clock,
-  DurableSigner,
-  Log,
-  NodeSigner,
-  SignRequest,
-  TransportEvents,
-} from "../src/ports.ts";
+import { around } from "../src/faults/around.ts";
+import type { Clock, DurableSigner, Log, NodeSigner, SignRequest, Store } from "../src/ports.ts";
 import type { MemoryHub } from "./memory/memory-hub.ts";
 import { MemorySigner } from "./memory/memory-signer.ts";
 import { MemoryStore } from "./memory/memory-store.ts";
@@ -32,7 +26,6 @@ import { MemoryWal } from "./memory/memory-wal.ts";
 import type { VirtualClock } from "./memory/virtual-clock.ts";
 import { RecordedMetrics } from "./recorded-metrics.ts";
 import { rememberingVerify } from "./remembering-verify.ts";
-import { tracedSigner } from "./traced-signer.ts";
 
 /** Thrown by the port call at which the node is set to crash. */
 export class NodeCrash extends Error {
@@ -93,8 +86,6 @@ export class TestNode {
   signer: DurableSigner | undefined;
   /** Wraps the node's ports from its next start on. */
   around: (ports: NodePorts) => NodePorts = (ports) => ports;
-  /** The newest peer protocol of its links from its next start on; the current one by default. */
-  peerVersion: number | undefined;
   /** The chunks of the inherited state that it holds, from block 1 on. */
   stateChunks: readonly (readonly Transaction[])[] = [];
   /** How far the node's wall clock is ahead. */
@@ -150,15 +141,14 @@ export class TestNode {
     this.#points = 0;
     this.metrics = new RecordedMetrics();
     const role = key === undefined ? "full" : "validator";
-    const version = this.peerVersion;
-    const transport = new MemoryTransport({ hub, id, nodeKey, role, address, peers, version });
+    const transport = new MemoryTransport({ hub, id, nodeKey, role, address, peers });
     const power = { on: true };
     const node = buildNode(
       this.around({
         clock: this.#clock(power),
         store: this.#tracedStore(),
         wal: this.#traced(this.wal, ["append", "sync", "reset"]),
-        transport: this.#tracedTransport(transport),
+        transport: this.#traced(transport, ["send"]),
         signer: this.#tracedSigner(),
         identity,
         startNonce: BigInt(`0x${id.slice(0, 15)}`) + ++this.#starts,
@@ -282,24 +272,19 @@ export class TestNode {
   }
 
   /** Wraps a port with a crash point before and after each of the named calls. */
-  #traced<T extends object>(port: T, calls: readonly string[]): T {
-    return new Proxy(port, {
-      get: (target, name) => {
-        const value: unknown = Reflect.get(target, name, target);
-        if (typeof value !== "function") return value;
-        const call = (...args: unknown[]): unknown => Reflect.apply(value, target, args);
-        if (typeof name !== "string" || !calls.includes(name)) return call;
-        return (...args: unknown[]) => {
-          this.#point();
-          const result = call(...args);
-          this.#point();
-          return result;
-        };
-      },
-    });
+  #traced<T extends object>(port: T, calls: readonly (keyof T & string)[]): T {
+    const trace =
+      (name: keyof T) =>
+      (...args: unknown[]): unknown => {
+        this.#point();
+        const result = (port[name] as (...args: unknown[]) => unknown)(...args);
+        this.#point();
+        return result;
+      };
+    return around(port, Object.fromEntries(calls.map((name) => [name, trace(name)])) as Partial<T>);
   }
 
-  #tracedStore(): MemoryStore {
+  #tracedStore(): Store {
     const { store } = this;
     const commit = (blocks: readonly BlockCommit[], done: (error?: Error) => void): void => {
       const { writeError } = this;
@@ -312,32 +297,18 @@ export class TestNode {
       else this.options.clock.startTimer(this.options.writeMs, () => done(writeError));
       this.#point();
     };
-    return new Proxy(store, {
-      get: (target, name) => {
-        if (name === "commit") return commit;
-        const value: unknown = Reflect.get(target, name, target);
-        return typeof value === "function" ? value.bind(target) : value;
-      },
-    });
-  }
-
-  #tracedTransport(transport: MemoryTransport): MemoryTransport {
-    const traced = this.#traced(transport, ["send"]);
-    const start = (events: TransportEvents): void => transport.start(events);
-    return new Proxy(traced, {
-      get: (target, name) => (name === "start" ? start : Reflect.get(target, name, target)),
-    });
+    return around<Store>(store, { commit });
   }
 
   #tracedSigner(): DurableSigner | undefined {
     const { signer } = this;
-    return (
-      signer &&
-      tracedSigner(signer, {
-        point: () => this.#point(),
-        signed: (request) => this.options.onSigned(this.name, request),
-      })
-    );
+    if (signer === undefined) return undefined;
+    const sign: DurableSigner["sign"] = (request) => {
+      const result = signer.sign(request);
+      if (result.ok) this.options.onSigned(this.name, request);
+      return result;
+    };
+    return this.#traced(around(signer, { sign }), ["sign", "forget"]);
   }
 
   #logger(): Log {

@@ -104,7 +104,6 @@ export class FakeNode {
     version: "0.0.0-test",
     nodeId: nodeIdOf(NODE.publicKey),
     uptimeMs: () => 90_500,
-    missingRuleSupport: () => [],
     isCaughtUp: () => true,
     isIndexChecked: () => true,
     stopping: this.stopping.signal,

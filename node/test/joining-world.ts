@@ -163,7 +163,7 @@ export class JoiningWorld {
    * `claim` is the height range that the peer reports. An id that begins with "validator" is in the genesis and in the
    * trusted block's set, one with "departed" only in the genesis, and one with "joined" only in that set.
    */
-  join(id: string, response: Responder, claim = { height: TOP, baseHeight: 1 }, version = 2): void {
+  join(id: string, response: Responder, claim = { height: TOP, baseHeight: 1 }): void {
     this.#responses.set(id, response);
     const member = /^(validator|joined)/.test(id) ? VALIDATORS[0] : undefined;
     const peer: Peer = {
@@ -173,7 +173,6 @@ export class JoiningWorld {
       address: `${id}@host:1`,
       outbound: true,
       connectedAtMs: 0,
-      version,
     };
     this.#events?.connected(peer);
     const status = { ...claim, blockHash: new Uint8Array(32) };

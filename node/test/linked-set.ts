@@ -7,14 +7,13 @@ export interface LinkedSetOptions {
   readonly count: number;
   readonly self: number | undefined;
   readonly unlinked?: readonly number[] | undefined;
-  readonly version?: number | undefined;
   /** The round trips of every link, the oldest first. */
   readonly roundTripsMs?: readonly number[] | undefined;
 }
 
 /** Validator r leads round r of the height, and has the peer id "vr". */
 export function linkedSet(options: LinkedSetOptions): { context: HeightContext; peers: PeerBook } {
-  const { count, self, unlinked = [], version = 4, roundTripsMs = [1] } = options;
+  const { count, self, unlinked = [], roundTripsMs = [1] } = options;
   const leaderOrder = Array.from({ length: count }, (_, index) => index);
   const validators = leaderOrder.map((index) => {
     const key = new Uint8Array(32).fill(index + 1);
@@ -24,7 +23,7 @@ export function linkedSet(options: LinkedSetOptions): { context: HeightContext; 
   for (const [index, { nodeKey }] of validators.entries()) {
     if (index === self || unlinked.includes(index)) continue;
     const id = `v${index}`;
-    const link = { address: id, outbound: true, connectedAtMs: 0, version };
+    const link = { address: id, outbound: true, connectedAtMs: 0 };
     peers.connected({ id, nodeKey, role: "validator", ...link });
     for (const [nonce, tookMs] of roundTripsMs.entries()) {
       peers.pinged(id, nonce, 0);

@@ -40,7 +40,6 @@ const payment = (): Transaction => ({
 interface ChainPlan {
   readonly validators: number;
   readonly blocks: number;
-  readonly singleCertificate: boolean;
   /** In each block. */
   readonly payments?: number;
   readonly outputs?: number;
@@ -110,7 +109,7 @@ async function sizeAfter(
 /** For each block. The head and the certificates of the newest blocks do not grow, so they do not count. */
 export async function chainBytes(plan: ChainPlan): Promise<number> {
   const fill = async (directory: string): Promise<void> => {
-    const store = await openLevelStore({ directory, singleCertificate: plan.singleCertificate });
+    const store = await openLevelStore({ directory });
     await initialise(store);
     const commits: BlockCommit[] = [];
     while (commits.length < plan.blocks) {
@@ -128,7 +127,7 @@ const PER_BLOCK = 100;
 
 /** What each payment, or each unspent output of its own address, adds to the chain. */
 export async function addedBytes(what: "payments" | "outputs", count: number): Promise<number> {
-  const plan = { validators: 4, blocks: count / PER_BLOCK, singleCertificate: true };
+  const plan = { validators: 4, blocks: count / PER_BLOCK };
   const full = await chainBytes({ ...plan, [what]: PER_BLOCK });
   return (full - (await chainBytes(plan))) / PER_BLOCK;
 }
@@ -165,11 +164,8 @@ export async function historyBytes(count: number, head: ChainHead): Promise<numb
 
 if (import.meta.main) {
   for (const validators of [4, 7, 10, 25, 50, 100]) {
-    const bytesWith = async (singleCertificate: boolean): Promise<number> =>
-      Math.round(await chainBytes({ validators, blocks: 1_000, singleCertificate }));
-    console.log(
-      `${validators} validators: ${await bytesWith(true)}; with two certificates ${await bytesWith(false)}`,
-    );
+    const bytes = await chainBytes({ validators, blocks: 1_000 });
+    console.log(`${validators} validators: ${Math.round(bytes)}`);
   }
   console.log(`payment: ${Math.round(await addedBytes("payments", 10_000))}`);
   console.log(`its history: ${Math.round(await historyBytes(10_000, ledgerWorld().head))}`);

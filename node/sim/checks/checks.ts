@@ -16,9 +16,8 @@ import type { Vote } from "@timecoin/protocol/types/consensus";
 import { CodedError, type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
 import type { Conflict, ForkFound } from "@timecoin/protocol/types/fork";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
-import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
+import { DAEMON_EXITS, exitFor } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import type { SignRequest } from "../../src/ports.ts";
-import { isOfVersion3 } from "../../test/version-3.ts";
 import { indexOfKey } from "../world/chain.ts";
 import type { Machine, SignStage } from "../world/machine.ts";
 import { type Counts, Coverage } from "./coverage.ts";
@@ -328,15 +327,13 @@ export class Checks {
   }
 
   /** A frame leaves a node. Only the few types that are judged here are decoded. */
-  sends(machine: Machine, peerId: string, frame: Uint8Array): void {
+  sends(machine: Machine, frame: Uint8Array): void {
     if (!this.isHonest(machine)) return;
     this.#savings.sends(machine, frame);
     const type = frame[0];
     if (type === GET_PROPOSAL) this.#requestsProposal(machine, frame);
     if ((type === TX_IDS || type === FORWARDED_TXS) && this.payments.isWatching)
       this.payments.sends(machine, machine.options.reader.read(frame));
-    if (!isOfVersion3(frame) && machine.peers.some((to) => to.id === peerId && to.version < 4))
-      this.report(`versions: validator ${machine.options.index} sends type ${type} to an old peer`);
   }
 
   /** The node requests a proposal whose block it lacks, possibly not for the first time. */

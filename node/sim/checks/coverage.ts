@@ -35,13 +35,11 @@ export const COUNTERS = [
   "forwards",
   "forwardsAgain",
   "overdueGossip",
-  /** Runs with links of version 3 of the peer protocol. */
-  "oldLinks",
   /** A validator that lacks a link prevoted nil as soon as its round began. */
   "skippedLeaders",
   /** A vote of a round above 0 went to one peer only. */
   "relayedLaterVotes",
-  /** Runs in which an honest node announced a large block, or sent one in parts. */
+  /** Runs in which an honest node sent a large block in parts. */
   "largeBlocks",
   /** A validator sent no status between two blocks. */
   "sparedStatuses",
@@ -57,9 +55,6 @@ const RULE_COUNTERS = [
   "activations",
   /** An admitted payment was pending when new rules made it invalid. */
   "outlawedPayments",
-  /** Runs in which an old peer protocol kept the first vote out, and in which support was assumed. */
-  "votesKeptOut",
-  "assumedSupport",
   /** Runs that ended before an unknown version, and honest nodes that needed an upgraded peer for the last block. */
   "unsupportedStops",
   "strandedNodes",

@@ -26,7 +26,7 @@ function scene(leader = 1) {
   });
   const held: TransactionIds[] = [];
   const mempool = { sizeBytes: 0, entries: () => held };
-  const peers = chain.nodeIds.slice(1).map((id) => ({ id, version: 4 }));
+  const peers = chain.nodeIds.slice(1).map((id) => ({ id }));
   const node = { mempool, chain: { nextContext: () => ({ leaderOrder: [0, 1, 2, 3] }) } };
   const machine = { options: { index: 0 }, height: 0, peers, node } as unknown as Machine;
   let height = 0;

@@ -195,8 +195,7 @@ export class PendingPayments {
       isSteady &&
       this.#decidedHeight === header.height &&
       this.#signedHeights.get(machine) === header.height &&
-      toHex(header.proposer) !== toHex(ownKey) &&
-      machine.peers.every(({ version }) => version >= 4);
+      toHex(header.proposer) !== toHex(ownKey);
     const dueMs = nowMs + ANNOUNCE_MS + chain.set.length ** 2;
     for (const [position, payment] of this.#of(machine).entries()) {
       payment.missedBlocks += transactions.length === 0 ? 1 : LOADED_BLOCK_WEIGHT;

@@ -7,7 +7,7 @@ import type { Machine } from "../world/machine.ts";
 import type { Coverage } from "./coverage.ts";
 import { hashIn } from "./signatures.ts";
 
-const [VOTE_BYTE, PROPOSING_BYTE, PART_BYTE, STATUS_BYTE] = [0x11, 0x1b, 0x1d, 0x20];
+const [VOTE_BYTE, PART_BYTE, STATUS_BYTE] = [0x11, 0x1d, 0x20];
 const PREVOTE_STEP = 2;
 
 interface Activity {
@@ -49,8 +49,7 @@ export class Savings {
   sends(machine: Machine, frame: Uint8Array): void {
     if (frame[0] === VOTE_BYTE) this.#of(machine).votes++;
     else if (frame[0] === STATUS_BYTE) this.#of(machine).statuses++;
-    else if (frame[0] === PROPOSING_BYTE || frame[0] === PART_BYTE)
-      this.#coverage.once("largeBlocks");
+    else if (frame[0] === PART_BYTE) this.#coverage.once("largeBlocks");
   }
 
   commits(machine: Machine, nowMs: number): void {

@@ -10,7 +10,6 @@
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { wishIn } from "@timecoin/protocol/test/naive/naive-wishes";
 import { type Certificate, type Height, PREVOTE, type Round } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { bodyMatchesHeader } from "../../src/driver/chain/verify-message.ts";
@@ -185,8 +184,6 @@ export class ShownProofs {
     if (!isAwaited && (round !== shown.round || validRound !== -1)) return;
     const index = this.#options.decisions.votersAt(height)[proposerIndex];
     if (index === undefined || this.#options.culprits.has(index)) return;
-    // A node ignores such a block while a validator has not announced its support.
-    if (block.transactions.some(({ body }) => wishIn(body.payload)?.kind === "approve")) return;
     // Another validator may have attached a different body to the leader's header.
     if (this.#options.genuine.proposal(proposal) && bodyMatchesHeader(block))
       shown.blocks.set(toHex(blockHash), Math.max(round, latest));

@@ -1,13 +1,10 @@
 // What the simulator's command line returns to pipelines and people.
 
-import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
-import { describe, expect, it, vi } from "vitest";
-import { testSeed } from "../../../scripts/test-runner/seed.ts";
+import { testSeed } from "@timecoin/protocol/test/seed";
+import { describe, expect, it } from "vitest";
 import { COUNTERS } from "../checks/coverage.ts";
 import { simCli } from "./cli.ts";
 import { readOptions } from "./cli-options.ts";
-
-if (IS_LONG_FORM) vi.setConfig({ testTimeout: 6 * 3_600_000 });
 
 async function call(...args: string[]) {
   const logged: string[] = [];
@@ -51,18 +48,6 @@ describe("simCli", () => {
     expect(logged).toHaveLength(1);
     const none = { unsafe: 0, stuck: 0, forked: 0, halted: 0 };
     expect(outcome(logged)).toMatchObject({ runs: 3, ...none, seed: 7, lastSeed: 9 });
-  });
-
-  it("runs the deprecated --whole as --mode whole, accepts --deep, and warns of both", async () => {
-    const old = await call("--whole", "--deep", "--heights", "2", "--json");
-    const { logged } = await call("--mode", "whole", "--heights", "2", "--json");
-    expect(outcome(old.logged)).toEqual(outcome(logged));
-    expect(readOptions(["--whole"], 0).mode).toBe("whole");
-    expect(old.errors).toEqual([
-      expect.stringContaining("use --mode whole"),
-      expect.stringContaining("--deep is deprecated"),
-    ]);
-    expect((await call("--whole", "--mode", "timed")).code).toBe(2);
   });
 
   it.each(["fast", "whole"])(
@@ -111,10 +96,8 @@ describe("simCli", () => {
   });
 
   it("mixes sizes by seed, and prints the coverage counters", async () => {
-    // The long form, sim.coverage, must take every rare path.
-    const runs = longFormCount(6, 10_000);
-    const covers = IS_LONG_FORM ? ["--covers", "--jobs", "all"] : [];
-    const { code, logged, errors } = await call("--nodes", "mixed", "--runs", `${runs}`, ...covers);
+    const runs = 6;
+    const { code, logged, errors } = await call("--nodes", "mixed", "--runs", `${runs}`);
     expect({ code, errors }).toEqual({ code: 0, errors: [] });
     expect(logged[0]).toMatch(new RegExp(`^${runs} runs of mixed nodes`));
     expect(logged[1]).toMatch(/^met: relocks \d+, /);
@@ -154,7 +137,9 @@ describe("simCli", () => {
     const { runs, seed } = outcome(timed.logged);
     expect(runs).toBeGreaterThan(0);
     expect(seed).toBe(testSeed());
-    expect(readOptions(["--seed", "today"], Date.UTC(1970, 0, 3, 12)).seed).toBe(20_000_000);
+    expect(readOptions(["--seed", "today"], Date.UTC(1970, 0, 3, 12), console)).toMatchObject({
+      seed: 20_000_000,
+    });
   });
 
   it("finds forks with one culprit too many, which is not a failure", async () => {
@@ -171,16 +156,18 @@ describe("simCli", () => {
     [["--plan", "[]"], "--plan"],
     [["--plan", "{"], "--plan"],
     [["--plan", '{"crashes":[]}'], '--plan has no "crashes", but: delayMs'],
-    [["--only-faults", "rain"], '--only-faults knows no "rain", but: startHeight'],
-    [["--without", "deaths,rain"], '--without knows no "rain"'],
-    [["--mode", "half"], "--mode is one of: fast, whole"],
-    [["--members", "--nodes", "7"], "sizes of their own"],
-    [["--rules", "--members"], "--rules is a fixed set"],
+    [["--only-faults", "rain"], "expected one of: startHeight"],
+    [["--without", "deaths,rain"], "--without"],
+    [["--mode", "half"], "expected one of: fast, whole"],
+    [["--members", "--nodes", "7"], "cannot be used with option '--nodes"],
+    [["--rules", "--members"], "'--rules' cannot be used"],
     [["--plan", '{"rulesVersion":4}'], "is 1, 2 or 3"],
-    [["--twins", "--mode", "whole"], "--twins is four fast nodes"],
-    [["--pauses", "--signers"], "--pauses draws its own"],
-    [["--takeover", "--rules"], "--takeover draws its own"],
+    [["--twins", "--mode", "whole"], "'--twins' cannot be used"],
+    [["--pauses", "--signers"], "'--pauses' cannot be used"],
+    [["--takeover", "--rules"], "'--takeover' cannot be used"],
     [["--takeover", "--nodes", "3"], "--takeover needs a culprit"],
+    [["--signers", "--mode", "timed"], "--signers cannot be used"],
+    [["--plant", "a weed"], "--plant"],
     [["--dance"], "dance"],
   ])("returns 2 to %j", async (args, message) => {
     const { code, logged, errors } = await call(...args);

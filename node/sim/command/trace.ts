@@ -51,7 +51,7 @@ export function traced(
       events.stopped(machine, error);
     },
     forked: (machine, found) => events.forked(machine, found),
-    sent: (machine, peerId, frame) => events.sent(machine, peerId, frame),
+    sent: (machine, frame) => events.sent(machine, frame),
     unlinked: (machine) => events.unlinked(machine),
     losses: () => events.losses(),
   };

@@ -84,23 +84,9 @@ const hider: Behaviour = (culprit) => (message, to) => {
   return position < 2 * quorum - count + 1 ? undefined : NOTHING;
 };
 
-/**
- * Stays connected and votes, but never proposes. So nobody can predict that its rounds will fail. In its first turn it
- * announces a large block to about half of the others, which must earn it no time.
- */
-const idler: Behaviour = (culprit) => {
-  const reached = new Set<string>();
-  return (message, to) => {
-    const own = culprit.ownProposal(message);
-    if (own === undefined) return undefined;
-    const { height, round } = own.proposal;
-    const isFirst = !reached.has(to.id);
-    reached.add(to.id);
-    return isFirst && culprit.rng.chance(0.5)
-      ? sent({ type: "proposing", height, round })
-      : NOTHING;
-  };
-};
+/** Stays connected and votes, but never proposes. So nobody can predict that its rounds will fail. */
+const idler: Behaviour = (culprit) => (message) =>
+  culprit.ownProposal(message) === undefined ? undefined : NOTHING;
 
 /**
  * Votes honestly, but abuses its turns as the relay of votes. In each round, the certificates and the votes of others

@@ -8,7 +8,7 @@ import type { FaultPlan, Flood } from "./plan.ts";
 const BEGIN_MS = 150;
 /** How often a client also has a payment with a high fee. */
 const OUTBIDS = 0.3;
-/** How often the payments are few and large, so that bytes limit a block and its leader announces it. */
+/** How often the payments are few and large, so that bytes limit a block and its leader sends it in parts. */
 const LARGE = 0.12;
 const LARGE_PAYMENTS = 24;
 const LARGE_OUTPUTS = 128;

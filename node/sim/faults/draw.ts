@@ -111,7 +111,6 @@ const NOTHING: FaultPlan = {
   payments: [],
   floods: [],
   forwardLoss: 0,
-  oldNodes: [],
   signers: [],
   startHeight: 0,
 };
@@ -299,11 +298,6 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
   floods: drawFloods,
   forwardLoss: ({ floods }) => (floods.length > 0 ? 1 : 0),
   signers: drawSignersOfPlan,
-  // From one to all but one, as during a rolling upgrade.
-  oldNodes: ({ nodes }, rng) => {
-    const first = rng.int(nodes);
-    return Array.from({ length: 1 + rng.int(nodes - 1) }, (_, i) => (first + i) % nodes);
-  },
 };
 
 /** Up to f. They hit adjacent machines, counting down, which leaves a row of machines for the culprits. */

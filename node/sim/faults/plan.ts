@@ -203,8 +203,6 @@ export interface FaultPlan extends Conditions {
   readonly jumps: readonly (MachineAt & { readonly byMs: number })[];
   readonly payments: readonly Payment[];
   readonly floods: readonly Flood[];
-  /** Validators whose links all stay on version 3 of the peer protocol. */
-  readonly oldNodes: readonly number[];
   readonly signers: readonly SignerPlan[];
   /** The number of blocks that exist when the run begins. */
   readonly startHeight: number;

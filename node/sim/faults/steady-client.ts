@@ -67,8 +67,7 @@ export class SteadyClient {
     });
     this.#blocksLeft = blocks;
     this.#urgentAtBlocksLeft = blocks - URGENT_AFTER_BLOCKS;
-    // The first approval of an older chain waits for every validator's support.
-    this.#mayApprove = options.mayApprove && (chain.genesis.parameters.rulesVersion ?? 1) >= 2;
+    this.#mayApprove = options.mayApprove;
     time.startTimer(atMs, () => this.#offer());
   }
 

@@ -19,7 +19,7 @@ const SLOW_RESPONSE_MS = 480;
 const MARGIN_MS = 3;
 /** How often a staller checks whether a validator has entered its round. */
 const POLL_MS = 25;
-/** The delays that a staller tries for an announced block. */
+/** The long delays that a staller tries. */
 const LONG_WAITS_MS = [4_500, 4_500, 2_700, 800] as const;
 
 function insightOf({ world }: CulpritAdapter): Insight {
@@ -93,7 +93,7 @@ export const lurer: Behaviour = (culprit) => {
 interface Turn {
   readonly height: Height;
   readonly round: number;
-  /** The delay that it adds to each step for a large block; 0 if it keeps within the ordinary timeouts. */
+  /** How long it holds back its proposal; 0 if it keeps within the ordinary timeouts. */
   readonly longMs: number;
   /** By receiver: the messages that wait behind its proposal. Null once they have been sent. */
   readonly held: Map<number, Message[] | null>;
@@ -139,7 +139,6 @@ function holdProposal(culprit: CulpritAdapter, turn: Turn, to: number, proposal:
   const { height, round, longMs, held } = turn;
   const messages = [proposal];
   held.set(to, messages);
-  if (longMs > 0) culprit.sendTo(to, { type: "proposing", height, round });
   const release = (): void => {
     held.set(to, null);
     trickle(

@@ -46,7 +46,6 @@ export const WEIGHTS: Readonly<Record<FaultName, Weight>> = {
   floods: { share: 0.06, calm: 0.1 },
   // Of the runs with floods and reliable links.
   forwardLoss: { share: 0.7, calm: 0.7 },
-  oldNodes: { share: 0.1, calm: 0.1 },
   // Only with --signers.
   signers: { share: 0 },
 };

@@ -189,8 +189,8 @@ export abstract class CheckedRun implements MachineEvents {
     this.#all?.bans(machine, peerId, reason);
   }
 
-  sent(machine: Machine, peerId: string, frame: Uint8Array): void {
-    this.#all?.sends(machine, peerId, frame);
+  sent(machine: Machine, frame: Uint8Array): void {
+    this.#all?.sends(machine, frame);
     this.heightTimes?.sends(machine, frame);
   }
 

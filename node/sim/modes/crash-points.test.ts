@@ -1,17 +1,12 @@
-// A sample of the crash points; the long forms sim.crash-points and chain.crash-points visit all of them.
+// A sample of the crash points.
 
-import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { crashPoints } from "./crash-points.ts";
 import { CRASH_NODES } from "./crash-scenario.ts";
 
-if (IS_LONG_FORM) vi.setConfig({ testTimeout: 6 * 3_600_000 });
-
-const strideOf = (usual: number): number => Math.ceil(usual / longFormCount(1, usual));
-
 describe("a crash at a boundary of log, sign state or store", () => {
   it("is recovered from, without a second signature", () => {
-    const stride = strideOf(401);
+    const stride = 401;
     const report = crashPoints({ stride });
     expect(report.failures).toEqual([]);
     expect(report).toMatchObject({ recovered: report.tried, doubleSigns: 0 });
@@ -23,7 +18,7 @@ describe("a crash at a boundary of log, sign state or store", () => {
   });
 
   it("is recovered from across a join and a key rotation, when the quorum needs the node", () => {
-    const report = crashPoints({ members: true, stride: strideOf(301) });
+    const report = crashPoints({ members: true, stride: 301 });
     expect(report.failures).toEqual([]);
     expect(report).toMatchObject({ recovered: report.tried, doubleSigns: 0 });
     expect(report.recovered).toBeGreaterThan(20);

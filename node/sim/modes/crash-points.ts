@@ -12,9 +12,8 @@ import { playMemberCrash } from "./member-crashes.ts";
 export interface CrashPointsOptions {
   /** The script in which a validator joins and another changes its key. */
   readonly members?: boolean;
-  /** Tries only every `stride`-th crash, starting at `offset`. The defaults 1 and 0 try all. */
+  /** Tries only every `stride`-th crash. The default 1 tries all. */
   readonly stride?: number;
-  readonly offset?: number;
   /** A planted bug: log and sign state are gone after each death. */
   readonly forgetful?: boolean;
   /** A planted bug: no disk makes anything durable. */
@@ -46,7 +45,7 @@ const MAX_DOWN_MS = 400;
 
 /** Trying all crashes takes minutes. A stride of 100 takes seconds. */
 export function crashPoints(options: CrashPointsOptions = {}): CrashPointsReport {
-  const { stride = 1, offset = 0, forgetful = false, lyingDisks = false } = options;
+  const { stride = 1, forgetful = false, lyingDisks = false } = options;
   const points = { disk: 0, send: 0, store: 0 };
   const deaths: Death[] = [];
   const play = (death?: PlannedDeath) =>
@@ -59,7 +58,7 @@ export function crashPoints(options: CrashPointsOptions = {}): CrashPointsReport
   }
   const failures: string[] = [];
   let [tried, recovered, doubleSigns] = [0, 0, 0];
-  for (let i = offset; i < deaths.length; i += stride) {
+  for (let i = 0; i < deaths.length; i += stride) {
     const death = deaths[i];
     if (death === undefined) break;
     const outcome = play({ ...death, forgetful, lyingDisks });

@@ -12,7 +12,7 @@ const MAX_DELAY_MS = 100;
 export const NEAR_MS = 1;
 
 /** near: one data center. remote: one or two validators outside it. regions: two or three. scattered: every link differs. */
-export const LAYOUTS = ["near", "remote", "regions", "scattered"] as const;
+const LAYOUTS = ["near", "remote", "regions", "scattered"] as const;
 export type Layout = (typeof LAYOUTS)[number];
 
 /** The kinds of each culprit; the last is its main one. */
@@ -25,8 +25,6 @@ const TACTICS = {
   lure: ["lurer"],
   split: ["splitter"],
   stall: ["staller"],
-  /** Silent, with a pending first approval, and links that it chooses (link-chooser.ts). */
-  chooseLinks: ["silent"],
 } as const satisfies Record<string, readonly CulpritKind[]>;
 export type Tactic = keyof typeof TACTICS;
 const DRAWN_TACTICS: readonly Tactic[] = [...(Object.keys(TACTICS) as Tactic[]), "starve", "stall"];
@@ -87,7 +85,7 @@ export function drawFairScene(seed: number, nodes: number, choice: FairChoice = 
     farMs: drawDelays(layout, { nodes, mostMs: MAX_DELAY_MS - NEAR_MS - jitterMs, fastest }, rng),
     jitterMs,
     load: loadFor(tactic, load),
-    rulesVersion: choice.rulesVersion ?? (tactic === "chooseLinks" ? 1 : drawRulesVersion(seed)),
+    rulesVersion: choice.rulesVersion ?? drawRulesVersion(seed),
     voteRelay: rng.chance(0.2) ? "leader" : "auto",
     tactic,
     culprits,

@@ -2,14 +2,12 @@
 // leave no evidence (fair-scene.ts). Beside the usual checks it judges pay and membership (checks/fairness.ts), and pace:
 // slow leaders may cost at most MAX_SLOWDOWN times what the same run takes if they are dead.
 
-import { approvePayload } from "@timecoin/protocol/crypto/member-request";
 import type { CertifiedBlock, Height, Transaction } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { Fairness, PAY_BLOCKS } from "../checks/fairness.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { Insight } from "../faults/insight.ts";
-import { LinkChooser } from "../faults/link-chooser.ts";
-import { chainOf, keyOf, payment, paymentAfter, requesting } from "../world/chain.ts";
+import { chainOf, payment, paymentAfter } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import type { SeedOptions } from "./checked-run.ts";
@@ -20,9 +18,9 @@ import { Simulation, type SimulationOptions } from "./simulation.ts";
 /** Heights before the adversary begins. */
 const WARM_UP = 8;
 const MIN_HEIGHTS = 60;
-export const MAX_SLOWDOWN = 3;
+const MAX_SLOWDOWN = 3;
 /** The pace is stated for this many heights. A shorter run is allowed what slow leaders can take only once. */
-export const PACE_HEIGHTS = 300;
+const PACE_HEIGHTS = 300;
 const ONCE_MS = 6_000;
 /** The block times of a new chain. */
 export const BLOCK_TIMES = {
@@ -121,7 +119,6 @@ class FairRun extends Simulation {
   readonly #last: (Transaction | undefined)[] = [];
   /** By height: when the first honest validator had its block. */
   readonly #decidedAtMs: number[] = [];
-  readonly #chooser: LinkChooser | undefined;
   #height: Height = 0;
   #offers = 0;
   #largeWallet = CLIENT_WALLETS;
@@ -134,8 +131,6 @@ class FairRun extends Simulation {
     this.#insight = setting.insight;
     this.#rng = newRng(options.seed, "fair run");
     this.#culprits = this.machines.filter((machine) => !honest.includes(machine));
-    if (options.scene.tactic === "chooseLinks")
-      this.#chooser = new LinkChooser({ chain, honest, culprits: this.#culprits, rng: this.#rng });
     this.#fairness = new Fairness({
       chain,
       honest: honest.map((machine) => machine.options.index),
@@ -176,12 +171,6 @@ class FairRun extends Simulation {
     super.logged(machine, message, fields);
     if (message !== "newRound") return;
     this.#insight.enters(machine, fields as { height: Height; round: number });
-    if (this.#chooser !== undefined && this.#height >= WARM_UP && machine === this.honest[0])
-      this.time.startTimer(0, () => this.#chooser?.follow(machine));
-  }
-
-  protected override delayMs(from: string, to: string, frame?: Uint8Array): number | undefined {
-    return this.#chooser?.blocks(from, to) === true ? undefined : super.delayMs(from, to, frame);
   }
 
   protected override start(machine: Machine): void {
@@ -193,19 +182,8 @@ class FairRun extends Simulation {
     const { scene, areDead } = this.#options;
     if (height < WARM_UP) return;
     if (areDead) for (const machine of this.#culprits) machine.crash();
-    else if (scene.tactic === "chooseLinks" && height === WARM_UP) this.#beginVote();
     else if (scene.announces && (height - WARM_UP) % HEIGHTS_PER_LARGE_BLOCK === 0)
       this.#fillBlock();
-  }
-
-  #beginVote(): void {
-    const { chain, honest } = this;
-    const { genesisHash } = chain;
-    const change = { version: 2, activationHeight: 0, parameters: {} };
-    const approval = requesting(chain, WALLETS - 1, (firstInput) =>
-      approvePayload(keyOf(chain, 0), change, { genesisHash, firstInput }),
-    );
-    for (const machine of honest) machine.submit(approval);
   }
 
   /** Gives one staller payments that make its next block large. It passes them on to nobody. */

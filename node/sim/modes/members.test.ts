@@ -1,11 +1,8 @@
-// A bounded sample; the long form chain.membership has 50,000 runs, and chain.churn a whole hour.
+// A bounded sample; `npm run sim -- --members --runs N` makes more runs.
 
-import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { simulateChurn } from "./churn.ts";
 import { simulateMembers } from "./members.ts";
-
-if (IS_LONG_FORM) vi.setConfig({ testTimeout: 6 * 3_600_000 });
 
 describe("validators that join and leave", () => {
   it("break no rule, and every set decides", () => {
@@ -34,7 +31,7 @@ describe("validators that join and leave", () => {
 
   it("change at most once per epoch, and those that left are removed from the state", () => {
     // In six epochs, seven validators have been members.
-    const changes = Array.from({ length: 2 * longFormCount(3, 30) }, () => 1);
+    const changes = Array.from({ length: 6 }, () => 1);
     expect(simulateChurn(changes.length)).toMatchObject({ outcome: "ok", changes, mostMembers: 6 });
   });
 });

@@ -1,5 +1,5 @@
 // The scene of a run with rule changes, as data drawn from its seed (rules.ts): the changes that the validators
-// approve, how they announce their support, and whether one of them is silent for long enough to be removed.
+// approve, and whether one of them is silent for long enough to be removed.
 
 import type { RuleSettings } from "@timecoin/protocol/types/rules";
 import { ADMISSION_KEY } from "../world/chain.ts";
@@ -33,10 +33,6 @@ export interface Scene {
   readonly quietBlocks: number;
   /** The chance that a validator sends its missing approval after a block. */
   readonly eagerness: number;
-  /** Whether the honest validators have consensus.assumeRuleSupport from the start. */
-  readonly isAssumed: boolean;
-  /** If not 0, an honest validator has this old peer protocol, until it is upgraded some blocks into the vote. */
-  readonly oldProtocol: number;
   /** Whether more is pending at an activation than a small block holds. */
   readonly isHeavy: boolean;
   /** Validator 0 signs nothing after block `lastSigned` of the history, whose blocks are `intervalMs` apart. */
@@ -49,8 +45,6 @@ export const KNOWN_VERSION = 3;
 const FROM_VERSION_1 = 0.75;
 const SECOND_BALLOT = 0.3;
 const UNKNOWN_VERSION = 0.12;
-const ASSUMED = 0.25;
-const OLD_PROTOCOL = 0.25;
 const SILENCE = 0.15;
 const HEAVY = 0.15;
 
@@ -67,8 +61,6 @@ export function drawScene(seed: number): Scene {
   const isFirst = rng.chance(hasSilence ? 1 - FROM_VERSION_1 : FROM_VERSION_1);
   const from = isFirst ? 1 : versions.pick([2, 2, 3]);
   const ballots = drawBallots(from, rng, versions);
-  const isAssumed = rng.chance(ASSUMED);
-  const isOld = from === 1 && !isAssumed && rng.chance(OLD_PROTOCOL);
   // The limit of 50 blocks has passed at height 61 for a last signature up to height 10.
   const silence = hasSilence
     ? { lastSigned: rng.pick([0, 10, 10, 11]), intervalMs: rng.pick([2, 1_000]) }
@@ -78,8 +70,6 @@ export function drawScene(seed: number): Scene {
     ballots,
     quietBlocks: rng.int(silence === undefined ? 4 : 8),
     eagerness: rng.pick([1, 0.6]),
-    isAssumed,
-    oldProtocol: isOld ? rng.pick([3, 4]) : 0,
     isHeavy: ballots.some(({ settings }) => settings === "smallBlocks") && rng.chance(HEAVY),
     silence,
   };

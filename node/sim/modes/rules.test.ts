@@ -1,4 +1,4 @@
-// A bounded sample; the benchmark chain.rules-upgrade has 5,000 runs.
+// A bounded sample; e2e/release/rules-upgrade-simulated.test.ts has 5,000 runs.
 
 import { describe, expect, it } from "vitest";
 import type { RunReport } from "../command/run-report.ts";
@@ -10,8 +10,6 @@ const UPGRADE: Scene = {
   ballots: [{ version: 2, ahead: 0 }],
   quietBlocks: 0,
   eagerness: 1,
-  isAssumed: false,
-  oldProtocol: 0,
   isHeavy: false,
 };
 
@@ -34,18 +32,6 @@ describe("runs across activations", () => {
     expect(reports.some(({ coverage }) => coverage.outlawedPayments > 0)).toBe(true);
     expect(reports.filter(({ deaths }) => deaths > 0).length).toBeGreaterThan(2);
     expect(simulateRules({ seed: 1 })).toEqual(reports[0]);
-  });
-
-  it("finish the first vote although the links are too slow for round 0", () => {
-    expect(simulateRules({ seed: 1419 })).toMatchObject({ outcome: "ok" });
-  });
-
-  it("finish the first vote although a partition has lost the reports of support", () => {
-    expect(simulateRules({ seed: 551 })).toMatchObject({ outcome: "ok" });
-  });
-
-  it("hold back the first vote until the last validator is upgraded", () => {
-    expect(play({ oldProtocol: 4 })).toMatchObject({ votesKeptOut: 1, activations: 1 });
   });
 
   it("raise the version to 2, and then to 3", () => {

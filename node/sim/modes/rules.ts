@@ -1,12 +1,10 @@
 // A run by seed in which the validators change the rules (rules-scene.ts), always with Byzantine validators, crashes
 // and the second ledger. Beside the usual checks:
-// - No approval is decided while a validator has an old peer protocol, although culprits propose approvals.
 // - Around an activation, a node admits exactly what the rules of its next block allow.
 // - Before a version that they lack, nodes end with RULES_UNSUPPORTED, also when started again, and sign nothing more.
 // A run is stuck if the vote takes more than MOST_BLOCKS after healing.
 
 import type { Law } from "@timecoin/protocol/test/naive/naive-law";
-import { wishesIn } from "@timecoin/protocol/test/naive/naive-validators";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
@@ -31,10 +29,6 @@ const PROBE_WALLETS = 20;
 const MOST_BLOCKS = 200;
 /** Blocks under the last rules. */
 const LAST_BLOCKS = 3;
-/** Blocks of the vote after which the old validator is upgraded. */
-const OLD_BLOCKS = 4;
-/** Blocks of the vote after which a missing link makes the owners set consensus.assumeRuleSupport. */
-const ASSUME_SUPPORT_BLOCKS = 8;
 /** Nodes that exit cannot serve their last block. An upgraded peer does, this long after the block was decided. */
 const UPGRADED_PEER_MS = 2_000;
 /** How many times a node must exit before an unknown version: at its last block, and after a restart. */
@@ -71,7 +65,7 @@ function faultsOf(options: RulesOptions, { from, silence }: Scene): RulesOptions
     ...options,
     nodes,
     always,
-    without: [...without, ...clashing, "oldNodes" as const],
+    without: [...without, ...clashing],
   };
   const culprits = culpritsOf(drawFaults(faults), silence !== undefined, newRng(seed, "rivals"));
   const change = {
@@ -124,8 +118,6 @@ class RulesRun extends Simulation {
   readonly #quietHeight: Height;
   /** How often each machine has ended before an unknown version. */
   readonly #refusals = new Map<Machine, number>();
-  #old: Machine | undefined;
-  #isAssumed = false;
   #isHeavy: boolean;
   #height: Height = 0;
   #healedBlocks = 0;
@@ -142,11 +134,6 @@ class RulesRun extends Simulation {
     const culprits = new Set(byzantine.map((machine) => machine.options.index));
     this.#voters = new RuleVoters({ chain, culprits, firstWallet: first - chain.founders });
     this.#probes = new RuleProbes(chain, { first, count: PROBE_WALLETS });
-    byzantine.forEach(assumeSupport);
-    if (scene.isAssumed) this.#assume();
-    if (scene.oldProtocol === 0) return;
-    this.#old = this.#rng.pick(honest);
-    this.#old.version = scene.oldProtocol;
   }
 
   override committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
@@ -164,8 +151,6 @@ class RulesRun extends Simulation {
       const block = machine.store.block(this.#height + 1)?.block;
       if (block === undefined) return;
       this.#voters.decided(block);
-      if (this.#old !== undefined && wishesIn(block).some(({ kind }) => kind === "approve"))
-        this.checks.report(`support: block ${block.header.height} has an approval too early`);
       if (this.#height + 1 === laws.votes.height) this.#onNewHeight(machine);
     }
   }
@@ -196,35 +181,10 @@ class RulesRun extends Simulation {
     const { ballots, eagerness } = this.#scene;
     const ballot = ballots[activations.length];
     if (ballot === undefined || votes.height < this.#quietHeight) return;
-    if (!votes.hasState) this.#prepare(votes.height - this.#quietHeight);
     const culprits = this.machines.filter((machine) => !this.honest.includes(machine));
     const sent = this.#voters.missing(ballot, votes).filter(() => this.#rng.chance(eagerness));
     for (const tx of sent)
       for (const machine of [this.#rng.pick(this.honest), ...culprits]) machine.submit(tx);
-  }
-
-  /** Removes the obstacles to the first approval, as the owners would after this many blocks. */
-  #prepare(blocks: number): void {
-    const old = this.#old;
-    if (old !== undefined) {
-      if (blocks < OLD_BLOCKS) return;
-      this.checks.coverage.once("votesKeptOut");
-      this.#old = undefined;
-      old.version = undefined;
-      old.crash();
-      return;
-    }
-    if (this.#isAssumed || blocks < ASSUME_SUPPORT_BLOCKS) return;
-    const lacksLink = ({ id, peers, isUp }: Machine): boolean =>
-      isUp &&
-      this.chain.nodeIds.some((other) => other !== id && !peers.some((to) => to.id === other));
-    if (this.honest.some(lacksLink)) this.#assume();
-  }
-
-  #assume(): void {
-    this.#isAssumed = true;
-    this.checks.coverage.once("assumedSupport");
-    this.honest.forEach(assumeSupport);
   }
 
   /** The rules on the two sides of an activation, if `height` is one of the two blocks before it or the two after. */
@@ -304,11 +264,4 @@ class RulesRun extends Simulation {
     const hasLastBlocks = this.honest.every(({ height }) => height >= last - 1 + LAST_BLOCKS);
     return !this.#isVoting && hasLastBlocks && super.isDone();
   }
-}
-
-/** Sets consensus.assumeRuleSupport, which needs a restart. */
-function assumeSupport(machine: Machine): void {
-  const { config } = machine;
-  machine.config = { ...config, consensus: { ...config.consensus, assumeRuleSupport: true } };
-  machine.crash();
 }

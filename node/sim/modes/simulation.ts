@@ -238,7 +238,7 @@ export class Simulation extends CheckedRun {
   }
 
   #startAll(): void {
-    const { lateStarts, strangers, deadLinks, oldNodes, floods } = this.#plan;
+    const { lateStarts, strangers, deadLinks, floods } = this.#plan;
     for (const [machineIndex, machine] of this.machines.entries()) {
       const late = lateStarts.find((moment) => moment.machine === machineIndex);
       if (late === undefined) this.start(machine);
@@ -249,7 +249,6 @@ export class Simulation extends CheckedRun {
     coverage.count("secondNodes", this.#secondNodes.length);
     if (lateStarts.length > 0) coverage.once("lateStarts");
     if (deadLinks.length > 0) coverage.once("deadLinks");
-    if (oldNodes.length > 0) coverage.once("oldLinks");
     for (const flood of floods) this.#startClient(flood);
     const world = { chain: this.chain, time: this.time, hub: this.hub, rng: this.#rng };
     for (const [machineIndex, kind] of strangers.entries()) {
@@ -317,7 +316,6 @@ export class Simulation extends CheckedRun {
       newDisks: newDisksFor(mode === "timed" ? "fast" : mode),
       config: config ?? nodeConfigFor(seed, this.#plan),
       corrupt: culprit?.corrupt.bind(culprit),
-      version: this.#versionOf(index),
       forgetful: kind === "amnesia",
       openLinks: kind === "twins" || hasSecond ? () => this.#twinLinks(index, twin) : undefined,
       ports: this.timed?.started.bind(this.timed) ?? ports,
@@ -328,19 +326,13 @@ export class Simulation extends CheckedRun {
     this.#secondNodes.push(this.newMachine(index, { ...own, openLinks }));
   }
 
-  #versionOf(index: number): number | undefined {
-    return this.#plan.oldNodes.includes(index) ? 3 : undefined;
-  }
-
   #twinLinks(index: number, twin: number): ProcessLinks {
     const { chain, hub } = this;
-    const version = this.#versionOf(index);
     const sides = this.#plan.signers.find(({ machine }) => machine === index)?.secondNode?.sides;
     const hears = (one: number, { id }: Peer): boolean =>
       this.#isHealed || sides?.[chain.nodeIds.indexOf(id)] !== 1 - one;
     const links =
-      this.#twins.get(index) ??
-      new TwinLinks(() => newTransport({ chain, index, hub, version }), hears);
+      this.#twins.get(index) ?? new TwinLinks(() => newTransport({ chain, index, hub }), hears);
     this.#twins.set(index, links);
     return sides === undefined ? links.open(twin) : links.openApart(twin, this.reader);
   }

@@ -1,5 +1,5 @@
 // All planted bugs. Random seeds alone must find each of them. Otherwise it means nothing that the simulator finds
-// none in the real program. docs/benchmarks has the CPU seconds that each takes (find.ts).
+// none in the real program. find.ts measures the CPU time that each takes.
 
 import { COUNTING_BUGS } from "./bugs/counting-bugs.ts";
 import { DRIVER_BUGS } from "./bugs/driver-bugs.ts";

@@ -1,4 +1,4 @@
-// A bounded sample; the benchmark chain.takeover has 2,000 runs.
+// A bounded sample; e2e/release/takeover.test.ts has 2,000 runs.
 
 import { describe, expect, it } from "vitest";
 import type { RunReport } from "../command/run-report.ts";

@@ -49,8 +49,6 @@ const PARAMETERS = {
   maxEvidenceAgeMs: 900,
   validatorBond: 50_020n,
 };
-/** The runs with rule changes cover the wait for every validator's support. */
-const CONFIG = { ...NODE_CONFIG, consensus: { ...NODE_CONFIG.consensus, assumeRuleSupport: true } };
 
 export interface TakeoverOptions extends SeedOptions {
   /** The number of founders. */
@@ -204,12 +202,15 @@ class TakeoverRun extends CheckedRun {
     const { culprits, snapshotAfter } = this.#scene;
     if (culprits.includes(index)) {
       const adapter = this.#newCulprit(index);
-      return this.addMachine(index, { config: CONFIG, corrupt: adapter.corrupt.bind(adapter) });
+      return this.addMachine(index, {
+        config: NODE_CONFIG,
+        corrupt: adapter.corrupt.bind(adapter),
+      });
     }
-    if (snapshotAfter === undefined) return this.addMachine(index, { config: CONFIG });
+    if (snapshotAfter === undefined) return this.addMachine(index, { config: NODE_CONFIG });
     const store = new PruningStore(time, { ...chain, later: this.#history });
     const { snapshots } = store;
-    this.addMachine(index, { config: CONFIG, ports: (ports) => ({ ...ports, snapshots }) });
+    this.addMachine(index, { config: NODE_CONFIG, ports: (ports) => ({ ...ports, snapshots }) });
     this.#machine(index).store = store;
   }
 

@@ -1,39 +1,65 @@
 // `npm run sim -- --mode timed --table T`: measures production nodes on delayed links and busy processors. Prints one
 // table as Markdown or as one JSON line. Exit code 0, or 2 for a wrong option.
 
-import { parseArgs } from "node:util";
-import { type Console, wholeNumber } from "../command/tool-options.ts";
+import { Command } from "commander";
+import {
+  type Console,
+  listOf,
+  numberFrom,
+  oneOf,
+  parseOptions,
+  wholeFrom,
+} from "../command/tool-options.ts";
 import { editWhileLoading } from "../planted/plant.ts";
 import { edit } from "../planted/planted-bug.ts";
 import type { ScalingOptions } from "./scaling.ts";
 import type { TableOptions } from "./tables.ts";
 
-const USAGE = `npm run sim -- --mode timed [--json] and one of
-  --table view-change|round-zero [--scale S] [--nodes 4,10] [--delays 50,100] [--placement drawn|row]
-  --table scaling [--nodes 4,16] [--delays 0,50,regions] [--votes mesh,leader] [--cores own|K]
-    [--heights H] [--warm-up H] [--interval MS] [--megabits M] [--late SHARE] [--unordered]
-    [--seed N]`;
+const TABLES = ["scaling", "view-change", "round-zero"] as const;
 
-const text = (value: string) => ({ type: "string", default: value }) as const;
+interface Flags extends Pick<ScalingOptions, "cores" | "heights" | "seed"> {
+  readonly table: (typeof TABLES)[number];
+  readonly json: boolean;
+  readonly nodes?: readonly number[];
+  readonly delays?: readonly ScalingOptions["delayMs"][];
+  readonly scale: number;
+  readonly placement?: TableOptions["placement"];
+  readonly votes: readonly ScalingOptions["votes"][];
+  readonly warmUp: number;
+  readonly interval: number;
+  readonly megabits: number;
+  readonly late: number;
+  readonly unordered: boolean;
+}
 
-const OPTIONS = {
-  mode: text("timed"),
-  table: text("scaling"),
-  scale: text("1"),
-  nodes: { type: "string" },
-  delays: { type: "string" },
-  placement: { type: "string" },
-  votes: text("mesh"),
-  cores: text("own"),
-  heights: text("10"),
-  "warm-up": text("3"),
-  interval: text("1000"),
-  megabits: text("1000"),
-  late: text("0.01"),
-  unordered: { type: "boolean", default: false },
-  seed: text("1"),
-  json: { type: "boolean", default: false },
-} as const;
+const parseDelay = (given: string) => (given === "regions" ? given : numberFrom(0)(given));
+const parseCores = (given: string) => (given === "own" ? given : wholeFrom(1)(given));
+
+const createCommand = (): Command =>
+  new Command("npm run sim --")
+    .description("Prints a table of timed runs (node/sim/timed/README.md).")
+    .option("--mode <timed>", "may be left out", oneOf(["timed"]))
+    .option("--table <name>", TABLES.join(", "), oneOf(TABLES), "scaling")
+    .option("--json", "print one line of JSON", false)
+    .option("--nodes <sizes>", "such as 4,10", listOf(wholeFrom(1)))
+    .option("--delays <ms>", "such as 50,100; for scaling also regions", listOf(parseDelay))
+    .optionsGroup("For view-change and round-zero:")
+    .option("--scale <factor>", "of the number of runs", numberFrom(0.001), 1)
+    .option("--placement <drawn|row>", "of the faulty validators", oneOf(["drawn", "row"]))
+    .optionsGroup("For scaling:")
+    .option("--votes <ways>", "mesh, leader or both", listOf(oneOf(["mesh", "leader"])), ["mesh"])
+    .option("--cores <count|own>", "cores that the nodes share", parseCores, "own")
+    .option("--heights <count>", "measured heights", wholeFrom(1), 10)
+    .option("--warm-up <count>", "heights before those", wholeFrom(1), 3)
+    .option("--interval <ms>", "between empty blocks", wholeFrom(1), 1_000)
+    .option("--megabits <count>", "bandwidth per second", numberFrom(0.001), 1_000)
+    .option("--late <share>", "of frames that are late", numberFrom(0), 0.01)
+    .option("--unordered", "frames may overtake each other", false)
+    .option("--seed <number>", "the seed", wholeFrom(0), 1)
+    .action(({ table, delays }: Flags, command: Command) => {
+      if (table !== "scaling" && delays?.includes("regions") === true)
+        command.error("error: --delays regions is only for --table scaling");
+    });
 
 /** The protocol's limit on validators (types/limits.ts). */
 const ADMITTED = 256;
@@ -49,54 +75,34 @@ export const asksForTable = (args: readonly string[]): boolean =>
 
 /** Runs `npm run sim -- --mode timed <args>`. */
 export async function timedCommand(args: readonly string[], out: Console): Promise<0 | 2> {
-  if (args.includes("--help")) {
-    out.log(`usage: ${USAGE}`);
-    return 0;
-  }
-  let values: Values;
-  let wanted: readonly ScalingOptions[];
-  let cells: Omit<TableOptions, "say"> | undefined;
-  try {
-    values = parseArgs({ args: [...args], options: OPTIONS }).values;
-    wanted = scalingOptions(values);
-    if (!["scaling", "view-change", "round-zero"].includes(values.table)) {
-      throw new RangeError("--table is scaling, view-change or round-zero");
-    }
-    if (values.table !== "scaling") cells = tableOptions(values);
-  } catch (cause) {
-    out.error(`error: ${(cause as Error).message}\nusage: ${USAGE}`);
-    return 2;
-  }
-  if (cells === undefined) await scaling(wanted, values.json, out);
-  else await table(values, { ...cells, say: (line) => out.error(line) }, out);
+  const command = createCommand();
+  const exitCode = parseOptions(command, args, out);
+  if (exitCode !== undefined) return exitCode;
+  const flags = command.opts<Flags>();
+  if (flags.table === "scaling") await printScaling(listScalingRuns(flags), flags.json, out);
+  else await printTable(flags, out);
   return 0;
 }
 
-type Values = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>["values"];
-
-function tableOptions({ scale, nodes, delays, placement }: Values): Omit<TableOptions, "say"> {
-  if (placement !== undefined && placement !== "drawn" && placement !== "row")
-    throw new RangeError("--placement: drawn or row");
-  return {
-    scale: number("scale", scale, 0.001),
-    sizes: nodes?.split(",").map((size) => wholeNumber("nodes", size, 1)),
-    delaysMs: delays?.split(",").map((given) => number("delays", given, 0)),
-    placement,
+async function printTable(flags: Flags, out: Console): Promise<void> {
+  const options: TableOptions = {
+    scale: flags.scale,
+    sizes: flags.nodes,
+    delaysMs: flags.delays?.filter((delay) => delay !== "regions"),
+    placement: flags.placement,
+    say: (line) => out.error(line),
   };
-}
-
-async function table(values: Values, options: TableOptions, out: Console): Promise<void> {
   const tables = await import("./tables.ts");
-  if (values.table === "view-change") {
+  if (flags.table === "view-change") {
     const viewChange = tables.viewChangeTable(options);
-    out.log(values.json ? JSON.stringify({ viewChange }) : tables.viewChangeMarkdown(viewChange));
+    out.log(flags.json ? JSON.stringify({ viewChange }) : tables.viewChangeMarkdown(viewChange));
   } else {
     const roundZero = tables.roundZeroTable(options);
-    out.log(values.json ? JSON.stringify({ roundZero }) : tables.roundZeroMarkdown(roundZero));
+    out.log(flags.json ? JSON.stringify({ roundZero }) : tables.roundZeroMarkdown(roundZero));
   }
 }
 
-async function scaling(
+async function printScaling(
   wanted: readonly ScalingOptions[],
   isJson: boolean,
   out: Console,
@@ -114,34 +120,19 @@ async function scaling(
 }
 
 /** One set of options for each combination of size, vote relay and delay. */
-function scalingOptions(values: Values): readonly ScalingOptions[] {
-  const sizes = (values.nodes ?? "4").split(",").map((size) => wholeNumber("nodes", size, 1));
-  const delays = (values.delays ?? "50")
-    .split(",")
-    .map((given) => (given === "regions" ? given : number("delays", given, 0)));
-  const votes = values.votes.split(",").map((given) => {
-    if (given !== "mesh" && given !== "leader") throw new RangeError("--votes: mesh or leader");
-    return given;
-  });
+function listScalingRuns(flags: Flags): readonly ScalingOptions[] {
+  const { nodes: sizes = [4], delays = [50], votes, cores, heights, seed } = flags;
   const shared = {
-    cores: values.cores === "own" ? ("own" as const) : wholeNumber("cores", values.cores, 1),
-    heights: wholeNumber("heights", values.heights, 1),
-    warmUpHeights: wholeNumber("warm-up", values["warm-up"], 1),
-    emptyBlockIntervalMs: wholeNumber("interval", values.interval, 1),
-    megabitsPerSecond: number("megabits", values.megabits, 0.001),
-    lateShare: number("late", values.late, 0),
-    inOrder: !values.unordered,
-    seed: wholeNumber("seed", values.seed, 0),
+    cores,
+    heights,
+    warmUpHeights: flags.warmUp,
+    emptyBlockIntervalMs: flags.interval,
+    megabitsPerSecond: flags.megabits,
+    lateShare: flags.late,
+    inOrder: !flags.unordered,
+    seed,
   };
   return sizes.flatMap((nodes) =>
     votes.flatMap((way) => delays.map((delayMs) => ({ nodes, votes: way, delayMs, ...shared }))),
   );
-}
-
-function number(name: string, given: string, least: number): number {
-  const value = Number(given);
-  if (!Number.isFinite(value) || value < least) {
-    throw new RangeError(`--${name} is a number from ${least}, not "${given}"`);
-  }
-  return value;
 }

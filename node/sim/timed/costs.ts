@@ -1,4 +1,4 @@
-// What production code costs on a real machine: costs.json, measured by e2e/bench/parts/costs. A task pays for
+// What production code costs on a real machine: costs.json, which names that machine. A task pays for
 // receiving and handling its frame, and for each signature, each sent frame and each disk sync. A cost line is base +
 // perByte × the frame's bytes + perPeer × the node's links + perTx × the transactions in the frame or block. All times
 // are CPU microseconds, except `waitMs`, which is spent waiting for a disk.
@@ -55,7 +55,6 @@ const ROWS: Readonly<Record<Exclude<MessageType, Unsimulated> | TaskType, true>>
   getBlockTxs: true,
   blockTxs: true,
   blockPart: true,
-  proposing: true,
   ruleSupport: true,
   getProposal: true,
   vote: true,

@@ -17,7 +17,6 @@ import { type Costs, measuredCosts } from "./costs.ts";
 import { devnetChain, devnetRun } from "./devnet.ts";
 import { TimedProcesses } from "./timed-processes.ts";
 
-const SEED = 1;
 const DELAY_MS = 2;
 const WALLETS = 1_024;
 /** The load begins after this block, once the fixed cost of a height is measured. */
@@ -31,13 +30,12 @@ const BUILD_US = 25;
 const NARROW_MEGABITS = 1;
 
 export interface OverloadOptions {
+  readonly seed: number;
   /** By validator: its `consensus.blockBudgetMs`. */
   readonly budgetsMs: readonly (number | undefined)[];
   /** What limits the rate of payments. */
   readonly bottleneck: "processors" | "links";
   readonly heights: number;
-  /** By validator: its newest peer protocol. */
-  readonly versions?: readonly (number | undefined)[];
   /** After the block of each height, that validator restarts with that budget. */
   readonly restarts?: readonly { height: Height; index: number; budgetMs: number | undefined }[];
 }
@@ -99,24 +97,23 @@ class OverloadRun extends CheckedRun {
   #workMs = 0;
 
   constructor(options: OverloadOptions) {
-    const { budgetsMs, bottleneck, versions = [] } = options;
+    const { seed, budgetsMs, bottleneck } = options;
     const nodes = budgetsMs.length;
     const parameters = { ...devnetChain({ nodes }).genesis.parameters, messageDelayMs: 5_000 };
     const chain = chainOf(nodes, { wallets: WALLETS, parameters });
-    super({ seed: SEED, chain, culprits: new Set(), judges: "blocks" });
+    super({ seed, chain, culprits: new Set(), judges: "blocks" });
     this.#options = options;
     const { time, reader } = this;
     const line = bottleneck === "links" ? { megabitsPerSecond: NARROW_MEGABITS } : {};
     const plan = drawFaults({ ...devnetRun({ nodes, delayMs: DELAY_MS, ...line }), nodes });
     const nowMs = () => time.monotonicMs();
     const world = { nodeIds: chain.nodeIds, nowMs, positionOf: () => undefined };
-    this.#links = new Links(plan, newRng(SEED), world);
+    this.#links = new Links(plan, newRng(seed), world);
     const costs = slowCosts(bottleneck === "processors" ? SLOWDOWN : 1);
     this.#timed = new TimedProcesses({ chain, time, reader, links: this.#links, costs });
     for (const [index, budgetMs] of budgetsMs.entries())
       this.addMachine(index, {
         config: configWith(budgetMs),
-        version: versions[index],
         ports: (ports, machine) => this.#timed.started(ports, machine),
       });
     const delayMs = () => this.#links.longestMs + this.#workMs;

@@ -3,7 +3,7 @@
 
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { measuredCosts } from "./costs.ts";
-import { type RunOptions, runTimed, type Stretch } from "./run.ts";
+import { type RunOptions, runTimed } from "./run.ts";
 import { markdownRow } from "./tables.ts";
 
 export interface ScalingOptions {
@@ -34,7 +34,6 @@ export interface ScalingRow extends ScalingOptions {
   readonly coresPerNode: number;
   readonly sentKbPerNodeAndSecond: number;
   readonly mostSentKbPerSecond: number;
-  readonly cpuMsByKind: Stretch["cpuMs"];
   /** How long the simulation itself took. */
   readonly tookSeconds: number;
 }
@@ -63,7 +62,6 @@ export function scalingRow(options: ScalingOptions): ScalingRow {
     coresPerNode: cpuMs / nodes / stretch.elapsedMs,
     sentKbPerNodeAndSecond: kb(stretch.sentBytes / nodes),
     mostSentKbPerSecond: kb(stretch.mostSentBytes),
-    cpuMsByKind: stretch.cpuMs,
     tookSeconds: (performance.now() - startedAtMs) / 1_000,
   };
 }

@@ -23,8 +23,6 @@ export interface TableOptions {
   readonly sizes?: readonly number[] | undefined;
   readonly delaysMs?: readonly number[] | undefined;
   readonly placement?: AdversaryPlace | undefined;
-  /** The runs per cell and the heights per run, replacing the scaled numbers. */
-  readonly length?: { readonly runs: number; readonly heights: number };
 }
 
 interface Row {
@@ -61,11 +59,10 @@ export function viewChangeTable(options: TableOptions): readonly Cell[] {
   const { scale, sizes = VIEW_CHANGE_SIZES, delaysMs = VIEW_CHANGE_DELAYS_MS } = options;
   const { costs } = measuredCosts();
   const rows = ROWS.filter(({ placement }) => placement === (options.placement ?? placement));
-  return rows.flatMap((own) =>
+  return rows.flatMap(({ runs, ...row }) =>
     sizes.flatMap((nodes) => {
-      const scaled = Math.ceil(own.runs * scale * shareOfRuns(nodes));
-      const { runs, ...row } = { ...own, runs: scaled, ...options.length };
-      const seeds = Array.from({ length: runs }, (_, i) => i + 1);
+      const scaled = Math.ceil(runs * scale * shareOfRuns(nodes));
+      const seeds = Array.from({ length: scaled }, (_, i) => i + 1);
       return delaysMs.map((delayMs) =>
         reported(options, viewChangeCell({ ...row, nodes, costs, seeds, delayMs })),
       );
@@ -78,11 +75,7 @@ export function roundZeroTable(options: TableOptions): readonly RoundZeroCell[] 
   const { scale, sizes = ROUND_ZERO_SIZES, delaysMs = ROUND_ZERO_DELAYS_MS } = options;
   const { costs } = measuredCosts();
   return sizes.flatMap((nodes) => {
-    const { length } = options;
-    const heights =
-      length === undefined
-        ? Math.ceil(roundZeroHeights(nodes) * scale)
-        : length.runs * length.heights;
+    const heights = Math.ceil(roundZeroHeights(nodes) * scale);
     return delaysMs.map((delayMs) =>
       reported(options, roundZeroCell({ nodes, delayMs, costs, heights, seed: 1 })),
     );

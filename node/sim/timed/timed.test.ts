@@ -199,13 +199,13 @@ describe("the tables", () => {
           "heights": 36,
           "honestLedMaxMs": 0,
           "honestLedViewChanges": 0,
-          "maxMs": 374,
+          "maxMs": 369,
           "nodes": 4,
-          "p50Ms": 370,
-          "p99Ms": 374,
+          "p50Ms": 368,
+          "p99Ms": 369,
           "placement": "drawn",
           "viewChanges": 3,
-          "worstHeightMs": 678,
+          "worstHeightMs": 536,
           "worstRounds": 2,
         },
         {
@@ -213,16 +213,16 @@ describe("the tables", () => {
           "delayMs": 50,
           "faulty": 1,
           "heights": 15,
-          "honestLedMaxMs": 0,
-          "honestLedViewChanges": 0,
-          "maxMs": 121,
+          "honestLedMaxMs": 293,
+          "honestLedViewChanges": 2,
+          "maxMs": 111,
           "nodes": 4,
-          "p50Ms": 111,
-          "p99Ms": 121,
+          "p50Ms": 109,
+          "p99Ms": 111,
           "placement": "drawn",
           "viewChanges": 3,
-          "worstHeightMs": 336,
-          "worstRounds": 2,
+          "worstHeightMs": 452,
+          "worstRounds": 3,
         },
       ]
     `);
@@ -247,11 +247,11 @@ describe("the tables", () => {
         {
           "delayMs": 100,
           "heights": 40,
-          "inRoundZero": 39,
-          "maxMs": 738,
+          "inRoundZero": 40,
+          "maxMs": 507,
           "nodes": 4,
-          "p50Ms": 322,
-          "share": 0.975,
+          "p50Ms": 316,
+          "share": 1,
         },
       ]
     `);
@@ -300,11 +300,11 @@ describe("the command", () => {
     expect(text).toMatch(/\| n \| δ = 2 ms \| δ = 50 ms \|\n.*\n\| 4 \|[^\n]*$/);
   });
 
-  it("refuses a wrong option, and prints the usage", async () => {
+  it("refuses a wrong option, and names it", async () => {
     for (const wrong of [["--table", "all"], ["--votes", "some"], ["--nodes", "x"], ["--what"]]) {
       const { code, text } = await run(...wrong);
       expect(code).toBe(2);
-      expect(text).toContain("usage: npm run sim -- --mode timed");
+      expect(text).toContain(wrong[0]);
     }
   });
 });

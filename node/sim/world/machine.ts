@@ -75,7 +75,7 @@ export interface MachineEvents {
   /** The node closed a link and banned the peer. */
   banned(machine: Machine, peerId: string, reason: string): void;
   /** Its node sends a frame. The link may still lose it, and a Byzantine validator may alter it. */
-  sent(machine: Machine, peerId: string, frame: Uint8Array): void;
+  sent(machine: Machine, frame: Uint8Array): void;
   /** One of its links has ended. */
   unlinked(machine: Machine): void;
   /** The node has read a message from this peer. */
@@ -109,8 +109,6 @@ export interface MachineOptions {
   readonly corrupt?: ((transport: Transport) => Transport) | undefined;
   /** Opens its links, if it shares its node id with a twin. */
   readonly openLinks?: (() => ProcessLinks) | undefined;
-  /** The newest peer protocol of its links; the current one by default. */
-  readonly version?: number | undefined;
   /** Adjusts the built node before it starts. */
   readonly prepare?: ((node: ConsensusNode) => void) | undefined;
   /** If true, the node remembers nothing of what its key has signed. */
@@ -143,7 +141,6 @@ export class Machine {
   hasNextKey = false;
   /** These replace the options of the same names for the next process. */
   config: MachineOptions["config"];
-  version: number | undefined;
   #key: SigningKey;
   #running: Running | undefined;
   #starts = 0n;
@@ -154,7 +151,6 @@ export class Machine {
   constructor(options: MachineOptions) {
     this.options = options;
     this.config = options.config;
-    this.version = options.version;
     this.#signer = options.signer;
     const { chain, index, time } = options;
     this.clock = options.clock ?? new MachineClock(time, { rate: 1, skewMs: 0 });
@@ -254,7 +250,7 @@ export class Machine {
 
   #start(gate: ProcessGate): void {
     const { chain, events, corrupt, reader } = this.options;
-    const { config, version } = this;
+    const { config } = this;
     const { genesis, genesisHash } = chain;
     const power: Power = { on: true };
     const processClock = this.clock.forProcess(power);
@@ -263,14 +259,14 @@ export class Machine {
     const { wal, signer, nextSigner } = this.disks.open(gate, (log, publicKey) =>
       seenSigning({ publicKey, genesisHash, store, wal: log, lastBlocks }),
     );
-    const links = this.options.openLinks?.() ?? newTransport({ ...this.options, version });
+    const links = this.options.openLinks?.() ?? newTransport(this.options);
     const ports: NodePorts = {
       clock: processClock,
       store: gatedStore(store, gate, { disks: this.disks, clock: processClock }),
       wal,
       transport: gatedTransport(corrupt?.(links) ?? links, gate, {
         banned: (peerId, reason) => events.banned(this, peerId, reason),
-        sent: (peerId, frame) => events.sent(this, peerId, frame),
+        sent: (frame) => events.sent(this, frame),
         unlinked: () => events.unlinked(this),
         arrived: (peerId, frame) => events.received && reader.arrived(frame, peerId),
       }),
@@ -388,14 +384,14 @@ export class Machine {
 
 /** The transport of a machine that does not share its node id. */
 export function newTransport(
-  options: Pick<MachineOptions, "chain" | "index" | "hub" | "version">,
+  options: Pick<MachineOptions, "chain" | "index" | "hub">,
 ): MemoryTransport {
-  const { chain, index, hub, version } = options;
+  const { chain, index, hub } = options;
   const peers = addressesOf(chain);
   const [address = ""] = peers.splice(index, 1);
   const id = chain.nodeIds[index] ?? "";
   const { nodeKey } = identityOf(chain, index);
-  return new MemoryTransport({ hub, id, nodeKey, role: "validator", address, peers, version });
+  return new MemoryTransport({ hub, id, nodeKey, role: "validator", address, peers });
 }
 
 /** A store with genesis and `history` in it; what is written later is durable after WRITE_MS. */

@@ -31,7 +31,7 @@ interface LinkEvents {
   /** The node bans a peer. */
   banned(peerId: string, reason: string): void;
   /** The node sends a frame, which the link may still lose. */
-  sent(peerId: string, frame: Uint8Array): void;
+  sent(frame: Uint8Array): void;
   /** A link has ended. */
   unlinked(): void;
   /** A peer's frame has arrived. */
@@ -59,7 +59,7 @@ export function gatedTransport(
       }),
     send(peerId, frame) {
       gate.pass("send");
-      events.sent(peerId, frame);
+      events.sent(frame);
       return transport.send(peerId, frame);
     },
     disconnect(peerId, reason, banMs) {

@@ -70,6 +70,7 @@ describe("createMetrics", () => {
     const [first, second] = [createMetrics({ runtime: true }), createMetrics({ runtime: true })];
     first.count("txs_total");
     expect(await first.text()).toContain("nodejs_eventloop_lag_seconds");
+    expect(await first.text()).not.toContain("nodejs_eventloop_lag_p99_seconds");
     expect(await first.text()).toMatch(/event_loop_utilization [\d.e-]+/);
     expect(await second.text()).toContain("timecoin_txs_total 0\n");
   });
@@ -84,19 +85,5 @@ describe("metric table", () => {
       expect(buckets !== undefined, name).toBe(type === "histogram");
       expect(buckets).toEqual(buckets?.toSorted((a, b) => a - b));
     }
-  });
-
-  it("measures the event loop's delay from the first scrape on", async () => {
-    const metrics = createMetrics({ runtime: true });
-    const scrape = async (): Promise<Record<string, number>> => {
-      const lines = (await metrics.text()).matchAll(/^nodejs_eventloop_lag_(\w+)_seconds (.+)$/gm);
-      return Object.fromEntries([...lines].map(([, part, value]) => [part, Number(value)]));
-    };
-    expect(await scrape()).toEqual({ min: 0, max: 0, mean: 0, stddev: 0, p50: 0, p90: 0, p99: 0 });
-    const isMeasured = async (): Promise<boolean> => {
-      const { min = 0, p50 = 0, max = 0 } = await scrape();
-      return min > 0 && min <= p50 && p50 <= max;
-    };
-    await expect.poll(isMeasured).toBe(true);
   });
 });

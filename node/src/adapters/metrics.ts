@@ -2,7 +2,7 @@
 // invariant, not a new series. Each metric's series are bounded; further label values are counted
 // under "other".
 
-import { type Histogram as Delays, monitorEventLoopDelay, performance } from "node:perf_hooks";
+import { performance } from "node:perf_hooks";
 import { invariant } from "@timecoin/protocol/types/errors";
 import {
   MAX_SERIES,
@@ -122,46 +122,14 @@ interface Entry {
 }
 
 const HOUR_MS = 3_600_000;
-const LAG_SAMPLE_MS = 10;
-const LAG_WATCH_MS = 300_000;
-const NS_PER_SECOND = 1e9;
+/** Seven gauges of prom-client. Sampling the delay for them would cost a third of an idle daemon's CPU time. */
+const SAMPLED_LAG_PARTS = ["min", "max", "mean", "stddev", "p50", "p90", "p99"];
 
-const LAG_PARTS: Readonly<Record<string, (delays: Delays) => number>> = {
-  min: ({ min }) => min,
-  max: ({ max }) => max,
-  mean: ({ mean }) => mean,
-  stddev: ({ stddev }) => stddev,
-  p50: (delays) => delays.percentile(50),
-  p90: (delays) => delays.percentile(90),
-  p99: (delays) => delays.percentile(99),
-};
-
-/**
- * Replaces prom-client's seven event loop lag gauges. Sampling costs 3 to 5 ms of CPU per second, a
- * third of an idle daemon's use, so it runs only for five minutes after each scrape. The first
- * scrape shows zeros. Returns a function to call before each scrape.
- */
-function collectLagParts(registry: Registry): () => void {
-  const delays = monitorEventLoopDelay({ resolution: LAG_SAMPLE_MS });
-  const watch = setTimeout(() => delays.disable(), LAG_WATCH_MS).unref();
-  const gauges = Object.entries(LAG_PARTS).map(([part, read]) => {
-    const name = `nodejs_eventloop_lag_${part}_seconds`;
-    const help = `Deprecated: use event_loop_utilization. The ${part} of the event loop's delay since the last scrape.`;
-    registry.removeSingleMetric(name);
-    return { gauge: new Gauge({ name, help, registers: [registry] }), read };
-  });
-  return () => {
-    for (const { gauge, read } of gauges)
-      gauge.set(delays.count === 0 ? 0 : read(delays) / NS_PER_SECOND);
-    delays.reset();
-    delays.enable();
-    watch.refresh();
-  };
-}
-
-/** Returns a function to call before each scrape. */
-function collectRuntime(registry: Registry): () => void {
+function collectRuntime(registry: Registry): void {
+  // prom-client cannot turn the sampling off, so it samples once an hour.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: HOUR_MS });
+  for (const part of SAMPLED_LAG_PARTS)
+    registry.removeSingleMetric(`nodejs_eventloop_lag_${part}_seconds`);
   untypeMisnamedGauges(registry);
   let last = performance.eventLoopUtilization();
   const utilization = new Gauge({
@@ -175,7 +143,6 @@ function collectRuntime(registry: Registry): () => void {
     },
   });
   registry.registerMetric(utilization);
-  return collectLagParts(registry);
 }
 
 /**
@@ -194,11 +161,10 @@ export function createMetrics(options: { readonly runtime: boolean }): PromMetri
     invariant(found !== undefined, "each metric is in the table");
     return found;
   };
-  const beforeScrape = options.runtime ? collectRuntime(registry) : undefined;
+  if (options.runtime) collectRuntime(registry);
   return {
     contentType: registry.contentType,
     text() {
-      beforeScrape?.();
       for (const { instrument, series } of entries.values()) series.flush(instrument);
       return registry.metrics();
     },

@@ -18,6 +18,7 @@ import {
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { signStateWarning } from "../daemon/backup/chain-copy.ts";
 import { addOldChainOptions, type OldChainOptions } from "../daemon/backup/old-chain.ts";
+import { UndoneChanges } from "../daemon/backup/undone-changes.ts";
 import { BEHIND_ACTION, whyBehind } from "./behind.ts";
 import {
   addBucketOptions,
@@ -29,10 +30,11 @@ import {
 import { addFindChainCommand } from "./chains.ts";
 import { createBackup } from "./create.ts";
 import { takeMark } from "./mark.ts";
-import { withOldBlocks } from "./old-blocks.ts";
+import { missingHistoryWarning, withOldBlocks } from "./old-blocks.ts";
 import { type Outcome, reporting } from "./reporting.ts";
 import type { Repository } from "./repository.ts";
 import {
+  addLeftOutBlocks,
   type CheckOptions,
   checkInBucket,
   chooseEnd,
@@ -70,7 +72,6 @@ interface Flags extends BucketFlags, ChoiceFlags, TokenFlags, SeriesFlags, OldCh
   readonly genesisFile?: string;
   readonly publicKey?: string;
   readonly retainBlocks?: number;
-  readonly singleCertificate?: boolean;
   readonly name: string;
   readonly holder: string;
   readonly backupsUntil?: string;
@@ -205,14 +206,6 @@ const addRestoreOptions = (command: Command): Command =>
       "--retain-blocks <count>",
       "store only this many of the newest blocks; pass the node's store.retainBlocks",
       wholeNumber(0, Number.MAX_SAFE_INTEGER),
-    )
-    .option(
-      "--single-certificate",
-      "store one certificate for a block. By default, the database gets the format of the one that was backed up",
-    )
-    .option(
-      "--no-single-certificate",
-      "store two, so that releases before 0.2.0 can open the database",
     );
 
 export function addTrustOptions(command: Command): void {
@@ -339,8 +332,9 @@ async function restore(repository: Repository, flags: Flags): Promise<Outcome> {
   const publicKey =
     flags.publicKey === undefined ? undefined : hexOf("--public-key", flags.publicKey, 32);
   const choice = choiceOf(flags);
-  const result = await restoreFromBucket(repository, { ...flags, ...choice, publicKey });
-  process.stderr.write(signStateWarning(flags));
+  const undone = flags.chainContinues === true ? undefined : new UndoneChanges();
+  const result = await restoreFromBucket(repository, { ...flags, ...choice, publicKey, undone });
+  process.stderr.write(signStateWarning(flags) + missingHistoryWarning(result.backup, flags));
   const isNamed = (flags.id ?? flags.untilHeight ?? choice.lastHash) !== undefined;
   if (isNamed && flags.chainContinues !== true)
     await recordLeftOut(repository, result.backup).catch((error: unknown) => {
@@ -350,6 +344,10 @@ async function restore(repository: Repository, flags: Flags): Promise<Outcome> {
         `warning: the bucket has no record of where this restore ended, so the next one may bring back later blocks: ${printable(error.message)}\n`,
       );
     });
+  if (undone !== undefined) {
+    const unread = isNamed ? await addLeftOutBlocks(repository, result.backup, undone) : "";
+    process.stderr.write(undone.warning() + unread);
+  }
   const aside = result.oldChain === undefined ? "" : `the old chain is in ${result.oldChain}\n`;
   return { result, text: `${describe("restored", result)}${aside}` };
 }

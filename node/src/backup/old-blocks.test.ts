@@ -5,7 +5,7 @@ import { memoryBucket } from "../../test/memory-bucket.ts";
 import { serveChain, serveGrowing } from "../../test/served-chain.ts";
 import { finished } from "../daemon/open-chain.ts";
 import { createBackup } from "./create.ts";
-import { withOldBlocks } from "./old-blocks.ts";
+import { missingHistoryWarning, withOldBlocks } from "./old-blocks.ts";
 import { Repository } from "./repository.ts";
 import { checkInBucket } from "./restore.ts";
 import { Shipper } from "./shipped/shipper.ts";
@@ -58,6 +58,26 @@ it("names the complete backup in the summary, from which the operator chooses", 
   expect(await Promise.all(summaries)).toMatchObject([
     { newestVerifiedId: id, backup: { id, firstHeight: 1 } },
   ]);
+});
+
+it("makes a shipper's full backup from the node that has block 1", async () => {
+  await using pruned = await serveGrowing(whole);
+  await using archive = await serveGrowing(whole);
+  const sources = [pruned, archive];
+  for (const node of sources) await node.growTo(7);
+  while (pruned.store.base() < 6) await finished((done) => pruned.store.prune(6, done));
+  const repository = new Repository(memoryBucket(new Map()), "", whole.genesisHash);
+  const quiet = { note: () => undefined, log: () => undefined };
+  const shipper = new Shipper({ ...quiet, repository, sources, signal, intervalMs: 0 });
+  await shipper.step();
+  await shipper.fullBackupEnded();
+  expect(shipper.status().fullBackup).toMatchObject({ firstHeight: 1, height: 7 });
+});
+
+it("warns of a restore without block 1, unless the node prunes", () => {
+  expect(missingHistoryWarning({ firstHeight: 6 }, {})).toContain("no blocks below 6");
+  expect(missingHistoryWarning({ firstHeight: 6 }, { retainBlocks: 2 })).toBe("");
+  expect(missingHistoryWarning({ firstHeight: 1 }, {})).toBe("");
 });
 
 it("gives up no new block for the old ones", async () => {

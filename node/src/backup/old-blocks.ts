@@ -2,7 +2,7 @@
 // A restore takes the older one then, because after the loss of all nodes nothing else has the old blocks.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { BackupSeries } from "@timecoin/sdk/node/backup";
+import type { Backup, BackupSeries } from "@timecoin/sdk/node/backup";
 import { isRefused } from "../adapters/s3/refusals.ts";
 import type { Cut } from "./cuts.ts";
 import { backupOf, type Manifest } from "./layout.ts";
@@ -52,6 +52,15 @@ export async function findComplete(
   }
   return undefined;
 }
+
+/** The warning for a restore that leaves a node without block 1, although it is not meant to prune; otherwise "". */
+export const missingHistoryWarning = (
+  { firstHeight }: Pick<Backup, "firstHeight">,
+  { retainBlocks = 0 }: { readonly retainBlocks?: number | undefined },
+): string =>
+  firstHeight === 1 || retainBlocks > 0
+    ? ""
+    : `warning: the backup has no blocks below ${firstHeight}, and the node will not fetch them from its peers. To keep all blocks, run \`timed backup create\` on a node that has block 1, and restore again. Until then, do not delete an old chain.\n`;
 
 /** The summary, with the backup that a restore of only this series would take. */
 export async function withOldBlocks(

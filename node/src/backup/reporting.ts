@@ -4,10 +4,10 @@
 import { writeFileSync } from "node:fs";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
+import { DAEMON_EXITS } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import { printable } from "@timecoin/runtime/pure/print";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import type { BackupFailed } from "@timecoin/sdk/node/backup";
-import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 
 /** A pod's termination message holds 4 KiB. */
 const MAX_MESSAGE = 1_200;

@@ -1,6 +1,7 @@
 // The backups of one chain in a bucket, and the state of each. Everything in the bucket is untrusted:
 // a name that is not ours is ignored, and every read has a size limit.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import {
   refuseOtherVersion,
@@ -336,9 +337,7 @@ export function genesisWithHash(text: string, name: string, genesisHash: string)
     const isNewer = cause.message.includes("of another release");
     throw new CodedError(isNewer ? "FORMAT_VERSION" : "BACKUP_DAMAGED", cause.message, { cause });
   }
-  const found = readings.find(
-    (each) => Buffer.from(each.genesisHash).toString("hex") === genesisHash,
-  );
+  const found = readings.find((each) => toHex(each.genesisHash) === genesisHash);
   if (found !== undefined) return found;
   throw new CodedError("BACKUP_FOREIGN", `${name} does not have the genesis hash ${genesisHash}`);
 }

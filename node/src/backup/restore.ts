@@ -9,7 +9,13 @@ import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { writeNewFile } from "@timecoin/runtime/local-files";
-import type { BackupChecked, BackupRestored, BlockPosition } from "@timecoin/sdk/node/backup";
+import { printable } from "@timecoin/runtime/pure/print";
+import type {
+  BackupChecked,
+  BackupRestored,
+  BlockPosition,
+  LastBlock,
+} from "@timecoin/sdk/node/backup";
 import { systemDisk } from "../adapters/disk.ts";
 import { openLevelStore } from "../adapters/level-store/open.ts";
 import { BULK_SIZES } from "../adapters/level-store/reads.ts";
@@ -22,6 +28,7 @@ import {
   swapChain,
 } from "../daemon/backup/chain-copy.ts";
 import type { OldChainOptions } from "../daemon/backup/old-chain.ts";
+import type { UndoneChanges } from "../daemon/backup/undone-changes.ts";
 import { readGenesis } from "../daemon/genesis-file.ts";
 import { finished, walPath } from "../daemon/open-chain.ts";
 import { forgetTrust } from "../daemon/sync/pending-trust.ts";
@@ -47,8 +54,6 @@ export interface RestoreOptions
     Pick<ChainCopyOptions, "dataDir" | "publicKey"> {
   /** Written if it is missing, and otherwise checked. */
   readonly genesisFile?: string | undefined;
-  /** As store.singleCertificate. Default: as in the database that was backed up. */
-  readonly singleCertificate?: boolean | undefined;
 }
 
 /**
@@ -95,6 +100,22 @@ async function newestAfter(
 export async function recordLeftOut(repository: Repository, after: BlockPosition): Promise<void> {
   const until = await newestAfter(repository, after);
   if (until !== undefined) await recordCut(repository, { kind: "left-out", after, until });
+}
+
+/** Adds the shipped blocks after the restored one. Returns a warning if the bucket fails, and otherwise "". */
+export async function addLeftOutBlocks(
+  repository: Repository,
+  restored: LastBlock,
+  undone: UndoneChanges,
+): Promise<string> {
+  try {
+    for await (const { block } of repository.shipped.readableAfter(restored)) undone.add(block);
+    return "";
+  } catch (error) {
+    // The chain is restored, so the command must not fail.
+    if (!(error instanceof CodedError)) throw error;
+    return `warning: the blocks that were left out may have changed the validators, but cannot be read: ${printable(error.message)}\n`;
+  }
 }
 
 async function openChosen(repository: Repository, options: CheckOptions) {
@@ -175,17 +196,12 @@ export async function restoreFromBucket(
       readGenesis(genesisFile, repository.genesisHash);
     }
     const database = await RestoredDatabase.begin(target, chosen.genesisHash, BULK_SIZES);
-    // In its former format, the chain fits where it did before, and the same releases can open it.
-    const isSingle =
-      options.singleCertificate ??
-      manifest.singleCertificate ??
-      (chosen.genesis.parameters.rulesVersion ?? 1) >= 2;
     const sink: ChainSink = {
       addOutputs: (utxos) => database.addOutputs(utxos),
       addBlock: async (certified) => {
         // A database always has the block of its head.
         if (certified.block.header.height > Math.min(prunedHeight, manifest.height - 1))
-          await database.addBlock(storedBlockOf(certified), isSingle);
+          await database.addBlock(storedBlockOf(certified), true);
       },
     };
     try {

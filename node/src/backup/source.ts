@@ -2,9 +2,7 @@
 // resumed, so all of it is from one process and one height. Only its last frame shows that it is whole.
 // The same holds for the few blocks that are shipped at a time.
 
-import { once } from "node:events";
-import { get as httpGet, type IncomingMessage } from "node:http";
-import { get as httpsGet } from "node:https";
+import type { IncomingMessage } from "node:http";
 import { json } from "node:stream/consumers";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
@@ -13,6 +11,7 @@ import { shortened } from "@timecoin/protocol/types/user-text";
 import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
 import * as z from "zod";
 import { type FirstConnection, NO_WAIT } from "../adapters/http/first-connection.ts";
+import { sendRequest } from "../adapters/http/send-request.ts";
 import {
   About,
   BLOCKS_AT_ONCE_BYTES,
@@ -165,14 +164,8 @@ class Source {
     const { from, token, firstConnection = NO_WAIT } = this.#options;
     const signal = AbortSignal.any([this.#options.signal, this.#closed.signal]);
     const options = { headers: { authorization: `Bearer ${token}` }, signal, agent: false };
-    const get = from.protocol === "https:" ? httpsGet : httpGet;
-    const send = () => {
-      const request = get(new URL(path, from), options);
-      // An error after the response has begun also ends the response, and is thrown there.
-      request.on("error", () => undefined);
-      return once(request, "response") as Promise<[IncomingMessage]>;
-    };
-    const [response] = await this.#awaited(firstConnection.send(send, signal));
+    const send = () => sendRequest(new URL(path, from), options);
+    const response = await this.#awaited(firstConnection.send(send, signal));
     const { statusCode: status = 0, headers } = response;
     if (status === 200 && headers["content-type"]?.split(";")[0] === type) return response;
     const code = status >= 500 ? "BACKUP_SOURCE_FAILED" : "BACKUP_SOURCE_UNSUPPORTED";

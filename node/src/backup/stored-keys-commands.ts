@@ -1,8 +1,8 @@
 // `timed backup store-keys|fetch-keys`.
 
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
-import { readUpTo } from "@timecoin/runtime/internal/bounded-read";
-import { KEYS_FILE_NAME, MAX_KEYS_FILE_BYTES } from "@timecoin/sdk/internal/node/stored-keys";
+import { readUpTo } from "@timecoin/runtime/bounded-read";
+import { KEYS_FILE_NAME, MAX_KEYS_FILE_BYTES } from "@timecoin/runtime/daemon/stored-keys";
 import { type Command, Option } from "commander";
 import type { BucketFlags } from "./bucket-options.ts";
 import type { Outcome } from "./reporting.ts";

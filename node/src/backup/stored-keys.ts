@@ -8,7 +8,7 @@ import {
   type KeysFetched,
   type KeysStored,
   MAX_KEYS_FILE_BYTES,
-} from "@timecoin/sdk/internal/node/stored-keys";
+} from "@timecoin/runtime/daemon/stored-keys";
 import { isRefused } from "../adapters/s3/refusals.ts";
 import { deleteAll } from "./delete-all.ts";
 import { sha256Of } from "./layout.ts";

@@ -24,6 +24,7 @@ export interface CliIo {
 export interface GlobalOptions {
   readonly rpcUrl: string;
   readonly rpcHeadersFile?: string;
+  readonly batch: boolean;
   readonly json: boolean;
 }
 

@@ -961,9 +961,6 @@ describe("validator", () => {
     const old = addressOf(VALIDATOR.publicKey, "testnet");
     const warned = { code: 0, err: expect.stringContaining(`keep going to ${old}`) };
     expect(await run(rotate)).toMatchObject(warned);
-    // As an older node responds.
-    distort = (text) => text.replace(`,"rewardsTo":"${old}"`, "");
-    expect(await run(rotate)).toMatchObject(warned);
     distort = (text) => text.replace(`"rewardsTo":"${old}"`, `"rewardsTo":"${OTHER_ADDRESS}"`);
     expect(await run(rotate)).toMatchObject({ code: 0, err: "" });
   });

@@ -85,7 +85,10 @@ export function amountIn(cell: string, format: NumberFormat): Result<Satoshi, "A
   if (mark !== undefined) {
     const [whole, role] = [text.replace(/\D/g, ""), roleOf(mark, format)];
     if (role === undefined)
-      return fail("AMOUNT_INVALID", `is ambiguous: write ${whole} or ${text}0`);
+      return fail(
+        "AMOUNT_INVALID",
+        `is ambiguous: write ${whole} or ${text}0, because "${mark}" can mark thousands or decimals`,
+      );
     return parseTime(role === "grouping" ? whole : `${whole.slice(0, -3)}.${whole.slice(-3)}`);
   }
   const reading = readingOf(text);

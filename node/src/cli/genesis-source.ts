@@ -16,10 +16,10 @@ import {
   parseGenesis,
   parseGenesisFor,
 } from "@timecoin/protocol/genesis";
-import { inheritedParametersOf } from "@timecoin/protocol/internal/genesis/inherited-state";
-import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
+import { inheritedParametersOf } from "@timecoin/protocol/genesis/inherited-state";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";

@@ -231,7 +231,7 @@ describe("adopting admission by vote", () => {
     expect(await done(`${propose} --set minValidators=2`)).not.toContain("warning");
   });
 
-  it("is a choice of a new genesis, as is version 2 for older nodes", async () => {
+  it("is a choice of a new genesis, as is version 2", async () => {
     const keys = "--validator-key @validator --node-key @node";
     await done(`genesis member --name v --chain-id c ${keys} --out @member`);
     const create = "genesis create --chain-id c --member @member";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { jsonOf } from "@timecoin/protocol/consortium/party-entry";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { formatGenesis, parseGenesis } from "@timecoin/protocol/genesis";
-import { formatKeyReference, loadValidatorKey } from "@timecoin/sdk/node/key-reference";
+import { formatKeyReference, loadValidatorKey } from "@timecoin/runtime/signer/key-reference";
 import { expect, it } from "vitest";
 import { FakeNode, RICH } from "../../test/fake-node.ts";
 import { yamlLayer } from "../config/yaml-layer.ts";

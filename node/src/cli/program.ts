@@ -2,9 +2,9 @@
 // and next step (as one JSON object with --json).
 
 import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
+import { EXIT_CODES, exitCodeOf } from "@timecoin/runtime/daemon/cli-exit-codes";
 import { printable } from "@timecoin/runtime/pure/print";
-import { HOW_TO_LOG_IN } from "@timecoin/sdk/http-status";
-import { EXIT_CODES, exitCodeOf } from "@timecoin/sdk/node/cli-exit-codes";
+import { HOW_TO_AVOID_BATCHES, HOW_TO_LOG_IN } from "@timecoin/sdk/http-status";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError } from "commander";
 import type { CliIo } from "./cli-io.ts";
@@ -52,6 +52,7 @@ export function createProgram(
       "--rpc-headers-file <file>",
       'file with a "Name: value" header in each line, for a proxy in front of the node (or TIME_RPC_HEADERS_FILE, or the lines in TIME_RPC_HEADERS)',
     )
+    .option("--no-batch", "send no JSON-RPC batches, for a proxy that refuses them")
     .option("--json", "print results and errors as JSON", false)
     .showSuggestionAfterError()
     .exitOverride()
@@ -97,7 +98,9 @@ function failureOf(error: unknown): Failure | undefined {
   if (error.code === "SIGNER_FAILED" && error.cause instanceof CodedError)
     return failureOf(error.cause);
   const { code, message, details } = error;
-  const action = error.action.replace(HOW_TO_LOG_IN, "in --rpc-headers-file or TIME_RPC_HEADERS");
+  const action = error.action
+    .replace(HOW_TO_LOG_IN, "in --rpc-headers-file or TIME_RPC_HEADERS")
+    .replace(HOW_TO_AVOID_BATCHES, "add --no-batch");
   const hasDetails = ["status", "replacedCode", "lastError"].some((name) => name in details);
   return { code, message, action, ...(hasDetails && { details }) };
 }

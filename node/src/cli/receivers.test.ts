@@ -23,6 +23,11 @@ it.each([
   `wallet_address\tvalue\n${A}\t1.5000000000\n${B}\t1200`,
   `1 TIME = 2 EUR\nAddress;Amount;Currency Code;Unit price\n${A};1,5;TIME;2\n${B};1200;;2`,
   `address,amount,note\n${A},1.5,500\n${B},1200,17`,
+  `${A}, "1,5"\n${B},  "1,200.00" `,
+  `"March" payroll\nname\taddress\tamount\n"Al" Smith\t${A}\t1.5\n"Bo\t${B}\t1200`,
+  `# was ${B}\nAmount;Address\n1,5;${A}\n1200;${B}`,
+  `address;amount;note\n${A};1,5;rent, March, April\n${B};1200;gas, power, water`,
+  `"${A}"  "1,5"\n"${B}"  1200`,
 ])("reads %j", (text) => {
   expect(parseReceivers(text).receivers).toEqual([
     { to: A, amount: 150_000_000n },
@@ -52,6 +57,9 @@ it.each([
   [`address,amount,id\n${A},1,234.50`, 'line 2: "1,234.50" could be one amount'],
   [`address,amount,note\n${A},1,5`, 'line 2: "1,5" could be one amount'],
   [`address amount note\n${A} 1 500`, 'line 2: "1 500" could be one amount'],
+  [`Wallet address Amount (TIME) note\n${A} 20 17`, 'line 2: the amount could be "20"'],
+  [`address,amount,note\n${A},1.5,"a\nb"\n${B}, 1, 500`, 'line 4: "1,500" could be one amount'],
+  [`address;amount\n**${A}**;1`, 'line 2: the address "**TIME'],
   [`Adresse;Menge;Betrag\n${A};1;2`, 'line 1: the amount could be in "Menge" or "Betrag"'],
   [`address,tokens,value\n${A},1,2`, "line 1"],
   [`${A},1.23457E-05`, "at most 8 digits"],
@@ -70,7 +78,7 @@ it.each([
   [`address,amount (satoshi)\n${A},1`, 'line 1: the header "address", "amount (satoshi)" has no'],
   [`${A},1\naddress,amount\n${B},2`, "line 1: it has an address"],
   [`${A},1\n`.repeat(512), "line 512: a payment has at most 511"],
-  [",".repeat(100_000), "line 1: it has more than 1000 cells"],
+  [A + ",".repeat(100_000), "line 1: it has more than 1000 cells"],
   [`address,amount,note\n${A},1,"open\n${B},2,shut"\n`, "line 2: a quoted cell"],
   [
     `address,amount,currency\n${A},1,time\n${B},5000,EUR`,
@@ -81,6 +89,7 @@ it.each([
   [`address,amount,unit\n${A},15000,satoshi`, 'line 2: the column "unit" has "satoshi"'],
   [`address,amount,paid in\n${A},20,€`, 'line 2: the column "paid in" has "€"'],
   [`Payouts in EUR\naddress,amount\n${A},20`, 'line 1: the title names "EUR"'],
+  [`# amounts in EUR\n${A},20`, 'line 1: the title names "EUR"'],
   [`March\nAddress;Amount (EUR)\n${A};20`, 'line 2: the header "Address", "Amount (EUR)" has no'],
   [" ".repeat(7 * 1024 * 1024), "it has more than 1048576 characters"],
   [`${A};1\ufffd234,5`, "Save the file as UTF-8"],

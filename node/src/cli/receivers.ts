@@ -17,18 +17,10 @@ import {
   namesNumbers,
   namesUnit,
 } from "./csv-columns.ts";
+import { type Row, readRows, refusal } from "./csv-rows.ts";
 
 const MAX_CHARACTERS = 1024 * 1024;
-const MAX_LINES = 10_000;
-const MAX_CELLS = 1_000;
 const LIKE_ADDRESS = /[a-z\d]{30}/i;
-
-interface Row {
-  readonly line: number;
-  readonly cells: readonly string[];
-  /** For each cell, whether it was in quotes. */
-  readonly inQuotes: readonly boolean[];
-}
 
 interface Header extends Row {
   readonly addressAt: number;
@@ -41,36 +33,7 @@ interface Table {
   readonly format: NumberFormat;
 }
 
-const refusal = (line: number, reason: string): CodedError =>
-  new CodedError("RECEIVERS_INVALID", `line ${line}: ${reason}`);
-
 const quoted = (cell: string): string => JSON.stringify(shortened(cell, 48));
-
-/** The rows that are not empty or comments. A quoted cell may hold delimiters and line ends. */
-function rowsOf(text: string, delimiter: string): readonly Row[] {
-  const cellPattern = new RegExp(
-    `(?: {0,64}"([^"]*(?:""[^"]*){0,999})" {0,64}|([^${delimiter}\\n]*))(${delimiter}|\\n)`,
-    "gy",
-  );
-  const rows: Row[] = [];
-  let cells: string[] = [];
-  let quotes: boolean[] = [];
-  let [line, start] = [1, 1];
-  for (const [whole, inQuotes, plain = "", end] of `${text}\n`.matchAll(cellPattern)) {
-    if (cells.push((inQuotes ?? plain).trim()) > MAX_CELLS)
-      throw refusal(start, `it has more than ${MAX_CELLS} cells`);
-    quotes.push(inQuotes !== undefined);
-    if (/\n.*TIME[01]\w{30}/.test(inQuotes ?? ""))
-      throw refusal(line, "a quoted cell goes on over a line with an address; is a quote missing?");
-    line += whole.split("\n").length - 1;
-    if (line > MAX_LINES) throw refusal(line, `the file has more than ${MAX_LINES} lines`);
-    if (end !== "\n") continue;
-    const row = { line: start, cells, inQuotes: quotes };
-    if (cells.some(isFilled) && !isComment(row)) rows.push(row);
-    [cells, quotes, start] = [[], [], line];
-  }
-  return rows;
-}
 
 const isFilled = (cell: string): boolean => cell !== "";
 
@@ -119,7 +82,7 @@ function suggestedMarks(data: readonly Row[], delimiter: string, header?: Header
 }
 
 /** Without quotes, the delimiter makes two cells of 1,500 or of 1 500. The second may land in a named column. */
-function refuseSplitAmount({ line, cells, inQuotes }: Row, table: Table): void {
+function refuseSplitAmount({ line, cells, source }: Row, table: Table): void {
   const { header, delimiter, format } = table;
   const isTooWide =
     header === undefined
@@ -133,7 +96,9 @@ function refuseSplitAmount({ line, cells, inQuotes }: Row, table: Table): void {
   const at = header.amountAt;
   const [amount = "", next = ""] = cells.slice(at);
   const joined = amount + delimiter + next;
-  if (inQuotes[at] === true || inQuotes[at + 1] === true || !isNumber(joined)) return;
+  const written = source.split(delimiter).map((piece) => piece.trim());
+  const areUnquoted = written.some((piece, i) => piece === amount && written[i + 1] === next);
+  if (!areUnquoted || !isNumber(joined)) return;
   const column = header.cells[at + 1] ?? "";
   const couldBeThousands = /^(\d{2},)*\d{3}(?!\d)/.test(cells.slice(at + 1).join(","));
   if (!couldBeThousands && (format.decimal.has(".") || namesNumbers(column))) return;
@@ -143,9 +108,20 @@ function refuseSplitAmount({ line, cells, inQuotes }: Row, table: Table): void {
   );
 }
 
+/** Spaces also split a name such as "Wallet address", which moves the columns after it. A short row may show that. */
+function refuseShiftedAmount({ line, cells }: Row, { header, delimiter }: Table): void {
+  if (delimiter !== " " || header === undefined) return;
+  const isShort = cells.findLastIndex(isFilled) < header.cells.findLastIndex(isFilled);
+  const earlier = cells.slice(header.addressAt, header.amountAt).find(isNumber);
+  if (!isShort || earlier === undefined) return;
+  const reason = `the amount could be ${quoted(earlier)}, because spaces separate the cells and the header has more of them. Separate the cells with commas`;
+  throw refusal(line, reason);
+}
+
 function receiverIn(row: Row, table: Table): Receiver {
   const { line } = row;
   refuseSplitAmount(row, table);
+  refuseShiftedAmount(row, table);
   const [to, cell] = cellsIn(row, table.header);
   if (to === "") throw refusal(line, "it has no address. Delete lines such as a total");
   const address = decodeAddress(to, to.startsWith("TIME1") ? "mainnet" : "testnet");
@@ -183,10 +159,13 @@ function refuseOtherUnit(header: Header, data: readonly Row[]): void {
   }
 }
 
-/** A title such as "Payouts in EUR" states the unit too. */
-function checkTitle({ line, cells }: Row): void {
+function refuseAddressInTitle({ line, cells }: Row): void {
   if (cells.some((cell) => LIKE_ADDRESS.test(cell)))
     throw refusal(line, "it has an address, and is above the header");
+}
+
+/** A title or a first comment such as "Payouts in EUR" states the unit too. */
+function refuseUnitInTitle({ line, cells }: Row): void {
   const words: readonly string[] = cells.join(" ").match(/\p{L}+|\p{Sc}/gu) ?? [];
   const unit = words.find(isOtherUnit);
   if (unit !== undefined && !words.includes("TIME"))
@@ -214,19 +193,13 @@ export interface ReceiverList {
 export function parseReceivers(saved: string): ReceiverList {
   if (saved.length > MAX_CHARACTERS)
     throw new CodedError("RECEIVERS_INVALID", `it has more than ${MAX_CHARACTERS} characters`);
-  // Excel's line that names the delimiter is blanked, which keeps the line numbers.
-  const text = saved.replace(/\r\n?/g, "\n").replace(/^"?sep=.*/i, "");
-  const delimiters = ["\t", ";", ",", " "].filter((one) => one === "," || text.includes(one));
-  const tables = delimiters.map((delimiter) => ({ delimiter, rows: rowsOf(text, delimiter) }));
-  const isAddress = (cell: string): boolean => /^TIME\w+$/.test(cell);
-  const { rows = [], delimiter = "," } =
-    tables.find((table) => table.rows.some(isHeader)) ??
-    tables.find((table) => table.rows.some(({ cells }) => cells.some(isAddress))) ??
-    tables.find((table) => table.delimiter === ",") ??
-    {};
+  const { delimiter, rows: all } = readRows(saved);
+  const rows = all.filter((row) => row.cells.some(isFilled) && !isComment(row));
   const headerAt = rows.findIndex(isHeader);
   if (headerAt < 0) refuseHeaderWithoutAmount(rows);
-  for (const title of rows.slice(0, Math.max(headerAt, 0))) checkTitle(title);
+  for (const title of rows.slice(0, Math.max(headerAt, 0))) refuseAddressInTitle(title);
+  const firstLine = rows[Math.max(headerAt, 0)]?.line ?? 0;
+  for (const above of all.filter(({ line }) => line < firstLine)) refuseUnitInTitle(above);
   const data = rows.slice(headerAt + 1);
   const excess = data[MAX_RECEIVERS];
   if (excess !== undefined)

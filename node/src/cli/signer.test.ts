@@ -21,7 +21,7 @@ import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { fail, ok } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { firstRuleState } from "@timecoin/protocol/types/rules";
-import { SignerClient } from "@timecoin/sdk/node/signer-client";
+import { SignerClient } from "@timecoin/runtime/signer/signer-client";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { FakeNode, fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { runInMemory } from "../../test/memory-cli.ts";

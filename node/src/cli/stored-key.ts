@@ -6,9 +6,9 @@ import { signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { readText } from "@timecoin/runtime/local-files";
 import type { PeerAddress } from "@timecoin/runtime/peer-address";
-import { loadValidatorKey } from "@timecoin/sdk/node/key-reference";
-import { SignerClient } from "@timecoin/sdk/node/signer-client";
-import { keyInSigner, type ValidatorKey } from "@timecoin/sdk/node/validator-key";
+import { loadValidatorKey } from "@timecoin/runtime/signer/key-reference";
+import { SignerClient } from "@timecoin/runtime/signer/signer-client";
+import { keyInSigner, type ValidatorKey } from "@timecoin/sdk/validator-key";
 import { Option } from "commander";
 
 /** The value of --signer-identity. Its file is read once, so it may be a pipe. */

@@ -17,9 +17,9 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
-import { loadValidatorKey } from "@timecoin/sdk/node/key-reference";
-import type { ValidatorKey } from "@timecoin/sdk/node/validator-key";
+import { loadValidatorKey } from "@timecoin/runtime/signer/key-reference";
 import type { PayingKey } from "@timecoin/sdk/signer";
+import type { ValidatorKey } from "@timecoin/sdk/validator-key";
 import {
   looksLikeWallet,
   type OpenWallet,

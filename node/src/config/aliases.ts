@@ -7,8 +7,8 @@ import {
   type Tree,
   treeOf,
   valueAt,
-} from "@timecoin/sdk/node/config-layer";
-import { CONFIG_LEAVES } from "@timecoin/sdk/node/config-leaves";
+} from "@timecoin/runtime/daemon/config-layer";
+import { CONFIG_LEAVES } from "@timecoin/runtime/daemon/config-leaves";
 
 export interface RenamedLayer extends ConfigLayer {
   /** One line for each deprecated key in it. */

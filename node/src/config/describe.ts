@@ -1,8 +1,8 @@
 // What `timed config` prints: the effective configuration as YAML, with each value's source.
 // Anything that looks like a key or token is masked, even though the schema only takes file names.
 
-import { valueAt } from "@timecoin/sdk/node/config-layer";
-import { CONFIG_LEAVES } from "@timecoin/sdk/node/config-leaves";
+import { valueAt } from "@timecoin/runtime/daemon/config-layer";
+import { CONFIG_LEAVES } from "@timecoin/runtime/daemon/config-leaves";
 import { stringify } from "yaml";
 import type { LoadedConfig } from "./load.ts";
 

@@ -5,8 +5,8 @@
 
 import { fail, firstFaults, ok, type Result } from "@timecoin/protocol/types/errors";
 import { closest } from "@timecoin/protocol/types/errors/closest";
-import { type ConfigLayer, textLayer } from "@timecoin/sdk/node/config-layer";
-import { CONFIG_LEAVES, type ConfigLeaf } from "@timecoin/sdk/node/config-leaves";
+import { type ConfigLayer, textLayer } from "@timecoin/runtime/daemon/config-layer";
+import { CONFIG_LEAVES, type ConfigLeaf } from "@timecoin/runtime/daemon/config-leaves";
 
 /** Names the configuration file if no flag does. */
 export const CONFIG_FILE_VARIABLE = "TIMECOIN_CONFIG";

@@ -1,4 +1,4 @@
-import { CONFIG_LEAVES } from "@timecoin/sdk/node/config-leaves";
+import { CONFIG_LEAVES } from "@timecoin/runtime/daemon/config-leaves";
 import { Command } from "commander";
 import { expect, it } from "vitest";
 import { addConfigFlags, configFlagsOf } from "./flags.ts";

@@ -1,7 +1,7 @@
 // One command-line flag per configuration key: --rpc-port sets rpc.port. A value stays text until
 // load.ts parses it, so that an error can name the flag.
 
-import { CONFIG_LEAVES, type ConfigLeaf } from "@timecoin/sdk/node/config-leaves";
+import { CONFIG_LEAVES, type ConfigLeaf } from "@timecoin/runtime/daemon/config-leaves";
 import { type Command, Option } from "commander";
 
 /**

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ConfigLeaf } from "@timecoin/sdk/node/config-leaves";
-import { CONFIG_LEAVES, leafAt } from "@timecoin/sdk/node/config-leaves";
+import type { ConfigLeaf } from "@timecoin/runtime/daemon/config-leaves";
+import { CONFIG_LEAVES, leafAt } from "@timecoin/runtime/daemon/config-leaves";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { describeConfig } from "./describe.ts";

@@ -10,8 +10,8 @@ import {
   isKeyLike,
   type NodeConfig,
   NodeConfigSchema,
-} from "@timecoin/sdk/node/config";
-import { explainIssues, sourceOf } from "@timecoin/sdk/node/config-explain";
+} from "@timecoin/runtime/daemon/config";
+import { explainIssues, sourceOf } from "@timecoin/runtime/daemon/config-explain";
 import {
   type ConfigLayer,
   mergeTrees,
@@ -19,8 +19,8 @@ import {
   textLayer,
   treeOf,
   valueAt,
-} from "@timecoin/sdk/node/config-layer";
-import { CONFIG_LEAVES, type ConfigLeaf } from "@timecoin/sdk/node/config-leaves";
+} from "@timecoin/runtime/daemon/config-layer";
+import { CONFIG_LEAVES, type ConfigLeaf } from "@timecoin/runtime/daemon/config-leaves";
 import { renameAliases } from "./aliases.ts";
 import { CONFIG_FILE_VARIABLE, environmentLayer } from "./environment-layer.ts";
 import { MAX_CONFIG_FILE_BYTES, yamlLayer } from "./yaml-layer.ts";

@@ -2,13 +2,13 @@
 // points at what to edit. YAML aliases are rejected, because they can expand without bound.
 
 import { fail, firstFaults, ok, type Result } from "@timecoin/protocol/types/errors";
-import { readYaml } from "@timecoin/runtime/pure/user-yaml";
 import {
   type ConfigLayer,
   type Path,
   type Tree,
   withTextsRead,
-} from "@timecoin/sdk/node/config-layer";
+} from "@timecoin/runtime/daemon/config-layer";
+import { readYaml } from "@timecoin/runtime/pure/user-yaml";
 import { isMap, isScalar, isSeq, type Node, visit } from "yaml";
 
 export const MAX_CONFIG_FILE_BYTES = 1024 * 1024;

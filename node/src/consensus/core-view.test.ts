@@ -26,7 +26,7 @@ function after(inputs: readonly Input[]): ConsensusState | undefined {
 function askAll(core: CoreView, hashes: readonly Uint8Array[], rounds: readonly number[]) {
   return [
     core.context,
-    [core.round, core.step, core.isDecided, core.faultyPower, core.othersPower, core.validBlock],
+    [core.round, core.step, core.isDecided, core.faultyPower, core.othersPower, core.validHash],
     core.counted(),
     core.quorumsOfPrecommits(),
     ...hashes.map((hash) => [

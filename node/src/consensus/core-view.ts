@@ -109,11 +109,6 @@ export class CoreView {
     return returnedLocksAgainst(this.#state(), vote).map(({ hash }) => hash);
   }
 
-  /** The valid value, which this node proposes if it leads. */
-  get validBlock(): Block | undefined {
-    return this.#state().valid?.block;
-  }
-
   /** The hash of the valid value. */
   get validHash(): Uint8Array | undefined {
     return this.#state().valid?.hash;

@@ -6,7 +6,7 @@ import { type VerifyFunction, verifySignature } from "@timecoin/protocol/crypto/
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import type { Height } from "@timecoin/protocol/types/chain";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { ChainState } from "../driver/chain/chain-state.ts";
 import { Driver } from "../driver/driver.ts";
 import type { DriverOptions } from "../driver/driver-options.ts";
@@ -109,7 +109,6 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     compactFromBytes: config.consensus.compactFromBytes,
     voteRelay: config.consensus.voteRelay,
     ...coreSharingOf(genesis.profile, config.consensus),
-    assumeRuleSupport: config.consensus.assumeRuleSupport,
     abandonBlock: config.consensus.abandonBlock,
     pacing: { minBlockMs, emptyBlockIntervalMs },
     budget: budgetOf(options, log),

@@ -11,7 +11,7 @@ import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify
 import { assertVerifyRule } from "@timecoin/protocol/crypto/verify/verify-selftest";
 import { stateBlocksOf } from "@timecoin/protocol/genesis/ledger-start";
 import type { Result } from "@timecoin/protocol/types/errors";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import {

@@ -6,6 +6,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
@@ -49,7 +50,7 @@ export async function handOver(options: HandOverOptions): Promise<void> {
   await untilFinal(ids, options);
   const left = ids.flatMap((id) => mempool.get(id)?.tx ?? []);
   if (left.length === 0) return;
-  const [first, ...rest] = left.map((tx) => Buffer.from(encodeTransaction(tx)).toString("hex"));
+  const [first, ...rest] = left.map((tx) => toHex(encodeTransaction(tx)));
   const text = [`${first} ${STORED_FORMATS.waitingTransactions}`, ...rest, ""].join("\n");
   const path = fileOf(options);
   replaceDurably(systemDisk, path, Buffer.from(text));
@@ -89,7 +90,7 @@ function takeFile(options: HandOverOptions): readonly Transaction[] {
   try {
     const lines = Buffer.from(systemDisk.read(path) ?? []).toString();
     rmSync(path, { force: true });
-    return (lines.match(/^\S+/gm) ?? []).map((hex) => decodeTransaction(Buffer.from(hex, "hex")));
+    return (lines.match(/^\S+/gm) ?? []).map((hex) => decodeTransaction(fromHex(hex)));
   } catch (cause) {
     const message =
       "the transactions saved at shutdown cannot be read: clients must send them again";

@@ -3,10 +3,10 @@
 
 import type { RequestListener } from "node:http";
 import { type InvariantError, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { LevelControl } from "@timecoin/runtime/level-control";
 import { closeLevelPort, openLevelPort } from "@timecoin/runtime/level-port";
 import { parsePeerAddress } from "@timecoin/runtime/peer-address";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { PausedConnections } from "../adapters/http/paused-connections.ts";

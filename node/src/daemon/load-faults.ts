@@ -4,7 +4,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { DiskState } from "@timecoin/chaos/plan/fault-spec";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { openValidatorKey, readKeyReference } from "../adapters/signer/seed-file.ts";
 import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";

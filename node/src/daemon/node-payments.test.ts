@@ -7,7 +7,6 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { fail } from "@timecoin/protocol/types/errors";
-import { prepareTransfer } from "@timecoin/sdk/send-transfer";
 import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { NODE, RICH } from "../../test/fake-node.ts";
@@ -80,7 +79,7 @@ it("pays once for a request id, also after a restart that lost the transaction",
   expect([await send(1, "a"), paid()]).toEqual([txid, [TIME]]);
 });
 
-it("pays a request id again after a restore, with the payment whose change it spent", async () => {
+it("pays a request id again after a restore, once the payment whose change it spent is repeated", async () => {
   const restore = node.backUp();
   const txids = [];
   for (const id of ["a", "b", "c"]) {
@@ -88,7 +87,8 @@ it("pays a request id again after a restore, with the payment whose change it sp
     node.settle();
   }
   restore();
-  expect([await send(1, "b"), await send(1, "a")]).toEqual([txids[1], txids[0]]);
+  expect([await send(1, "b"), node.pending.size]).toEqual(["NODE_PAYMENT_UNKNOWN", 0]);
+  expect([await send(1, "a"), await send(1, "b")]).toEqual(txids.slice(0, 2));
   expect([...node.pending.keys()]).toEqual(txids.slice(0, 2));
   node.settle();
   // Release 0.2.0 kept no bytes of a final payment.
@@ -157,21 +157,4 @@ it("spends a coin whose transaction the node has pruned", async () => {
   node.fund(7, 50n * TIME);
   await send(20);
   expect(paid()).toEqual([20n * TIME]);
-});
-
-it("drafts the same validator request under the deprecated option `asking`", async () => {
-  const client = { url: "this node", call };
-  const terms = { client, key: RICH, to: TO, amount: TIME, leastFee: 0n, salt: 0n };
-  const prepare = (more: object) =>
-    prepareTransfer({
-      ...terms,
-      maxFee: undefined,
-      genesis: undefined,
-      isNodeTrusted: true,
-      ...more,
-    });
-  const request = { locked: TIME, payloadFor: () => Uint8Array.of(1) };
-  const prepared = await prepare({ validatorRequest: request });
-  expect(prepared.bond).toBe("1");
-  expect(await prepare({ asking: request })).toEqual(prepared);
 });

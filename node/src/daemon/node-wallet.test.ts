@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
-import { formatKeyReference } from "@timecoin/sdk/node/key-reference";
+import { formatKeyReference } from "@timecoin/runtime/signer/key-reference";
 import { expect, it, onTestFinished } from "vitest";
 import { FakeNode, fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { type NodeWalletOptions, nodeWallet } from "./node-wallet.ts";

@@ -15,8 +15,8 @@ import { CodedError, invariant, orThrow, reasonOf } from "@timecoin/protocol/typ
 import { keysOf } from "@timecoin/protocol/types/member-sets";
 import { bondOfTier } from "@timecoin/protocol/types/tiers";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
-import { admissionKindOf, requireApprovals } from "@timecoin/sdk/internal/admission";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
+import { admissionKindOf, requireApprovals } from "@timecoin/sdk/admission";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import { prepareTransfer, refundAmount, type ValidatorRequest } from "@timecoin/sdk/send-transfer";

@@ -7,7 +7,7 @@ import type { Genesis } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { systemDisk } from "../adapters/disk.ts";
 import { type FileWalLog, openFileWal } from "../adapters/file-wal.ts";
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
@@ -46,7 +46,6 @@ export async function openChain(config: NodeConfig): Promise<OpenChain> {
     directory: chainDirectory(dataDir),
     genesisHash: hashesOf(readings),
     audit: config.store.audit,
-    singleCertificate: config.store.singleCertificate,
   });
   try {
     return await openWithStore(config, readings, store);

@@ -1,6 +1,6 @@
 // Starts the payment history beside the chain, if it is enabled.
 
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { NodeLog } from "../adapters/log.ts";
 import type { PaymentHistory } from "../history/api.ts";
 import { HistoryIndex } from "../history/history-index.ts";

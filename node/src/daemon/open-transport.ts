@@ -5,7 +5,7 @@ import { networkInterfaces } from "node:os";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { ValidatorSet } from "@timecoin/protocol/types/chain";
 import { parseIp, rangeOf, SIDECAR_ADDRESSES } from "@timecoin/protocol/types/ip-range";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { NodeLog } from "../adapters/log.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import { systemRandom } from "../adapters/system-random.ts";

@@ -3,8 +3,12 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import {
+  type NodeConfig,
+  type NodeConfigInput,
+  NodeConfigSchema,
+} from "@timecoin/runtime/daemon/config";
 import { LevelControl } from "@timecoin/runtime/level-control";
-import { type NodeConfig, type NodeConfigInput, NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { afterAll, beforeEach, expect, it } from "vitest";
 import { createLog, type NodeLog } from "../adapters/log.ts";
 import { ConfigReload } from "./reload.ts";

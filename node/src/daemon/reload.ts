@@ -6,11 +6,11 @@
 import { fail, ok, orThrow, type Result } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
+import { valueAt } from "@timecoin/runtime/daemon/config-layer";
+import { CONFIG_LEAVES } from "@timecoin/runtime/daemon/config-leaves";
 import type { LevelControl } from "@timecoin/runtime/level-control";
 import { unreadableSecret } from "@timecoin/runtime/local-files";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
-import { valueAt } from "@timecoin/sdk/node/config-layer";
-import { CONFIG_LEAVES } from "@timecoin/sdk/node/config-leaves";
 import type { NodeLog } from "../adapters/log.ts";
 import type { Reloaded } from "../ops/admin-controls.ts";
 import { BearerToken } from "../ops/bearer-token.ts";

@@ -4,7 +4,7 @@
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { systemClock } from "../adapters/system-clock.ts";
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { Driver } from "../driver/driver.ts";
@@ -66,7 +66,6 @@ export function rpcApi({
     utxoCount: () => options.store.utxoCount(),
     isIndexChecked: () => options.store.isIndexChecked(),
     check: (transaction) => driver.check(transaction),
-    missingRuleSupport: () => driver.missingRuleSupport,
     submit: (transaction) => driver.submit(transaction),
     peers: () => driver.peers.all(),
     consensus: () => consensusFacts(chain, driver),
@@ -112,6 +111,3 @@ function consensusFacts(chain: ChainState, driver: Driver): ConsensusFacts {
     self: context.self,
   };
 }
-
-/** @deprecated Use rpcApi and RpcApiOptions. */
-export { type RpcApiOptions as RpcFactsOptions, rpcApi as rpcFacts };

@@ -3,9 +3,9 @@
 import { dirname, join } from "node:path";
 import { CodedError, ok, orThrow, type Result } from "@timecoin/protocol/types/errors";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { admittedByOption } from "@timecoin/runtime/founding-commands";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { type Command } from "commander";
 import { createLog } from "../adapters/log.ts";
 import { describeConfig } from "../config/describe.ts";

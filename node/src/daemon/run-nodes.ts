@@ -4,8 +4,8 @@
 // daemon-exit-codes.ts.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { DAEMON_EXITS, exitFor } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import { repeatedSignal } from "@timecoin/runtime/repeated-signal";
-import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import { namingFullDisk } from "../adapters/disk-full.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import { type Daemon, type DaemonOptions, startDaemon } from "./daemon.ts";

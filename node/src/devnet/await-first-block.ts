@@ -32,13 +32,12 @@ export async function reachFirstBlock(
 /**
  * Resolves once every node is at height 1 or above, or `stop` is aborted.
  * @throws CodedError DEVNET_NO_BLOCK after `timeoutMs`, naming the nodes that lag.
- * @public
  */
-export async function awaitFirstBlock(
+async function awaitFirstBlock(
   nodes: readonly NodePlan[],
   timeoutMs: number,
   stop: AbortSignal,
-  timeout = AbortSignal.timeout(timeoutMs),
+  timeout: AbortSignal,
 ): Promise<void> {
   const over = AbortSignal.any([stop, timeout]);
   const heights = new Map<NodePlan, number | undefined>();

@@ -18,13 +18,13 @@ import {
   parametersFor,
   parseGenesis,
 } from "@timecoin/protocol/genesis";
-import { inheritedParametersOf } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { inheritedParametersOf } from "@timecoin/protocol/genesis/inherited-state";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
+import type { NodeConfigInput } from "@timecoin/runtime/daemon/config";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
 import { coinLadder } from "@timecoin/sdk/coin-ladder";
-import type { NodeConfigInput } from "@timecoin/sdk/node/config";
 import { stringify } from "yaml";
 import { initSignState } from "../adapters/signer/init-sign-state.ts";
 import { signStatePath } from "../adapters/signer/sign-state-file.ts";

@@ -5,7 +5,7 @@
 
 import { createServer, type Server } from "node:net";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
+import { DEFAULT_PORTS } from "@timecoin/runtime/daemon/config";
 import { listenError } from "../adapters/http/listen-errors.ts";
 import {
   type AddressScheme,

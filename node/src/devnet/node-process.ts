@@ -3,7 +3,6 @@
 
 import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import type { VersionedMembers } from "@timecoin/protocol/internal/types/versioned-members";
 
 export interface NodeExit {
   readonly code: number | null;
@@ -12,8 +11,7 @@ export interface NodeExit {
   readonly source?: Pick<NodeProcess, "name" | "logPath">;
 }
 
-/** A process that is never held needs neither `loaded` nor `release`. */
-export interface NodeProcess extends VersionedMembers<"loaded" | "release"> {
+export interface NodeProcess {
   readonly name: string;
   readonly logPath: string;
   /** Undefined if the program could not be started. */
@@ -21,10 +19,6 @@ export interface NodeProcess extends VersionedMembers<"loaded" | "release"> {
   readonly exited: Promise<NodeExit>;
   isRunning(): boolean;
   kill(signal: NodeJS.Signals): void;
-}
-
-/** A process that startNode has started. */
-export interface StartedNode extends NodeProcess {
   /** A held node is ready to dial, or has exited. */
   readonly loaded: Promise<unknown>;
   /** Lets a held node dial. */
@@ -50,7 +44,7 @@ export const endOf = ({ code, signal }: NodeExit): string =>
   `ended with ${signal === null ? `exit code ${code ?? "unknown"}` : `signal ${signal}`}`;
 
 /** A program that cannot be started is reported like one that exited immediately. */
-export function startNode(options: NodeProcessOptions): StartedNode & { child: ChildProcess } {
+export function startNode(options: NodeProcessOptions): NodeProcess & { child: ChildProcess } {
   const { name, logPath, command = process.execPath, args, env, isSupervised = true } = options;
   const log = openSync(logPath, "a");
   let child: ChildProcess;

@@ -4,12 +4,7 @@ import { HELD_VARIABLE } from "../daemon/held-start.ts";
 import { compileCacheDirectory } from "./compile-cache.ts";
 import { type DevnetPlan, devnetPaths } from "./devnet-plan.ts";
 import { memoryFlags } from "./memory-flags.ts";
-import {
-  type NodeProcess,
-  type NodeProcessOptions,
-  type StartedNode,
-  startNode,
-} from "./node-process.ts";
+import { type NodeProcess, type NodeProcessOptions, startNode } from "./node-process.ts";
 import { limitForAllMs, sharedMachineFlags } from "./shared-machine.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -44,10 +39,9 @@ export function nodeCommand(
   };
 }
 
-/** @public */
 export const nodeStarter =
   (directory: string, options: StarterOptions, flags: readonly string[] = []) =>
-  (name: string): StartedNode => {
+  (name: string): NodeProcess => {
     const command = nodeCommand(directory, name, options);
     return startNode({ ...command, args: [...flags, ...command.args] });
   };
@@ -57,7 +51,7 @@ export function heldStarter(
   directory: string,
   { nodes }: DevnetPlan,
   options: StarterOptions,
-): (name: string) => StartedNode {
+): (name: string) => NodeProcess {
   const started = new Set<string>();
   return (name) => {
     const env = { ...options.env, [HELD_VARIABLE]: started.has(name) ? "0" : "1" };

@@ -2,7 +2,7 @@
 // continue. Backs off after quick exits, and gives up if a restart cannot help.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
+import { DAEMON_EXITS } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import { endOf, type NodeExit, type NodeProcess } from "./node-process.ts";
 
 /** An exit within this time of the start counts as quick. */

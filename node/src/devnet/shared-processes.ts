@@ -6,7 +6,7 @@ import * as z from "zod";
 import { HELD_VARIABLE } from "../daemon/held-start.ts";
 import { type DevnetPlan, devnetPaths } from "./devnet-plan.ts";
 import { memoryFlags } from "./memory-flags.ts";
-import { type NodeExit, type StartedNode, startNode } from "./node-process.ts";
+import { type NodeExit, type NodeProcess, startNode } from "./node-process.ts";
 import { nodeCommand, type StarterOptions } from "./node-starter.ts";
 
 /** A process for fewer nodes would save little. */
@@ -47,7 +47,7 @@ function startGroup(
   directory: string,
   names: readonly string[],
   options: StarterOptions,
-): Omit<StartedNode, "name" | "logPath"> {
+): Omit<NodeProcess, "name" | "logPath"> {
   const [first = ""] = names;
   const paths = devnetPaths(directory);
   const { env, timedEntry } = options;
@@ -86,7 +86,7 @@ export function sharedStarter(
   directory: string,
   { nodes }: DevnetPlan,
   options: StarterOptions,
-): (name: string) => StartedNode {
+): (name: string) => NodeProcess {
   const groups = groupsOf(
     nodes.map(({ name }) => name),
     thisMachine(),

@@ -26,5 +26,5 @@ export async function startInTurn(
     }
   };
   await Promise.all(Array.from({ length: atOnce }, loadNext));
-  for (const node of held) node.release?.();
+  for (const node of held) node.release();
 }

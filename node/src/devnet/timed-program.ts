@@ -13,9 +13,6 @@ export interface TimedProgram {
   readonly version: string;
 }
 
-/** The rules of a devnet that runs another build. It may be 0.2.0, which refuses a genesis of later rules. */
-export const RULES_OF_OTHER_BUILDS = 2;
-
 /** In a `dist`, a package and a checkout. A checkout's sources precede its bundle, which may be of an older commit. */
 const ENTRIES = ["timed.js", "src/timed.ts", "dist/timed.js", "node/src/timed.ts"];
 const VERSION_TIMEOUT_MS = 60_000;

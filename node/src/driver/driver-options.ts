@@ -65,8 +65,6 @@ export interface DriverOptions extends CoreSharing {
   readonly compactFromBytes: number;
   /** Whether votes go to all or by way of the leader. */
   readonly voteRelay: VoteRelayMode;
-  /** Whether the first vote on the rules may go ahead without every validator's announcement. */
-  readonly assumeRuleSupport?: boolean | undefined;
   /** A block that the key may vote against, although peers have returned its precommit for it. */
   readonly abandonBlock?: HashHex | undefined;
   readonly pacing: PacingParams;

@@ -7,14 +7,8 @@
 // state make the next start safe.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import type {
-  CertifiedBlock,
-  Height,
-  Satoshi,
-  Transaction,
-  Validator,
-} from "@timecoin/protocol/types/chain";
-import { fail, type Result } from "@timecoin/protocol/types/errors";
+import type { CertifiedBlock, Height, Satoshi, Transaction } from "@timecoin/protocol/types/chain";
+import { type Result } from "@timecoin/protocol/types/errors";
 import type { Effect, HeightContext, Input } from "../consensus/api.ts";
 import type { CoreView } from "../consensus/core-view.ts";
 import type { Peer, Timer } from "../ports.ts";
@@ -52,9 +46,9 @@ export class Driver implements DriverCallbacks {
     this.#onFatal = options.onFatal;
     this.#meter = new CommitMeter(options);
     this.#parts = buildParts(options, this);
-    const { peers, safety, gossip, transactions, flow, effects, sync, waits, heartbeat, support } =
+    const { peers, safety, gossip, transactions, flow, effects, sync, waits, heartbeat } =
       this.#parts;
-    this.#features = [safety, gossip, transactions, flow, effects, sync, waits, heartbeat, support];
+    this.#features = [safety, gossip, transactions, flow, effects, sync, waits, heartbeat];
     this.peers = peers;
   }
 
@@ -64,11 +58,6 @@ export class Driver implements DriverCallbacks {
 
   get admission(): Admission {
     return this.#parts.flow.admission;
-  }
-
-  /** The validators whose announcement the chain's first vote on the rules waits for. */
-  get missingRuleSupport(): readonly Validator[] {
-    return this.#parts.support.missingValidators;
   }
 
   /** The lowest block that a peer keeps, if the node has found no peer with its next block. */
@@ -119,8 +108,7 @@ export class Driver implements DriverCallbacks {
 
   /** The fee of a transaction that submit() would admit, or why it would be refused. It changes nothing. */
   check(tx: Transaction): Result<Satoshi> {
-    const refusal = this.#parts.support.refuse(tx);
-    return refusal === undefined ? this.#parts.pool.check(tx) : fail("TX_MEMBERSHIP", refusal);
+    return this.#parts.pool.check(tx);
   }
 
   /** Makes a lost sign state new, because the key has never signed. False if nothing was changed. */
@@ -335,8 +323,8 @@ export class Driver implements DriverCallbacks {
   }
 
   #nextContext(): HeightContext {
-    const { chain, peers, timing, gossip, support } = this.#parts;
-    support.requireNextRules();
+    const { chain, peers, timing, gossip, ruleWatch } = this.#parts;
+    ruleWatch.requireNextRules();
     const context = chain.nextContext();
     const hops = gossip.relay.entered(context);
     const timeouts = timing.timeouts(context.validators, context.self, peers.validators(), hops);

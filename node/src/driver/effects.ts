@@ -12,7 +12,6 @@ import type { DriverOptions } from "./driver-options.ts";
 import type { Gossip } from "./gossip/gossip.ts";
 import type { Outbound } from "./peers/outbound.ts";
 import type { Reachability } from "./peers/reachability.ts";
-import type { RuleSupport } from "./peers/rule-support.ts";
 import type { LockGuard } from "./safety/lock-guard.ts";
 import type { RemoteSigning } from "./safety/remote-signing.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
@@ -35,7 +34,6 @@ export interface EffectsOptions extends Pick<DriverOptions, "stateChunk"> {
   readonly flow: Pick<TxFlow, "select" | "isSpread" | "entered">;
   readonly hold: SignHold;
   readonly locks: LockGuard;
-  readonly support: Pick<RuleSupport, "mayPropose">;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly outbound: Outbound;
@@ -129,11 +127,10 @@ export class Effects {
   }
 
   #startTimeout(effect: StartTimeout): void {
-    const { timers, hold, timing, chain, flow, waits, gossip } = this.#options;
+    const { timers, hold, timing, chain, flow, waits } = this.#options;
     if (effect.step === "propose") {
       timing.entered(effect, chain.otherLeader(effect.round));
       flow.entered(effect.height, effect.round);
-      gossip.ownProposals.announce(effect);
     }
     const timeout = waits.started(effect);
     // Height 1 waits until other validators have reported that they are not ahead (safety/sign-hold.ts).
@@ -146,7 +143,7 @@ export class Effects {
    * distant validator's own blocks carry its precommits, and without them it is removed for silence.
    */
   #build(): void {
-    const { chain, clock, pool, flow, gossip, loop, support } = this.#options;
+    const { chain, clock, pool, flow, gossip, loop } = this.#options;
     const round = this.#unbuiltRound;
     if (round === undefined || gossip.decidedPrecommits.isWaiting) return;
     this.#unbuiltRound = undefined;
@@ -156,7 +153,7 @@ export class Effects {
     if (isInheriting && stateChunk === undefined) return;
     const { block, blockHash, refused } = chain.build(round, clock.nowMs(), {
       stateChunk,
-      candidates: flow.select(round).filter(({ tx }) => support.mayPropose(tx, round)),
+      candidates: flow.select(round),
       latePrecommits: gossip.uncounted.candidates(),
       evidence: gossip.evidence.candidates(),
     });

@@ -2,20 +2,10 @@
 // At most f are faulty in any test. The simulator draws such cases at random (node/sim/modes/fair.ts).
 
 import { encodeFrame } from "@timecoin/protocol/codec/frames";
-import { approvePayload } from "@timecoin/protocol/crypto/member-request";
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../test/driver-network.ts";
 import type { TestNode } from "../../test/driver-node.ts";
-import {
-  allocation,
-  heightOf,
-  intercept,
-  keepBusy,
-  leaderAt,
-  nodeOfKey,
-  sharesOf,
-  spend,
-} from "../../test/faulty-validators.ts";
+import { heightOf, intercept, keepBusy, leaderAt, sharesOf } from "../../test/faulty-validators.ts";
 
 const LONG_MS = 600_000;
 
@@ -30,80 +20,6 @@ function afterEachBlock(node: TestNode, work: (block: TestNode["commits"][number
     return push(block);
   };
 }
-
-it("one faulty validator of four cannot halt a chain that has not voted yet", () => {
-  let linked: ReadonlySet<string> | undefined;
-  const network: DriverNetwork = new DriverNetwork({
-    delayMs: (...ends) => {
-      const { id } = network.at(3).options;
-      const other = ends[0] === id ? ends[1] : ends[1] === id ? ends[0] : undefined;
-      return other === undefined || linked === undefined || linked.has(other) ? 2 : undefined;
-    },
-  });
-  const [first, faulty] = [network.at(0), network.at(3)];
-  intercept(faulty, (message, _to, send) => {
-    if (linked === undefined || message.type === "pong") send(message);
-  });
-  network.start();
-  network.untilHeight(3);
-  const coin = allocation(network, 0);
-  const change = { version: 2, activationHeight: 0, parameters: {} };
-  const signed = { genesisHash: network.genesisHash, firstInput: coin.outPoint };
-  const payload = approvePayload(network.keyOf(3), change, signed);
-  const approval = spend(network, 0, [coin], { fee: 20_000n, payload });
-  for (const i of [0, 1, 2]) network.at(i).node.driver.submit(approval);
-  // From here on it is silent, and keeps links only to the leaders of this round and the next.
-  const steer = (): void => {
-    const { context, round } = first.node.driver.core;
-    const leaders = [round, round + 1].map((one) => leaderAt(network, first, context.height, one));
-    linked = new Set(leaders.map(({ options }) => options.id));
-    for (const { id } of faulty.node.transport.peers())
-      if (!linked.has(id)) faulty.node.transport.cut(id);
-    network.clock.startTimer(10, steer);
-  };
-  steer();
-  reach(network, 30);
-  expect(Math.max(...first.commits.map(({ certificate }) => certificate.round))).toBe(1);
-});
-
-it.each([
-  { linked: [0], isFinal: false },
-  { linked: [0, 1], isFinal: false },
-  { linked: [0, 1, 2, 3, 4], isFinal: true },
-])(
-  "one that shows its support only to $linked of six others fails none of their rounds",
-  ({ linked, isFinal }) => {
-    const network: DriverNetwork = new DriverNetwork({
-      validators: 7,
-      delayMs: (from, to) => {
-        const ends = [from, to].map((id) =>
-          network.nodes.findIndex(({ options }) => options.id === id),
-        );
-        return Math.max(...ends) === 6 && !linked.includes(Math.min(...ends)) ? undefined : 2;
-      },
-    });
-    const [first, faulty] = [network.at(0), network.at(6)];
-    intercept(faulty, (message, _to, send) => {
-      if (heightOf(message) === undefined) send(message);
-    });
-    network.start();
-    reach(network, 3);
-    const coin = allocation(network, 0);
-    const change = { version: 2, activationHeight: 0, parameters: {} };
-    const signed = { genesisHash: network.genesisHash, firstInput: coin.outPoint };
-    const payload = approvePayload(network.keyOf(0), change, signed);
-    const approval = spend(network, 0, [coin], { fee: 20_000n, payload });
-    for (const i of linked) expect(network.at(i).node.driver.submit(approval).ok).toBe(true);
-    const failed = new Set<string>();
-    afterEachBlock(first, () => {
-      for (const { publicKey } of first.node.chain.head.validatorState.failedSlots)
-        failed.add(nodeOfKey(network, publicKey).name);
-    });
-    reach(network, 30);
-    expect([...failed]).toEqual([faulty.name]);
-    expect(first.node.chain.head.validatorState.rules !== undefined).toBe(isFinal);
-  },
-);
 
 /** The last validator is remote: `remoteMs[i]` from validator i. The others are 1 ms apart. */
 function withRemote(remoteMs: readonly number[], maxSilentBlocks = 0): DriverNetwork {
@@ -154,18 +70,15 @@ it("one validator with a faster link cannot get an honest one removed for silenc
   expect(remote.node.chain.selfIndex).toBeDefined();
 });
 
-it("a leader of version 6 that announces a large block, waits 4.8 s and sends a small one loses turns", () => {
+it("a leader that waits 4.8 s before it sends its block loses turns", () => {
   const parameters = { rulesVersion: 2, emptyBlockIntervalMs: 1_000, messageDelayMs: 5_000 };
   const network = new DriverNetwork({ parameters });
   const [first, faulty] = [network.at(0), network.at(3)];
-  faulty.peerVersion = 6;
   const dueAtMs = new Map<number, number>();
   intercept(faulty, (message, _to, send) => {
     const [height, nowMs] = [heightOf(message) ?? 0, network.clock.monotonicMs()];
-    if (message.type === "proposal" && height === faulty.height + 1) {
-      if (!dueAtMs.has(height)) dueAtMs.set(height, nowMs + 4_800);
-      send({ type: "proposing", height, round: message.proposal.proposal.round });
-    }
+    if (message.type === "proposal" && height === faulty.height + 1 && !dueAtMs.has(height))
+      dueAtMs.set(height, nowMs + 4_800);
     const waitMs = (dueAtMs.get(height) ?? 0) - nowMs;
     if (waitMs > 0) network.clock.startTimer(waitMs, () => send(message));
     else send(message);

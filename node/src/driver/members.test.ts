@@ -1,8 +1,8 @@
 // Validators join and leave a chain of whole nodes that goes on meanwhile (docs/design/ledger.md#membership).
 
-import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
-import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import {
   exitPayload,
@@ -22,6 +22,7 @@ import { NEVER } from "@timecoin/protocol/types/validator-state";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type DriverNetworkOptions, nodeSeed } from "../../test/driver-network.ts";
 import type { TestNode } from "../../test/driver-node.ts";
+import { keepBusy, spend } from "../../test/faulty-validators.ts";
 import { MemorySigner } from "../../test/memory/memory-signer.ts";
 
 const BOND = 1_000_000n;
@@ -47,13 +48,12 @@ function send(
   payloadFor: (firstInput: OutPoint) => Uint8Array,
   locked = 0n,
 ) {
-  const { key, address } = walletOf(wallet);
-  const { outPoint, value } = network.coinOf(wallet);
-  const outputs = [{ value: value - locked - FEE, address }];
-  const body = { version: 1, inputs: [outPoint], outputs, payload: payloadFor(outPoint) };
-  const signature = key.sign(txSignBytes(network.genesisHash, txidOf(body)));
-  const witnesses = [{ publicKey: key.publicKey, signature }];
-  return network.at(0).node.driver.submit({ body, witnesses });
+  const coin = network.coinOf(wallet);
+  const tx = spend(network, wallet, [coin], {
+    fee: locked + FEE,
+    payload: payloadFor(coin.outPoint),
+  });
+  return network.at(0).node.driver.submit(tx);
 }
 
 const register = ({ network, key, nodeKey }: World) =>
@@ -250,25 +250,6 @@ describe("a validator that joins", () => {
   });
 });
 
-/** One payment every 20 ms, so that blocks come as fast as they can. */
-function keepBusy(network: DriverNetwork): void {
-  const { key, address } = walletOf(5);
-  let { outPoint, value } = network.coinOf(5);
-  const pay = (): void => {
-    const outputs = [{ value: value - 1_000n, address }];
-    const body = { version: 1, inputs: [outPoint], outputs, payload: new Uint8Array(0) };
-    const txid = txidOf(body);
-    const signature = key.sign(txSignBytes(network.genesisHash, txid));
-    const witnesses = [{ publicKey: key.publicKey, signature }];
-    if (network.at(0).node.driver.submit({ body, witnesses }).ok) {
-      outPoint = { txid, index: 0 };
-      value -= 1_000n;
-    }
-    network.clock.startTimer(20, pay);
-  };
-  pay();
-}
-
 describe("a validator that joins a busy chain from 60 ms away", () => {
   function joinedFromAfar(validators: number) {
     const far = nodeIdOf(publicKeyOf(nodeSeed(validators)));
@@ -280,7 +261,7 @@ describe("a validator that joins a busy chain from 60 ms away", () => {
     const { network, joiner } = world;
     network.start(...network.nodes.slice(0, validators));
     network.untilHeight(2);
-    keepBusy(network);
+    keepBusy(network, network.at(0));
     network.run(300);
     joiner.start();
     network.run(1_000);

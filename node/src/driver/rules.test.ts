@@ -10,12 +10,12 @@ import { keyHashOf, nodeIdOf, publicKeyOf } from "@timecoin/protocol/crypto/pure
 import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/verify";
 import { judgeLightBlock } from "@timecoin/protocol/ledger/light-client";
 import { identify } from "@timecoin/protocol/ledger/validate-transaction";
-import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { type BlockHeader, type OutPoint, PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { NEWEST_RULES, type RuleChange } from "@timecoin/protocol/types/rules";
 import { NEVER } from "@timecoin/protocol/types/validator-state";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type DriverNetworkOptions, nodeSeed } from "../../test/driver-network.ts";
+import { keepBusy, sharesOf, spend } from "../../test/faulty-validators.ts";
 
 const VERSION_2: RuleChange = { version: 2, activationHeight: 0, parameters: {} };
 
@@ -32,12 +32,8 @@ function requesting(
   wallet: number,
   payloadFor: (at: OutPoint) => Uint8Array,
 ) {
-  const { key, address } = walletOf(wallet);
-  const { outPoint, value } = network.coinOf(wallet);
-  const outputs = [{ value: value - 20_000n, address }];
-  const body = { version: 1, inputs: [outPoint], outputs, payload: payloadFor(outPoint) };
-  const signature = key.sign(txSignBytes(network.genesisHash, txidOf(body)));
-  return { body, witnesses: [{ publicKey: key.publicKey, signature }] };
+  const coin = network.coinOf(wallet);
+  return spend(network, wallet, [coin], { fee: 20_000n, payload: payloadFor(coin.outPoint) });
 }
 
 const approval = (network: DriverNetwork, i: number, change = VERSION_2) =>
@@ -103,56 +99,23 @@ describe("a vote on the rules", () => {
   });
 });
 
-describe("with a validator of a release without rule changes", () => {
-  function mixed(options: DriverNetworkOptions = {}): DriverNetwork {
-    const network = new DriverNetwork(options);
-    network.at(3).peerVersion = 3;
-    network.start();
-    network.untilHeight(3);
-    return network;
-  }
+it("a chain's first vote needs only a quorum, although a validator is down", () => {
+  const network = started();
+  network.at(3).crash();
+  vote(network, VERSION_2);
+  network.untilHeight(network.at(0).height + 3);
+  expect(stateOf(network).rules?.active.version).toBe(2);
+});
 
-  it("the first approval is refused, also while it is down, until it is upgraded", () => {
-    const network = mixed();
-    const submit = () => network.at(0).node.driver.submit(approval(network, 0));
-    const refusal = { code: "TX_MEMBERSHIP", reason: expect.stringContaining("1 of 4") };
-    expect(submit()).toMatchObject(refusal);
-    network.at(3).crash();
-    network.run(1_000);
-    expect(submit()).toMatchObject(refusal);
-    network.at(3).peerVersion = undefined;
-    network.at(3).start();
-    network.run(3_000);
-    expect(submit().ok).toBe(true);
-    network.until("it is final", () => stateOf(network).rules !== undefined);
-  });
-
-  it("a leader that proposes it anyway gets no votes, and the chain goes on", () => {
-    const network = mixed();
-    const leader = network.at(2);
-    Object.assign(leader.options.config.consensus, { assumeRuleSupport: true });
-    leader.crash();
-    leader.start();
-    network.run(3_000);
-    expect(leader.node.driver.submit(approval(network, 2)).ok).toBe(true);
-    const from = network.at(0).height;
-    network.untilHeight(from + 12);
-    const rounds = Array.from(
-      { length: 12 },
-      (_, i) => leader.store.block(from + 1 + i)?.certificate.round,
-    );
-    expect(rounds).toContain(1);
-    expect(stateOf(network).rules).toBeUndefined();
-    network.checkSafety();
-  });
-
-  it("the others can decide to go on without it", () => {
-    const network = mixed({ consensus: { assumeRuleSupport: true } });
-    network.at(3).crash();
-    vote(network, VERSION_2);
-    network.untilHeight(network.at(0).height + 3);
-    expect(stateOf(network).rules?.active.version).toBe(2);
-  });
+it("the reports that a validator of 0.3.0 sends before the first vote are read, and its link stays", () => {
+  const network = started();
+  const [receiver, sender] = [network.at(0), network.at(3)];
+  for (const isComplete of [0, 1])
+    sender.node.transport.send(receiver.options.id, Uint8Array.of(0x1c, isComplete));
+  network.untilHeight(6);
+  const received = { direction: "in", type: "ruleSupport" };
+  expect(receiver.metrics.value("p2p_messages_total", received)).toBe(2);
+  expect(receiver.node.driver.peers.get(sender.options.id)).toBeDefined();
 });
 
 it("three of four shorten the wait for a validator that is gone, and go on without it", () => {
@@ -161,7 +124,6 @@ it("three of four shorten the wait for a validator that is gone, and go on witho
   });
   network.at(3).crash();
   network.untilHeight(10);
-  expect(network.at(0).node.driver.missingRuleSupport).toEqual([]);
   vote(network, { ...VERSION_2, parameters: { maxSilentBlocks: 100n } });
   network.until("it is removed", () => stateOf(network).validators.length === 3, 600_000);
   // The first block of an epoch after 100 blocks of silence removes it.
@@ -174,32 +136,6 @@ it("three of four shorten the wait for a validator that is gone, and go on witho
 });
 
 describe("rewards of version 2", () => {
-  /** One payment every 20 ms, so that the chain goes at minBlockMs. */
-  function keepBusy(network: DriverNetwork): void {
-    const { key, address } = walletOf(5);
-    let { outPoint, value } = network.coinOf(5);
-    const pay = (): void => {
-      const outputs = [{ value: value - 1_000n, address }];
-      const body = { version: 1, inputs: [outPoint], outputs, payload: new Uint8Array(0) };
-      const txid = txidOf(body);
-      const signature = key.sign(txSignBytes(network.genesisHash, txid));
-      const witnesses = [{ publicKey: key.publicKey, signature }];
-      if (network.at(0).node.driver.submit({ body, witnesses }).ok) {
-        outPoint = { txid, index: 0 };
-        value -= 1_000n;
-      }
-      network.clock.startTimer(20, pay);
-    };
-    pay();
-  }
-
-  function countOf(network: DriverNetwork, i: number): number {
-    const key = toHex(network.keyOf(i).publicKey);
-    return (
-      stateOf(network).signerCounts.find(({ publicKey }) => toHex(publicKey) === key)?.blocks ?? 0
-    );
-  }
-
   it.each([
     { validators: 5, voteRelay: "mesh", oneWayMs: 40 },
     { validators: 5, voteRelay: "mesh", oneWayMs: 100 },
@@ -214,11 +150,13 @@ describe("rewards of version 2", () => {
         parameters: { rulesVersion: 2, emptyBlockIntervalMs: 1_000 },
         delayMs: (from, to) => (from === far || to === far ? oneWayMs : 2),
       });
-      keepBusy(network);
+      keepBusy(network, network.at(0));
       network.run(10_000);
-      expect(countOf(network, 0)).toBeGreaterThan(100);
-      expect(countOf(network, 4) / countOf(network, 0)).toBeGreaterThan(0.9);
-      expect(countOf(network, 4)).toBeLessThan(network.at(0).height);
+      const nearShares = sharesOf(network.at(0), network.at(0));
+      const farShares = sharesOf(network.at(0), network.at(4));
+      expect(nearShares).toBeGreaterThan(100);
+      expect(farShares / nearShares).toBeGreaterThan(0.9);
+      expect(farShares).toBeLessThan(network.at(0).height);
       network.checkSafety();
     },
   );

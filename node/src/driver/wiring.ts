@@ -4,6 +4,7 @@ import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
 import type { ForkFound } from "@timecoin/protocol/types/fork";
 import type { Clock } from "../ports.ts";
+import { RuleWatch } from "./chain/rule-watch.ts";
 import { type CoreListener, CoreLoop } from "./core/core-loop.ts";
 import { ConsensusTimers, type FiredTimeout } from "./core/timers.ts";
 import type { DriverOptions } from "./driver-options.ts";
@@ -17,7 +18,6 @@ import { Outbound } from "./peers/outbound.ts";
 import { PeerBook } from "./peers/peer-book.ts";
 import { penalties } from "./peers/penalties.ts";
 import { Reachability } from "./peers/reachability.ts";
-import { RuleSupport } from "./peers/rule-support.ts";
 import { VoterLinks } from "./peers/voter-links.ts";
 import { Warnings } from "./peers/warnings.ts";
 import { haltOnDivergence, haltOnFork } from "./safety/halt.ts";
@@ -114,7 +114,7 @@ function buildShared(options: DriverOptions, driver: DriverCallbacks) {
     voters,
     remote:
       signer && remoteKeys && new RemoteSigning({ ...options, signer, remoteKeys, clock }, driver),
-    support: new RuleSupport({ ...options, peers, outbound }),
+    ruleWatch: new RuleWatch(options),
     reach: new Reachability({ ...options, clock, peers, outbound }),
     requester: new BlockRequester({ clock, outbound }),
     penalize: penalties({ transport, metrics, warnings, voters }),

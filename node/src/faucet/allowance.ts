@@ -5,8 +5,8 @@
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { orThrow } from "@timecoin/protocol/types/errors";
+import { FAUCET_DEFAULTS } from "@timecoin/runtime/daemon/faucet-settings";
 import { formatDuration, parseDuration } from "@timecoin/runtime/pure/duration";
-import { FAUCET_DEFAULTS } from "@timecoin/sdk/node/faucet-settings";
 
 export interface FaucetLimits {
   /** For a request that names no amount. */

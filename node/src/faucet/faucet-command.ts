@@ -5,14 +5,18 @@ import { parseTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
+import { DEFAULT_PORTS } from "@timecoin/runtime/daemon/config";
+import {
+  FAUCET_DEFAULTS,
+  FAUCET_IDLE_MS,
+  FAUCET_PORT,
+} from "@timecoin/runtime/daemon/faucet-settings";
+import { MAX_PROXIES, PROXY_HINT, proxyRangeOf } from "@timecoin/runtime/daemon/trusted-proxies";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { UrlArgument } from "@timecoin/sdk/arguments";
-import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
-import { FAUCET_DEFAULTS, FAUCET_IDLE_MS, FAUCET_PORT } from "@timecoin/sdk/node/faucet-settings";
-import { MAX_PROXIES, PROXY_HINT, proxyRangeOf } from "@timecoin/sdk/node/trusted-proxies";
 import { type Command, InvalidArgumentError } from "commander";
 import { createLog } from "../adapters/log.ts";
 import type { FaucetLimits } from "./allowance.ts";

@@ -1,8 +1,8 @@
 // Starts a faucet: connects to its network, and then listens. So a faucet that responds has found its chain.
 
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { FAUCET_IDLE_MS } from "@timecoin/runtime/daemon/faucet-settings";
 import { connect, type Network } from "@timecoin/sdk/network";
-import { FAUCET_IDLE_MS } from "@timecoin/sdk/node/faucet-settings";
 import { isPassing } from "@timecoin/sdk/node-pool";
 import { pause } from "@timecoin/sdk/pause";
 import { listenHttp } from "../adapters/http/http-server.ts";

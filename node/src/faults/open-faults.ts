@@ -2,8 +2,8 @@
 // admin API is enabled, so no other node has this code in memory.
 
 import type { LookupFunction } from "node:net";
-import { whyOwnProcess } from "@timecoin/chaos/internal/plan/own-process";
 import { type DiskState, type Fault, kindOf, type SpecOf } from "@timecoin/chaos/plan/fault-spec";
+import { whyOwnProcess } from "@timecoin/chaos/plan/own-process";
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Express } from "express";
 import type { Clock, Log, Metrics, Transport } from "../ports.ts";

@@ -9,11 +9,11 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
-import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
-import { oncePer } from "@timecoin/protocol/internal/types/once-per";
+import { weightOf } from "@timecoin/protocol/ledger/block-weight";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
+import { oncePer } from "@timecoin/protocol/types/once-per";
 import { storeError } from "../adapters/level-store/errors.ts";
 import type { Log, Metrics, Store } from "../ports.ts";
 import {

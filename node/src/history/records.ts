@@ -10,6 +10,7 @@
 //
 //   entry  kind (1) ‖ txid ‖ fee (8) ‖ number of inputs (2) ‖ of outputs (2) ‖ address and value (8) of each
 
+import { crc32 } from "node:zlib";
 import {
   encodeValidatorState,
   validatorStateFromWire,
@@ -17,7 +18,6 @@ import {
 import type { Height, OutPoint, Satoshi, TxOutput, UnixMs } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { CRC_BYTES, EncodedHeadRecord, HeadRecord } from "../adapters/level-store/records.ts";
-import { shortCrc } from "../adapters/level-store/short-crc.ts";
 import { addressName, type ChainPosition, PAYMENT_KINDS, type PaymentKind } from "./api.ts";
 
 /** An index of any other version is rebuilt. */
@@ -116,7 +116,7 @@ export function addressRecord(
     CHECKED.setUint16(ADDRESS_KEY_BYTES + sizeBytes, position);
     sizeBytes += 2;
   }
-  SEALED.writeUInt32LE(shortCrc(CHECKED, ADDRESS_KEY_BYTES + sizeBytes));
+  SEALED.writeUInt32LE(crc32(new Uint8Array(CHECKED.buffer, 0, ADDRESS_KEY_BYTES + sizeBytes)));
   return { key: CHECKED_KEY, value: SEALED.subarray(0, CRC_BYTES + sizeBytes) };
 }
 

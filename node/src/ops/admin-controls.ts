@@ -35,6 +35,3 @@ export interface AdminControls {
   /** Reloads the configuration and applies the keys that can change at runtime. */
   reload(): Result<Reloaded>;
 }
-
-/** @deprecated Use AdminControls. */
-export type AdminFacts = AdminControls;

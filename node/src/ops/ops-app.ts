@@ -4,8 +4,8 @@
 
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
+import { FIRST_START_PATH } from "@timecoin/runtime/daemon/first-start";
 import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
-import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import type { Log } from "../ports.ts";

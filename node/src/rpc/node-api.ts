@@ -181,8 +181,6 @@ export interface NodeApi {
   head(): ChainHead;
   /** The number of unspent outputs. The store keeps count, so this reads nothing. */
   utxoCount(): number;
-  /** The validators whose announcement the chain's first vote on the rules waits for. */
-  missingRuleSupport(): ValidatorSet;
   isCaughtUp(): boolean;
   /** The keys of the validators that sign now, in hex, as /status has them. */
   readonly signedRecently?: () => readonly string[];
@@ -206,6 +204,3 @@ export interface NodeApi {
 /** The parameters of the next block. */
 export const currentParams = (api: NodeApi): LedgerParams =>
   paramsAfter(api.head().validatorState, ledgerParamsOf(api.genesis, api.genesisHash));
-
-/** @deprecated Use NodeApi. */
-export type NodeFacts = NodeApi;

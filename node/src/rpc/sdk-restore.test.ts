@@ -1,4 +1,4 @@
-// The SDK across a restore that undoes blocks, each case by itself. e2e/tools/payments/restore-trial.ts mixes them on
+// The SDK across a restore that undoes blocks, each case by itself. e2e/harness/payments/restore-trial.ts mixes them on
 // real nodes.
 
 import { once } from "node:events";
@@ -80,14 +80,66 @@ describe("an undone payment", () => {
     },
   );
 
-  it("can be cancelled, also if it spent the change of an undone payment", async () => {
+  it("can be cancelled once the undone payment that created its coin is back", async () => {
     const restore = node.backUp();
     const lost = [await job(1), await job(2)];
     restore();
     grow(3);
+    await job(1);
     const cancel = { from: RICH, idempotencyKey: "2" };
     expect(await network.cancel(cancel)).toMatchObject({ status: "cancelled" });
     expect(received(...lost.map(({ hex }) => hex))).toEqual([1]);
+  });
+
+  it.each([
+    ["repeated", () => job(2, 0)],
+    ["cancelled", () => network.cancel({ from: RICH, idempotencyKey: "2", timeoutMs: 0 })],
+  ])("brings back no other undone payment if it is %s", async (_, command) => {
+    const restore = node.backUp();
+    const mistake = await network.send({ from: RICH, to: TO, amount: "50" });
+    await job(2);
+    restore();
+    grow(1);
+    await expect(command()).rejects.toThrow(`descend from transaction ${mistake.txid}`);
+    expect(received()).toEqual([]);
+  });
+
+  it("is not brought back by a sweep, because each sweep of the same coins is another transaction", async () => {
+    const sweep = () => network.send({ from: RICH, to: network.addressOf(RICH), amount: "all" });
+    const restore = node.backUp();
+    // Two random fees are equal once in 10,000 times.
+    const txids = new Set<string>();
+    for (let restores = 0; restores < 3; restores++) {
+      restore();
+      grow(1);
+      txids.add((await sweep()).txid);
+    }
+    expect(txids.size).toBeGreaterThan(1);
+  });
+
+  it("is never built again after a cancellation that stays open", async () => {
+    const restore = node.backUp();
+    const first = await payElsewhere();
+    await payElsewhere();
+    await job(1);
+    restore();
+    grow(1);
+    await network.send({ from: RICH, to: network.addressOf(RICH), amount: "all" });
+    const cancel = network.cancel({ from: RICH, idempotencyKey: "1", timeoutMs: 0 });
+    await expect(cancel).rejects.toThrow("descend from transaction");
+    await expect(network.submit(first.hex)).rejects.toMatchObject({ code: "PAYMENT_CONFLICT" });
+    await expect(job(1)).rejects.toMatchObject({ code: "PAYMENT_CANCELLED" });
+    expect(received()).toEqual([]);
+  });
+
+  it("is built again once an earlier payment is left undone by spending all coins", async () => {
+    const restore = node.backUp();
+    const lost = [await job(50), await job(2)];
+    restore();
+    grow(1);
+    await network.send({ from: RICH, to: network.addressOf(RICH), amount: "all" });
+    await job(2);
+    expect(received(...lost.map(({ hex }) => hex))).toEqual([2]);
   });
 
   it.each([
@@ -95,19 +147,25 @@ describe("an undone payment", () => {
     ["were taken since", true, true],
     ["are free, with the records of 0.2.0", false, false],
     ["were taken since, with the records of 0.2.0", true, false],
-  ])("pays once in any order if its first coins %s", async (_, isTaken, hasMakers) => {
-    const restore = node.backUp();
-    const lost = [await job(1), await job(2)];
-    if (hasMakers) await payElsewhere();
-    lost.push(await job(3), await job(4));
-    for (const name of entries.keys())
-      if (!hasMakers && name.startsWith("makers/")) entries.delete(name);
-    restore();
-    grow(1);
-    if (isTaken) await payElsewhere();
-    for (const amount of [4, 2, 3, 1]) await job(amount);
-    expect(received(...lost.map(({ hex }) => hex))).toEqual([1, 2, 3, 4]);
-  });
+  ])(
+    "pays once, after a first pass in the wrong order, if its first coins %s",
+    async (_, isTaken, hasMakers) => {
+      const restore = node.backUp();
+      const lost = [await job(1), await job(2)];
+      const keyless = hasMakers ? await payElsewhere() : undefined;
+      lost.push(await job(3), await job(4));
+      for (const name of entries.keys())
+        if (!hasMakers && name.startsWith("makers/")) entries.delete(name);
+      restore();
+      grow(1);
+      if (isTaken) await payElsewhere();
+      for (const amount of [4, 2, 3, 1]) await job(amount, 0).catch(codeOf);
+      for (const amount of [1, 2]) await job(amount);
+      if (keyless !== undefined) await network.submit(keyless.hex).catch(codeOf);
+      for (const amount of [3, 4]) await job(amount);
+      expect(received(...lost.map(({ hex }) => hex))).toEqual([1, 2, 3, 4]);
+    },
+  );
 
   it.each([
     ["is free", false, "final"],
@@ -119,9 +177,10 @@ describe("an undone payment", () => {
     grow(1);
     network = await open();
     if (isTaken) await payElsewhere();
-    const repeated = network.submit(lost[1]?.hex ?? "").then(() => "final", codeOf);
-    expect(await repeated).toBe(result);
-    for (const amount of [2, 1]) await job(amount);
+    await job(1);
+    for (const { hex } of lost.slice(1, 3))
+      expect(await network.submit(hex).then(() => "final", codeOf)).toBe(result);
+    await job(2);
     expect(received(...lost.map(({ hex }) => hex))).toEqual([1, 2]);
   });
 

@@ -6,7 +6,7 @@ import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { GENESIS_HASH, payAll, transfer } from "@timecoin/protocol/test/ledger-fixtures";
 import { connect, type Payment } from "@timecoin/sdk";
-import { classifyPayment } from "@timecoin/sdk/internal/report-payment";
+import { classifyPayment } from "@timecoin/sdk/report-payment";
 import { createRpcClient } from "@timecoin/sdk/rpc-client";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";

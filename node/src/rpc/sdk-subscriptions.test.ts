@@ -14,6 +14,9 @@ const CHAIN = {
   genesisHash: hashOf(0),
   profile: "Devnet",
   blocks: 2_000,
+  baseHeight: 1,
+  bestblockhash: hashOf(2_000),
+  timeMs: 0,
   caughtUp: true,
 };
 const SUBSCRIBED = { id: 1, result: { subscription: 1, genesisHash: CHAIN.genesisHash } };
@@ -32,6 +35,8 @@ const block = (height: number, changes: object = {}) => ({
       size: 0,
       round: 0,
       signed: "1",
+      parentSigned: "1",
+      late: [],
       validatorsHash: hashOf(0),
       ...changes,
     },
@@ -108,14 +113,6 @@ it("fails with the node's error if no node can serve it, or if its time is over"
   await expect(heightsAt([pruned], 1, Infinity)).rejects.toMatchObject({ code: "RPC_NOT_FOUND" });
   const broken = await serve(() => [SUBSCRIBED, block(2)]);
   await expect(heightsAt([broken], 1, 0)).rejects.toMatchObject({ code: "RPC_BAD_ANSWER" });
-});
-
-it("reports that an older node cannot follow a list of addresses", async () => {
-  const network = await connect(await serve(() => [refusal("RPC_INVALID_PARAMS")]));
-  await expect(network.payments([], { fromHeight: 0 }).next()).rejects.toMatchObject({
-    code: "SUBSCRIPTION_UNSUPPORTED",
-    message: expect.stringContaining("0.2.0"),
-  });
 });
 
 it("subscribes again for a reader that has fallen far behind, instead of buffering all", async () => {

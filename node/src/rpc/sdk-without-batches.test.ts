@@ -21,6 +21,8 @@ const PROXY_URL = "http://proxy.invalid";
 const TO = addressOf(NODE.publicKey, "testnet");
 
 let node: LedgerNode;
+/** The result of getblockchaininfo. */
+let chain: unknown;
 /** The bodies of all requests. */
 let bodies: string[];
 /** Responds in place of the node, unless it returns undefined. */
@@ -38,7 +40,8 @@ const rpcError = (id: number | null, error = { code: -32600, message: "no batche
   id,
   error,
 });
-const endpoint = (): Endpoint => new Endpoint(PROXY_URL, { fetch: proxy });
+const ACCESS = { fetch: proxy, batch: false };
+const endpoint = (): Endpoint => new Endpoint(PROXY_URL, ACCESS);
 const clientWith = (guard = new NetworkGuard()) =>
   createNetworkClient(endpoint(), guard, { timeoutMs: 60_000 });
 
@@ -58,16 +61,33 @@ it.each<[string, () => Response]>([
   ["a list of one error", () => Response.json([rpcError(0)])],
   [
     "an error for each call but the first",
-    () => Response.json([{ jsonrpc: "2.0", id: 0, result: {} }, rpcError(1)]),
+    () => Response.json([{ jsonrpc: "2.0", id: 0, result: chain }, rpcError(1)]),
   ],
   ["an error for each call", () => Response.json([rpcError(0), rpcError(1)])],
   [
-    "the limit of an older node",
+    "a node's limit of one call",
     () => Response.json(rpcError(null, errorObject("RPC_BATCH_TOO_LARGE", "at most 1"))),
   ],
-])("pays once if batches are refused with %s, and remembers the refusal", async (_, refusal) => {
+])("names the option if batches are refused with %s", async (_, refusal) => {
+  chain = await clientWith().call("getblockchaininfo", {});
   filter = (body) => (isBatch(body) ? refusal() : undefined);
-  const network = await connect(PROXY_URL, { fetch: proxy });
+  const network = await connect(PROXY_URL, { fetch: proxy, timeoutMs: 0 });
+  await expect(network.send({ from: RICH, to: TO, amount: "1" })).rejects.toMatchObject({
+    action: expect.stringContaining("batch: false"),
+  });
+  expect(bodies.filter((body) => body.includes("sendrawtransaction"))).toEqual([]);
+});
+
+it.each([401, 504])("does not blame batches for status %d", async (status) => {
+  filter = (body) => (isBatch(body) ? page(status) : undefined);
+  const network = await connect(PROXY_URL, { fetch: proxy, timeoutMs: 0 });
+  await expect(network.balance(TO)).rejects.toMatchObject({
+    action: expect.not.stringContaining("batch"),
+  });
+});
+
+it("pays once without batches", async () => {
+  const network = await connect(PROXY_URL, ACCESS);
   await network.send({ from: RICH, to: TO, amount: "1" });
   bodies = [];
   expect(await network.balance(TO)).toBe("1");
@@ -82,28 +102,16 @@ it("pays once with time-cli, although the check after the submission fails", asy
   filter = (body) =>
     isBatch(body) || /^{.*sendrawtransaction/.test(bodies.at(-2) ?? "") ? page(400) : undefined;
   const setup = { node, io: { fetch: proxy }, onWait: () => node.settle() };
-  expect(await runInMemory(["send", TO, "1", "--key", key], setup)).toMatchObject({ code: 0 });
+  const send = ["send", TO, "1", "--key", key];
+  expect(JSON.stringify(await runInMemory(send, setup))).toContain("add --no-batch");
+  expect(await runInMemory([...send, "--no-batch"], setup)).toMatchObject({ code: 0 });
   node.settle();
-  expect(await (await connect(PROXY_URL, { fetch: proxy })).balance(TO)).toBe("1");
+  expect(await (await connect(PROXY_URL, ACCESS)).balance(TO)).toBe("1");
 });
 
 it("returns the result or error of each call of callBatch", async () => {
   const responses = await callBatch(endpoint(), [rpcCall("nothing"), rpcCall("getblockcount")]);
   expect(responses).toMatchObject([{ error: { code: -32601 } }, { result: node.blocks.length }]);
-});
-
-it.each<[string, typeof filter]>([
-  ["a blocked method", (body) => (body.includes("getblockcount") ? page(403) : undefined)],
-  ["one failed request", () => (bodies.length === 1 ? page(500) : undefined)],
-  ["a refusal of every request", () => page(400)],
-  ["a gateway's timeout", (body) => (isBatch(body) ? page(504) : undefined)],
-])("keeps sending batches after %s", async (_, fault) => {
-  filter = fault;
-  const client = clientWith();
-  await expect(client.call("getblockcount", {})).rejects.toMatchObject({ code: "RPC_BAD_ANSWER" });
-  [filter, bodies] = [() => undefined, []];
-  await client.call("getblockcount", {});
-  expect(bodies.map(isBatch)).toEqual([true]);
 });
 
 it.each([
@@ -131,7 +139,7 @@ it.each([
   ["this network", true, "PAYMENT_CONFLICT"],
   ["another network", false, "PAYMENT_UNKNOWN"],
 ])("checks the network of a replaced reward that %s reports", async (_, isOwn, code) => {
-  const network = await connect(PROXY_URL, { fetch: proxy });
+  const network = await connect(PROXY_URL, ACCESS);
   const prepared = await network.prepare({ from: RICH, to: TO, amount: "8" });
   // The last coin is a reward of 9 TIME. A reward of 10 TIME replaces it.
   node.reward(RICH, 1_000_000_000n);

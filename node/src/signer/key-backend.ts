@@ -3,7 +3,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
-import type { HeldKey } from "@timecoin/sdk/node/signer-protocol";
+import type { HeldKey } from "@timecoin/runtime/signer/signer-protocol";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 
 export type BackendResult<T> = Promise<Result<T, "SIGNER_BACKEND">>;

@@ -4,16 +4,15 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { DOMAINS } from "@timecoin/protocol/codec/domains";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { memberChangeFromWire } from "@timecoin/protocol/codec/member-votes";
 import {
   MemberChangeSchema,
   ProposalBodySchema,
   VoteBodySchema,
 } from "@timecoin/protocol/codec/schemas";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import { memberChangeFromWire } from "@timecoin/protocol/internal/codec/member-votes";
 import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
-import { UNREADABLE_BYTES } from "@timecoin/sdk/node/signer-protocol";
 import { type MemberChangeView, memberChangeView } from "@timecoin/sdk/rules";
 import type { SignRequest, SignStep } from "../ports.ts";
 
@@ -56,7 +55,9 @@ const STEP_OF_VOTE: ReadonlyMap<number, SignStep> = new Map([
 
 export function readSignedBytes(bytes: Uint8Array): Result<SignedBytes, "SIGNER_PROTOCOL"> {
   const read = bytes.length > HEAD_BYTES ? meaningOf(bytes) : undefined;
-  return read === undefined ? fail("SIGNER_PROTOCOL", UNREADABLE_BYTES) : ok(read);
+  return read === undefined
+    ? fail("SIGNER_PROTOCOL", "the bytes are no message that a validator signs")
+    : ok(read);
 }
 
 function meaningOf(bytes: Uint8Array): SignedBytes | undefined {

@@ -2,9 +2,9 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
+import { SIGNER_OPS_PORT, SIGNER_PORT } from "@timecoin/runtime/signer/signer-protocol";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { SIGNER_OPS_PORT, SIGNER_PORT } from "@timecoin/sdk/node/signer-protocol";
 import { type Command, InvalidArgumentError } from "commander";
 import { createLog } from "../adapters/log.ts";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";

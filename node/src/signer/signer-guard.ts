@@ -10,7 +10,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { fail, ok } from "@timecoin/protocol/types/errors";
-import type { SignerResult } from "@timecoin/sdk/node/signer-protocol";
+import type { SignerResult } from "@timecoin/runtime/signer/signer-protocol";
 import type { Disk } from "../adapters/disk.ts";
 import { comparePositions, positionText, type SignPosition } from "../ports.ts";
 import type { ConsensusBytes } from "./signed-bytes.ts";

@@ -15,7 +15,7 @@ import {
   SIGNER_ALPN,
   SignerLine,
   type SignerResult,
-} from "@timecoin/sdk/node/signer-protocol";
+} from "@timecoin/runtime/signer/signer-protocol";
 import { listenError } from "../adapters/http/listen-errors.ts";
 import { onIdle } from "../adapters/http/running-time.ts";
 import type { Warnings } from "../driver/peers/warnings.ts";

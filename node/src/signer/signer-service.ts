@@ -11,7 +11,7 @@ import {
   SignerRequestSchema,
   type SignerResult,
   type SignerStatus,
-} from "@timecoin/sdk/node/signer-protocol";
+} from "@timecoin/runtime/signer/signer-protocol";
 import type { Clock, Log, SignPosition } from "../ports.ts";
 import type { KeyBackend } from "./key-backend.ts";
 import { NodeLease } from "./node-lease.ts";

@@ -4,7 +4,7 @@
 
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
-import { parseSignerLine, SignPositionSchema } from "@timecoin/sdk/node/signer-protocol";
+import { parseSignerLine, SignPositionSchema } from "@timecoin/runtime/signer/signer-protocol";
 import * as z from "zod";
 import type { Disk } from "../adapters/disk.ts";
 import { checksum } from "../adapters/signer/sign-state.ts";

@@ -24,15 +24,14 @@ import {
   signWithSeed,
 } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisValidatorOf } from "@timecoin/protocol/genesis/possession";
-import { fail } from "@timecoin/protocol/types/errors";
 import { MUTUAL_TLS, pinnedTlsSettings } from "@timecoin/runtime/pinned-tls";
-import { SignerClient } from "@timecoin/sdk/node/signer-client";
+import { SignerClient } from "@timecoin/runtime/signer/signer-client";
 import {
   keyInSigner,
   provenValidator,
   signedRequest,
   type ValidatorKey,
-} from "@timecoin/sdk/node/validator-key";
+} from "@timecoin/sdk/validator-key";
 import { signerOf } from "@timecoin/sdk/validator-requests";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -217,14 +216,6 @@ it("logs whom a vote on a member or a withdrawal is about, and signs no malforme
     ]),
   ])
     expect(await client.request(toSign(bytes))).toMatchObject({ code: "SIGNER_PROTOCOL" });
-});
-
-it("tells an administrator to upgrade a signer of 0.2.0", async () => {
-  const refusal = fail("SIGNER_PROTOCOL", "the bytes are no message that a validator signs");
-  const old = keyInSigner({ request: () => Promise.resolve(refusal) }, validator.publicKey);
-  await expect(old.sign(memberVote)).rejects.toThrow("a vote on a member, because its release");
-  await expect(old.sign(withdraw)).rejects.toThrow("a withdrawal, because its release");
-  await expect(old.sign(genesisHash)).rejects.toThrow(refusal.reason);
 });
 
 it("gets no request from a client that expects another signer", async () => {

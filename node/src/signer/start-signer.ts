@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { type KeyPair, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { SignerStatus } from "@timecoin/sdk/node/signer-protocol";
+import type { SignerStatus } from "@timecoin/runtime/signer/signer-protocol";
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import { systemDisk } from "../adapters/disk.ts";
 import { listenHttp } from "../adapters/http/http-server.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { loadValidatorKey } from "@timecoin/sdk/node/key-reference";
+import { loadValidatorKey } from "@timecoin/runtime/signer/key-reference";
 import { expect, it } from "vitest";
 import { MemoryDisk } from "../../test/memory/memory-disk.ts";
 import { replaceDurably } from "../adapters/disk.ts";

@@ -1,7 +1,6 @@
-// An in-memory Signer: the production guard, a last position that survives crash(), and a disk that can be made to
-// fail. The signing function is passed in, so the simulator can use a cheap one.
+// An in-memory Signer: the production guard, and a last position that survives a node's crash. The signing function is
+// passed in, so the simulator can use a cheap one.
 
-import { CodedError } from "@timecoin/protocol/types/errors";
 import { guardSigning, type LastSignature } from "../../src/adapters/signer/sign-guard.ts";
 import type { DurableSigner, SignRequest, SignResult } from "../../src/ports.ts";
 
@@ -13,9 +12,6 @@ export interface MemorySignerOptions {
   readonly isLost?: boolean;
 }
 
-/** When the simulated machine crashes while signing: before or after the position is durable. */
-export type SignCrash = "beforeDurable" | "afterDurable";
-
 export class MemorySigner implements DurableSigner {
   readonly publicKey: Uint8Array;
   readonly #sign: (message: Uint8Array) => Uint8Array;
@@ -23,7 +19,6 @@ export class MemorySigner implements DurableSigner {
   /** Nothing before the next signature is known. */
   #isUnknown: boolean;
   #last: LastSignature | undefined;
-  #nextCrash: SignCrash | undefined;
 
   constructor(options: MemorySignerOptions) {
     this.publicKey = options.publicKey;
@@ -54,23 +49,13 @@ export class MemorySigner implements DurableSigner {
     this.#isUnknown = false;
   }
 
-  /** The next signature that would be new fails at this moment; the signer then lives on, as if reopened. */
-  crashNext(moment: SignCrash): void {
-    this.#nextCrash = moment;
-  }
-
-  /** @throws CodedError SIGN_DISK if crashNext() was called: nothing was released. */
   sign(request: SignRequest): SignResult {
     const verdict = guardSigning(this.#last, this.#minHeight, request);
     if (!verdict.sign) return verdict.result;
     const { height, round, step } = request;
     const signBytes = Uint8Array.from(request.signBytes);
     const signature = request.signature ?? this.#sign(signBytes);
-    const crash = this.#nextCrash;
-    this.#nextCrash = undefined;
-    if (crash !== "beforeDurable") this.#last = { height, round, step, signBytes, signature };
-    if (crash !== undefined)
-      throw new CodedError("SIGN_DISK", "the simulated machine died while signing");
+    this.#last = { height, round, step, signBytes, signature };
     return { ok: true, signature };
   }
 }

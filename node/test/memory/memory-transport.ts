@@ -2,7 +2,6 @@
 // link per peer, without sockets or cryptography. A dial completes in one event, so simultaneous dials cannot cross
 // here. Only the real transport's tests cover that.
 
-import { PROTOCOL_VERSION } from "../../src/adapters/ws-transport/handshake/hello.ts";
 import { DEFAULT_PEER_LIMITS } from "../../src/adapters/ws-transport/limits.ts";
 import {
   UntrustedWork,
@@ -20,8 +19,6 @@ export interface MemoryTransportOptions {
   readonly address: string;
   readonly peers: readonly string[];
   readonly redialMs?: number;
-  /** The newest peer protocol that it speaks; the current one by default. A link has the lower of its two ends. */
-  readonly version?: number | undefined;
 }
 
 /** One connection, shared by both ends. */
@@ -211,10 +208,7 @@ export class MemoryTransport implements Transport {
   #enter(remote: MemoryTransport, link: MemoryLink, outbound: boolean): void {
     const { nodeKey, role, address } = remote.#options;
     const connectedAtMs = this.#hub.scheduler.nowMs();
-    const version = Math.min(
-      ...[this, remote].map((end) => end.#options.version ?? PROTOCOL_VERSION),
-    );
-    const peer: Peer = { id: remote.id, nodeKey, role, address, outbound, connectedAtMs, version };
+    const peer: Peer = { id: remote.id, nodeKey, role, address, outbound, connectedAtMs };
     const route = this.#hub.route(this.id, remote.id);
     this.#entries.set(remote.id, { peer, link, remote, route });
     this.#shares.set(remote.id, this.#work.newShare(this.#hub.scheduler.monotonicMs()));

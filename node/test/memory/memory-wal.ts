@@ -10,12 +10,6 @@ export class MemoryWal implements Wal {
   #dirty = false;
   /** No reset since the last sync: the records extend the durable ones. */
   #sameLog = true;
-  #syncs = 0;
-
-  /** How often something was made durable. */
-  get syncs(): number {
-    return this.#syncs;
-  }
 
   get height(): Height {
     return this.#height;
@@ -31,7 +25,6 @@ export class MemoryWal implements Wal {
     this.#durable = { height: this.#height, records: [...this.#records] };
     this.#dirty = false;
     this.#sameLog = true;
-    this.#syncs++;
   }
 
   replay(height: Height): readonly Uint8Array[] {

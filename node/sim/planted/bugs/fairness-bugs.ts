@@ -3,19 +3,7 @@
 
 import { bug, edit, ofFairness, type PlantedBug } from "../planted-bug.ts";
 
-const SUPPORT = "driver/peers/rule-support.ts";
-
 export const FAIRNESS_BUGS: readonly PlantedBug[] = [
-  bug(
-    "a first approval is proposed and prevoted by the node's own links",
-    edit(SUPPORT, " || this.#reports.isConfirmedByHonest;", ";"),
-    edit(SUPPORT, "isDue && this.missingValidators", "this.missingValidators"),
-    edit(SUPPORT, " && this.#reports.isConfirmedByQuorum;", ";"),
-  ),
-  bug(
-    "a leader proposes a first approval without the reports of a quorum",
-    edit(SUPPORT, " && this.#reports.isConfirmedByQuorum;", ";"),
-  ),
   bug(
     "a validator that decides before its precommit signs none",
     edit("driver/driver.ts", "gossip.decidedPrecommits.committed(certified.certificate);", ""),
@@ -26,14 +14,6 @@ export const FAIRNESS_BUGS: readonly PlantedBug[] = [
       "driver/timing/round-waits.ts",
       "if (progress === undefined) return dueAtMs;",
       "if (progress === undefined) return dueAtMs + 5_000;",
-    ),
-  ),
-  bug(
-    "a first approval that cannot be proposed begins each height early",
-    edit(
-      "driver/transactions/waiting-transactions.ts",
-      " && !holdsOnlyFirstApprovals(options);",
-      ";",
     ),
   ),
   bug(

@@ -27,10 +27,6 @@ export const PAYMENT_BUGS: readonly PlantedBug[] = [
     "an overdue payment is not announced",
     edit(FLOW, "const OVERDUE_BLOCKS = 4;", "const OVERDUE_BLOCKS = Infinity;"),
   ),
-  bug(
-    "payments are forwarded to a leader of version 3",
-    edit(FORWARDING, "const FORWARDING_VERSION = 4;", "const FORWARDING_VERSION = 3;"),
-  ),
   bug("a block is filled by fee alone", edit(FLOW, ", this.#waiting());", ");")),
   bug(
     "a leader's own transactions wait behind those of other validators",

@@ -5,7 +5,7 @@ import { bug, edit, ofRules, type PlantedBug } from "../planted-bug.ts";
 
 const CHANGES = "packages/protocol/src/ledger/rule-changes.ts";
 const POOL = "driver/transactions/pool-rules.ts";
-const SUPPORT = "driver/peers/rule-support.ts";
+const WATCH = "driver/chain/rule-watch.ts";
 
 const NEXT_HEIGHT = "const nextHeight = block.head.height + 2;";
 const POOL_FOLLOWS = "this.params = paramsAfter(validatorState, params);";
@@ -46,7 +46,7 @@ export const RULE_BUGS: readonly PlantedBug[] = [
   bug(
     "a node signs one height of a version that it lacks",
     edit(
-      SUPPORT,
+      WATCH,
       "if (version > NEWEST_RULES) {",
       "if (version > NEWEST_RULES && height >= active.since) {",
     ),
@@ -54,25 +54,17 @@ export const RULE_BUGS: readonly PlantedBug[] = [
   bug(
     "a node exits a block before it must",
     edit(
-      SUPPORT,
+      WATCH,
       "const version = rulesVersionOf(validatorState);",
       "const version = scheduled?.activationHeight === height + 2 ? scheduled.version : rulesVersionOf(validatorState);",
     ),
   ),
   bug("a change needs q - 1 approvals", edit(CHANGES, "power >= quorum)", "power >= quorum - 1)")),
   bug(
-    "the first vote does not wait for a peer of version 4",
-    edit(SUPPORT, "const VOTING_PROTOCOL = 5;", "const VOTING_PROTOCOL = 4;"),
-  ),
-  bug(
-    "a first approval is prevoted without support",
-    edit("driver/gossip/proposal-intake.ts", "support.mayPrevote(tx) ?", "true ?"),
-  ),
-  bug(
     "a peer is banned for a payment of the other side of an activation",
     edit(
       "driver/transactions/tx-relay.ts",
-      "return !mayBeAhead && isHeadRecent() && support.areRulesSettled;",
+      "return !mayBeAhead && isHeadRecent() && ruleWatch.areRulesSettled;",
       "return true;",
     ),
   ),

@@ -3,8 +3,8 @@
 import { X509Certificate } from "node:crypto";
 import { statSync } from "node:fs";
 import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
-import { Reloading, readCompleteText } from "@timecoin/runtime/internal/reloading";
 import { readText } from "@timecoin/runtime/local-files";
+import { Reloading, readCompleteText } from "@timecoin/runtime/reloading";
 import type { Log } from "../../ports.ts";
 
 /** Undefined unless it is only a scheme, a host and a port. It may hold a password, so errors do not repeat it. */

@@ -15,14 +15,12 @@ export interface ChainExportOptions {
   /** That of the database now. No commit may be in progress. */
   readonly state: StoredHead;
   readonly base: Height;
-  readonly singleCertificate: boolean;
   readonly encodedBlock: (height: Height) => Uint8Array | undefined;
 }
 
 export class ChainExport {
   readonly state: StoredHead;
   readonly base: Height;
-  readonly singleCertificate: boolean;
   readonly #options: ChainExportOptions;
   readonly #outputs: LevelIterator;
   #isReading = true;
@@ -32,7 +30,6 @@ export class ChainExport {
     this.#options = options;
     this.state = options.state;
     this.base = options.base;
-    this.singleCertificate = options.singleCertificate;
     this.#outputs = options.db.iterator({ ...UTXO_RANGE, fillCache: false });
     this.#neededFrom = options.base;
   }

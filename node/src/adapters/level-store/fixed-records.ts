@@ -2,10 +2,10 @@
 // format, and the tests compare the two. There is one record of each kind, and the next call
 // overwrites it: LevelDB and the cache copy what they are given.
 
+import { crc32 } from "node:zlib";
 import type { Height, OutPoint, Satoshi } from "@timecoin/protocol/types/chain";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { CRC_BYTES } from "./records.ts";
-import { shortCrc } from "./short-crc.ts";
 
 const viewOf = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -25,7 +25,6 @@ export class FixedRecord {
   readonly keyView: DataView;
   readonly payload: Uint8Array;
   readonly payloadView: DataView;
-  readonly #view: DataView;
   readonly #value: Uint8Array;
   readonly #valueView: DataView;
 
@@ -35,7 +34,6 @@ export class FixedRecord {
     this.words = new Int32Array(buffer, WORD_BYTES);
     this.wordCount = this.words.length;
     this.keyWords = (keyBytes - 1) / WORD_BYTES;
-    this.#view = viewOf(this.bytes);
     this.key = this.bytes.subarray(0, keyBytes);
     this.keyView = viewOf(this.key);
     this.payload = this.bytes.subarray(keyBytes);
@@ -57,7 +55,7 @@ export class FixedRecord {
 
   /** The value to store: the checksum, then the payload. */
   sealed(): Uint8Array {
-    this.#valueView.setUint32(0, shortCrc(this.#view, this.bytes.length), true);
+    this.#valueView.setUint32(0, crc32(this.bytes), true);
     this.#value.set(this.payload, CRC_BYTES);
     return this.#value;
   }

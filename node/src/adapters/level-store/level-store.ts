@@ -67,10 +67,6 @@ export interface LevelStoreOptions {
   readonly db: LevelDatabase;
   readonly state: StoredState | undefined;
   readonly bases: Bases;
-  /** Whether the database has the format with single certificates. */
-  readonly hasSingle: boolean;
-  /** As in OpenStoreOptions. */
-  readonly singleCertificate: boolean | undefined;
   readonly holes: readonly Height[];
   /** The damage found at opening and what was done about it; undefined if there was none. */
   readonly damage: string | undefined;
@@ -111,8 +107,6 @@ export class LevelStore implements Store {
   #compactionFailure: unknown;
   /** The size of the batches that pruning has written. */
   #prunedBytes = 0;
-  #hasSingle: boolean;
-  readonly #singleCertificate: boolean | undefined;
   readonly #space: PrunedSpace;
   readonly #snapshots: StoreSnapshots;
   readonly #outputs = new UnspentOutputs((key) => this.#payload(key));
@@ -129,8 +123,6 @@ export class LevelStore implements Store {
     this.#onClosed = options.onClosed;
     this.#onCorrupt = options.onCorrupt;
     this.#bases = this.#written = options.bases;
-    this.#hasSingle = options.hasSingle;
-    this.#singleCertificate = options.singleCertificate;
     this.#space = new PrunedSpace({
       db: options.db,
       keyOf: KEYS.block,
@@ -232,7 +224,7 @@ export class LevelStore implements Store {
     return this.#betweenWrites(() => {
       const state = this.#state;
       invariant(state !== undefined, "only an initialised store is exported");
-      const chain = { state, base: this.base(), singleCertificate: this.#hasSingle };
+      const chain = { state, base: this.base() };
       this.#export = new ChainExport({ db: this.#db, ...chain, encodedBlock });
       return this.#export;
     });
@@ -312,11 +304,8 @@ export class LevelStore implements Store {
     const change = netChange(blocks);
     const utxoCount = before.utxoCount + change.created.length - change.spent.length;
     const state = { ...before, head, utxoCount };
-    const isNewChain = before.head.height === 0 && before.head.validatorState.rules !== undefined;
-    const isSingle = this.#singleCertificate ?? (this.#hasSingle || isNewChain);
-    this.#hasSingle ||= isSingle;
     const addBlocks = (batch: Batch): void =>
-      blocks.forEach((block) => batch.putBlock(block, isSingle));
+      blocks.forEach((block) => batch.putBlock(block, true));
     this.#write(addBlocks, change, state, (error) => {
       if (error === undefined) this.#onCommitted?.(blocks);
       done(error);
@@ -500,7 +489,7 @@ export class LevelStore implements Store {
         const batch = new Batch(this.#db);
         addRecords(batch);
         const staged = this.#outputs.stage(batch, pending);
-        for (const write of putHead(state, this.#hasSingle)) {
+        for (const write of putHead(state)) {
           batch.add(write);
           this.#space.replaced(write.value.length);
         }

@@ -26,7 +26,6 @@ import { type LevelDatabase, openDatabase, readRecord } from "./reads.ts";
 import {
   copyReadable,
   damagedName,
-  hasSingleFormat,
   markName,
   rebuildingName,
   refuseUnfinishedMigration,
@@ -40,7 +39,7 @@ import {
   HeightRecord,
   KEYS,
   MIGRATED_FORMAT_VERSION,
-  SINGLE_VOTES_FORMAT_VERSION,
+  OLDEST_FORMAT_VERSION,
   seal,
   VersionRecord,
 } from "./records.ts";
@@ -62,11 +61,6 @@ export interface OpenStoreOptions {
   readonly audit?: Audit;
   /** Throw STORE_CORRUPT on repairable damage instead of rebuilding. */
   readonly refusesDamage?: boolean;
-  /**
-   * Whether new blocks are stored with one certificate, which earlier releases cannot read. Default: if the database
-   * already has that format, or has no block yet and its genesis names its rules.
-   */
-  readonly singleCertificate?: boolean | undefined;
   /** Overrides MAX_READ_FIRST, for tests. */
   readonly maxReadFirst?: number;
 }
@@ -152,8 +146,6 @@ async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelS
       db,
       state,
       bases: { base, headerBase: await readHeaderBase(db, base) },
-      hasSingle: hasSingleFormat(db),
-      singleCertificate: options.singleCertificate,
       holes,
       damage: summary && `${summary}; rebuilt, the old one is ${damagedName(path)}`,
       stateAudit: state && isStateUnread ? new StateAudit(db, state) : undefined,
@@ -258,16 +250,16 @@ async function checkVersion(db: LevelDatabase): Promise<void> {
 
 /** @throws CodedError STORE_VERSION. */
 export function refuseOtherFormat(directory: string, format: number): void {
-  if (format >= FORMAT_VERSION && format <= SINGLE_VOTES_FORMAT_VERSION) return;
+  if (format >= OLDEST_FORMAT_VERSION && format <= FORMAT_VERSION) return;
   const origin =
     format === MIGRATED_FORMAT_VERSION
       ? "`timed migrate` converts it"
-      : format < FORMAT_VERSION
+      : format < OLDEST_FORMAT_VERSION
         ? "No release has written that format, and there is no migration for it"
         : "A later release has written it";
   throw new CodedError(
     "STORE_VERSION",
-    `chain database ${directory}: format ${format}, this node reads ${FORMAT_VERSION} to ${SINGLE_VOTES_FORMAT_VERSION}. ${origin}`,
+    `chain database ${directory}: format ${format}, this node reads ${OLDEST_FORMAT_VERSION} to ${FORMAT_VERSION}. ${origin}`,
   );
 }
 

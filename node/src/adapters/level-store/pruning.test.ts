@@ -16,6 +16,7 @@ import type { LevelStore } from "./level-store.ts";
 import { copyWithNewIndices, openLevelStore } from "./open.ts";
 import { type LevelDatabase, openDatabase, readRecord } from "./reads.ts";
 import { CERTIFICATE_SLOTS, KEYS, VersionRecord } from "./records.ts";
+import { Batch, put } from "./writes.ts";
 
 const TOP = CERTIFICATE_SLOTS + 64;
 const PAID_BLOCKS = 20;
@@ -55,23 +56,30 @@ afterEach(async () => {
 const append = (from: number, to: number): Promise<void> =>
   promisify(store.commit.bind(store))(decided.slice(from - 1, to));
 
-async function begin(singleCertificate: boolean | undefined, top = TOP): Promise<void> {
+async function begin(top = TOP): Promise<void> {
   directory = join(mkdtempSync(join(tmpdir(), "timecoin-pruning-")), "chain");
-  store = await openLevelStore({ directory, singleCertificate });
+  store = await openLevelStore({ directory });
   await initialise(store);
   await append(1, top);
 }
 
-async function reopen<T>(
-  look?: (db: LevelDatabase) => T | Promise<T>,
-  singleCertificate?: boolean,
-) {
+async function reopen<T>(look?: (db: LevelDatabase) => T | Promise<T>) {
   await close(store);
   const db = await openDatabase(directory);
   const found = await look?.(db);
   await db.close();
-  store = await openLevelStore({ directory, audit: "full", singleCertificate });
+  store = await openLevelStore({ directory, audit: "full" });
   return found;
+}
+
+/** Stores the blocks so far as a database of format 5 has them: each with its own certificate. */
+async function rewriteInFormat5(db: LevelDatabase): Promise<void> {
+  const batch = new Batch(db);
+  for (const block of decided.slice(0, store.head()?.height)) batch.putBlock(block);
+  for (let slot = 0; slot < CERTIFICATE_SLOTS; slot++) batch.del(KEYS.certificate(slot));
+  batch.add(put(KEYS.version, VersionRecord, { version: 5 }));
+  await batch.write({ sync: true });
+  await db.compactRange(KEYS.block(0), KEYS.block(TOP + 1));
 }
 
 const formatOf = (db: LevelDatabase) => readRecord(db, KEYS.version, VersionRecord)?.version;
@@ -92,8 +100,8 @@ const snapshot = () =>
 
 describe("blocks with one certificate", () => {
   it("have this node's while they are recent, and then that of the block above", async () => {
-    await begin(true);
-    expect(await reopen(formatOf)).toBe(7);
+    await begin();
+    expect(await reopen(formatOf)).toBe(9);
     for (let height = 1; height <= TOP; height++) {
       const wanted = height > TOP - CERTIFICATE_SLOTS ? own(height) : canonical[height - 1];
       const bytes = wanted && encodeCertifiedBlock(wanted);
@@ -102,20 +110,17 @@ describe("blocks with one certificate", () => {
     expect(store.block(3)).toEqual(canonical[2]);
   });
 
-  it("are not written to an existing database unless that is asked for", async () => {
-    await begin(false, 5);
-    await reopen();
-    await append(6, 10);
-    expect(await reopen(formatOf, true)).toBe(5);
-    await append(11, TOP - 1);
-    await reopen(undefined, false);
-    await append(TOP, TOP);
-    expect(await reopen(formatOf)).toBe(7);
+  it("follow the blocks of an older database, which then has format 9", async () => {
+    await begin(10);
+    await reopen(rewriteInFormat5);
+    expect(await reopen(formatOf)).toBe(5);
+    await append(11, TOP);
+    expect(await reopen(formatOf)).toBe(9);
     expect([10, 11, TOP].map((at) => store.block(at))).toEqual([own(10), canonical[10], own(TOP)]);
   });
 
   it("lose the block below a damaged one too, until both are restored", async () => {
-    await begin(true);
+    await begin();
     await reopen((db) => db.put(KEYS.block(30), new Uint8Array(64)));
     const has = () => [28, 29, 30, 31].map((height) => store.block(height) !== undefined);
     expect(has()).toEqual([true, false, false, true]);
@@ -124,18 +129,18 @@ describe("blocks with one certificate", () => {
   });
 
   it("keep their form in a copy", async () => {
-    await begin(true);
+    await begin();
     await close(store);
     await copyWithNewIndices(directory, `${directory}-copy`);
     directory += "-copy";
     store = await openLevelStore({ directory });
-    expect(await reopen(formatOf)).toBe(7);
+    expect(await reopen(formatOf)).toBe(9);
     expect([store.block(1), store.block(TOP)]).toEqual([canonical[0], own(TOP)]);
   });
 });
 
 it("gives back the space of replaced heads, however few blocks are pruned", async () => {
-  await begin(true, 1);
+  await begin(1);
   for (let height = 2; height <= 200; height++) await append(height, height);
   const logBytes = () =>
     readdirSync(directory)
@@ -147,8 +152,13 @@ it("gives back the space of replaced heads, however few blocks are pruned", asyn
 });
 
 describe.each([false, true])("pruning, with one certificate: %s", (isSingle) => {
+  async function beginInForm(top = TOP): Promise<void> {
+    await begin(top);
+    if (!isSingle) await reopen(rewriteInFormat5);
+  }
+
   it("keeps header and certificate from the header base on, and no transaction", async () => {
-    await begin(isSingle);
+    await beginInForm();
     await pruneTo(15, 5);
     const transactions = await reopen((db) =>
       db.keys({ gte: Buffer.from("t"), lt: Buffer.from("u") }).all(),
@@ -165,7 +175,7 @@ describe.each([false, true])("pruning, with one certificate: %s", (isSingle) => 
   });
 
   it("gives the space back while it runs and offers a snapshot", async () => {
-    await begin(isSingle);
+    await beginInForm();
     await reopen();
     const before = tableBytes();
     await snapshot();
@@ -175,7 +185,7 @@ describe.each([false, true])("pruning, with one certificate: %s", (isSingle) => 
   });
 
   it("compacts only once a backup has read its outputs, and holds no snapshot of LevelDB", async () => {
-    await begin(isSingle, TOP - 1);
+    await beginInForm(TOP - 1);
     await reopen();
     const before = tableBytes();
     using snapshots = vi.spyOn(ClassicLevel.prototype, "snapshot");
@@ -194,7 +204,7 @@ describe.each([false, true])("pruning, with one certificate: %s", (isSingle) => 
   });
 
   it("gives it back at once in a stopped node, and stops when that is enough", async () => {
-    await begin(isSingle);
+    await beginInForm();
     await reopen();
     const before = tableBytes();
     await store.pruneNow({ base: 300, headerBase: 300 }, () => true);

@@ -13,7 +13,7 @@ import { systemDisk } from "../disk.ts";
 import { eachBatch } from "./audit.ts";
 import { ChangedOutputs } from "./changed-outputs.ts";
 import { type StoredState } from "./level-store.ts";
-import { type LevelDatabase, readBlock, readRecord } from "./reads.ts";
+import { type LevelDatabase, readBlock } from "./reads.ts";
 import {
   ADDRESS_RANGE,
   addressOfKey,
@@ -22,8 +22,6 @@ import {
   GenesisRecord,
   KEYS,
   outPointOfKey,
-  SINGLE_CERTIFICATE_FORMAT_VERSION,
-  SINGLE_VOTES_FORMAT_VERSION,
   UTXO_RANGE,
   UtxoRecord,
   unseal,
@@ -70,13 +68,8 @@ export function refuseUnfinishedMigration(directory: string): void {
   throw new CodedError("STORE_VERSION", `chain database ${directory}: ${reason}`);
 }
 
-export function hasSingleFormat(db: LevelDatabase): boolean {
-  const format = readRecord(db, KEYS.version, VersionRecord)?.version;
-  return format === SINGLE_CERTIFICATE_FORMAT_VERSION || format === SINGLE_VOTES_FORMAT_VERSION;
-}
-
 /**
- * Copies what can be read of `from` into `to`, which is empty, in the same format. The headers of pruned blocks are
+ * Copies what can be read of `from` into `to`, which is empty. The headers of pruned blocks are
  * left out, because no audit or proof covers them.
  */
 export async function copyReadable(
@@ -95,19 +88,18 @@ export async function copyReadable(
       })),
     ),
   );
-  const hasSingle = hasSingleFormat(from);
   let next = readBlock(from, state.base);
   for (let height = state.base; height <= state.head.height; height++) {
     const certified = next;
     next = readBlock(from, height + 1);
     // Below a hole, a block needs its own certificate.
     if (certified !== undefined)
-      await writer.addBlock(storedBlockOf(certified), hasSingle && next !== undefined);
+      await writer.addBlock(storedBlockOf(certified), next !== undefined);
   }
   await writer.flush();
   await writeBalances(to, writer);
   // Written last: without a head, the copy is not a valid database.
-  await writer.add(putHead(state, hasSingle));
+  await writer.add(putHead(state));
   await writer.flush();
 }
 

@@ -11,7 +11,7 @@
 // | "p"                          | base: the lowest height whose block is kept; absent: 1 |
 // | "b" height                   | block (block-records.ts); below the base, without its  |
 // |                              | transactions                                           |
-// | "c" slot                     | in formats 7 and 9: the certificate of a recent block  |
+// | "c" slot                     | the certificate of a recent block                      |
 // | "n" block hash               | height                                                 |
 // | "t" txid                     | height, index in the block                             |
 // | "u" txid index               | unspent output: value, address, height                 |
@@ -41,15 +41,10 @@ import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 
 /** That of the rules-0 build, which `timed migrate` converts (format-2.ts). No release has written 1, 3 or 4. */
 export const MIGRATED_FORMAT_VERSION = 2;
-export const FORMAT_VERSION = 5;
-/** The same records, once the head has a rule state. Releases that know only format 5 cannot decode it. */
-export const RULES_FORMAT_VERSION = 6;
-/** The records of either, and blocks that are stored without their own certificate. */
-export const SINGLE_CERTIFICATE_FORMAT_VERSION = 7;
-/** Format 6, once the rules have votes on members. Releases without them would take the head for damaged. */
-export const VOTES_FORMAT_VERSION = 8;
-/** The same for format 7. */
-export const SINGLE_VOTES_FORMAT_VERSION = 9;
+/** Formats 5 to 9 have the same records. A lower number only means that the database uses fewer kinds of them. */
+export const OLDEST_FORMAT_VERSION = 5;
+/** What every write leaves. 0.3.0 reads it too. */
+export const FORMAT_VERSION = 9;
 
 /** This many of the newest blocks keep the certificate by which this node decided them. */
 export const CERTIFICATE_SLOTS = 256;

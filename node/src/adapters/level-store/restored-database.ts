@@ -39,7 +39,6 @@ export class RestoredDatabase {
   readonly #writer: BatchWriter;
   #utxoCount = 0;
   #blockCount = 0;
-  #hasSingle = false;
   #base: Height | undefined;
 
   private constructor(directory: string, db: LevelDatabase) {
@@ -85,7 +84,6 @@ export class RestoredDatabase {
    */
   async addBlock(block: StoredBlock, isSingle = false): Promise<void> {
     await this.#do(() => this.#writer.addBlock(block, isSingle));
-    this.#hasSingle ||= isSingle;
     const { height } = block.certified.block.header;
     this.#base = Math.min(this.#base ?? height, height);
     this.#blockCount++;
@@ -100,10 +98,7 @@ export class RestoredDatabase {
     await this.#do(async () => {
       await this.#writer.flush();
       await writeBalances(this.#db, this.#writer);
-      await this.#writer.add([
-        putBase(base),
-        ...putHead({ head, utxoCount: this.#utxoCount }, this.#hasSingle),
-      ]);
+      await this.#writer.add([putBase(base), ...putHead({ head, utxoCount: this.#utxoCount })]);
       await this.#writer.flush();
       await this.#db.close();
     });

@@ -5,9 +5,6 @@ import { encodeValidatorState } from "@timecoin/protocol/codec/validator-state";
 import { pooledEncoding } from "@timecoin/protocol/crypto/pooled-bytes";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { StoredBlock } from "@timecoin/protocol/types/ledger";
-import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
-import { rulesVersionOf } from "@timecoin/protocol/types/rules";
-import type { ValidatorState } from "@timecoin/protocol/types/validator-state";
 import { type BlockRecord, encodeBlockRecord } from "./block-records.ts";
 import type { ChangedOutputs } from "./changed-outputs.ts";
 import { type FixedRecord, LOCATION, listedRecord, locationRecord } from "./fixed-records.ts";
@@ -18,14 +15,10 @@ import {
   FORMAT_VERSION,
   HeightRecord,
   KEYS,
-  RULES_FORMAT_VERSION,
   type Schema,
-  SINGLE_CERTIFICATE_FORMAT_VERSION,
-  SINGLE_VOTES_FORMAT_VERSION,
   type StoredHead,
   seal,
   VersionRecord,
-  VOTES_FORMAT_VERSION,
 } from "./records.ts";
 
 export interface Write {
@@ -38,24 +31,13 @@ export function put<T>(key: Uint8Array, schema: Schema<T>, value: T): Write {
   return { type: "put", key, value: seal(key, pooledEncoding(schema, value)) };
 }
 
-/** It follows the version of the rules, which never falls, and not the approvals, which come and go. */
-function formatOf(state: ValidatorState, hasSingle: boolean): number {
-  if (rulesVersionOf(state) >= MEMBER_VOTES_RULES)
-    return hasSingle ? SINGLE_VOTES_FORMAT_VERSION : VOTES_FORMAT_VERSION;
-  if (hasSingle) return SINGLE_CERTIFICATE_FORMAT_VERSION;
-  return state.rules === undefined ? FORMAT_VERSION : RULES_FORMAT_VERSION;
-}
-
-/**
- * The head, and the format version if the head or a block raises it. They must be written together.
- * @param hasSingle whether the database may hold a block in the single form.
- */
-export function putHead({ head, utxoCount }: StoredHead, hasSingle = false): Write[] {
+/** The head, and the format version, which the same write raises in a database of an older format. */
+export function putHead({ head, utxoCount }: StoredHead): Write[] {
   const validatorState = encodeValidatorState(head.validatorState);
-  const record = put(KEYS.head, EncodedHeadRecord, { ...head, validatorState, utxoCount });
-  const version = formatOf(head.validatorState, hasSingle);
-  if (version === FORMAT_VERSION) return [record];
-  return [put(KEYS.version, VersionRecord, { version }), record];
+  return [
+    put(KEYS.version, VersionRecord, { version: FORMAT_VERSION }),
+    put(KEYS.head, EncodedHeadRecord, { ...head, validatorState, utxoCount }),
+  ];
 }
 
 export const putBase = (height: Height): Write => put(KEYS.base, HeightRecord, { height });
@@ -67,7 +49,8 @@ export class Batch extends RecordBatch {
 
   /**
    * The block and its index entries.
-   * @param isSingle only for a block that the next one will follow, and in the order of heights.
+   * @param isSingle leaves the certificate out of the block's record, because the next block will carry one. Such blocks
+   * must come in the order of their heights.
    */
   putBlock({ certified, blockHash, txids }: StoredBlock, isSingle = false): void {
     const { block, certificate } = certified;

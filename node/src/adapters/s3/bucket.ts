@@ -4,7 +4,7 @@
 
 import { createHash } from "node:crypto";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { Reloading } from "@timecoin/runtime/internal/reloading";
+import type { Reloading } from "@timecoin/runtime/reloading";
 import { AwsV4Signer } from "aws4fetch";
 import type { Trust } from "../http/endpoint-flags.ts";
 import { type FirstConnection, NO_WAIT } from "../http/first-connection.ts";

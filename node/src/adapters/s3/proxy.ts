@@ -1,6 +1,6 @@
 // The route of a request: straight to its server, or through an HTTP proxy. A request for an https URL goes through a
-// tunnel, so the proxy sees neither its credentials nor its content. Node's own support for proxies is missing from the
-// oldest release that timed runs on.
+// tunnel, so the proxy sees neither its credentials nor its content. Node's option proxyEnv would do this too, but it
+// cannot check the certificate of an https proxy against --ca-file.
 
 import { once } from "node:events";
 import {

@@ -4,7 +4,7 @@ import { openSigningKey, publicKeyOfNative, type SigningKey } from "@timecoin/pr
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, InvariantError } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
-import { type KeyReference, loadValidatorKey } from "@timecoin/sdk/node/key-reference";
+import { type KeyReference, loadValidatorKey } from "@timecoin/runtime/signer/key-reference";
 import { type Disk, errorCodeOf, systemDisk } from "../disk.ts";
 
 /**

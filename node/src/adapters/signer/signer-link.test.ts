@@ -4,7 +4,7 @@ import { createServer } from "node:tls";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { generateKeyPair, nodeIdOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { MUTUAL_TLS, pinnedTlsSettings } from "@timecoin/runtime/pinned-tls";
-import { SignerClient } from "@timecoin/sdk/node/signer-client";
+import { SignerClient } from "@timecoin/runtime/signer/signer-client";
 import { expect, it, onTestFinished } from "vitest";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import type { RemoteResult } from "../../ports.ts";

@@ -6,8 +6,8 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { fail, ok } from "@timecoin/protocol/types/errors";
-import type { SignerClient } from "@timecoin/sdk/node/signer-client";
-import type { SignerResult, SignerStatus } from "@timecoin/sdk/node/signer-protocol";
+import type { SignerClient } from "@timecoin/runtime/signer/signer-client";
+import type { SignerResult, SignerStatus } from "@timecoin/runtime/signer/signer-protocol";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type {
   Clock,

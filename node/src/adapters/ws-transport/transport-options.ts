@@ -30,9 +30,6 @@ export interface WsTransportOptions {
   readonly isCutOff?: ((peerId: string) => boolean) | undefined;
   /** Where bans and addresses are persisted; if absent, they are not. */
   readonly dataDir?: string;
-  /** The newest and oldest peer protocol version to use; the program's by default. */
-  readonly protocolVersion?: number;
-  readonly oldestProtocolVersion?: number;
   readonly limits?: Partial<PeerLimits>;
   readonly clock: Clock;
   readonly random: Random;

@@ -48,8 +48,6 @@ transportConformance("ws", async () => {
   };
 });
 
-const NEXT_VERSION = PROTOCOL_VERSION + 1;
-
 describe("ws transport against what the network brings", () => {
   const nodes = new WsNodes();
   const closers: (() => void)[] = [];
@@ -79,11 +77,6 @@ describe("ws transport against what the network brings", () => {
     it.each([
       ["another genesis", { genesisHash: other }, "PEER_GENESIS_MISMATCH"],
       ["another chain", { chainId: "other-1" }, "PEER_CHAIN_MISMATCH"],
-      [
-        "another protocol version",
-        { protocolVersion: NEXT_VERSION, oldestProtocolVersion: NEXT_VERSION },
-        "PEER_PROTOCOL_VERSION",
-      ],
     ] as const)("of %s is refused, and both sides log why", async (_, options, code) => {
       const a = await nodes.listening();
       const b = await nodes.node(2, { ...options, peers: [a.address] });
@@ -95,18 +88,13 @@ describe("ws transport against what the network brings", () => {
     });
 
     it.each([
-      ["the older one dials", 1, 2],
-      ["the newer one dials", 2, 1],
-    ])("of versions N and N + 1 links in version N if %s", async (_, dialling, heard) => {
-      const a = await nodes.listening({ protocolVersion: heard, oldestProtocolVersion: 1 });
-      const options = { protocolVersion: dialling, oldestProtocolVersion: 1 };
-      const b = await nodes.node(2, { ...options, peers: [a.address] });
-      b.start();
-      await until(() => b.transport.peers().length === 1, "linked");
-      await until(() => a.transport.peers().length === 1, "linked on the other side too");
-      expect([a, b].map(({ transport }) => transport.peers()[0]?.version)).toEqual([1, 1]);
-      const refusals = [a, b].filter((node) => logged(node, "PEER_PROTOCOL_VERSION") !== undefined);
-      expect(refusals).toHaveLength(dialling > heard ? 2 : 0);
+      [PROTOCOL_VERSION - 1, "The peer is older than 0.3.0: upgrade it"],
+      [PROTOCOL_VERSION + 1, "Upgrade this node"],
+    ])("of protocol version %i is refused with the upgrade step", async (protocolVersion, step) => {
+      const a = await nodes.listening();
+      expect(await refusalOf(a, helloOf({ protocolVersion }))).toBe(4003);
+      expect(logged(a, "PEER_PROTOCOL_VERSION")?.detail).toContain(step);
+      expect(a.events.lines).toEqual([]);
     });
 
     it("names both genesis hashes", async () => {

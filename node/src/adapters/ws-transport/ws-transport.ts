@@ -18,12 +18,7 @@ import { PendingHandshakes } from "./admission/pending-handshakes.ts";
 import { type CloseReason, type LinkEnd, wireCode } from "./close-code.ts";
 import { Gate } from "./gate.ts";
 import { type DialOutcome, dialPeer } from "./handshake/dial.ts";
-import {
-  OLDEST_PROTOCOL_VERSION,
-  type OwnHello,
-  PROTOCOL_VERSION,
-  SESSION_BYTES,
-} from "./handshake/hello.ts";
+import { type Hello, PROTOCOL_VERSION, SESSION_BYTES } from "./handshake/hello.ts";
 import { PeerListener } from "./handshake/listener.ts";
 import { type PeerLimits, peerLimits } from "./limits.ts";
 import type { Channel } from "./links/link.ts";
@@ -107,14 +102,6 @@ export class WsTransport implements Transport {
         this.#table?.disconnect(peerId, "PEER_DISCONNECTED", "lacks the blocks that are needed"),
     });
     this.#listener = this.#openListener();
-  }
-
-  get #newest(): number {
-    return this.#options.protocolVersion ?? PROTOCOL_VERSION;
-  }
-
-  get #oldest(): number {
-    return this.#options.oldestProtocolVersion ?? OLDEST_PROTOCOL_VERSION;
   }
 
   /** The port bound. */
@@ -274,16 +261,14 @@ export class WsTransport implements Transport {
     return listed === undefined ? this.#options.advertise : listed.text.slice(listed.id.length + 1);
   }
 
-  /** The listener's hello, or a dialler's for the one version that it tries. */
-  #hello(dialled?: number): OwnHello {
+  #hello({ dialler }: Pick<Hello, "dialler">): Hello {
     const { chainId, genesisHash, role } = this.#options;
     return {
-      protocolVersion: dialled ?? this.#newest,
-      oldestVersion: dialled ?? this.#oldest,
+      protocolVersion: PROTOCOL_VERSION,
       chainId,
       genesisHash,
       role,
-      dialler: dialled !== undefined,
+      dialler,
       session: this.#session,
       listenAddress: this.#ownAddress() ?? "",
     };
@@ -303,7 +288,7 @@ export class WsTransport implements Transport {
         banOf: (ip) => this.#gate.isolation.addressBan(ip),
         dropped: (pending, reason, detail) => listener.dropped(pending, reason, detail),
       }),
-      hello: () => this.#hello(),
+      hello: () => this.#hello({ dialler: false }),
       admit: (candidate) => this.#refusalOf(candidate),
       accepted: (channel) => this.#table?.add(channel),
       refused: (refusal) => this.#gate.refused(refusal),
@@ -338,7 +323,6 @@ export class WsTransport implements Transport {
   #dial(address: PeerAddress): void {
     const { identity, clock } = this.#options;
     const { protectedPeers, groupsOf } = this.#gate;
-    const version = this.#addresses.book.get(address.id)?.version ?? this.#newest;
     const isConfigured = isListedAt(this.#addresses.book.get(address.id), address);
     const isOnlyListed = this.#isFromFile(address.id) && !protectedPeers.isValidator(address.id);
     const file = this.#hasPeersFile
@@ -352,7 +336,7 @@ export class WsTransport implements Transport {
       knownTimeoutMs: this.#gate.knownHandshakeMs(this.#limits),
       ...name.options,
       groupsOf,
-      hello: this.#hello(version),
+      hello: this.#hello({ dialler: true }),
       isExpected: this.#gate.isExpected.bind(this.#gate),
       trying: (ip: string): void => {
         if (isConfigured) protectedPeers.foundAt(address.id, groupsOf(ip));
@@ -368,10 +352,6 @@ export class WsTransport implements Transport {
         this.#table?.add(outcome.value);
         this.#reports.dialled(address.id);
       } else this.#reports.dialFailed(address, entry, outcome);
-      // An older peer refuses the newest version, so the next dial (only) tries the previous one.
-      const isOlder =
-        !outcome.ok && outcome.code === "PEER_PROTOCOL_VERSION" && version > this.#oldest;
-      if (entry !== undefined) entry.version = isOlder ? version - 1 : undefined;
       this.#dialler.dialled(address.id, outcome.ok ? outcome.value.ip.group : undefined);
     });
     this.#dials.add(dial);

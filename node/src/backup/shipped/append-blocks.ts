@@ -2,8 +2,8 @@
 // blocks come without a state.
 
 import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/verify";
-import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
 import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import { weightOf } from "@timecoin/protocol/ledger/block-weight";
 import { OverlayView } from "@timecoin/protocol/ledger/overlay-view";
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";

@@ -18,10 +18,10 @@ const linkedTo = (validators: number, validator = true) =>
   });
 
 /** Ships up to block 2. Each later step comes 100 s after the one before, and `ageMs` after the nodes' last block. */
-async function startShipping(sources: readonly GrowingChain[]) {
+async function startShipping(sources: readonly GrowingChain[], objects = new Map()) {
   vi.useFakeTimers({ toFake: ["performance", "Date"] });
   onTestFinished(() => void vi.useRealTimers());
-  const repository = new Repository(memoryBucket(new Map()), "", whole.genesisHash);
+  const repository = new Repository(memoryBucket(objects), "", whole.genesisHash);
   const quiet = { note: () => undefined, log: () => undefined };
   const { signal } = new AbortController();
   const shipper = new Shipper({ ...quiet, repository, sources, signal, intervalMs: 0 });
@@ -51,6 +51,15 @@ it.each([
   const reason = expect.stringContaining(text);
   expect(await stepAt(2)).toEqual([2, 100, reason]);
   expect(await stepAt(3)).toEqual([3, 200, reason]);
+  expect(await stepAt(4, 1_000)).toEqual([4, 0, undefined]);
+});
+
+it("reports no block as shipped once the bucket was emptied, and makes a new backup", async () => {
+  await using node = await serveGrowing(whole);
+  const objects = new Map();
+  const stepAt = await startShipping([node], objects);
+  objects.clear();
+  expect(await stepAt(3)).toEqual([undefined, 100, undefined]);
   expect(await stepAt(4, 1_000)).toEqual([4, 0, undefined]);
 });
 

@@ -14,6 +14,8 @@ import { lastBlockOf } from "./shipped-object.ts";
 export interface Position {
   readonly timeline: Timeline;
   readonly last: LastBlock;
+  /** The verified backup with which a restore would begin. Absent while that backup is being made. */
+  readonly backupId?: string;
 }
 
 /** The series cannot be restored, so shipping must begin with a full backup. */
@@ -36,11 +38,22 @@ export async function positionOf(
   try {
     const { manifest } = await repository.open(folder);
     const { backup, shipped } = await restorePointOf(repository.shipped, manifest, {});
-    return { timeline: shipped?.timeline ?? folder, last: lastBlockOf(backup) };
+    const timeline = shipped?.timeline ?? folder;
+    return { timeline, last: lastBlockOf(backup), backupId: folder.id };
   } catch (error) {
     if (!(error instanceof CodedError && UNUSABLE.includes(error.code))) throw error;
     return { reason: error.message, notBefore: folder.blockTime };
   }
+}
+
+/** It costs one request, whereas `positionOf` lists every shipped object. @throws what the bucket does. */
+export async function hasLostBackup(
+  repository: Repository,
+  position: Position | NoPosition,
+): Promise<boolean> {
+  if ("reason" in position || position.backupId === undefined) return false;
+  const [folder] = await repository.folders(position.backupId);
+  return folder?.names.has(VERIFIED) !== true;
 }
 
 /** With a `reason`, only a new full backup can continue. */

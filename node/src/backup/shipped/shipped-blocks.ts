@@ -28,6 +28,7 @@ const NEWEST = "newest";
 const MAX_NEWEST_BYTES = 1_024;
 /** A restore would otherwise spend most of its time waiting for small objects. */
 const READS_AT_ONCE = 8;
+const UNREADABLE: readonly ErrorCode[] = ["BACKUP_INCOMPLETE", "BACKUP_DAMAGED", "FORMAT_VERSION"];
 
 export type Timeline = Pick<IdFacts, "id" | "series">;
 export type FullBackup = Timeline & Pick<IdFacts, "height" | "blockTime">;
@@ -143,6 +144,23 @@ export class ShippedBlocks {
       }
       for (const certified of fresh) yield [certified, object];
       parent = object;
+    }
+  }
+
+  /** The blocks of every timeline that are later than `after`, unverified. It skips objects that it cannot read. */
+  async *readableAfter(after: LastBlock): AsyncGenerator<CertifiedBlock> {
+    const afterMs = Date.parse(after.blockTime);
+    for (const { timeline, blockTime } of await this.ends()) {
+      if (blockTime <= after.blockTime) return;
+      const objects = this.#listed(timeline, after.height + 1);
+      for await (const [, reading] of this.#readAhead(objects, after.height)) {
+        const content = await reading.catch((error: unknown) => {
+          if (!(error instanceof CodedError && UNREADABLE.includes(error.code))) throw error;
+        });
+        yield* content?.blocks.filter(
+          ({ block: { header } }) => header.height > after.height && header.timestampMs > afterMs,
+        ) ?? [];
+      }
     }
   }
 

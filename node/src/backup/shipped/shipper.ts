@@ -14,11 +14,19 @@ import { type CreateOptions, createBackup } from "../create.ts";
 import { freeDeadBuffers } from "../dead-buffers.ts";
 import type { Repository } from "../repository.ts";
 import { blocksAfter, type SentBlocks, type SourceOptions } from "../source.ts";
-import { continuationOf, type NoPosition, type Position, positionOf } from "./position.ts";
+import {
+  continuationOf,
+  hasLostBackup,
+  type NoPosition,
+  type Position,
+  positionOf,
+} from "./position.ts";
 import { type BlockRange, encodeObject, lastBlockOf, rangeOf } from "./shipped-object.ts";
 
-/** How often the position is read from the bucket again, which finds a deleted backup or object. */
+/** How often the position is read from the bucket again, which finds a deleted object. */
 const RECHECK_MS = 3_600_000;
+/** How often the backup below the shipped blocks is looked for, which finds an emptied bucket. */
+const FIND_BACKUP_MS = 30_000;
 /** A full backup loads its node, so the next one begins only this many intervals after its end. */
 const INTERVALS_BEFORE_NEXT_FULL = 12;
 
@@ -46,12 +54,19 @@ interface Level {
   readonly last: LastBlock;
 }
 
+/** A node that can continue the bucket's chain only with a full backup. */
+interface Gap extends Pick<SentBlocks, "about"> {
+  readonly source: Source;
+  readonly reason: string;
+}
+
 export class Shipper {
   readonly #options: ShipperOptions;
   /** The next to ask comes first. */
   #sources: readonly Source[];
   #position: Position | NoPosition | undefined;
   #checkedAtMs = 0;
+  #foundBackupAtMs = 0;
   #completeAtMs = performance.now();
   #shipped: LastBlock | undefined;
   #full: { readonly reason: string; readonly ended: Promise<void> } | undefined;
@@ -115,6 +130,13 @@ export class Shipper {
 
   async #currentPosition(): Promise<Position | NoPosition> {
     const { repository, series, log } = this.#options;
+    if (
+      this.#position !== undefined &&
+      performance.now() - this.#foundBackupAtMs > FIND_BACKUP_MS
+    ) {
+      if (await hasLostBackup(repository, this.#position)) this.#position = undefined;
+      this.#foundBackupAtMs = performance.now();
+    }
     const isDue = this.#full === undefined && performance.now() - this.#checkedAtMs > RECHECK_MS;
     if (this.#position !== undefined && !isDue) return this.#position;
     const position = await positionOf(repository, series);
@@ -122,13 +144,14 @@ export class Shipper {
     if (last !== undefined && last.blockHash !== this.#shipped?.blockHash)
       log(`shipping the blocks after ${last.height}`);
     [this.#position, this.#shipped, this.#checkedAtMs] = [position, last, performance.now()];
+    this.#foundBackupAtMs = this.#checkedAtMs;
     return position;
   }
 
   /** Asks the nodes in turn, until one has the next block. */
   async #ship(position: Position | NoPosition, startedAtMs: number): Promise<boolean> {
     const errors: CodedError[] = [];
-    let gap: { readonly source: Source; readonly reason: string } | undefined;
+    const gaps: Gap[] = [];
     const level: Level[] = [];
     for (const source of this.#sources) {
       const received = await this.#receive(source, position).catch((error: unknown) => {
@@ -144,9 +167,12 @@ export class Shipper {
         return hasMore;
       }
       this.#askLast(source);
-      if (typeof found === "object") gap ??= { source, reason: found.reason };
-      if (received !== undefined && found === "Same") level.push({ source, last: received.about });
+      if (received === undefined) continue;
+      if (typeof found === "object") gaps.push({ source, ...found, about: received.about });
+      if (found === "Same") level.push({ source, last: received.about });
     }
+    // A full backup has only the blocks that its node keeps.
+    const [gap] = gaps.toSorted((a, b) => a.about.firstHeight - b.about.firstHeight);
     if (gap !== undefined) this.#closeGap(gap.source, gap.reason, startedAtMs);
     else if (level.length > 0) await this.#completeBy(level, startedAtMs);
     else

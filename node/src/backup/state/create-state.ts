@@ -13,15 +13,15 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { encodeStateChunk } from "@timecoin/protocol/codec/state-chunk";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
-import { stateBlocksOf } from "@timecoin/protocol/genesis/ledger-start";
-import { encodeStateChunk } from "@timecoin/protocol/internal/codec/state-chunk";
 import {
   activeSettingsOf,
   type StateSummary,
   stateFileOf,
-} from "@timecoin/protocol/internal/genesis/inherited-state";
-import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/internal/ledger/inheritance";
+} from "@timecoin/protocol/genesis/inherited-state";
+import { stateBlocksOf } from "@timecoin/protocol/genesis/ledger-start";
+import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
 import type { TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_STATE_CHUNKS } from "@timecoin/protocol/types/limits";

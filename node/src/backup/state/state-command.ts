@@ -1,6 +1,6 @@
 // `timed state create|send`: the coins and rules of one chain, for the genesis of another.
 
-import type { StateReport } from "@timecoin/protocol/internal/genesis/inherited-state";
+import type { StateReport } from "@timecoin/protocol/genesis/inherited-state";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import type { Command } from "commander";
 import { originOf } from "../../adapters/http/endpoint-flags.ts";

@@ -14,11 +14,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { formatGenesis, type Genesis } from "@timecoin/protocol/genesis";
-import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import {
   activeSettingsOf,
   inheritedParametersOf,
-} from "@timecoin/protocol/internal/genesis/inherited-state";
+} from "@timecoin/protocol/genesis/inherited-state";
+import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import type { TxOutput } from "@timecoin/protocol/types/chain";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";

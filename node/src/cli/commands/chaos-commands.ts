@@ -4,13 +4,10 @@
 import { join } from "node:path";
 import type { Report } from "@timecoin/chaos/verdict/report";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import {
-  addApplicationOptions,
-  applicationCommandOf,
-} from "@timecoin/runtime/internal/application-options";
+import { addApplicationOptions, applicationCommandOf } from "@timecoin/runtime/application-options";
+import { VERDICT_CODES } from "@timecoin/runtime/daemon/cli-exit-codes";
 import { printable } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { CommandEnd } from "../cli-io.ts";
@@ -66,7 +63,7 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
   });
   const { name, outcome, reasons, checks, replay } = report;
   const { checkLines, summaryLines } = await import("@timecoin/chaos/verdict/summary");
-  const { applicationLines } = await import("@timecoin/chaos/internal/verdict/application");
+  const { applicationLines } = await import("@timecoin/chaos/verdict/application");
   const text = textOf([
     `${name}: ${outcome}`,
     ...reasons.map((reason) => `  ${reason}`),
@@ -85,7 +82,7 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
 async function validate(io: CliIo, file: string, command: Command): Promise<void> {
   const { readExperimentOrSchedule } = await import("@timecoin/chaos/experiment-file");
   const { previewLines, previewOf } = await import("@timecoin/chaos/plan/preview");
-  const { checkSharedProcesses } = await import("@timecoin/chaos/internal/plan/own-process");
+  const { checkSharedProcesses } = await import("@timecoin/chaos/plan/own-process");
   const { validators, seed, sharedProcesses } = command.opts<RunOptions>();
   const experiment = await readExperimentOrSchedule(file, seed);
   if (sharedProcesses === true) orThrow(checkSharedProcesses(experiment.spec), `${file}: `);

@@ -33,7 +33,7 @@ export function show(io: CliIo, command: Command, result: unknown, text?: string
  * A server that gets no credentials but those in its URL, so its redirects are followed.
  * @throws CodedError CLI_USAGE if the URL is not valid.
  */
-export function plainEndpoint(io: CliIo, url: string, option: string): Endpoint {
+export function plainEndpoint(io: CliIo, url: string, option: string, batch = true): Endpoint {
   refuseCredentials(url, option);
   if (!URL.canParse(url) || !/^https?:/.test(url))
     throw new CodedError(
@@ -42,6 +42,7 @@ export function plainEndpoint(io: CliIo, url: string, option: string): Endpoint 
     );
   return new Endpoint(url, {
     fetch: (target, request) => io.fetch(target, { ...request, redirect: "follow" }),
+    batch,
   });
 }
 
@@ -55,11 +56,12 @@ export function endpointOf(
   url = globalsOf(command).rpcUrl,
   option = "--rpc-url",
 ): Endpoint {
-  const plain = plainEndpoint(io, url, option);
+  const { batch } = globalsOf(command);
+  const plain = plainEndpoint(io, url, option, batch);
   if (!HEADERS.has(command))
     HEADERS.set(command, rpcHeadersOf(io, globalsOf(command).rpcHeadersFile));
   const headers = HEADERS.get(command);
-  return headers === undefined ? plain : new Endpoint(url, { headers, fetch: io.fetch });
+  return headers === undefined ? plain : new Endpoint(url, { headers, fetch: io.fetch, batch });
 }
 
 /**

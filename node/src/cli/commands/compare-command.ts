@@ -2,9 +2,9 @@
 
 import { join } from "node:path";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { VERDICT_CODES } from "@timecoin/runtime/daemon/cli-exit-codes";
 import { printable } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import type { Command } from "commander";
 import { type CliIo, CommandEnd } from "../cli-io.ts";
 import { show } from "./command-tools.ts";
@@ -72,7 +72,7 @@ async function compare(io: CliIo, file: string | undefined, command: Command): P
       throw new CommandEnd(EXIT_CODES.TooNoisy);
     },
   );
-  const { comparisonLines } = await import("@timecoin/chaos/internal/compare/files/text");
+  const { comparisonLines } = await import("@timecoin/chaos/compare/files/text");
   const lines = [
     ...comparisonLines(comparison),
     `report: ${directory}`,

@@ -10,7 +10,7 @@ import {
   genesisHashOf,
   parseGenesis,
 } from "@timecoin/protocol/genesis";
-import { firstSupplyOf, stateFileOf } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { firstSupplyOf, stateFileOf } from "@timecoin/protocol/genesis/inherited-state";
 import { admitsByVote } from "@timecoin/protocol/ledger/params";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
@@ -24,8 +24,8 @@ import {
 } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { provenValidator } from "@timecoin/sdk/node/validator-key";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
+import { provenValidator } from "@timecoin/sdk/validator-key";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import {
@@ -136,7 +136,7 @@ function addCreate(genesis: Command, io: CliIo): void {
     )
     .option(
       "--rules-version <version>",
-      "the first version of the rules; by default the newest, or that of --state. Nodes of 0.2.0 need 2 or less",
+      "the first version of the rules; by default the newest, or that of --state",
       wholeNumber(1, NEWEST_RULES),
     )
     .option(

@@ -22,7 +22,6 @@ import { plainHex } from "@timecoin/protocol/types/user-text";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import { getRules } from "@timecoin/sdk/get-rules";
-import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import {
   type ChangeView,
   CLOSED_ADMISSION,
@@ -32,6 +31,7 @@ import {
   NO_ADMISSION_KEY,
   type Rules,
 } from "@timecoin/sdk/rules";
+import { signedRequest } from "@timecoin/sdk/validator-key";
 import { askToApprove } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";

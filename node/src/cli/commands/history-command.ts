@@ -3,8 +3,8 @@
 
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { listPayments, type PaymentPage } from "@timecoin/sdk/internal/report-payment";
 import { AddressCursor, type Payment } from "@timecoin/sdk/node/payment-schema";
+import { listPayments, type PaymentPage } from "@timecoin/sdk/report-payment";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { clientOf, isJson, oneOf, show } from "./command-tools.ts";

@@ -11,10 +11,10 @@ import { MEMBER_VOTES_RULES, type MemberChange } from "@timecoin/protocol/types/
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
 import { getRules } from "@timecoin/sdk/get-rules";
-import { signedRequest, type ValidatorKey } from "@timecoin/sdk/node/validator-key";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type MemberChangeView, memberChangeView, type Rules } from "@timecoin/sdk/rules";
 import { requireQuorumWithoutAll } from "@timecoin/sdk/validator-checks";
+import { signedRequest, type ValidatorKey } from "@timecoin/sdk/validator-key";
 import { askToVoteOnMember, askToWithdraw, signerOf } from "@timecoin/sdk/validator-requests";
 import { looksLikeWallet } from "@timecoin/sdk/wallet-file";
 import type { Command } from "commander";

@@ -1,8 +1,8 @@
 // `time-cli resume-payment` and `cancel-payment`: what ends a payment that `send` has reported as still open.
 
 import { existsSync } from "node:fs";
-import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, faultsOf, reasonOf } from "@timecoin/protocol/types/errors";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
 import { fileStore } from "@timecoin/sdk/file-store";

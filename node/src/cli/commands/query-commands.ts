@@ -1,8 +1,8 @@
 // The commands that call one RPC method and print its result, one row each. A command is named like its method, with
 // dashes, as in the original CLI.
 
-import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import { hasRepeatedName } from "@timecoin/protocol/types/repeated-name";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { millisecondsOption, secondsOption } from "@timecoin/runtime/duration-option";

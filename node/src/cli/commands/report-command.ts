@@ -16,7 +16,7 @@ import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { clientOf, plainEndpoint, warn } from "./command-tools.ts";
-import { request } from "./request-tools.ts";
+import { sendValidatorRequest } from "./request-tools.ts";
 import { addPayOptions, type SendOptions } from "./send-command.ts";
 
 interface ReportOptions extends SendOptions {
@@ -70,7 +70,7 @@ async function report(io: CliIo, options: ReportOptions, command: Command): Prom
       `no signer of block ${options.height} of ${source.url} is a member that can still be convicted`,
     );
   const payload = encodeMemberRequest(first);
-  await request(io, { locked: 0n, payloadFor: () => payload }, options, command);
+  await sendValidatorRequest(io, { locked: 0n, payloadFor: () => payload }, options, command);
   if (others.length > 0)
     warn(
       io,

@@ -73,6 +73,3 @@ export function voteRefusal(error: unknown, subject: string): unknown {
   const [reason] = error.message.split("; this node does not know");
   return new CodedError("VOTE_REFUSED", `${subject}: ${reason}`, { cause: error });
 }
-
-/** @deprecated Use sendValidatorRequest. */
-export { sendValidatorRequest as request };

@@ -12,8 +12,7 @@ import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { printable } from "@timecoin/runtime/pure/print";
-import { admissionKindOf, requireApprovals } from "@timecoin/sdk/internal/admission";
-import { signedRequest } from "@timecoin/sdk/node/validator-key";
+import { admissionKindOf, requireApprovals } from "@timecoin/sdk/admission";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import {
@@ -21,6 +20,7 @@ import {
   requireQuorumWithout,
   toleratesSilentJoiner,
 } from "@timecoin/sdk/validator-checks";
+import { signedRequest } from "@timecoin/sdk/validator-key";
 import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/validator-requests";
 import { type Command, Option } from "commander";
 import * as z from "zod";
@@ -46,17 +46,17 @@ const Member = z.object({
   publicKey: z.string(),
   formerKey: z.string().optional(),
   nodeId: z.string(),
-  nodeKey: z.string().optional(),
+  nodeKey: z.string(),
   signsFrom: z.int().optional(),
   state: z.string(),
   from: z.int().optional(),
   until: z.int().optional(),
   convictedAt: z.int().optional(),
   lastSigned: z.int().optional(),
-  tier: z.string().optional(),
+  tier: z.string(),
   bond: z.object({ amount: z.string() }),
   owner: z.string().optional(),
-  rewardsTo: z.string().optional(),
+  rewardsTo: z.string(),
   bondFreeAt: z.int().optional(),
   bondFreeAfterMs: z.int().min(0).max(8.64e15).optional(),
 });
@@ -186,7 +186,10 @@ async function requireItsNode(
   );
   if (!caughtUp) throw absent(`cannot be checked: ${client.url} has not caught up`);
   const { nodeId } = await ask(client, "getnetworkinfo", {}, z.object({ nodeId: z.string() }));
-  if (nodeId === own) return await requireKeyMaySign(client, publicKey);
+  if (nodeId === own) {
+    await requireKeyMaySign(client, publicKey);
+    return true;
+  }
   const peer = (await ask(client, "getpeerinfo", {}, Peers)).find(({ id }) => id === own);
   if (peer === undefined) throw absent(`is neither ${client.url} nor one of its peers`);
   const behind = height - (peer.height ?? 0);
@@ -199,9 +202,9 @@ async function ready(io: CliIo, options: RequestOptions, command: Command): Prom
   const client = clientOf(io, command);
   const publicKey = toHex(validator.publicKey);
   const chain = await ask(client, "getvalidators", { publicKey }, Validators);
-  const { state, nodeKey } = chain.members[0] ?? {};
-  if (chain.admitsByVote === true && state === "registered" && nodeKey !== undefined)
-    await requireApprovals(client, { publicKey, nodeKey });
+  const [member] = chain.members;
+  if (chain.admitsByVote === true && member?.state === "registered")
+    await requireApprovals(client, { publicKey, nodeKey: member.nodeKey });
   const maySign = await requireItsNode(client, publicKey, chain);
   if (!maySign && !(await toleratesSilentJoiner(client, publicKey)))
     throw new CodedError(
@@ -220,7 +223,7 @@ async function exit(io: CliIo, options: ExitOptions, command: Command): Promise<
   await sendValidatorRequest(io, request, options, command);
 }
 
-const RulesVersion = z.object({ rulesVersion: z.int().default(1) });
+const RulesVersion = z.object({ rulesVersion: z.int() });
 const OwnKeys = z.object({ self: z.string().optional(), nextKey: z.string().optional() });
 
 /** The queried node must be the validator's own and hold the new key, or the validator would miss votes. */
@@ -241,9 +244,7 @@ async function ownAddressOfRewards(
   const [member] = members;
   if (member === undefined) return undefined;
   const address = addressOf(key, await networkOf(client));
-  // Older nodes name only the owner of a bond. A founder without one earns for its key.
-  const rewardsTo = member.rewardsTo ?? member.owner ?? (member.from === 0 ? address : undefined);
-  return rewardsTo === address ? address : undefined;
+  return member.rewardsTo === address ? address : undefined;
 }
 
 async function rotate(io: CliIo, options: RotateOptions, command: Command): Promise<void> {

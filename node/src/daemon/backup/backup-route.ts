@@ -12,8 +12,8 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { BACKUP_BLOCKS_PATH, backupToken } from "@timecoin/sdk/node/backup";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { ChainExport } from "../../adapters/level-store/chain-export.ts";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { readSeedFile } from "../../adapters/signer/seed-file.ts";
@@ -160,7 +160,7 @@ class BackupRoute {
 
   async *#framesOf(chain: ChainExport): AsyncGenerator<Frame> {
     const genesis = genesisTextOf(this.#options.config.genesisFile);
-    yield this.#about(chain.state.head, chain.base, chain.singleCertificate);
+    yield this.#about(chain.state.head, chain.base);
     yield { kind: FRAME.genesis, payload: Buffer.from(genesis) };
     yield { kind: FRAME.head, payload: encodeHead(chain.state) };
     for await (const payload of chain.outputs()) yield { kind: FRAME.outputs, payload };
@@ -185,7 +185,7 @@ class BackupRoute {
     yield { kind: FRAME.end, payload: new Uint8Array() };
   }
 
-  #about(head: ChainHead, base: Height, singleCertificate?: boolean): Frame {
+  #about(head: ChainHead, base: Height): Frame {
     const { identity, genesisHash } = this.#options;
     const hashes = { genesisHash: toHex(genesisHash), blockHash: toHex(head.blockHash) };
     const about: About = {
@@ -196,7 +196,6 @@ class BackupRoute {
       blockTime: new Date(head.timestampMs).toISOString(),
       nodeKey: toHex(identity.nodeKey),
       signature: toHex(identity.sign(aboutSignBytes(hashes))),
-      singleCertificate,
     };
     return { kind: FRAME.about, payload: Buffer.from(JSON.stringify(about)) };
   }

@@ -20,6 +20,7 @@ import { lastAllocations, readLastState } from "./last-state.ts";
 import { type MoveOptions, moveData } from "./move-data.ts";
 import { addOldChainOptions } from "./old-chain.ts";
 import { reportFileOption } from "./report-file.ts";
+import { UndoneChanges } from "./undone-changes.ts";
 
 /** The line to print. `report` replaces that line in the report file. */
 type Outcome = string | { readonly text: string; readonly report: string };
@@ -53,6 +54,13 @@ async function saveAndReport(
   return options.reportFormat === "json" ? { text, report: JSON.stringify(result) } : text;
 }
 
+async function restoreAndWarn(options: ChainCopyOptions): Promise<Outcome> {
+  const undone = new UndoneChanges();
+  const text = await restoreChain({ ...options, undone });
+  process.stderr.write(signStateWarning(options) + undone.warning());
+  return text;
+}
+
 /** Adds `chain`; errors are CodedErrors for the caller to print. */
 export function addChainCommands(program: Command): void {
   const chain = program
@@ -80,11 +88,8 @@ export function addChainCommands(program: Command): void {
   const restore = add(
     "restore",
     "replace the chain with a verified copy of a backup",
-    restoreChain,
+    restoreAndWarn,
   );
-  restore.hook("postAction", () => {
-    process.stderr.write(signStateWarning(restore.opts<ChainCopyOptions>()));
-  });
   const allocations = add(
     "allocations",
     "print all balances after the last block, for the genesis of a new chain",

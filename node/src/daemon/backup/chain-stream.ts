@@ -70,8 +70,6 @@ export const About = Backup.pick({
   type: z.string(),
   nodeKey: hex(32),
   signature: hex(64),
-  /** Whether the node's database stores one certificate for a block. Absent from a backup of 0.2.0. */
-  singleCertificate: z.boolean().optional(),
 });
 export type About = z.infer<typeof About>;
 

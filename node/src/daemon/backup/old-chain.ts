@@ -6,15 +6,23 @@ import { join } from "node:path";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { type Command, Option } from "commander";
 import { endedWithinMerge } from "../../adapters/level-store/merge-trial.ts";
-import { type LevelDatabase, openDatabase, readRecord } from "../../adapters/level-store/reads.ts";
+import {
+  type LevelDatabase,
+  openDatabase,
+  readBlock,
+  readRecord,
+} from "../../adapters/level-store/reads.ts";
 import { markName } from "../../adapters/level-store/rebuild.ts";
 import { HeadRecord, HeightRecord, KEYS } from "../../adapters/level-store/records.ts";
+import type { UndoneChanges } from "./undone-changes.ts";
 
 export interface OldChainOptions {
   /** Set it aside in any case. */
   readonly keepOld?: boolean | undefined;
   /** Delete it in any case. */
   readonly deleteOld?: boolean | undefined;
+  /** Gets the later blocks of a chain that is set aside. */
+  readonly undone?: UndoneChanges | undefined;
 }
 
 export const addOldChainOptions = (command: Command): Command =>
@@ -42,18 +50,40 @@ export function asideName(directory: string, number = 1): string {
 export async function asideFor(
   old: string,
   restored: string,
-  { keepOld = false, deleteOld = false }: OldChainOptions,
+  { keepOld = false, deleteOld = false, undone }: OldChainOptions,
 ): Promise<string | undefined> {
   if (deleteOld || !existsSync(old)) return undefined;
-  return keepOld || (await mayHaveOtherBlocks(old, restored)) ? asideName(old) : undefined;
+  if (!keepOld && !(await mayHaveOtherBlocks(old, restored))) return undefined;
+  // Damage in the old chain must not fail the restore.
+  if (undone !== undefined && mayOpen(old))
+    await Promise.allSettled([addLaterBlocks(old, restored, undone)]);
+  return asideName(old);
+}
+
+/** Opening any other database could overwrite it, or end the process. */
+const mayOpen = (old: string): boolean =>
+  existsSync(join(old, "CURRENT")) && !existsSync(markName(old)) && !endedWithinMerge(old);
+
+/** Reads the old chain backwards, down to a block that the restored chain has or has pruned. */
+async function addLaterBlocks(old: string, restored: string, undone: UndoneChanges): Promise<void> {
+  await reading(restored, (restoredDb) =>
+    reading(old, (db) => {
+      const lowest = Math.max(baseOf(db), baseOf(restoredDb));
+      const { height: highest = 0 } = readRecord(db, KEYS.head, HeadRecord) ?? {};
+      for (let height = highest; height >= lowest; height--) {
+        const found = readBlock(db, height);
+        if (found === undefined) continue;
+        if (readRecord(restoredDb, KEYS.hash(found.certificate.blockHash), HeightRecord)) return;
+        undone.add(found.block);
+      }
+    }),
+  );
 }
 
 /** A database that cannot be read may have any block. */
 async function mayHaveOtherBlocks(old: string, restored: string): Promise<boolean> {
   if (readdirSync(old).length === 0) return false;
-  // Opening such a database could overwrite it, or end the process.
-  if (!existsSync(join(old, "CURRENT")) || existsSync(markName(old)) || endedWithinMerge(old))
-    return true;
+  if (!mayOpen(old)) return true;
   const found = await reading(old, (db) => ({
     head: readRecord(db, KEYS.head, HeadRecord),
     base: baseOf(db),
@@ -69,10 +99,13 @@ async function mayHaveOtherBlocks(old: string, restored: string): Promise<boolea
 
 const baseOf = (db: LevelDatabase): Height => readRecord(db, KEYS.base, HeightRecord)?.height ?? 1;
 
-async function reading<T>(directory: string, read: (db: LevelDatabase) => T): Promise<T> {
+async function reading<T>(
+  directory: string,
+  read: (db: LevelDatabase) => T | Promise<T>,
+): Promise<T> {
   const db = await openDatabase(directory);
   try {
-    return read(db);
+    return await read(db);
   } finally {
     await db.close();
   }

@@ -5,7 +5,6 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Readable } from "node:stream";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/verify";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
@@ -17,7 +16,6 @@ import { expect, it, onTestFinished } from "vitest";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { openDatabase, readRecord } from "../../adapters/level-store/reads.ts";
 import { KEYS, VersionRecord } from "../../adapters/level-store/records.ts";
-import { appendBlocks } from "../../backup/shipped/append-blocks.ts";
 import { readGenesis } from "../genesis-file.ts";
 import { finished } from "../open-chain.ts";
 import { restoreChain } from "./chain-copy.ts";
@@ -84,7 +82,7 @@ it("of rules version 2 has a vote, merged rewards and late precommits", async ()
 it.each([
   ["two-certificates", 8],
   ["backup", 9],
-])("%s of rules version 3 keeps its approvals and format %i in a restore", async (name, format) => {
+])("%s of rules version 3 and format %i is restored whole", async (name, format) => {
   const folder = unpack("rules-3-backup");
   const [backup, dataDir] = [join(folder, name), join(folder, "data")];
   const { head } = await replay(backup);
@@ -95,29 +93,5 @@ it.each([
   expect(head.validatorState.rules?.memberApprovals).toMatchObject([removal, removal]);
   await restoreChain({ dataDir, backup, genesisFile: join(backup, "genesis.json") });
   const formats = [await formatOf(join(backup, "chain")), await formatOf(join(dataDir, "chain"))];
-  expect(formats).toEqual([format, format]);
-});
-
-it("a database gets its new format with the last block before version 3", async () => {
-  const folder = unpack("rules-3-backup");
-  const { genesis, genesisHash } = readGenesis(join(folder, "backup/genesis.json")).choose(
-    undefined,
-  );
-  const whole = await openLevelStore({ directory: join(folder, "backup/chain") });
-  const since = whole.head()?.validatorState.rules?.active.since ?? 0;
-  const blocks = Array.from({ length: since - 1 }, (_, i) => whole.block(i + 1));
-  await finished((done) => whole.close(done));
-  const directory = join(folder, "chain");
-  const options = { params: ledgerParamsOf(genesis, genesisHash), prunedHeight: 0 };
-  const formats = [];
-  for (const some of [blocks.slice(0, -1), blocks.slice(-1)]) {
-    const store = await openLevelStore({ directory });
-    const { utxos, head } = genesisState(genesis, genesisHash);
-    if (store.head() === undefined)
-      await finished((done) => store.initialise(genesisHash, utxos, head, done));
-    await appendBlocks(store, Readable.from(some), options);
-    await finished((done) => store.close(done));
-    formats.push(await formatOf(directory));
-  }
-  expect(formats).toEqual([7, 9]);
+  expect(formats).toEqual([format, 9]);
 });

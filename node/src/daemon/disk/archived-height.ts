@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ARCHIVED_HEIGHT_FILE } from "@timecoin/sdk/node/archived-height";
+import { ARCHIVED_HEIGHT_FILE } from "@timecoin/runtime/daemon/archived-height";
 
 export class ArchivedHeight {
   readonly #path: string;

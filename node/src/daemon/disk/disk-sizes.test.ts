@@ -4,12 +4,11 @@ import {
   HISTORY_BYTES,
   OUTPUT_BYTES,
   PAYMENT_BYTES,
-} from "@timecoin/sdk/node/disk-sizes";
+} from "@timecoin/runtime/daemon/disk-sizes";
 import { expect, it } from "vitest";
 import { addedBytes, chainBytes, historyBytes } from "../../../test/measure-disk-sizes.ts";
 
-const ofBlocks = (validators: number) => () =>
-  chainBytes({ validators, blocks: 100, singleCertificate: true });
+const ofBlocks = (validators: number) => () => chainBytes({ validators, blocks: 100 });
 
 it.each([
   ["a block of 4 validators", blockBytes(4), ofBlocks(4)],

@@ -4,7 +4,7 @@
 import { join } from "node:path";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import * as z from "zod";
 import { isCausedByFullDisk } from "../../adapters/disk-full.ts";

@@ -3,7 +3,7 @@
 
 import { existsSync } from "node:fs";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { ClassicLevel } from "classic-level";
 import { isDiskFull } from "../../adapters/disk.ts";
 import {

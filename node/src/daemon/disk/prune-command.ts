@@ -2,8 +2,8 @@
 
 import { existsSync, writeFileSync } from "node:fs";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { ARCHIVED_HEIGHT_FILE } from "@timecoin/runtime/daemon/archived-height";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { ARCHIVED_HEIGHT_FILE } from "@timecoin/sdk/node/archived-height";
 import type { Command } from "commander";
 import { requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { diskSpaceAt } from "../../adapters/disk-reserve.ts";

@@ -5,7 +5,7 @@
 import { oldestEvidenceHeight } from "@timecoin/protocol/ledger/horizons";
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { Bases } from "../../adapters/level-store/pruning.ts";
 
 export type Retention = Pick<NodeConfig["store"], "retainBlocks" | "keepHeaders">;

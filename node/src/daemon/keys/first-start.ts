@@ -5,8 +5,8 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
-import { firstStartToken } from "@timecoin/sdk/node/first-start";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
+import { firstStartToken } from "@timecoin/runtime/daemon/first-start";
 import { readKeyReference, readSeedFile } from "../../adapters/signer/seed-file.ts";
 import { systemRandom } from "../../adapters/system-random.ts";
 import type { Driver } from "../../driver/driver.ts";

@@ -7,7 +7,7 @@ import { bondText, holdingsOf } from "@timecoin/protocol/consortium/difference";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { lockDataDir } from "../../adapters/data-dir-lock.ts";
 import { refuseIfMoved } from "../../adapters/move-markers.ts";
 import type { InitOutcome } from "../../adapters/signer/init-sign-state.ts";

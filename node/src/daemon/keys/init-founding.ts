@@ -11,6 +11,7 @@ import { nodesOf, type PartyEntry } from "@timecoin/protocol/consortium/party-en
 import { formatGenesis } from "@timecoin/protocol/genesis";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import {
   checkFounding,
   PUBLIC_FILE_MODE,
@@ -18,7 +19,6 @@ import {
   readPartyEntry,
 } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { systemDisk } from "../../adapters/disk.ts";
 import { readPublicKey } from "../../adapters/signer/seed-file.ts";
 import {

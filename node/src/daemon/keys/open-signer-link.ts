@@ -2,7 +2,7 @@
 // client's code is not loaded.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { readKeyReference, readSeedFile } from "../../adapters/signer/seed-file.ts";
 import type { SignerLink, SignerLinkOptions } from "../../adapters/signer/signer-link.ts";
 import { nextKeyFileOf } from "./open-signer.ts";
@@ -24,7 +24,7 @@ export async function openSignerLink(
     const reason = "keys.validatorKeyFile and keys.nextValidatorKeyFile name different signers";
     throw new CodedError("CONFIG_INVALID", reason, { action: "Give both keys to one signer." });
   }
-  const { SignerClient } = await import("@timecoin/sdk/node/signer-client");
+  const { SignerClient } = await import("@timecoin/runtime/signer/signer-client");
   const { SignerLink: Link } = await import("../../adapters/signer/signer-link.ts");
   const { seed } = readSeedFile(config.keys.nodeKeyFile);
   const client = new SignerClient({ address, identity: seed, timeoutMs: TIMEOUT_MS });

@@ -4,7 +4,7 @@
 import { rmSync } from "node:fs";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Height } from "@timecoin/protocol/types/chain";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { type FileSigner, openFileSigner } from "../../adapters/signer/file-signer.ts";
 import { type InitOutcome, initSignState } from "../../adapters/signer/init-sign-state.ts";
 import { guardNextKey } from "../../adapters/signer/next-key.ts";

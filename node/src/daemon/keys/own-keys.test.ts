@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { generateKeyPair, type KeyPair, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
-import { NodeConfigSchema } from "@timecoin/sdk/node/config";
+import { NodeConfigSchema } from "@timecoin/runtime/daemon/config";
 import { afterAll, beforeEach, expect, it } from "vitest";
 import { fakeGenesis, NODE, RICH, VALIDATOR } from "../../../test/fake-node.ts";
 import { checkOwnKeys } from "./own-keys.ts";

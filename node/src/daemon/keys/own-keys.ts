@@ -8,8 +8,8 @@ import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
 import type { Member } from "@timecoin/protocol/types/validator-state";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { foreignAccess } from "@timecoin/runtime/local-files";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { readKeyReference, readPublicKey } from "../../adapters/signer/seed-file.ts";
 import type { Log, Store } from "../../ports.ts";
 

@@ -1,5 +1,4 @@
-// The migration of data that the rules-0 build wrote (fixtures/README.md). The benchmark chain.migration kills it at
-// every write.
+// The migration of data that the rules-0 build wrote (fixtures/README.md).
 
 import { execFileSync } from "node:child_process";
 import {
@@ -27,7 +26,7 @@ import { outPointText } from "@timecoin/protocol/ledger/utxo-view";
 import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
 import type { OutPoint } from "@timecoin/protocol/types/chain";
 import { invariant, orThrow } from "@timecoin/protocol/types/errors";
-import { type NodeConfig, NodeConfigSchema } from "@timecoin/sdk/node/config";
+import { type NodeConfig, NodeConfigSchema } from "@timecoin/runtime/daemon/config";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { lockDataDir } from "../../adapters/data-dir-lock.ts";
 import { type LevelDatabase, openDatabase } from "../../adapters/level-store/reads.ts";
@@ -109,7 +108,7 @@ const setFormat = (version: number) => () =>
 it("gives the head that today's ledger computes from the old blocks, and changes only the database", async () => {
   const others = filesBut(/^(lock|chain\/)/);
   expect(await migrate()).toMatchObject({ format: 2 });
-  expect(await migrate()).toMatchObject({ format: 6 });
+  expect(await migrate()).toMatchObject({ format: 9 });
   expect(filesBut(/^(lock|chain\/)/)).toEqual(others);
   await withChain(({ store, genesis, genesisHash }) => {
     const first = genesisState(genesis, genesisHash);
@@ -213,13 +212,27 @@ describe.each([
   });
 });
 
+it.each([
+  ["during the copy", false, [".migrating-scratch", ".migrating"]],
+  ["after its renames", true, [".format-2"]],
+  ["while it deletes the original", true, [".migrating-scratch"]],
+])("killed %s, ends with one whole database the next time", async (_, isSwapped, leftovers) => {
+  const original = join(folder, "original");
+  cpSync(chain, original, { recursive: true });
+  if (isSwapped) await migrate();
+  for (const end of leftovers) cpSync(original, chain + end, { recursive: true });
+  await migrate();
+  expect(await lastHash()).toBe(facts.blockHash);
+  expect(readdirSync(dataDir).filter((name) => name.startsWith("chain"))).toEqual(["chain"]);
+});
+
 it("makes a copy of the old database a backup that is proven and restored", async () => {
   const backup = join(folder, "backup");
   cpSync(chain, join(backup, "chain"), { recursive: true });
   const options = { dataDir, genesisFile, backup };
   await expect(checkBackup(options)).rejects.toThrow(/backup\/chain: format 2.*`timed migrate`/);
   expect(await migrateBackup(backup, readGenesis(genesisFile))).toMatchObject({ format: 2 });
-  expect(await migrateBackup(backup, readGenesis(genesisFile))).toMatchObject({ format: 6 });
+  expect(await migrateBackup(backup, readGenesis(genesisFile))).toMatchObject({ format: 9 });
   expect(await restoreChain(options)).toContain(facts.blockHash);
   expect(await lastHash()).toBe(facts.blockHash);
 });

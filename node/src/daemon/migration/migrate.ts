@@ -9,16 +9,13 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { formatGenesis } from "@timecoin/protocol/genesis";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { lockDataDir, requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { replaceDurably, systemDisk } from "../../adapters/disk.ts";
 import { refuseIfHalted } from "../../adapters/halt-marker.ts";
 import { type Found, inspectStore, migrateStore } from "../../adapters/level-store/migration.ts";
 import { isMigrationUnfinished } from "../../adapters/level-store/rebuild.ts";
-import {
-  MIGRATED_FORMAT_VERSION,
-  RULES_FORMAT_VERSION,
-} from "../../adapters/level-store/records.ts";
+import { FORMAT_VERSION, MIGRATED_FORMAT_VERSION } from "../../adapters/level-store/records.ts";
 import type { Log } from "../../ports.ts";
 import { checkBackupFormat, checkDataFormats } from "../data-formats.ts";
 import { type GenesisReadings, hashesOf, readGenesis } from "../genesis-file.ts";
@@ -76,7 +73,7 @@ export const wasMigrated = ({ format }: Found): boolean => format === MIGRATED_F
 export function describeMigration(folder: string, found: Found): string {
   if (found.format === undefined) return `${folder} has no chain: nothing to migrate`;
   return wasMigrated(found)
-    ? `${folder}: migrated from format ${found.format} to ${RULES_FORMAT_VERSION}`
+    ? `${folder}: migrated from format ${found.format} to ${FORMAT_VERSION}`
     : `${folder} is current (format ${found.format}): nothing to migrate`;
 }
 

@@ -1,6 +1,6 @@
 // In-memory validators whose genesis has a state.
 
-import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/internal/ledger/inheritance";
+import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
 import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { expect, it, vi } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";

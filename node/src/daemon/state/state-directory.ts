@@ -3,17 +3,17 @@
 
 import { join } from "node:path";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeStateChunk } from "@timecoin/protocol/codec/state-chunk";
 import type { InheritedState } from "@timecoin/protocol/genesis";
-import { decodeStateChunk } from "@timecoin/protocol/internal/codec/state-chunk";
 import {
   type StateSummary,
   StateSummarySchema,
   stateOf,
-} from "@timecoin/protocol/internal/genesis/inherited-state";
-import { chunkHashOf } from "@timecoin/protocol/internal/ledger/inheritance";
-import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
+} from "@timecoin/protocol/genesis/inherited-state";
+import { chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, faultsOf, reasonOf } from "@timecoin/protocol/types/errors";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import {
   refuseOtherVersion,
   STORED_FORMATS,

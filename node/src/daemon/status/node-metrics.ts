@@ -2,7 +2,7 @@
 
 import { MESSAGE_TYPES } from "@timecoin/protocol/codec/frames";
 import type { Genesis } from "@timecoin/protocol/genesis";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { diskSpaceAt } from "../../adapters/disk-reserve.ts";
 import type { Log, Metrics } from "../../ports.ts";

@@ -148,7 +148,6 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
     ...lifecycle.storage,
     lastCommitAtMs: lifecycle.lastCommitAtMs,
     draining: lifecycle.draining,
-    halted: null,
     faults: lifecycle.faults,
   };
 }

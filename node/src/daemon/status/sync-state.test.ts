@@ -24,7 +24,6 @@ function peers(...claims: readonly (readonly [index: number, height: number])[])
       address,
       outbound: true,
       connectedAtMs: 0,
-      version: 2,
     });
     book.claim(id, { height, baseHeight: 1, blockHash: nodeKey });
   }

@@ -9,7 +9,7 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { chunkCountOf } from "@timecoin/protocol/types/snapshot";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { type Bases, isBelow } from "../../adapters/level-store/pruning.ts";

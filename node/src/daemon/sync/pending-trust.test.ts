@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { DriverNetwork, TEST_CONFIG } from "../../../test/driver-network.ts";
 import { openTrust } from "./pending-trust.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import * as z from "zod";
 import { replaceDurably, systemDisk } from "../../adapters/disk.ts";
 import type { TrustedBlock } from "../../driver/sync/snapshots/trusted-links.ts";

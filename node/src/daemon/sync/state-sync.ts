@@ -5,7 +5,7 @@ import { realpathSync } from "node:fs";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import { diskSpaceAt } from "../../adapters/disk-reserve.ts";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
@@ -68,8 +68,8 @@ export async function joinBySnapshot(options: JoinOptions): Promise<LevelStore> 
   }
   await finished((done) => store.close(done));
   swapInRestored(directory);
-  const { audit, singleCertificate = sink.hasRules } = config.store;
-  const restored = await openLevelStore({ directory, genesisHash, audit, singleCertificate });
+  const { audit } = config.store;
+  const restored = await openLevelStore({ directory, genesisHash, audit });
   log.info({ height: restored.head()?.height, base: restored.base() }, "joined by snapshot");
   return restored;
 }
@@ -134,8 +134,6 @@ class DatabaseSink implements SnapshotSink {
   readonly #spareBytes: number;
   #database: RestoredDatabase;
   #last: Promise<void> = Promise.resolve();
-  /** Whether the finished state names its rules. */
-  hasRules = false;
 
   constructor(
     database: RestoredDatabase,
@@ -168,7 +166,6 @@ class DatabaseSink implements SnapshotSink {
   }
 
   finish(...[head, done]: Parameters<SnapshotSink["finish"]>): void {
-    this.hasRules = head.validatorState.rules !== undefined;
     this.#next(() => this.#database.finish(head), done);
   }
 

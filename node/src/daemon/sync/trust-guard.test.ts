@@ -2,15 +2,14 @@
 // they begin the chain again with their old keys. On that fork nobody has ever left.
 
 import { readFileSync } from "node:fs";
-import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { exitPayload } from "@timecoin/protocol/crypto/member-request";
 import { trustPeriodOf } from "@timecoin/protocol/ledger/light-client";
-import { sampleGenesis, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import { sampleGenesis } from "@timecoin/protocol/test/ledger-fixtures";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { beforeAll, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
+import { spend } from "../../../test/faulty-validators.ts";
 
 /** With a block each 50 ms at the fastest, a block is trusted for 2 s. An idle chain makes one each 200 ms. */
 const EVIDENCE_AGE = 60;
@@ -26,14 +25,10 @@ const honest = network.at(3);
 const thieves = network.nodes.slice(0, 3);
 
 function sendExit(index: number): void {
-  const { key, address } = walletOf(index);
-  const { outPoint, value } = network.coinOf(index);
-  const payload = exitPayload(network.keyOf(index), network.genesisHash, outPoint);
-  const outputs = [{ value: value - 20_000n, address }];
-  const body = { version: 1, inputs: [outPoint], outputs, payload };
-  const signature = key.sign(txSignBytes(network.genesisHash, txidOf(body)));
-  const witnesses = [{ publicKey: key.publicKey, signature }];
-  expect(honest.node.driver.submit({ body, witnesses })).toMatchObject({ ok: true });
+  const coin = network.coinOf(index);
+  const payload = exitPayload(network.keyOf(index), network.genesisHash, coin.outPoint);
+  const tx = spend(network, index, [coin], { fee: 20_000n, payload });
+  expect(honest.node.driver.submit(tx)).toMatchObject({ ok: true });
 }
 
 /** A new full node that reaches only the thieves, or only the honest one. */

@@ -8,7 +8,7 @@ import { trustPeriodOf } from "@timecoin/protocol/ledger/light-client";
 import type { BlockHeader, UnixMs } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { blockVersionOf, rulesVersionOf } from "@timecoin/protocol/types/rules";
-import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { DurableSigner, Log } from "../../ports.ts";
 import { parseTrust, requireTrusted } from "./trusted-block.ts";

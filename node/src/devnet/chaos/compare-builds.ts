@@ -3,18 +3,18 @@
 
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
+import { type Comparison, comparisonOf } from "@timecoin/chaos/compare/comparison";
+import { COMPARISON_FILES } from "@timecoin/chaos/compare/files/comparison-files";
+import { FAILED_START, type Run, SIDES, type Side } from "@timecoin/chaos/compare/run";
+import { runPairs } from "@timecoin/chaos/compare/run-pairs";
+import { readStoredRuns } from "@timecoin/chaos/compare/stored-runs";
 import { readExperiment, reportDirectory } from "@timecoin/chaos/experiment-file";
-import { type Comparison, comparisonOf } from "@timecoin/chaos/internal/compare/comparison";
-import { COMPARISON_FILES } from "@timecoin/chaos/internal/compare/files/comparison-files";
-import { FAILED_START, type Run, SIDES, type Side } from "@timecoin/chaos/internal/compare/run";
-import { runPairs } from "@timecoin/chaos/internal/compare/run-pairs";
-import { readStoredRuns } from "@timecoin/chaos/internal/compare/stored-runs";
 import type { RunName } from "@timecoin/chaos/verdict/report";
 import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
-import { RULES_OF_OTHER_BUILDS, timedProgramOf } from "../timed-program.ts";
+import { timedProgramOf } from "../timed-program.ts";
 import { buildArgument, pathArgument, programIn } from "./replay.ts";
 import { type DevnetRunOptions, makeParents, removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
 
@@ -168,7 +168,6 @@ export async function compareOnDevnets(options: DevnetOptions): Promise<CompareR
         randomBytes: options.randomBytes,
         directory: own,
         timedEntry: builds[side].entry,
-        rulesVersion: RULES_OF_OTHER_BUILDS,
       },
     );
     say([finished?.outcome ?? "stopped", ...(finished?.reasons.slice(0, 1) ?? [])].join(": "));

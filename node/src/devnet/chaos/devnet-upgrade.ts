@@ -1,8 +1,8 @@
 // The program to which a devnet's members are upgraded. Only the command line names it, because an experiment's file
 // may come from anyone.
 
-import { hasUpgrade } from "@timecoin/chaos/internal/plan/upgrade";
 import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
+import { hasUpgrade } from "@timecoin/chaos/plan/upgrade";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { DevnetPlan } from "../devnet-plan.ts";
 import type { NodeProcess } from "../node-process.ts";

@@ -3,14 +3,14 @@
 
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { Application } from "@timecoin/chaos/application/application";
 import { readExperiment, reportDirectory } from "@timecoin/chaos/experiment-file";
-import { Application } from "@timecoin/chaos/internal/application/application";
-import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/internal/verdict/application";
+import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/verdict/application";
 import type { Report, RunName } from "@timecoin/chaos/verdict/report";
 import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-files";
-import type { ApplicationCommand } from "@timecoin/runtime/internal/application-options";
+import type { ApplicationCommand } from "@timecoin/runtime/application-options";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
-import { RULES_OF_OTHER_BUILDS, timedProgramOf } from "../timed-program.ts";
+import { timedProgramOf } from "../timed-program.ts";
 import { buildArgument, pathArgument, programIn } from "./replay.ts";
 import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
 
@@ -87,7 +87,6 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
     const seen = await runOnDevnet({
       ...network,
       upgradeTo,
-      rulesVersion: (timed ?? upgradeTo) === undefined ? undefined : RULES_OF_OTHER_BUILDS,
       basePort: options.basePort,
       sharesProcesses: options.sharesProcesses,
       application,

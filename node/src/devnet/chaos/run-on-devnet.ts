@@ -4,21 +4,21 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { requireRules } from "@timecoin/chaos/alert-watch";
+import type { Application } from "@timecoin/chaos/application/application";
+import { fundNewKey } from "@timecoin/chaos/application/funded-key";
 import type { ChaosNetwork } from "@timecoin/chaos/chaos-network";
 import { type BegunStep, runExperiment } from "@timecoin/chaos/experiment-run";
-import type { Application } from "@timecoin/chaos/internal/application/application";
-import { fundNewKey } from "@timecoin/chaos/internal/application/funded-key";
-import { withTested } from "@timecoin/chaos/internal/live/with-tested";
-import { checkSharedProcesses } from "@timecoin/chaos/internal/plan/own-process";
 import { ChainReader } from "@timecoin/chaos/live/chain-reader";
 import { LiveNetwork } from "@timecoin/chaos/live/live-network";
 import type { UrlOf } from "@timecoin/chaos/live/member-host";
 import { NodeFaults } from "@timecoin/chaos/live/node-faults";
 import { PrometheusAlerts } from "@timecoin/chaos/live/prometheus-alerts";
+import { withTested } from "@timecoin/chaos/live/with-tested";
 import { timesOf } from "@timecoin/chaos/plan/changes";
 import { checkPlan } from "@timecoin/chaos/plan/check-plan";
 import { type ExperimentSpec, meshFaultsOf } from "@timecoin/chaos/plan/experiment";
 import type { Member } from "@timecoin/chaos/plan/member";
+import { checkSharedProcesses } from "@timecoin/chaos/plan/own-process";
 import { inRegions } from "@timecoin/chaos/plan/targets";
 import { SYSTEM_CLOCK } from "@timecoin/chaos/system-clock";
 import type { Observations } from "@timecoin/chaos/verdict/observations";
@@ -58,8 +58,6 @@ export interface DevnetRunOptions extends UpgradeOptions {
   readonly validators: number;
   /** Several validators run in each process. */
   readonly sharesProcesses?: boolean | undefined;
-  /** The newest by default. */
-  readonly rulesVersion?: number | undefined;
   /** Directory for the devnet's files. It must not exist yet. */
   readonly directory: string;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
@@ -105,7 +103,7 @@ const needsNames = ({ steps }: ExperimentSpec): boolean =>
   steps.some(({ faults }) => faults.some(({ dns }) => dns !== undefined));
 
 function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): DevnetPlan {
-  const { directory, randomBytes, rulesVersion = NEWEST_RULES } = options;
+  const { directory, randomBytes } = options;
   makeFolder(directory);
   return writeDevnet({
     directory,
@@ -114,7 +112,7 @@ function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): Devne
     accounts: ACCOUNTS,
     amount: AMOUNT,
     logLevel: LOG_LEVEL,
-    parameters: { faultInjection: true, rulesVersion },
+    parameters: { faultInjection: true, rulesVersion: NEWEST_RULES },
     randomBytes,
     nowMs: Date.now(),
   });

@@ -10,7 +10,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer, Store } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
-import { PARTS_VERSION, partsOf } from "./block-parts.ts";
+import { partsOf } from "./block-parts.ts";
 import type { ResponseQuota } from "./response-quota.ts";
 
 export interface BlockBodiesOptions {
@@ -45,8 +45,7 @@ export class BlockBodies {
       }
       transactions.push(tx);
     }
-    const readsParts = block !== undefined && peer.version >= PARTS_VERSION;
-    const parts = readsParts ? partsOf(block, request.indices) : [];
+    const parts = block === undefined ? [] : partsOf(block, request.indices);
     if (parts.length > 1) quota.respond(peer, ...parts);
     else quota.respond(peer, { type: "blockTxs", requestId: request.requestId, transactions });
   }

@@ -21,23 +21,20 @@ type Send = (message: Message, delayMs?: number) => void;
 
 interface SceneOptions {
   readonly delayMs?: number;
-  /** The peer protocol of each node. */
-  readonly versions?: readonly number[];
   readonly payments?: number;
   /** Sends part number `nth` of the leader to `others[to]`, or does not. */
   readonly onPart?: (part: Part, send: Send, at: { nth: number; to: number }) => void;
 }
 
 /** Four validators that begin a height. Only its leader has payments, and the others get them only with its block. */
-function scene({ delayMs = 2, versions = [], payments = PAYMENTS, onPart }: SceneOptions = {}) {
+function scene({ delayMs = 2, payments = PAYMENTS, onPart }: SceneOptions = {}) {
   const network = new DriverNetwork({
     coins: PAYMENTS,
     parameters: { emptyBlockIntervalMs: 2_000, minBlockMs: 2_000, messageDelayMs: 5_000 },
     delayMs: () => delayMs,
   });
   const sent: { readonly message: Message; readonly to: string; readonly atMs: number }[] = [];
-  for (const [index, node] of network.nodes.entries()) {
-    node.peerVersion = versions[index];
+  for (const node of network.nodes) {
     intercept(node, (message, id, send) => {
       if (message.type === "txIds" || message.type === "forwardedTxs") return;
       sent.push({ message, to: id, atMs: network.clock.monotonicMs() });
@@ -89,7 +86,7 @@ describe("a large block", () => {
     expect(decide()).toEqual(IN_ROUND_0);
     expect(results(others, "parts")).toEqual([1, 1, 1]);
     expect(sentOf("blockPart")).toHaveLength(3 * PARTS);
-    expect([...sentOf("getBlockTxs"), ...sentOf("proposing")]).toEqual([]);
+    expect(sentOf("getBlockTxs")).toEqual([]);
   });
 
   it("is split as soon as a part is full", () => {
@@ -117,20 +114,6 @@ describe("a large block", () => {
     expect(decide().round).toBe(0);
     expect(results(others, "asked")).toEqual([1, 1, 1]);
     expect([sentOf("blockPart").length, sentOf("blockTxs").length]).toEqual([6, 0]);
-  });
-
-  it.each([
-    { version: 3, payments: PAYMENTS, types: [] },
-    { version: 4, payments: PAYMENTS, types: ["proposing"] },
-    { version: 6, payments: PAYMENTS, types: ["proposing"] },
-    { version: 6, payments: 8, types: ["compactProposal", "blockTxs"] },
-  ])("reaches peers of version $version in frames that they know: $types", (row) => {
-    const { version, payments } = row;
-    const { network, sentOf, decide } = scene({ payments, versions: [version, 7, version, 7] });
-    expect(decide()).toEqual({ round: 0, payments });
-    const older = new Set([0, 2].map((index) => network.at(index).options.id));
-    const types = ["proposing", "compactProposal", "blockTxs", "blockPart"] as const;
-    expect(types.filter((type) => sentOf(type).some(({ to }) => older.has(to)))).toEqual(row.types);
   });
 });
 

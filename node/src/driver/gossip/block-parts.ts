@@ -7,9 +7,6 @@ import { invariant } from "@timecoin/protocol/types/errors";
 import { BLOCK_PART_BYTES } from "@timecoin/protocol/types/limits";
 import type { MessageOf } from "../feature.ts";
 
-/** The first peer protocol with `blockPart`. */
-export const PARTS_VERSION = 7;
-
 /** The transactions at these ascending positions. Each part but the last has at least BLOCK_PART_BYTES. */
 export function partsOf(
   block: Block,

@@ -11,7 +11,6 @@ interface Setting {
   /** Of a ping long ago. */
   readonly firstRoundTripMs?: number;
   readonly blockWorkMs?: number;
-  readonly version?: number;
   readonly absent?: readonly number[];
   readonly self?: number;
   readonly slow?: number;
@@ -20,10 +19,10 @@ interface Setting {
 
 /** Validator r leads round r, and has the peer id "vr". By default this node is the last. */
 function collectorsOf(setting: Setting): Collectors {
-  const { count, voteRelay = "auto", roundTripMs = 1, version = 4, absent = [] } = setting;
+  const { count, voteRelay = "auto", roundTripMs = 1, absent = [] } = setting;
   const { self = count - 1, firstRoundTripMs = roundTripMs, blockWorkMs = 0 } = setting;
   const roundTripsMs = [firstRoundTripMs, ...Array<number>(9).fill(roundTripMs)];
-  const { context, peers } = linkedSet({ count, self, version, roundTripsMs, unlinked: absent });
+  const { context, peers } = linkedSet({ count, self, roundTripsMs, unlinked: absent });
   const { leaderOrder } = context;
   const collectors = new Collectors({
     voteRelay,
@@ -82,14 +81,6 @@ describe("Collectors", () => {
     expect([collectors.isSkipped(0), collectors.isSkipped(1)]).toEqual([isSkipped, false]);
     collectors.entered(linkedSet({ count: setting.count, self: 1 }).context);
     expect(collectors.isSkipped(0)).toBe(false);
-  });
-
-  it("gives a peer of version 3 only the votes that it relays itself", () => {
-    expect(collectorsOf({ count: 16, version: 3 }).linksFor(0)).toBeUndefined();
-    const large = { count: 32, version: 3 };
-    expect(collectorsOf(large).linksFor(0)).toEqual(["v0"]);
-    expect(collectorsOf(large).linksFor(1)).toBeUndefined();
-    expect(collectorsOf({ ...large, absent: [0] }).linksFor(0)).toBeUndefined();
   });
 
   it("serves as the leader wherever others may relay", () => {

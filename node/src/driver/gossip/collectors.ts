@@ -28,8 +28,6 @@ export type VoteRelayMode = "mesh" | "leader" | "auto";
 /** On links with a shorter round trip, the relay's two further delays cost less than the mesh's frames. */
 export const FAST_ROUND_TRIP_MS = 20;
 const SUBSTITUTES = 2;
-/** An older peer collects only in round 0 as its leader, and under `auto` only in a large set. */
-const COLLECTOR_VERSION = 4;
 
 export interface CollectorsOptions extends CoreSharing {
   readonly voteRelay: VoteRelayMode;
@@ -42,8 +40,6 @@ export interface CollectorsOptions extends CoreSharing {
 
 export class Collectors {
   readonly #options: CollectorsOptions;
-  /** Whether the mode and the size of the set turn the relay on, for peers of every version. */
-  #isAlwaysOn = false;
   #isOn = false;
   #nilRound: Round | undefined;
 
@@ -61,9 +57,9 @@ export class Collectors {
     const { voteRelay: mode } = this.#options;
     const { length } = context.validators;
     this.#nilRound = undefined;
-    this.#isAlwaysOn = mode === "leader" || (mode === "auto" && isLargeSet({ length }));
     this.#isOn =
-      this.#isAlwaysOn ||
+      mode === "leader" ||
+      (mode === "auto" && isLargeSet({ length })) ||
       (mode === "auto" && length >= RELAY_VALIDATORS && this.#hasFastQuorum(context));
   }
 
@@ -109,10 +105,7 @@ export class Collectors {
     const { self } = this.#options.core.context;
     const collectors = this.#of(round);
     if (collectors.some((index) => this.#options.slowLeaders.isSlow(index))) return undefined;
-    const anyVersion = this.#isAlwaysOn && round === 0 && !this.isSkipped(round);
-    const links = this.#linksTo(collectors).filter(
-      ({ version }) => anyVersion || version >= COLLECTOR_VERSION,
-    );
+    const links = this.#linksTo(collectors);
     const isServed = links.length > 0 || (self !== undefined && collectors.includes(self));
     return isServed ? links.map(({ id }) => id) : undefined;
   }

@@ -267,19 +267,13 @@ describe("what it costs", () => {
     expect(reportsSent(network.nodes)).toBe(0);
   });
 
-  it.each([
-    [1, false],
-    [2, true],
-  ])("on links of version %i, a stall sends reports: %s", (version, isSent) => {
+  it("is a report sent during a stall", () => {
     const { network } = new ShapedNetwork(4);
     const up = network.nodes.slice(0, 2);
-    for (const node of up) {
-      node.peerVersion = version;
-      network.start(node);
-    }
+    network.start(...up);
     network.run(20_000);
     const reach = { direction: "out", type: "reach" };
-    expect(counted(up, "p2p_messages_total", reach) > 0).toBe(isSent);
+    expect(counted(up, "p2p_messages_total", reach)).toBeGreaterThan(0);
   });
 
   it("is nothing forwarded in a mesh with f down", () => {

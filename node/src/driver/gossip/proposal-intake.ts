@@ -19,7 +19,6 @@ import {
 } from "../chain/verify-message.ts";
 import type { CoreLoop } from "../core/core-loop.ts";
 import { isRefused } from "../peers/penalties.ts";
-import type { RuleSupport } from "../peers/rule-support.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { Pace } from "../timing/pacing.ts";
 import type { Timing } from "../timing/timing.ts";
@@ -31,8 +30,6 @@ import {
 } from "./compact-proposals.ts";
 import type { KnownMessages } from "./known-messages.ts";
 
-const UNSUPPORTED = "not every validator is known to support the first vote on the rules";
-
 type CompactProposal = Extract<Message, { type: "compactProposal" }>;
 
 export interface ProposalIntakeOptions extends CompactProposalsOptions {
@@ -42,7 +39,6 @@ export interface ProposalIntakeOptions extends CompactProposalsOptions {
 
   readonly forks: Pick<ForkWatch, "past">;
 
-  readonly support: Pick<RuleSupport, "mayPrevote">;
   readonly pool: Pick<DriverPool, "get" | "refuseJoin">;
   readonly pace: Pick<Pace, "received">;
   readonly loop: Pick<CoreLoop, "feed">;
@@ -138,11 +134,11 @@ export class ProposalIntake implements ProposalSink {
    * polka or a commit.
    */
   #whyIgnored({ proposal, block, polc }: ProposalMessage): string | undefined {
-    const { support, pool, known } = this.#options;
+    const { pool, known } = this.#options;
     if (polc !== undefined || known.awaits(proposal)) return undefined;
     for (const tx of block.transactions) {
       if (countsOf(tx).payloadBytes === 0) continue;
-      const reason = support.mayPrevote(tx) ? pool.refuseJoin(tx) : UNSUPPORTED;
+      const reason = pool.refuseJoin(tx);
       if (reason !== undefined) return reason;
     }
     return undefined;

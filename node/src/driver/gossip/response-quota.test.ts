@@ -20,7 +20,6 @@ const peerOf = (i: number): Peer => ({
   address: "",
   outbound: true,
   connectedAtMs: 0,
-  version: 2,
 });
 
 /** Four validators and one other peer are linked; every response has `link.bytes`, 0: it is not taken. */

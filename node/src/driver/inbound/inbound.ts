@@ -8,7 +8,6 @@ import type { Gossip } from "../gossip/gossip.ts";
 import type { Heartbeat } from "../peers/heartbeat.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { decodeOrPenalize, type Penalize } from "../peers/penalties.ts";
-import type { RuleSupport } from "../peers/rule-support.ts";
 import { heightOf, isOfVoters } from "../peers/voter-links.ts";
 import type { Safety } from "../safety/safety.ts";
 import type { Sync } from "../sync/sync.ts";
@@ -26,7 +25,6 @@ export interface InboundOptions {
   readonly sync: Sync;
   readonly roundTrips: RoundTrips;
   readonly heartbeat: Heartbeat;
-  readonly support: RuleSupport;
 }
 
 export class Inbound {
@@ -83,11 +81,9 @@ export class Inbound {
         return sync.onMessage(sender, message);
       case "heightReports":
         return safety.onMessage(sender, message);
-      case "proposing":
-        // Peers of versions 4 to 6 send it. An announcement proves nothing, so it earns no time.
-        return undefined;
       case "ruleSupport":
-        return this.#options.support.onMessage(sender, message);
+        // Only validators of 0.3.0 send it, and they need no response.
+        return undefined;
       case "ping":
       case "pong":
         return roundTrips.onMessage(sender, message);

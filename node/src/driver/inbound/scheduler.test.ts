@@ -11,7 +11,6 @@ const PEER: Peer = {
   nodeKey: new Uint8Array(32),
   role: "full",
   address: "p@host:1",
-  version: 1,
   outbound: false,
   connectedAtMs: 0,
 };

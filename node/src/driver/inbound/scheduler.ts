@@ -32,10 +32,7 @@ const PENALTIES = {
   load: { severity: "load", points: 1, reason: "frames that are dropped: load" },
   /** An honest peer sends a few at most: responses to requests on a link that has since been replaced. */
   unsolicited: { severity: "misbehavior", points: 5, reason: "answers that nobody asked for" },
-  /**
-   * A follower of version 0.1 sends a certificate for each height, and so does a validator that has not yet seen
-   * its own exit. So this costs almost nothing.
-   */
+  /** A validator that has not yet seen its own exit still votes at each height. So this costs almost nothing. */
   notValidator: { severity: "load", points: 0.01, reason: "frames that are dropped: notValidator" },
 } as const satisfies Record<string, ScoredPenalty>;
 

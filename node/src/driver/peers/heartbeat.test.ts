@@ -134,19 +134,12 @@ describe("eleven validators that relay their votes", () => {
     expect(pinged).toHaveLength(10);
   });
 
-  it("send each height to a full node and to a validator of version 3", () => {
+  it("send each height to a full node, but not to a validator", () => {
     const network = relaying(undefined, 1);
-    const [node, old, current, full] = [0, 1, 2, 11].map((index) => network.at(index)) as [
-      TestNode,
-      TestNode,
-      TestNode,
-      TestNode,
-    ];
-    Object.assign(linkOf(node, old)?.peer ?? {}, { version: 3 });
+    const [node, validator, full] = [network.at(0), network.at(2), network.at(11)];
     network.untilHeight(4);
     network.run(10);
-    const named = [old, current, full].map((to) => linkOf(to, node)?.namedBlock?.height);
-    expect(named).toEqual([4, 0, 4]);
+    expect([validator, full].map((to) => linkOf(to, node)?.namedBlock?.height)).toEqual([0, 4]);
   });
 
   it("send the next height, once, to a validator that reports an old one", () => {

@@ -2,7 +2,7 @@
 // (docs/design/peers.md#statuses). With the addresses, a node needs only a few peers to start from.
 //
 // Validators get as little of this as they need, because every consensus message shows its sender's height too:
-// - After a block that was relayed to all, only those that lag get a status, and those of an older version.
+// - After a block that was relayed to all, only those that lag get a status.
 // - Each beat goes to a few of them in turn. While the chain is not healthy, or many links are new, it goes to all, or
 //   to a third of a large set: timeouts and the clock guard need new samples then. While a large set makes its first
 //   links, it goes to one, and to those that have had none for a minute, because a node closes a link that stays silent.
@@ -35,8 +35,6 @@ const NEW_LINK_MS = 30_000;
 const BEATS_PER_ADDRESS_LIST = 12;
 /** A validator of a large set sends addresses on this many first links, and then on one in as many. */
 const LINKS_PER_EXCHANGE = 8;
-/** The first version of the peer protocol that takes a sender's height from its consensus messages. */
-const IMPLIED_HEIGHT_VERSION = 4;
 
 /** In how many beats all validator links get one: on a healthy chain, and otherwise. */
 const slowTurns = (links: number): number =>
@@ -147,13 +145,11 @@ export class Heartbeat implements Feature<"peers"> {
   }
 
   #needingStatus(): readonly PeerState[] {
-    const { peers, chain } = this.#options;
-    const turn = chain.head.height + (chain.selfIndex ?? 0);
-    const turns = fastTurns(peers.validators().length);
-    return peers.all().filter(({ peer, validatorIndex }) => {
-      if (validatorIndex === undefined || this.#lagging.has(peer.id)) return true;
-      return peer.version < IMPLIED_HEIGHT_VERSION && (turn + validatorIndex) % turns === 0;
-    });
+    return this.#options.peers
+      .all()
+      .filter(
+        ({ peer, validatorIndex }) => validatorIndex === undefined || this.#lagging.has(peer.id),
+      );
   }
 
   #beat(): void {

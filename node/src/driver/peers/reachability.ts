@@ -20,8 +20,6 @@ import type { PeerBook, PeerState } from "./peer-book.ts";
 
 /** A link that was quiet for less than this is not silent, however short the rounds are. */
 const SILENT_MS = 1_000;
-/** Nodes of the rules-0 build speak version 1, and ban the sender of a report. */
-const REACH_VERSION = 2;
 /** In a new network of more, the first node has its quorum long before the last one. */
 const SLOW_START_VALIDATORS = 50;
 const FORWARDERS = 4;
@@ -34,7 +32,7 @@ export interface ReachabilityOptions extends CoreSharing {
   readonly chain: ChainState;
   readonly peers: PeerBook;
   readonly signer?: Pick<DurableSigner, "isLost"> | undefined;
-  readonly outbound: Pick<Outbound, "to" | "toEach">;
+  readonly outbound: Pick<Outbound, "to" | "toValidators">;
 }
 
 export class Reachability {
@@ -67,7 +65,7 @@ export class Reachability {
   connected(peer: Peer): void {
     this.heard(peer.id);
     this.#linking.linked();
-    if (this.#reported === "" || peer.version < REACH_VERSION) return;
+    if (this.#reported === "") return;
     this.#options.outbound.to(peer.id, { type: "reach", missing: this.#unheard() });
   }
 
@@ -242,10 +240,7 @@ export class Reachability {
     if (key === "" && this.#reported === "") return;
     this.#reported = key;
     this.#reportedAtMs = this.#options.clock.monotonicMs();
-    const takers = this.#options.peers
-      .all()
-      .filter(({ peer, isVoter }) => isVoter && peer.version >= REACH_VERSION);
-    this.#options.outbound.toEach(takers, { type: "reach", missing });
+    this.#options.outbound.toValidators({ type: "reach", missing });
   }
 }
 

@@ -29,7 +29,7 @@ describe("Warnings", () => {
     expect(lines.slice(6)).toEqual([
       {
         level: "warn",
-        fields: { who: "a", omitted: 97, unsaid: 97 },
+        fields: { who: "a", omitted: 97 },
         text: "bad (and more of these in a minute)",
       },
     ]);
@@ -45,7 +45,7 @@ describe("Warnings", () => {
     clock.advance(60_000);
     warnings.check();
     expect(lines.slice(67).map(({ fields }) => fields)).toEqual([
-      { who: "others", omitted: 10_000 - 67, unsaid: 10_000 - 67 },
+      { who: "others", omitted: 10_000 - 67 },
     ]);
   });
 });

@@ -39,9 +39,7 @@ export class Warnings {
     for (const { source, level, text, omitted } of this.#throttle.expire(
       this.#clock.monotonicMs(),
     )) {
-      // `unsaid` is the deprecated name of `omitted`.
-      const fields = { who: source, omitted, unsaid: omitted };
-      this.#log[level](fields, `${text} (and more of these in a minute)`);
+      this.#log[level]({ who: source, omitted }, `${text} (and more of these in a minute)`);
     }
   }
 

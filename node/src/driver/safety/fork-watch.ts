@@ -8,8 +8,12 @@
 //
 // A peer's status may name a block that differs from ours. This is only a claim, and that peer is the claimer. The
 // node asks the claimer, and some other peers, for the block with its certificate. A claimer that does not show the
-// certificate, or does not respond, is penalized for breaking the protocol. Only a verified certificate stops the
-// node.
+// certificate, or does not respond, is penalized for breaking the protocol.
+//
+// If the claimer's block names other validators than ours, its certificate cannot be verified, and the node searches
+// for an earlier block that can (fork-search.ts). That block may be pruned or too old. The node then stops only if more
+// than f of its present validators have sent a block with other validators on their own links, because one of them is
+// honest.
 //
 // Bounds:
 // - Each claimer has at most one open request about its own claim. Its further claims are ignored meanwhile.
@@ -24,7 +28,7 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
-import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { blockHashOf, validatorsHashOf } from "@timecoin/protocol/crypto/ids";
 import type { Certificate, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { Conflict, ForkFound } from "@timecoin/protocol/types/fork";
@@ -36,6 +40,8 @@ import type { BlockRequest, BlockRequester } from "../peers/block-requester.ts";
 import type { PeerBook, PeerState } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
 import type { Warnings } from "../peers/warnings.ts";
+import { ForkSearch, type ForkSearchOptions } from "./fork-search.ts";
+import { stopOnOtherBranch } from "./halt.ts";
 
 const MAX_OPEN = 16;
 /** The claimer and two more. */
@@ -43,9 +49,9 @@ const ASKED = 3;
 /** Twice what catch-up gives a peer by default. */
 const RESPONSE_MS = 10_000;
 
-export interface ForkWatchOptions {
+export interface ForkWatchOptions extends Pick<ForkSearchOptions, "clock" | "isHeadRecent"> {
   readonly chain: ChainState;
-  readonly store: Pick<Store, "block" | "header" | "heightOf">;
+  readonly store: Pick<Store, "block" | "header" | "headerBase" | "heightOf">;
   readonly peers: PeerBook;
   readonly requester: BlockRequester;
   readonly metrics: Metrics;
@@ -60,9 +66,14 @@ export class ForkWatch {
 
   /** The first verified commit certificate of the current height that came. */
   #current: Certificate | undefined;
+  readonly #search: ForkSearch;
+  /** The node keys of the validators whose search has ended without a halt since the head last moved. */
+  readonly #onOtherBranch = new Set<string>();
 
   constructor(options: ForkWatchOptions) {
     this.#options = options;
+    const ask = (peer: Peer, height: Height): boolean => this.#ask(peer, height, "forkClaim");
+    this.#search = new ForkSearch({ ...options, ask });
   }
 
   /** Checks an unverified certificate of a decided height against our block. */
@@ -78,6 +89,25 @@ export class ForkWatch {
         peer,
         violation(`certificate of another block at ${certificate.height}: ${refusal}`),
       );
+  }
+
+  /**
+   * Checks the parent of a block that a peer has served. True if the parent is not our block and its certificate does
+   * not verify. That is no fault yet, because its branch may have other validators: the peer must prove it as a claim.
+   */
+  questionsParent(peer: Peer, lastCommit: Certificate): boolean {
+    const { chain } = this.#options;
+    const { height } = lastCommit;
+    if (this.#isTooOld(height)) return false;
+    const ours = this.#oursAgainst(lastCommit);
+    if (ours.length === 0) return false;
+    if (this.#hasOpenClaim(peer)) return true;
+    if (refuseCertificate(chain.contextAt(height), lastCommit) === undefined) {
+      this.#certified(peer, ours, lastCommit);
+      return false;
+    }
+    this.#askClaimer(peer, height);
+    return true;
   }
 
   /** A valid certificate contradicts a decided block. The peer may be an honest node that was shown it. */
@@ -124,11 +154,7 @@ export class ForkWatch {
     const { head } = this.#options.chain;
     if (height < 1 || height > head.height) return;
     if (this.#isTooOld(height) || this.#isOurs(height, blockHash)) return;
-    // A peer must prove one claim before it may make another.
-    const { requester } = this.#options;
-    if (requester.open("forkClaim").some(({ peerId }) => peerId === state.peer.id)) return;
-    if (!this.#ask(state.peer, height, "forkClaim")) return;
-    this.#options.metrics.count("fork_claims_total", { result: "asked" });
+    if (this.#hasOpenClaim(state.peer) || !this.#askClaimer(state.peer, height)) return;
     const others = this.#options.peers.having(height).filter((other) => other !== state);
     for (const { peer } of others.slice(0, ASKED - 1)) this.#askWitness(peer, height);
   }
@@ -136,17 +162,79 @@ export class ForkWatch {
   /** The head has moved: a peer may have claimed another block at this height before. */
   headMoved(): void {
     const { chain, peers } = this.#options;
+    this.#onOtherBranch.clear();
     for (const state of peers.all())
       if (state.namedBlock?.height === chain.head.height) this.claimed(state);
   }
 
   onBlocks(peer: Peer, request: BlockRequest, blocks: readonly CertifiedBlock[]): void {
-    const certificate = blocks[0]?.certificate;
-    if (certificate?.height === request.fromHeight && this.#oursAgainst(certificate).length > 0) {
-      this.past(peer, certificate);
-    } else if (request.purpose === "forkClaim") {
+    const [first] = blocks;
+    const isOther =
+      first?.certificate.height === request.fromHeight &&
+      this.#oursAgainst(first.certificate).length > 0;
+    const isVerifiable = isOther && this.#hasOurValidators(first);
+    if (isVerifiable) this.past(peer, first.certificate);
+    if (request.purpose !== "forkClaim") return;
+    if (isVerifiable) this.#endSearch(peer);
+    else if (!this.#searchFurther(peer, request.fromHeight, isOther))
       this.#disprove(request, "unproved");
+  }
+
+  #hasOurValidators({ block, certificate }: CertifiedBlock): boolean {
+    const ours = this.#options.chain.validatorsAt(certificate.height);
+    return equalBytes(block.header.validatorsHash, validatorsHashOf(ours));
+  }
+
+  /**
+   * False if no block is left that could prove the claim.
+   * @param hasOtherValidators whether the claimer has sent another block than ours, which names other validators.
+   */
+  #searchFurther(peer: Peer, height: Height, hasOtherValidators: boolean): boolean {
+    const { chain, store, peers } = this.#options;
+    if (this.#search.isOpen(peer)) {
+      if (this.#search.narrow(peer, hasOtherValidators ? "below" : "above")) return true;
+      this.#endSearch(peer);
+    } else if (hasOtherValidators) {
+      const theirBase = peers.get(peer.id)?.baseHeight ?? 1;
+      const low = Math.max(1, chain.oldestEvidenceHeight, store.headerBase(), theirBase);
+      if (this.#search.begin(peer, { low, high: height - 1 })) return true;
+      this.#countOnOtherBranch(peer);
     }
+    return false;
+  }
+
+  #endSearch(peer: Peer): void {
+    if (!this.#search.isOpen(peer)) return;
+    this.#search.end(peer);
+    this.#countOnOtherBranch(peer);
+  }
+
+  /** The peer has sent a block with other validators, and no certificate of it has halted the node. */
+  #countOnOtherBranch(peer: Peer): void {
+    const { chain, warnings } = this.#options;
+    const { validators, head } = chain;
+    warnings.error(
+      peer.id,
+      { peer: peer.id, height: head.height },
+      "a peer has another branch, with other validators, and cannot prove it. If the chain was restored without this node, stop the node and run `timed chain drop --keep-old`",
+    );
+    if (!validators.some(({ nodeKey }) => equalBytes(nodeKey, peer.nodeKey))) return;
+    this.#onOtherBranch.add(toHex(peer.nodeKey));
+    const others = validators.filter(({ nodeKey }) => this.#onOtherBranch.has(toHex(nodeKey)));
+    if (totalPowerOf(others) > faultyPower(totalPowerOf(validators)))
+      stopOnOtherBranch(head.height, others);
+  }
+
+  /** A peer must prove one claim before it may make another. */
+  #hasOpenClaim(peer: Peer): boolean {
+    const open = this.#options.requester.open("forkClaim");
+    return this.#search.isOpen(peer) || open.some(({ peerId }) => peerId === peer.id);
+  }
+
+  #askClaimer(peer: Peer, height: Height): boolean {
+    if (!this.#ask(peer, height, "forkClaim")) return false;
+    this.#options.metrics.count("fork_claims_total", { result: "asked" });
+    return true;
   }
 
   /** Closes overdue requests, and penalizes each claimer that did not respond. */
@@ -154,6 +242,7 @@ export class ForkWatch {
     const { requester } = this.#options;
     requester.expire("forkWitness");
     for (const request of requester.expire("forkClaim")) this.#disprove(request, "unanswered");
+    this.#search.check();
   }
 
   #disprove({ peerId, fromHeight }: BlockRequest, result: "unproved" | "unanswered"): void {

@@ -4,6 +4,7 @@
 //   not have, and penalizing honest peers for their blocks.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { type ForkFound, namedIn } from "@timecoin/protocol/types/fork";
@@ -36,6 +37,24 @@ export function haltOnFork(
     "CHAIN_FORKED",
     `height ${height} has two certified blocks, ${toHex(ours.blockHash)} (round ${ours.round}) here and ${toHex(theirs.blockHash)} (round ${theirs.round}); ${"culprits" in named ? "culprits" : "suspects"}: ${keys.join(", ")}`,
     { details: { height, kind: conflict.kind } },
+  );
+}
+
+/**
+ * Stops a node that has no certificate of the other branch, but knows that more than f of its validators follow it.
+ * There is no proof to record, so the next process finds the fork again.
+ * @throws CodedError CHAIN_FORKED.
+ */
+export function stopOnOtherBranch(height: Height, others: ValidatorSet): never {
+  const keys = others.map(({ publicKey }) => toHex(publicKey)).join(", ");
+  throw new CodedError(
+    "CHAIN_FORKED",
+    `more than f validators follow a branch that does not have this node's block ${height}: ${keys}`,
+    {
+      details: { height },
+      action:
+        "Ask their operators which chain continues. If they have restored the chain without this node, run `timed chain drop --keep-old`, and start the node again.",
+    },
   );
 }
 

@@ -8,10 +8,9 @@
 // Bounds: one report is kept per validator. Each link gets at most one frame per call of check().
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { completeHeightReport } from "@timecoin/protocol/codec/peer-frames";
 import { heightReportSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
-import type { CompleteHeightReport, HeightReport } from "@timecoin/protocol/types/consensus";
+import type { HeightReport } from "@timecoin/protocol/types/consensus";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Log, NodeSigner, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
@@ -22,8 +21,6 @@ import { type Penalize, violation } from "../peers/penalties.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import type { SignHold } from "./sign-hold.ts";
 
-/** The first version of the peer protocol that knows the frame. */
-const REPORTS_VERSION = 3;
 /** The least time between two reports of one validator. Large sets take longer. */
 const PERIOD_MS = 1_000;
 /** A validator with too few links asks after this many periods without a further link. */
@@ -52,7 +49,7 @@ export interface HeightReportsOptions extends CoreSharing {
 export class HeightReports {
   readonly #options: HeightReportsOptions;
   /** The newest report of each validator, by node key. */
-  readonly #reports = new Map<HashHex, CompleteHeightReport>();
+  readonly #reports = new Map<HashHex, HeightReport>();
   readonly #unsent = new Map<HashHex, HeightReport>();
   /** The heights in the responses to this node's challenge, by node key. */
   readonly #responseHeights = new Map<HashHex, Height>();
@@ -93,9 +90,7 @@ export class HeightReports {
     const { chain, penalize, startNonce } = this.#options;
     if (chain.selfIndex === undefined || !this.#admits(peer)) return;
     const { verify, genesisHash } = chain.verifyContext;
-    const byKey = new Map(
-      reports.map((report) => [toHex(report.nodeKey), completeHeightReport(report)]),
-    );
+    const byKey = new Map(reports.map((report) => [toHex(report.nodeKey), report]));
     for (const [index, { nodeKey }] of chain.validators.entries()) {
       const key = toHex(nodeKey);
       const report = byKey.get(key);
@@ -196,8 +191,7 @@ export class HeightReports {
     const keys = new Set(this.#keys());
     for (const key of this.#reports.keys()) if (!keys.has(key)) this.#reports.delete(key);
     const reports = [...keys].flatMap((key) => this.#unsent.get(key) ?? []);
-    const takers = peers.validators().filter(({ peer }) => peer.version >= REPORTS_VERSION);
-    outbound.toEach(takers, { type: "heightReports", reports });
+    outbound.toEach(peers.validators(), { type: "heightReports", reports });
     this.#unsent.clear();
     this.#sentAtMs = clock.monotonicMs();
   }

@@ -24,7 +24,7 @@ export type SafetyOptions = Omit<
     OwnSignaturesOptions &
     StandstillOptions,
   "voters" | "recentAfterMs"
-> & { readonly isHeadRecent: () => boolean };
+>;
 
 export class Safety implements Feature<"heightReports"> {
   readonly clocks: ClockGuard;

@@ -1,12 +1,12 @@
 import type { BlocksRequest } from "@timecoin/protocol/codec/frames";
-import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { exitPayload } from "@timecoin/protocol/crypto/member-request";
-import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { type CertifiedBlock, PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
+import { spend } from "../../../test/faulty-validators.ts";
 
 /** A network at height 8 whose first node has lost these blocks and has not looked yet. */
 function damaged(...heights: readonly number[]): { network: DriverNetwork; node: TestNode } {
@@ -111,13 +111,9 @@ describe("blocks that a disk has lost", () => {
     const node = network.at(0);
     network.start();
     network.untilHeight(3);
-    const { key, address } = walletOf(0);
-    const { outPoint, value } = network.coinOf(0);
-    const payload = exitPayload(network.keyOf(3), network.genesisHash, outPoint);
-    const outputs = [{ value: value - 20_000n, address }];
-    const body = { version: 1, inputs: [outPoint], outputs, payload };
-    const signature = key.sign(txSignBytes(network.genesisHash, txidOf(body)));
-    node.node.driver.submit({ body, witnesses: [{ publicKey: key.publicKey, signature }] });
+    const coin = network.coinOf(0);
+    const payload = exitPayload(network.keyOf(3), network.genesisHash, coin.outPoint);
+    node.node.driver.submit(spend(network, 0, [coin], { fee: 20_000n, payload }));
     network.until(
       "it is forgotten",
       () => node.node.chain.head.validatorState.members.length === 3,

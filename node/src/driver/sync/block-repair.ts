@@ -8,7 +8,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { blockHashOf, storedBlockOf } from "@timecoin/protocol/crypto/ids";
-import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
+import { weightOf } from "@timecoin/protocol/ledger/block-weight";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { StoredBlock } from "@timecoin/protocol/types/ledger";
 import type { Clock, Log, Metrics, Store } from "../../ports.ts";

@@ -90,7 +90,6 @@ describe("capacity for a response", () => {
     address: `${id}@host:1`,
     outbound: false,
     connectedAtMs: 0,
-    version: 2,
   });
 
   it("is none if the peer has not read the last ones", () => {

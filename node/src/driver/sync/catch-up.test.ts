@@ -33,7 +33,6 @@ function world(blockMs = 0) {
     address: "p@host:1",
     outbound: true,
     connectedAtMs: 0,
-    version: 2,
   } as const;
   peers.connected(peer);
   peers.claim("p", { height: 6, baseHeight: 1, blockHash: new Uint8Array(32) });
@@ -65,7 +64,7 @@ function world(blockMs = 0) {
     }),
     peers,
     sync,
-    forks: { past: () => undefined },
+    forks: { questionsParent: () => false },
     loop: { feed: (input) => fed.push(input) },
     penalize: (_peer, { reason }) => penalized.push(reason),
     onDivergence: ({ reason }) => {

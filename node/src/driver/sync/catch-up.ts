@@ -3,7 +3,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
-import { weightOf } from "@timecoin/protocol/internal/ledger/block-weight";
+import { weightOf } from "@timecoin/protocol/ledger/block-weight";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
 import type { Clock } from "../../ports.ts";
@@ -30,7 +30,7 @@ export interface CatchUpOptions {
   readonly peers: PeerBook;
   readonly sync: BlockSync;
   readonly loop: Pick<CoreLoop, "feed">;
-  readonly forks: Pick<ForkWatch, "past">;
+  readonly forks: Pick<ForkWatch, "questionsParent">;
   readonly penalize: Penalize;
   /** Does not return: the node stops. */
   readonly onDivergence: (found: Divergence) => never;
@@ -80,8 +80,10 @@ export class CatchUp {
     const { block } = waiting.certified;
     const sender = peers.get(waiting.peerId)?.peer;
     // Its parent may be a certified block other than ours. That is a fork, not the sender's fault.
-    if (sender !== undefined && block.lastCommit !== undefined)
-      forks.past(sender, block.lastCommit);
+    if (sender && block.lastCommit && forks.questionsParent(sender, block.lastCommit)) {
+      sync.failed(waiting.peerId);
+      return;
+    }
     const blockHash = blockHashOf(block.header);
     const unproved = refuseCommit(waiting.certified, chain.verifyContext);
     const refusal = unproved ?? chain.judge(block, toHex(blockHash));

@@ -12,7 +12,6 @@ const PEER: Peer = {
   role: "full",
   address: "",
   outbound: false,
-  version: 1,
   connectedAtMs: 0,
 };
 

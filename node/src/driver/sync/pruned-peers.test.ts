@@ -35,7 +35,7 @@ beforeEach(() => {
 });
 
 function peer(id: string, height: number, baseHeight: number): void {
-  const link = { role: "full", address: id, outbound: true, connectedAtMs: 0, version: 2 } as const;
+  const link = { role: "full", address: id, outbound: true, connectedAtMs: 0 } as const;
   peers.connected({ id, nodeKey: id === "validator" ? VALIDATOR : new Uint8Array(32), ...link });
   peers.claim(id, { height, baseHeight, blockHash: new Uint8Array(32) });
 }

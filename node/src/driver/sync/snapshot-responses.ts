@@ -3,19 +3,8 @@
 
 import { chunkCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { ChunkRequest, GetSnapshotMessage } from "@timecoin/protocol/codec/snapshot-frames";
-import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { Peer, Snapshots, Transport } from "../../ports.ts";
 import { hasSendCapacity, type Outbound, type SendCapacityOptions } from "../peers/outbound.ts";
-
-/** The first version of the peer protocol with manifests in parts. */
-const PARTS_VERSION = 5;
-/** The first one whose states may hold approvals of members. */
-const MEMBER_VOTES_VERSION = 7;
-
-function protocolFor({ rest, validatorState }: SnapshotManifest): number {
-  if (validatorState.rules?.memberApprovals !== undefined) return MEMBER_VOTES_VERSION;
-  return rest === undefined ? 0 : PARTS_VERSION;
-}
 
 export interface SnapshotResponsesOptions extends SendCapacityOptions {
   /** Undefined: this node makes none. */
@@ -31,11 +20,9 @@ export class SnapshotResponses {
     this.#options = options;
   }
 
-  sendManifest({ id, version }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
+  sendManifest({ id }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
     if (!hasSendCapacity(this.#options, id)) return;
-    const newest = this.#options.snapshots?.newest(maxHeight);
-    // An older program could not decode it, and would ban this node.
-    const manifest = newest !== undefined && version < protocolFor(newest) ? undefined : newest;
+    const manifest = this.#options.snapshots?.newest(maxHeight);
     this.#options.outbound.to(id, { type: "snapshot", requestId, manifest });
   }
 

@@ -120,7 +120,7 @@ class TestRound {
       core: this.#core,
       chain: facts,
       peers: { validators: () => facts.missingMs.map((rttMs) => ({ rttMs })) },
-      pool: { isUrgent: facts.hasPayments },
+      pool: { size: facts.hasPayments ? 1 : 0 },
       flow: { expectsTransactions: facts.hasPayments },
       pace: { delayMs: (hasPayments: boolean) => (hasPayments ? 0 : 1_000) },
       timers: {

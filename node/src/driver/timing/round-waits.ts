@@ -47,7 +47,7 @@ export interface RoundWaitsOptions extends CoreSharing {
   readonly core: CoreView;
   readonly peers: Pick<PeerBook, "validators">;
   readonly chain: Pick<ChainState, "blockWorkMs">;
-  readonly pool: { readonly isUrgent: boolean };
+  readonly pool: { readonly size: number };
   readonly flow: { readonly expectsTransactions: boolean };
   readonly timers: Pick<ConsensusTimers, "start">;
   readonly pace: Pick<Pace, "delayMs">;
@@ -320,7 +320,7 @@ export class RoundWaits {
    */
   #idleUntilMs(current: CurrentRound): number {
     const { core, pool } = this.#options;
-    if (current.round === 0 && !pool.isUrgent && core.othersPower <= core.faultyPower) {
+    if (current.round === 0 && pool.size === 0 && core.othersPower <= core.faultyPower) {
       const beginsAtMs = Math.min(this.#emptyBlockAtMs, this.#nowMs() + core.proposeMs);
       current.idleUntilMs = beginsAtMs + core.proposeMs;
     }

@@ -7,14 +7,12 @@
 // link is congested. Each proposal lets MAX_PASSED_BLOCKS block targets be passed on. Between consensus events, at most
 // BATCHES_PER_HEIGHT batches leave in a height.
 
-import type { Message } from "@timecoin/protocol/codec/frames";
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
-import type { Height } from "@timecoin/protocol/types/chain";
+import type { Height, Transaction } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
-import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Clock, Peer, Timer, Transport } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Outbound } from "../peers/outbound.ts";
@@ -23,7 +21,6 @@ import type { Admission } from "./admission.ts";
 import type { Backlog, Pending } from "./backlog.ts";
 import type { BlockTarget } from "./block-target.ts";
 
-const FORWARDING_VERSION = 4;
 /** Long enough to admit a client's batch, so that it is sent as one frame. */
 const AT_ONCE_MS = 2;
 const BATCHES_PER_HEIGHT = 4;
@@ -196,24 +193,18 @@ export class LeaderForwarding {
   }
 
   #send(leader: Peer, due: readonly Pending[]): void {
-    let batch: MempoolEntry[] = [];
+    const { outbound } = this.#options;
+    let transactions: Transaction[] = [];
     let sizeBytes = 0;
     for (const { entry } of due) {
-      if (batch.length === MAX_TX_IDS || sizeBytes >= FRAME_BYTES) {
-        this.#options.outbound.to(leader.id, messageFor(leader, batch));
-        batch = [];
+      if (transactions.length === MAX_TX_IDS || sizeBytes >= FRAME_BYTES) {
+        outbound.to(leader.id, { type: "forwardedTxs", transactions });
+        transactions = [];
         sizeBytes = 0;
       }
-      batch.push(entry);
+      transactions.push(entry.tx);
       sizeBytes += entry.sizeBytes;
     }
-    this.#options.outbound.to(leader.id, messageFor(leader, batch));
+    outbound.to(leader.id, { type: "forwardedTxs", transactions });
   }
-}
-
-/** An older leader gets the ids, and requests the transactions. */
-function messageFor({ version }: Peer, batch: readonly MempoolEntry[]): Message {
-  return version >= FORWARDING_VERSION
-    ? { type: "forwardedTxs", transactions: batch.map(({ tx }) => tx) }
-    : { type: "txIds", witnessIds: batch.map(({ witnessId }) => witnessId) };
 }

@@ -8,7 +8,7 @@ function world(links: number) {
   const clock = new VirtualClock();
   const peers = new PeerBook([]);
   for (let i = 0; i < links; i++) {
-    const link = { address: `p${i}@host:1`, outbound: true, connectedAtMs: 0, version: 4 };
+    const link = { address: `p${i}@host:1`, outbound: true, connectedAtMs: 0 };
     peers.connected({ id: `p${i}`, nodeKey: new Uint8Array(32), role: "full", ...link });
   }
   /** The receiver and the number of ids of each frame. */

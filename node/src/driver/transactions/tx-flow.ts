@@ -91,7 +91,7 @@ export class TxFlow {
 
   /** Whether the next height should begin early. On a busy chain, only a few nodes hold the pending transactions. */
   get expectsTransactions(): boolean {
-    return this.#isBusy || this.#options.pool.isUrgent || this.#options.chain.isInheriting;
+    return this.#isBusy || this.#options.pool.size > 0 || this.#options.chain.isInheriting;
   }
 
   /** Whether peers have most of the pending transactions, so that a compact proposal pays. */
@@ -156,13 +156,13 @@ export class TxFlow {
     if (isValidator && source !== "validators") this.#forwarding.schedule();
     if (!isValidator || (arrival.by !== "forwarding" && this.#isIdle()))
       this.#announceOnce(pending);
-    if (pool.isUrgent) onAdmitted();
+    if (pool.size > 0) onAdmitted();
   }
 
   /** A round has begun. After a busy block the leader begins early by itself. */
   entered(height: Height, round: Round): void {
     this.target.entered(height, round);
-    if (round === 0 && !this.#isBusy && this.#options.pool.isUrgent && this.#isValidator())
+    if (round === 0 && !this.#isBusy && this.#options.pool.size > 0 && this.#isValidator())
       this.#forwarding.began(height);
   }
 

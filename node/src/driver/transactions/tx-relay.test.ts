@@ -38,7 +38,6 @@ const peerOf = (id: string): Peer => ({
   address: `${id}@host:1`,
   outbound: true,
   connectedAtMs: 0,
-  version: 2,
 });
 
 interface WorldOptions {
@@ -104,7 +103,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
   const ahead: Transaction[] = [];
   const verifyAhead = (all: readonly IdentifiedTx[]) => void ahead.push(...all.map(({ tx }) => tx));
   const relay = new TxRelay({
-    support: { refuse: () => undefined, areRulesSettled: true },
+    ruleWatch: { areRulesSettled: true },
     chain: { head: { height: 0 }, validators: [] },
     core: { proposeMs: options.proposeMs ?? 300 },
     clock,

@@ -11,18 +11,18 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type IdentifiedTx, identify } from "@timecoin/protocol/ledger/validate-transaction";
 import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
-import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { ok, type Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { MAX_SYNC_ANSWER_BYTES, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { EarlyTransactions } from "../../mempool/early-transactions.ts";
 import type { Clock, Metrics, Peer, Transport } from "../../ports.ts";
+import type { RuleWatch } from "../chain/rule-watch.ts";
 import type { Feature, MessageOf, Work } from "../feature.ts";
 import { isLargeSet } from "../peers/all-to-all.ts";
 import { hasSendCapacity, type Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
-import type { RuleSupport } from "../peers/rule-support.ts";
 import { LateResponses } from "./late-responses.ts";
 import { RecentIds } from "./recent-ids.ts";
 import type { Arrival, TxFlow } from "./tx-flow.ts";
@@ -65,7 +65,7 @@ const FAULTS: ReadonlySet<string> = new Set([
 const FAULTS_BY_RULES: ReadonlySet<string> = new Set(["TX_PAYLOAD", "TX_DUST", "TX_FEE_TOO_LOW"]);
 
 export interface TxRelayOptions {
-  readonly support: Pick<RuleSupport, "refuse" | "areRulesSettled">;
+  readonly ruleWatch: Pick<RuleWatch, "areRulesSettled">;
   readonly chain: {
     readonly head: Pick<ChainHead, "height">;
     readonly validators: { readonly length: number };
@@ -118,8 +118,7 @@ export class TxRelay implements Feature<TxType> {
 
   #take(tx: IdentifiedTx, arrival: Arrival): Result<Uint8Array> {
     const { pool, flow, metrics } = this.#options;
-    const refusal = this.#options.support.refuse(tx.tx);
-    const admitted = refusal === undefined ? pool.admit(tx) : fail("TX_MEMBERSHIP", refusal);
+    const admitted = pool.admit(tx);
     if (!admitted.ok) {
       if (admitted.code === "TX_KNOWN") metrics.count("mempool_duplicate_total");
       else metrics.count("mempool_rejected_total", { reason: admitted.code });
@@ -343,9 +342,9 @@ export class TxRelay implements Feature<TxType> {
    */
   #isFault({ id }: Peer, code: string): boolean {
     if (!FAULTS_BY_RULES.has(code)) return FAULTS.has(code);
-    const { chain, peers, support, isHeadRecent } = this.#options;
+    const { chain, peers, ruleWatch, isHeadRecent } = this.#options;
     const mayBeAhead = this.#isValidator(id) || (peers.get(id)?.height ?? 0) > chain.head.height;
-    return !mayBeAhead && isHeadRecent() && support.areRulesSettled;
+    return !mayBeAhead && isHeadRecent() && ruleWatch.areRulesSettled;
   }
 
   #relayedInvalid(peer: Peer, code: string): void {

@@ -2,7 +2,6 @@
 // way in or out is missed.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { isApproval } from "@timecoin/protocol/codec/member-request";
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
@@ -15,7 +14,6 @@ import {
 import type { Block, HashHex, Round, Satoshi, Transaction } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { LabelsOf } from "@timecoin/protocol/types/metrics";
-import { isBeforeVotes } from "@timecoin/protocol/types/rules";
 import type { Mempool } from "../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Clock, Metrics, Store } from "../../ports.ts";
@@ -39,8 +37,6 @@ export interface DriverPool extends TxPool {
   /** Those of the next block. */
   readonly params: LedgerParams;
   readonly sizeBytes: number;
-  /** Whether a pending transaction should begin the next height early. */
-  readonly isUrgent: boolean;
   /** An entry expires after more blocks than this, at the earliest. */
   readonly ttlBlocks: number;
   /** Witness ids in the pool, at most `limit`. */
@@ -96,18 +92,6 @@ function poolMetrics({ mempool, clock, metrics }: WaitingTransactionsOptions) {
   return { evicted, measure, removed };
 }
 
-/**
- * A chain's first approval, and what spends its change, may be pending at a few nodes that cannot propose it
- * (peers/rule-support.ts). If they began each height early, they would give up on leaders that wait for the empty block.
- */
-function holdsOnlyFirstApprovals({ mempool, store }: WaitingTransactionsOptions): boolean {
-  const state = store.head()?.validatorState;
-  if (state === undefined || !isBeforeVotes(state)) return false;
-  for (const { tx, parents } of mempool.entries())
-    if (parents.length === 0 && !isApproval(tx.body.payload)) return false;
-  return true;
-}
-
 export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
   const { mempool, store } = options;
   const members = new AdmittedMembers(options);
@@ -123,9 +107,6 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     },
     get sizeBytes() {
       return mempool.sizeBytes;
-    },
-    get isUrgent() {
-      return mempool.size > 0 && !holdsOnlyFirstApprovals(options);
     },
     ttlBlocks: mempool.limits.ttlBlocks,
     has: (witnessId: HashHex) => mempool.has(witnessId),

@@ -1,6 +1,5 @@
 // The RPC method about the chain's rules and the vote on them. A vote is a transaction (`time-cli governance`).
 
-import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { BlockMembers } from "@timecoin/protocol/ledger/block-members";
@@ -60,7 +59,6 @@ const getRules = defineMethod({
     const { height, validatorState } = api.head();
     const { rules, nextValidators } = validatorState;
     const params = currentParams(api);
-    const missing = api.missingRuleSupport();
     const values = PARAMETER_NAMES.map((name) => [name, String(params[name])]);
     return {
       height,
@@ -82,11 +80,8 @@ const getRules = defineMethod({
       }),
       quorum: quorumPower(totalPowerOf(nextValidators)),
       newestVersion: NEWEST_RULES,
-      missingSupport: missing.length,
-      missingValidators: missing.map(({ publicKey, nodeKey }) => ({
-        publicKey: toHex(publicKey),
-        connected: api.peers().some(({ peer }) => equalBytes(peer.nodeKey, nodeKey)),
-      })),
+      missingSupport: 0,
+      missingValidators: [],
     };
   },
 });

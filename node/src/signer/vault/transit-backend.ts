@@ -1,10 +1,10 @@
 // A validator's keys as the versions of one key in the transit engine of Vault or OpenBao. Each
 // signature names its version, so a rotation inside Vault changes nothing.
 
-import { fromHex } from "@timecoin/protocol/codec/hex";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { invariant, ok } from "@timecoin/protocol/types/errors";
-import { type HeldKey, MAX_KEY_VERSION } from "@timecoin/sdk/node/signer-protocol";
+import { type HeldKey, MAX_KEY_VERSION } from "@timecoin/runtime/signer/signer-protocol";
 import * as z from "zod";
 import type { BackendResult, KeyBackend } from "../key-backend.ts";
 import { bodyOf, failed } from "./vault-http.ts";
@@ -150,7 +150,7 @@ export class TransitBackend implements KeyBackend {
     if (!versions.ok) return versions;
     const { keys, latest_version: latest, min_encryption_version: oldest } = versions.value.data;
     const all = Object.entries(keys).map(([version, { public_key }]) => ({
-      publicKey: Buffer.from(public_key, "base64").toString("hex"),
+      publicKey: toHex(Buffer.from(public_key, "base64")),
       backend: "vault",
       version: Number(version),
     }));

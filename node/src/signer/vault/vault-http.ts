@@ -5,13 +5,13 @@
 // connection. So all connections are closed when a server cannot serve: it is sealed, silent or gone.
 
 import dns from "node:dns";
-import type { Agent, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
+import type { Agent, IncomingMessage } from "node:http";
 import type { LookupFunction } from "node:net";
-import { urlToHttpOptions } from "node:url";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
-import type { Reloading } from "@timecoin/runtime/internal/reloading";
+import type { Reloading } from "@timecoin/runtime/reloading";
 import * as z from "zod";
 import type { Trust } from "../../adapters/http/endpoint-flags.ts";
+import { httpModuleFor, sendRequest } from "../../adapters/http/send-request.ts";
 
 /** A key with 20,000 versions fits. */
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
@@ -60,8 +60,6 @@ interface Attempt {
 export class VaultHttp {
   readonly #origin: string;
   readonly #agent: Agent;
-  readonly #request: (options: RequestOptions) => ClientRequest;
-  readonly #target: RequestOptions;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #caFile: Reloading<Trust> | undefined;
   #trust: Trust | undefined;
@@ -69,19 +67,11 @@ export class VaultHttp {
   #isClosed = false;
 
   constructor({ address, namespace, trust }: VaultHttpOptions) {
-    // An import statement would load a WebSocket client too.
-    const transport =
-      address.protocol === "https:"
-        ? process.getBuiltinModule("node:https")
-        : process.getBuiltinModule("node:http");
-    const { hostname, port } = urlToHttpOptions(address);
     const pool = { ...POOL, lookup: rotatingLookup(() => this.#disconnects) };
     this.#caFile = trust;
     this.#trust = trust?.current();
     this.#origin = address.origin;
-    this.#agent = new transport.Agent(pool);
-    this.#request = transport.request;
-    this.#target = { hostname, port, agent: this.#agent };
+    this.#agent = new (httpModuleFor(address).Agent)(pool);
     // A Vault Proxy can be set to require the first header.
     this.#headers = {
       "x-vault-request": "true",
@@ -122,36 +112,28 @@ export class VaultHttp {
     this.#agent.destroy();
   }
 
-  #attempt(request: VaultRequest, leftMs: number): Promise<Attempt> {
+  async #attempt(request: VaultRequest, leftMs: number): Promise<Attempt> {
     const { path, body, token } = request;
-    const { promise, resolve } = Promise.withResolvers<Attempt>();
-    const outgoing = this.#request({
-      ...this.#target,
+    const signal = AbortSignal.timeout(leftMs);
+    const options = {
       ...this.#trust,
+      agent: this.#agent,
       method: body === undefined ? "GET" : "POST",
       path: `/v1/${path}`,
       headers: { ...this.#headers, ...(token && { "x-vault-token": token }) },
-    });
-    let hasResponded = false;
-    const timer = setTimeout(() => {
-      resolve({ result: this.#late(), mayRepeat: false });
-      outgoing.destroy();
-    }, leftMs);
-    const onError = (error: NodeJS.ErrnoException): void => {
-      const result = failed(`Vault at ${this.#origin} ${faultOf(error)}`);
-      resolve({ result, mayRepeat: !hasResponded });
+      signal,
     };
-    outgoing.on("error", onError).on("response", (incoming) => {
-      hasResponded = true;
+    let incoming: IncomingMessage | undefined;
+    try {
+      incoming = await sendRequest(new URL(this.#origin), options, body && JSON.stringify(body));
       const status = incoming.statusCode ?? 0;
-      const mayRepeat = UNAVAILABLE.has(status);
-      textOf(incoming).then(
-        (text) => resolve({ result: ok(responseOf(request, status, text)), mayRepeat }),
-        onError,
-      );
-    });
-    outgoing.end(body && JSON.stringify(body));
-    return promise.finally(() => clearTimeout(timer));
+      const response = parseResponse(request, status, await readText(incoming));
+      return { result: ok(response), mayRepeat: UNAVAILABLE.has(status) };
+    } catch (error) {
+      if (signal.aborted) return { result: this.#late(), mayRepeat: false };
+      const result = failed(`Vault at ${this.#origin} ${describeFault(error as Error)}`);
+      return { result, mayRepeat: incoming === undefined };
+    }
   }
 
   #late(): VaultResult<never> {
@@ -174,20 +156,19 @@ function rotatingLookup(turn: () => number): LookupFunction {
     });
 }
 
-function textOf(incoming: IncomingMessage): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const chunks: Buffer[] = [];
-    let sizeBytes = 0;
-    incoming.on("data", (chunk: Buffer) => {
-      sizeBytes += chunk.length;
-      if (sizeBytes <= MAX_RESPONSE_BYTES) chunks.push(chunk);
-      else incoming.destroy(new Error(`its response has more than ${MAX_RESPONSE_BYTES} bytes`));
-    });
-    incoming.on("error", reject).on("end", () => resolve(Buffer.concat(chunks).toString()));
-  });
+async function readText(incoming: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = [];
+  let sizeBytes = 0;
+  for await (const chunk of incoming) {
+    sizeBytes += chunk.length;
+    if (sizeBytes > MAX_RESPONSE_BYTES)
+      throw new Error(`its response has more than ${MAX_RESPONSE_BYTES} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
 }
 
-function faultOf({ code = "", message }: NodeJS.ErrnoException): string {
+function describeFault({ code = "", message }: NodeJS.ErrnoException): string {
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID")
     return "has a certificate for another name: check --vault-address";
   if (code === "EPROTO" || code.startsWith("ERR_SSL_"))
@@ -199,12 +180,12 @@ function faultOf({ code = "", message }: NodeJS.ErrnoException): string {
 
 const ErrorsSchema = z.object({ errors: z.array(z.string()) });
 
-function responseOf(
+function parseResponse(
   { path, token, body }: VaultRequest,
   status: number,
   text: string,
 ): VaultResponse {
-  const json = jsonOf(text);
+  const json = parseJson(text);
   const messages = status < 400 ? undefined : ErrorsSchema.safeParse(json).data?.errors.join("; ");
   const secret = token ?? body?.jwt;
   const errors = (secret === undefined ? messages : messages?.replaceAll(secret, "[redacted]"))
@@ -216,7 +197,7 @@ function responseOf(
   return { path, status, json, errors };
 }
 
-function jsonOf(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

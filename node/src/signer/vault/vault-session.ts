@@ -5,7 +5,7 @@
 import { CodedError, ok, reasonOf } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
-import { Reloading } from "@timecoin/runtime/internal/reloading";
+import { Reloading } from "@timecoin/runtime/reloading";
 import * as z from "zod";
 import type { Clock, Log, Timer } from "../../ports.ts";
 import {

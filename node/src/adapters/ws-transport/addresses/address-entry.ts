@@ -1,6 +1,5 @@
 // One node id's entry in the address book: its address, who advertised it, and its dial history.
 
-import type { VersionedMembers } from "@timecoin/protocol/internal/types/versioned-members";
 import type { PeerAddress } from "@timecoin/runtime/peer-address";
 
 /** What the configuration says of a peer that is dialled. */
@@ -14,8 +13,7 @@ export interface Listing {
   readonly isFromFile?: boolean;
 }
 
-/** The member `isConfigured` is deprecated: use the function of that name. */
-export interface AddressEntry extends VersionedMembers<"isConfigured"> {
+export interface AddressEntry {
   /** The address of the next dial. */
   address: PeerAddress;
   /** Set for a configured peer. */
@@ -47,8 +45,6 @@ export interface AddressEntry extends VersionedMembers<"isConfigured"> {
   /** The session in its last hello to this process, in hex. It changes when the peer restarts. */
   session: string | undefined;
   isDialing: boolean;
-  /** The protocol version for the next dial, if the peer refused a newer one. */
-  version: number | undefined;
   /** The last reason logged, so that a peer that stays down is not logged at each attempt. */
   lastReason: string | undefined;
 }
@@ -61,28 +57,13 @@ export const isFromFile = ({ listing }: AddressEntry): boolean => listing?.isFro
 export const isListedAt = (entry: AddressEntry | undefined, { text }: PeerAddress): boolean =>
   entry?.listing?.address.text === text;
 
-type Configuration =
-  | { listing: Listing | undefined }
-  | {
-      /** @deprecated Use `listing`. True stands for a listing of the entry's address. */
-      isConfigured: boolean;
-    };
-
-function listingOf(address: PeerAddress, about: Configuration): Listing | undefined {
-  if ("listing" in about) return about.listing;
-  return about.isConfigured ? { address } : undefined;
-}
-
 export function newEntry(
   address: PeerAddress,
-  about: Configuration & { source: string; group: string },
-): AddressEntry & { readonly isConfigured: boolean } {
-  const listing = listingOf(address, about);
+  about: Pick<AddressEntry, "listing" | "source" | "group">,
+): AddressEntry {
   return {
     address,
     ...about,
-    listing,
-    isConfigured: listing !== undefined,
     ownAddress: undefined,
     isTried: false,
     isAnchor: false,
@@ -94,7 +75,6 @@ export function newEntry(
     lastLinkedMs: 0,
     session: undefined,
     isDialing: false,
-    version: undefined,
     lastReason: undefined,
   };
 }

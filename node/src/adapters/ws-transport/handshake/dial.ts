@@ -14,7 +14,7 @@ import type { IpGrouping, IpGroups } from "../ip-groups.ts";
 import { WS_LIMITS } from "../limits.ts";
 import type { Channel } from "../links/link.ts";
 import { FirstFlight } from "./first-flight.ts";
-import type { Hello, OwnHello } from "./hello.ts";
+import type { Hello } from "./hello.ts";
 import { exchangeHello } from "./hello-exchange.ts";
 import { type NodeIdentity, peerKeyOf } from "./node-identity.ts";
 
@@ -35,7 +35,7 @@ export interface DialOptions {
   /** Called with each IP address that is tried. */
   readonly trying: (ip: string) => void;
   /** This node's hello as the dialler. */
-  readonly hello: OwnHello;
+  readonly hello: Hello;
 }
 
 export type DialOutcome = Result<Channel, LinkEnd>;

@@ -1,8 +1,8 @@
 // The hello exchange on a new WebSocket. The dialler sends first. The listener verifies, decides
-// whether to accept the link, and only then replies, in the dialler's protocol version. So the
-// listener's hello is the single moment at which a link starts to exist on both sides, and
-// duplicates are settled without a race. Until the hello is verified, none of the peer's bytes go
-// anywhere else, and at most MAX_UNVERIFIED_BYTES are accepted.
+// whether to accept the link, and only then replies. So the listener's hello is the single moment at
+// which a link starts to exist on both sides, and duplicates are settled without a race. Until the
+// hello is verified, none of the peer's bytes go anywhere else, and at most MAX_UNVERIFIED_BYTES are
+// accepted.
 
 import type { TLSSocket } from "node:tls";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
@@ -15,14 +15,7 @@ import {
   wireCode,
 } from "../close-code.ts";
 import { MAX_UNVERIFIED_BYTES } from "../limits.ts";
-import {
-  EXPORTER_BYTES,
-  EXPORTER_LABEL,
-  encodeHello,
-  type Hello,
-  type OwnHello,
-  verifyHello,
-} from "./hello.ts";
+import { EXPORTER_BYTES, EXPORTER_LABEL, encodeHello, type Hello, verifyHello } from "./hello.ts";
 
 export interface HelloExchange {
   readonly ws: WebSocket;
@@ -30,7 +23,7 @@ export interface HelloExchange {
   /** The peer's TLS-authenticated key, 32 bytes. */
   readonly key: Uint8Array;
   /** This side's hello; its `dialler` flag decides who sends first. */
-  readonly own: OwnHello;
+  readonly own: Hello;
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** The listener's check before it replies: returns a reason if the link is refused. */
   readonly admit: (hello: Hello) => CloseReason | undefined;
@@ -42,8 +35,7 @@ export type HelloOutcome = Result<Hello, LinkEnd>;
 export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutcome) => void): void {
   const { ws, socket, key, own } = options;
   const exported = socket.exportKeyingMaterial(EXPORTER_BYTES, EXPORTER_LABEL, Buffer.alloc(0));
-  const send = (protocolVersion: number): void =>
-    ws.send(encodeHello({ ...own, protocolVersion }, exported, options.sign), { binary: true });
+  const send = (): void => ws.send(encodeHello(own, exported, options.sign), { binary: true });
   let settled = false;
   let received = 0;
   const settle = (outcome: HelloOutcome, closeWith?: CloseReason): void => {
@@ -76,7 +68,7 @@ export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutco
         refuse(unwanted, "this node refuses the link");
         return;
       }
-      send(verified.value.protocolVersion);
+      send();
     }
     settle(ok(verified.value));
   };
@@ -95,5 +87,5 @@ export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutco
     const reason = reasonOfError(error);
     settle(fail(reason === "PEER_CLOSED" ? "PEER_HANDSHAKE_FAILED" : reason, error.message));
   });
-  if (own.dialler) send(own.protocolVersion);
+  if (own.dialler) send();
 }

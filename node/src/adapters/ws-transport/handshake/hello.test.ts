@@ -14,11 +14,7 @@ beforeAll(async () => {
 const hello = helloOf({ listenAddress: "node-1.example.:24100", role: "validator" });
 const frame = () => encodeHello(hello, exported, (message) => identity.sign(message));
 const verify = (bytes: Uint8Array, changes: { exported?: Uint8Array; key?: Uint8Array } = {}) =>
-  verifyHello(
-    bytes,
-    { exported, key: identity.nodeKey, ...changes },
-    { ...helloOf({ dialler: false }), oldestVersion: 1 },
-  );
+  verifyHello(bytes, { exported, key: identity.nodeKey, ...changes }, helloOf({ dialler: false }));
 
 describe("hello", () => {
   it("delivers all its fields to the intended peer", () => {

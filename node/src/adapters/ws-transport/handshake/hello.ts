@@ -7,19 +7,15 @@ import { ByteListType, ByteVectorType, ContainerType } from "@chainsafe/ssz";
 import { concatBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeSsz } from "@timecoin/protocol/codec/decode";
 import { DOMAINS } from "@timecoin/protocol/codec/domains";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { bytes32, bytes64, uint8, uint16 } from "@timecoin/protocol/codec/schemas";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import { MAX_CHAIN_ID_BYTES, MAX_PEER_ADDRESS_BYTES } from "@timecoin/protocol/types/limits";
 import type { PeerRole } from "../../../ports.ts";
 
-/**
- * The newest and oldest supported peer protocol versions. 2 adds snapshots, 3 adds height reports,
- * 4 adds forwarded transactions, 5 announces that the node counts votes on the rules, 6 adds
- * reports of that support, and 7 adds block parts and snapshots with approvals of members.
- */
+/** The only version of the peer protocol that this node speaks. It is that of 0.3.0, too. */
 export const PROTOCOL_VERSION = 7;
-export const OLDEST_PROTOCOL_VERSION = 1;
 export const EXPORTER_LABEL = "EXPORTER-timecoin-hello";
 export const EXPORTER_BYTES = 32;
 export const SESSION_BYTES = 16;
@@ -82,12 +78,6 @@ export function encodeHello(
   return concatBytes(head, HelloSchema.serialize({ body, signature }));
 }
 
-/** This side's hello. */
-export interface OwnHello extends Hello {
-  /** The oldest version that it accepts; a dialler accepts only the one that it sent. */
-  readonly oldestVersion: number;
-}
-
 /**
  * The hello in `frame`, if the peer's TLS-authenticated `key` signed it for this channel and
  * direction, and its chain and version match `own`.
@@ -95,17 +85,19 @@ export interface OwnHello extends Hello {
 export function verifyHello(
   frame: Uint8Array,
   channel: { readonly exported: Uint8Array; readonly key: Uint8Array },
-  own: OwnHello,
+  own: Hello,
 ): Result<Hello, HelloRefusal> {
   if (frame[0] !== HELLO_TYPE || frame.length < HEAD_BYTES) {
     return fail("PEER_MALFORMED", "the first frame is not a hello");
   }
   const version = uint16.deserialize(frame.subarray(1, HEAD_BYTES));
-  if (version < own.oldestVersion || version > own.protocolVersion) {
-    return fail(
-      "PEER_PROTOCOL_VERSION",
-      `the peer speaks version ${version}, this node ${own.protocolVersion}`,
-    );
+  if (version !== own.protocolVersion) {
+    const step =
+      version < own.protocolVersion
+        ? "The peer is older than 0.3.0: upgrade it, one release at a time"
+        : "Upgrade this node";
+    const versions = `the peer speaks version ${version}, this node ${own.protocolVersion}`;
+    return fail("PEER_PROTOCOL_VERSION", `${versions}. ${step}`);
   }
   const decoded = decodeHello(frame);
   if (!decoded.ok) return decoded;
@@ -175,4 +167,4 @@ function signedBytes(head: Uint8Array, body: Uint8Array, exported: Uint8Array): 
   return concatBytes(DOMAINS.hello, exported, head, body);
 }
 
-const shortHash = (hash: Uint8Array): string => Buffer.from(hash.subarray(0, 6)).toString("hex");
+const shortHash = (hash: Uint8Array): string => toHex(hash.subarray(0, 6));

@@ -20,7 +20,7 @@ import type { CloseReason, LinkEnd } from "../close-code.ts";
 import { MAX_UNVERIFIED_BYTES, WS_LIMITS } from "../limits.ts";
 import type { Channel } from "../links/link.ts";
 import { FirstFlight } from "./first-flight.ts";
-import type { OwnHello } from "./hello.ts";
+import type { Hello } from "./hello.ts";
 import { exchangeHello } from "./hello-exchange.ts";
 import { type NodeIdentity, peerKeyOf } from "./node-identity.ts";
 
@@ -28,7 +28,7 @@ export interface ListenerOptions {
   readonly identity: NodeIdentity;
   readonly pending: PendingHandshakes;
   /** This node's hello as the listener. */
-  readonly hello: () => OwnHello;
+  readonly hello: () => Hello;
   /** Decides whether to accept the link, once the peer's hello is verified. */
   readonly admit: (candidate: Omit<Channel, "ws" | "socket">) => CloseReason | undefined;
   readonly accepted: (channel: Channel) => void;

@@ -245,7 +245,6 @@ export class LinkTable {
       linkIp: ipOf(link.channel),
       outbound: link.channel.outbound,
       connectedAtMs: clock.nowMs(),
-      version: link.channel.hello.protocolVersion,
     };
     this.#entries.set(peer.id, { peer, link });
     changed(link.channel, undefined);

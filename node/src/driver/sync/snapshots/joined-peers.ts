@@ -13,8 +13,6 @@ import type { Clock, Peer, Transport } from "../../../ports.ts";
 
 /** After this long, a request is also sent to another peer. */
 export const RACE_MS = 2_000;
-/** The first version of the peer protocol with snapshots. */
-const SNAPSHOT_VERSION = 2;
 const REST_MS = 500;
 const MAX_REST_MS = 10_000;
 /** Peers that are remembered because their snapshot did not come. */
@@ -60,8 +58,6 @@ export class JoinedPeer {
 
   constructor(peer: Peer) {
     this.peer = peer;
-    // An older program would not know the request, and close the link.
-    this.offer = peer.version < SNAPSHOT_VERSION ? "none" : undefined;
   }
 }
 
@@ -195,7 +191,7 @@ export class JoinedPeers {
 
   /** Every peer will be asked for its offer again. */
   forgetOffers(): void {
-    for (const one of this.all()) if (one.peer.version >= SNAPSHOT_VERSION) one.offer = undefined;
+    for (const one of this.all()) one.offer = undefined;
   }
 
   isSetAside({ peer }: JoinedPeer): boolean {

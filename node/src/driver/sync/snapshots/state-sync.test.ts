@@ -27,10 +27,19 @@ describe("a node that joins", () => {
       "validator",
       butFor("snapshotChunk", () => undefined),
     );
-    world.join("idle", () => undefined, { height: 0, baseHeight: 1 }, 1);
+    world.join(
+      "idle",
+      butFor("snapshot", (offer) => ({ ...offer, manifest: undefined })),
+      { height: 0, baseHeight: 1 },
+    );
     world.run(100_000);
     const sent = world.asked.filter(({ peer }) => peer === "idle");
-    expect(sent.map(({ message }) => message.type)).toEqual(["ping", "ping", "ping"]);
+    expect(sent.map(({ message }) => message.type)).toEqual([
+      "getSnapshot",
+      "ping",
+      "ping",
+      "ping",
+    ]);
   });
 
   it("takes an older one if the trusted block is older", () => {
@@ -84,15 +93,6 @@ describe("a node that joins", () => {
     world.run();
     expectRestored(world, 40);
     expect(world.banned).toEqual([]);
-  });
-
-  it("asks a peer of an older version for nothing that it does not know", () => {
-    world.join("old", honest, { height: TOP, baseHeight: 1 }, 1);
-    world.join("a", honest);
-    world.run();
-    expectRestored(world, 40);
-    expect(world.count("old", "getSnapshot")).toBe(0);
-    expect(world.count("old", "getSnapshotChunk")).toBe(0);
   });
 
   it("begins again if all that had the snapshot are gone", () => {
