@@ -424,8 +424,7 @@ spec:
                                       required:
                                         - name
                                     webIdentity:
-                                      description: Logs in with the token of a ServiceAccount instead of an access key. Needs a node image
-                                        of 0.3.0
+                                      description: Logs in with the token of a ServiceAccount instead of an access key
                                       type: object
                                       properties:
                                         roleArn:
@@ -467,15 +466,14 @@ spec:
                                     proxy:
                                       description: URL of an HTTP proxy for all requests to the bucket and to STS. With webIdentity, it
                                         must also be in the ServiceAccount's annotation
-                                        timecoin.dev/sts-proxy. Needs a node image of 0.3.0
+                                        timecoin.dev/sts-proxy
                                       type: string
                                       maxLength: 255
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
                                           message: must be a URL without a path or a user, e.g. http://proxy.example.com:3128
                                     serverSideEncryption:
-                                      description: Asks the store to encrypt each upload, if the bucket's policy demands that. Needs a
-                                        node image of 0.3.0
+                                      description: Asks the store to encrypt each upload, if the bucket's policy demands that
                                       type: object
                                       properties:
                                         algorithm:
@@ -5252,7 +5250,7 @@ spec:
                       maximum: 10000
                     continuous:
                       description: Ships new blocks to the bucket every few seconds, so that a restore loses only seconds.
-                        It is on by default, and needs a node image of 0.3.0 or later
+                        It is on by default
                       type: object
                       properties:
                         enabled:
@@ -5342,8 +5340,7 @@ spec:
                           required:
                             - name
                         webIdentity:
-                          description: Logs in with the token of a ServiceAccount instead of an access key. Needs a node image
-                            of 0.3.0
+                          description: Logs in with the token of a ServiceAccount instead of an access key
                           type: object
                           properties:
                             roleArn:
@@ -5384,16 +5381,14 @@ spec:
                             - serviceAccountName
                         proxy:
                           description: URL of an HTTP proxy for all requests to the bucket and to STS. With webIdentity, it
-                            must also be in the ServiceAccount's annotation timecoin.dev/sts-proxy.
-                            Needs a node image of 0.3.0
+                            must also be in the ServiceAccount's annotation timecoin.dev/sts-proxy
                           type: string
                           maxLength: 255
                           x-kubernetes-validations:
                             - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
                               message: must be a URL without a path or a user, e.g. http://proxy.example.com:3128
                         serverSideEncryption:
-                          description: Asks the store to encrypt each upload, if the bucket's policy demands that. Needs a
-                            node image of 0.3.0
+                          description: Asks the store to encrypt each upload, if the bucket's policy demands that
                           type: object
                           properties:
                             algorithm:
@@ -5424,8 +5419,7 @@ spec:
                       description: Where the backups are stored
                     keys:
                       description: Stores the network's Secrets in the bucket, encrypted with age. A new validator key is
-                        registered only after it is stored. If unset, no key goes into the bucket.
-                        Needs a node image of 0.3.0 or later
+                        registered only after it is stored. If unset, no key goes into the bucket
                       type: object
                       properties:
                         recipients:
@@ -5562,8 +5556,7 @@ spec:
                           required:
                             - name
                         webIdentity:
-                          description: Logs in with the token of a ServiceAccount instead of an access key. Needs a node image
-                            of 0.3.0
+                          description: Logs in with the token of a ServiceAccount instead of an access key
                           type: object
                           properties:
                             roleArn:
@@ -5604,16 +5597,14 @@ spec:
                             - serviceAccountName
                         proxy:
                           description: URL of an HTTP proxy for all requests to the bucket and to STS. With webIdentity, it
-                            must also be in the ServiceAccount's annotation timecoin.dev/sts-proxy.
-                            Needs a node image of 0.3.0
+                            must also be in the ServiceAccount's annotation timecoin.dev/sts-proxy
                           type: string
                           maxLength: 255
                           x-kubernetes-validations:
                             - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
                               message: must be a URL without a path or a user, e.g. http://proxy.example.com:3128
                         serverSideEncryption:
-                          description: Asks the store to encrypt each upload, if the bucket's policy demands that. Needs a
-                            node image of 0.3.0
+                          description: Asks the store to encrypt each upload, if the bucket's policy demands that
                           type: object
                           properties:
                             algorithm:
@@ -6529,8 +6520,8 @@ spec:
                     reason:
                       type: string
                       maxLength: 64
-                      description: "Its state: Ready, WaitingForChain, Suspended, Starting, ImageTooOld, PodFailing,
-                        Refilling, RefillLimit, TreasuryEmpty, TreasuryMissing, Refused"
+                      description: "Its state: Ready, WaitingForChain, Suspended, Starting, PodFailing, Refilling,
+                        RefillLimit, TreasuryEmpty, TreasuryMissing, Refused"
                     message:
                       type: string
                       maxLength: 1024
@@ -6988,7 +6979,7 @@ spec:
                     replicas:
                       type: integer
                       minimum: 0
-                      description: "Deprecated: use active, which is the same number"
+                      description: Written only by the operator of 0.3.0. Use active
                     ready:
                       type: integer
                       minimum: 0

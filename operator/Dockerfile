@@ -22,14 +22,13 @@ COPY e2e/package.json e2e/
 RUN if [ -n "$NPM_REGISTRY" ]; then npm config set registry "$NPM_REGISTRY" --location=user; fi \
  && npm ci --workspace node --workspace operator --no-audit --no-fund --ignore-scripts
 COPY tsconfig.base.json ./
-COPY scripts/packaging scripts/packaging
+COPY tools/packaging tools/packaging
 COPY packages/protocol/src packages/protocol/src
 COPY packages/runtime/src packages/runtime/src
 COPY packages/sdk/src packages/sdk/src
 COPY packages/chaos/src packages/chaos/src
-COPY operator/build.ts operator/
 COPY operator/src operator/src
-RUN npm run build --workspace operator
+RUN node tools/packaging/build-operator.ts
 
 FROM node:24-trixie-slim
 ARG VERSION=0.0.0

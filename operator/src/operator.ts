@@ -90,8 +90,7 @@ export function buildOperator(options: OperatorOptions): Operator {
     },
     { logger, pauses: clock, memory: clock },
   );
-  const policies = reflectors.NetworkPolicy.store;
-  const serving = new Serving({ namespace: config.leaseNamespace, clock, policies });
+  const serving = new Serving({ namespace: config.leaseNamespace, clock });
   const shared = { clock, random, logger, metrics, workers: config.workers, serving };
   const controller: Controller = networkController(reconcileOptions, shared);
   const running = {

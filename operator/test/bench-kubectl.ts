@@ -52,6 +52,10 @@ export class BenchKubectl {
     if (verb === "logs") return JSON.stringify(bench.fake.logs.get(plurals) ?? {});
     if (verb === "delete") bench.remove(kind, name);
     if (verb === "patch") await this.#patch(kind, name, args.at(-1) ?? "");
+    if (plurals === "set-last-applied") {
+      const metadata = { annotations: { [LAST_APPLIED]: input } };
+      await bench.patchForeign("TimeCoinNetwork", "demo", { metadata });
+    }
     if (verb === "annotate") {
       const annotations = Object.fromEntries([names.pop()?.split("=") ?? []]) as JsonObject;
       for (const each of names) await bench.patchForeign(kind, each, { metadata: { annotations } });

@@ -13,8 +13,8 @@ import type { OperatorBench } from "./operator-bench.ts";
 export const RUNNING: RunnerAnswer = { progress: { resolved: [], injection: [] }, down: [] };
 
 export class ExperimentBench {
-  /** The runner's response. */
-  answer: RunnerAnswer = RUNNING;
+  /** The runner's response; undefined if it hangs. */
+  answer: RunnerAnswer | undefined = RUNNING;
   /** The last request to the runner. */
   request: RunnerRequest | undefined;
   /** The experiment controller's time; undefined for real time. */
@@ -62,13 +62,22 @@ export class ExperimentBench {
     }
   }
 
+  runnerTemplate(name: string): KubeObject {
+    const job = this.#bench.object("Job", this.statusOf(name).job ?? "");
+    return job?.spec?.["template"] as KubeObject;
+  }
+
+  /** Creates the running pod of the experiment's Job. */
+  startRunner(name: string): void {
+    const status = { podIP: "10.1.0.1", containerStatuses: [{ state: { running: {} } }] };
+    this.put("Pod", "runner", { ...this.runnerTemplate(name), status });
+  }
+
   /** Applies an experiment, and runs until its runner responds. */
   async start(name: string, spec: KubeObject["spec"] & object): Promise<void> {
     this.put("TimeCoinChaos", name, { spec });
     await this.steps(name, 5);
-    const job = this.#bench.object("Job", this.statusOf(name).job ?? "");
-    const status = { podIP: "10.1.0.1", containerStatuses: [{ state: { running: {} } }] };
-    this.put("Pod", "runner", { ...(job?.spec?.["template"] as KubeObject), status });
+    this.startRunner(name);
     await this.steps(name, 1);
   }
 }

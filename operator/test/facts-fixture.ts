@@ -9,9 +9,10 @@ import type { NetworkStatus } from "../src/api/network-status.ts";
 import type { GenesisFacts } from "../src/desired/context.ts";
 import { firstRoster, withGroups } from "../src/desired/membership/roster.ts";
 import { type Member, podName } from "../src/desired/names.ts";
-import type { ChainFacts, Facts, MemberFacts, PodFacts } from "../src/plan/facts.ts";
+import type { ChainFacts, Facts, MemberFacts } from "../src/plan/facts.ts";
 import { membersOf } from "../src/plan/membership/members.ts";
 import { plan } from "../src/plan/plan.ts";
+import type { PodFacts } from "../src/plan/pod-facts.ts";
 import { type Assessment, assess } from "../src/status/conditions.ts";
 
 export const NOW_MS = Date.parse("2026-11-22T10:00:00Z");

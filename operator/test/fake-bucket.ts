@@ -75,8 +75,8 @@ export class FakeBucket {
   /** Commands that start and do not end. */
   readonly slow = new Set<string>();
   refusesDeletion = false;
-  /** The commands behave as in 0.2.0, which reports no series and reads no shipped block. */
-  isOldImage = false;
+  /** The image is 0.3.0, which has no `find-chain`. */
+  lacksChainSearch = false;
   #made = 0;
   readonly #bench: OperatorBench;
   readonly #sourceAt: (url: string) => BackupSource | undefined;
@@ -124,7 +124,7 @@ export class FakeBucket {
     const [, command = ""] = argsOf(pod);
     // Every new network searches first, which would only be in the way of the tests that count commands.
     if (command !== "find-chain") this.runs.push(argsOf(pod));
-    else if (this.isOldImage)
+    else if (this.lacksChainSearch)
       return { terminated: { exitCode: 2, message: "error: unknown command 'find-chain'" } };
     const flags = parseArgs({ args: argsOf(pod), strict: false }).values as Flags;
     const code = this.failing.get(command);
@@ -149,7 +149,7 @@ export class FakeBucket {
     const usable = ofChain.filter(({ backup }) => this.#cutBelow(backup) === undefined);
     const found = id ? ofChain.find(({ backup }) => backup.id === id) : usable.at(-1);
     if (found === undefined) return failure("BACKUP_NOT_FOUND");
-    const shipped = this.isOldImage ? new ShippedObjects() : this.shipped;
+    const { shipped } = this;
     const { isAbandoned, abandonedAfter } = this.#listed(found.backup);
     const cut = isAbandoned ? undefined : abandonedAfter;
     const point = shipped.pointOf(found.backup, command, flags, cut);
@@ -158,8 +158,8 @@ export class FakeBucket {
     if ((flags["last-hash"] ?? backup.blockHash) !== backup.blockHash)
       return failure("BACKUP_UNPROVEN");
     const newestBlockTime = ofChain.at(-1)?.backup.blockTime ?? "";
-    const series = this.isOldImage ? {} : { series: seriesOf(ofChain, usable, shipped) };
-    const output: BackupGenesis = { ...found, backup, note, newestBlockTime, ...series };
+    const series = seriesOf(ofChain, usable, shipped);
+    const output: BackupGenesis = { ...found, backup, note, newestBlockTime, series };
     if (command === "genesis") this.#bench.fake.logs.set(pod.metadata.name ?? "", output);
     return { backup, leftOut };
   }

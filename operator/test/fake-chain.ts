@@ -3,12 +3,12 @@
  * meets the same rules as on a real network.
  */
 
-import { rulesOf } from "@timecoin/node/internal/daemon/status/node-status";
-import { AdmittedMembers } from "@timecoin/node/internal/driver/transactions/admitted-members";
-import { WaitingRequests } from "@timecoin/node/internal/driver/transactions/waiting-requests";
-import { Mempool } from "@timecoin/node/internal/mempool/mempool";
-import { methodNamed } from "@timecoin/node/internal/rpc/method-table";
-import type { NodeApi } from "@timecoin/node/internal/rpc/node-api";
+import { rulesOf } from "@timecoin/node/daemon/status/node-status";
+import { AdmittedMembers } from "@timecoin/node/driver/transactions/admitted-members";
+import { WaitingRequests } from "@timecoin/node/driver/transactions/waiting-requests";
+import { Mempool } from "@timecoin/node/mempool/mempool";
+import { methodNamed } from "@timecoin/node/rpc/method-table";
+import type { NodeApi } from "@timecoin/node/rpc/node-api";
 import { FakeNode } from "@timecoin/node/test/fake-node";
 import { MemoryStore } from "@timecoin/node/test/memory/memory-store";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";

@@ -58,18 +58,14 @@ export class FakeCluster implements NodeProbe {
   readonly limitedPeers = new Map<string, NodeResponse["limitedPeer"]>();
   /** Pods that get no block above a height. */
   readonly behind = new Map<string, number>();
-  /** Images that predate the stop height flag. */
-  readonly tagsWithoutStop = new Set<string>();
   /** Configuration keys that no image knows. */
   readonly unknownKeys = new Set<string>();
-  /** Images before 0.2.0, which cannot be granted their first start while they run. */
-  readonly tagsWithoutGrant = new Set<string>();
+  /** By image tag or pod name: the release that a node reports. Others report none. */
+  readonly versions = new Map<string, string>();
   readonly firstStarts: FakeFirstStarts;
   readonly signers: FakeSigners;
   /** By tag, the newest version of the rules; 0 for an image without rule changes. Others have this release's. */
   readonly newestRules = new Map<string, number>();
-  /** The nodes are too old to hold two keys. */
-  holdsOneKey = false;
   /** The image ID that a worker's runtime reports for a check pod. */
   imageIdOn: (worker: unknown) => string = () => "";
   /** Pods of members evicted so far, in order. */
@@ -147,23 +143,8 @@ export class FakeCluster implements NodeProbe {
   #runCheck(pod: KubeObject): void {
     if (pod.status?.["containerStatuses"] !== undefined) return;
     if (pod.spec?.["schedulingGates"] !== undefined) return;
-    if (pod.metadata.name?.endsWith("-init") === true) this.firstStarts.begin(pod);
-    if (
-      JSON.stringify(pod.spec).includes('"help","signer"') &&
-      this.signers.oldTags.has(imageTag(pod.spec ?? {}))
-    ) {
-      const failed = { name: "signer", state: { terminated: { exitCode: 1, reason: "Error" } } };
-      this.#put("Pod", {
-        ...pod,
-        status: { containerStatuses: [], initContainerStatuses: [failed] },
-      });
-      return;
-    }
     const config = pod.metadata.annotations?.[CONFIG_ANNOTATION] ?? "";
-    const refuses =
-      [...this.unknownKeys].some((key) => config.includes(`${key}:`)) ||
-      (this.tagsWithoutStop.has(imageTag(pod.spec ?? {})) &&
-        podFactsOf(pod).stopHeight !== undefined);
+    const refuses = [...this.unknownKeys].some((key) => config.includes(`${key}:`));
     const newest = this.#newestRulesOf(pod);
     const message = this.#savedBy(pod) ?? (newest === 0 || refuses ? "" : `rules ${newest}`);
     const state = this.brokenTags.has(imageTag(pod.spec ?? {}))
@@ -276,6 +257,7 @@ export class FakeCluster implements NodeProbe {
     const newest = this.#newestRulesOf(pod);
     return {
       ...(newest === 0 ? {} : { rules: { ...chain.rules, newest } }),
+      version: this.versions.get(name) ?? this.versions.get(imageTag(pod.spec ?? {})),
       genesisHash: chain.genesisHash,
       height,
       blockHash: toHex(chain.head.blockHash),
@@ -283,13 +265,11 @@ export class FakeCluster implements NodeProbe {
       lastSignedHeight: votes && height > 0 && !isStateLost && !isLocked ? height : undefined,
       isStateLost,
       lockedBlock: this.#lockOf(pod),
-      ...(this.tagsWithoutGrant.has(imageTag(pod.spec ?? {}))
-        ? {}
-        : { firstStartNonce: isStateLost ? nonceOf(pod) : null }),
+      firstStartNonce: isStateLost ? nonceOf(pod) : undefined,
       ...(this.alone.has(name) ? { isAlone: true } : {}),
       limitedPeer: this.limitedPeers.get(name),
       signerProblem: this.signers.problemOf(pod),
-      nextKey: this.holdsOneKey ? undefined : (this.#nextKeys.get(pod.metadata.uid ?? "") ?? null),
+      nextKey: this.#nextKeys.get(pod.metadata.uid ?? ""),
       ...(this.turnHolder && { turn: { ...NEW_TURN, holder: this.turnHolder } }),
       isCaughtUp: height === chain.head.height,
       membersHash: await chain.membersHash(),

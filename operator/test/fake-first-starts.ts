@@ -1,9 +1,9 @@
 /**
  * The sign states on the first claims of the fake cluster. Each is lost until its node accepts a token, or a pod with
- * `--init` or `timed init` has run on it. Tests set the states of later claims with `FakeCluster.lostStates`.
+ * `--init` has run on it. Tests set the states of later claims with `FakeCluster.lostStates`.
  */
 
-import { firstStartToken } from "@timecoin/sdk/node/first-start";
+import { firstStartToken } from "@timecoin/runtime/daemon/first-start";
 import { FIRST_CLAIMS_KEY } from "../src/desired/keys/genesis-config-map.ts";
 import { GENESIS_HASH_ANNOTATION, NETWORK_LABEL } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";

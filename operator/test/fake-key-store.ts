@@ -1,5 +1,5 @@
 /** Plays `timed backup store-keys` and `fetch-keys` for the fake bucket. */
-import type { KeysFetched, KeysStored } from "@timecoin/sdk/internal/node/stored-keys";
+import type { KeysFetched, KeysStored } from "@timecoin/runtime/daemon/stored-keys";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { KEYS_FILE } from "../src/desired/backup/keys-pod.ts";
 import { KINDS } from "../src/kube/kinds.ts";

@@ -4,9 +4,9 @@
  */
 
 import { randomBytes } from "node:crypto";
-import type { KeyBackend } from "@timecoin/node/internal/signer/key-backend";
-import { SignerGuard } from "@timecoin/node/internal/signer/signer-guard";
-import { SignerService } from "@timecoin/node/internal/signer/signer-service";
+import type { KeyBackend } from "@timecoin/node/signer/key-backend";
+import { SignerGuard } from "@timecoin/node/signer/signer-guard";
+import { SignerService } from "@timecoin/node/signer/signer-service";
 import { MemoryDisk } from "@timecoin/node/test/memory/memory-disk";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -18,9 +18,9 @@ import {
   signWithSeed,
 } from "@timecoin/protocol/crypto/pure-keys";
 import { fail, ok } from "@timecoin/protocol/types/errors";
-import { loadValidatorKey } from "@timecoin/sdk/node/key-reference";
-import type { SignerClient } from "@timecoin/sdk/node/signer-client";
-import type { SignerRequest } from "@timecoin/sdk/node/signer-protocol";
+import { loadValidatorKey } from "@timecoin/runtime/signer/key-reference";
+import type { SignerClient } from "@timecoin/runtime/signer/signer-client";
+import type { SignerRequest } from "@timecoin/runtime/signer/signer-protocol";
 import type { JsonObject, KubeObject } from "../src/api/manifest.ts";
 import {
   GENESIS_HASH_ANNOTATION,
@@ -66,8 +66,8 @@ export class FakeSigners {
   randomBytes: (sizeBytes: number) => Uint8Array = randomBytes;
   /** Where Vault listens. */
   address = VAULT.address;
-  /** Images without `timed signer`. */
-  readonly oldTags = new Set<string>();
+  /** Images whose signer crashes. */
+  readonly crashingTags = new Set<string>();
   /** The methods that the operator has called. */
   readonly calls: string[] = [];
   readonly #fake: FakeApiServer;
@@ -86,12 +86,8 @@ export class FakeSigners {
       conditions: [{ type: "Ready", status: isReady ? "True" : "False" }],
       containerStatuses: [{ name: "timed", ...container }],
     });
-    if (this.oldTags.has(tag))
-      return status(false, {
-        state: {
-          terminated: { exitCode: 2, reason: "Error", message: 'there is no command "signer"' },
-        },
-      });
+    if (this.crashingTags.has(tag))
+      return status(false, { state: { terminated: { exitCode: 1, reason: "Error" } } });
     if ((this.#processes.get(pod.metadata.uid) ?? this.#start(pod)) === undefined)
       return status(false, { state: { waiting: { reason: "ContainerCreating" } } });
     const needsVault = JSON.stringify(pod.spec).includes("/readyz");

@@ -4,11 +4,8 @@
  */
 import { parseArgs } from "node:util";
 import { fromHex } from "@timecoin/protocol/codec/hex";
-import {
-  type StateSummary,
-  stateFileOf,
-} from "@timecoin/protocol/internal/genesis/inherited-state";
-import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/internal/ledger/inheritance";
+import { type StateSummary, stateFileOf } from "@timecoin/protocol/genesis/inherited-state";
+import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import type { Backup, BackupFailed } from "@timecoin/sdk/node/backup";
 import { rfc3339 } from "../src/api/rfc3339.ts";

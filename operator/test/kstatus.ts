@@ -1,5 +1,5 @@
 /**
- * How kstatus (fluxcd/cli-utils) classifies a custom resource. The benchmark cluster.gitops runs the library itself.
+ * How kstatus (fluxcd/cli-utils) classifies a custom resource. e2e/release/gitops.test.ts runs the library itself.
  */
 import { ConditionsSchema } from "../src/api/condition.ts";
 import { UNOBSERVED } from "../src/api/kstatus.ts";

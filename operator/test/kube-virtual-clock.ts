@@ -3,68 +3,29 @@
  * between, so hours of renewals and backoffs run in milliseconds.
  */
 import { setImmediate as settle } from "node:timers/promises";
+import { VirtualTime } from "@timecoin/runtime/test/virtual-time";
 import type { Clock } from "../src/kube/clock.ts";
 
-interface Timer {
-  readonly dueMs: number;
-  readonly sequence: number;
-  readonly callback: () => void;
-}
-
-export class VirtualClock implements Clock {
-  readonly #timers = new Set<Timer>();
-  #nowMs = 0;
-  #sequence = 0;
-
-  monotonicMs(): number {
-    return this.#nowMs;
-  }
-
+export class VirtualClock extends VirtualTime implements Clock {
   /** Starts on 2026-01-01. */
   epochMs(): number {
-    return 1_767_225_600_000 + this.#nowMs;
-  }
-
-  /** Timers that have neither fired nor been cancelled. */
-  get pending(): number {
-    return this.#timers.size;
+    return 1_767_225_600_000 + this.monotonicMs();
   }
 
   after(delayMs: number, callback: () => void): () => void {
-    const timer = {
-      dueMs: this.#nowMs + Math.max(0, delayMs),
-      sequence: this.#sequence++,
-      callback,
-    };
-    this.#timers.add(timer);
-    return () => this.#timers.delete(timer);
+    const timer = this.startTimer(delayMs, callback);
+    return () => timer.cancel();
   }
 
   /** Advances by `deltaMs`, and calls `observe` after each timer, once everything has settled. */
   async advance(deltaMs: number, observe: () => void = () => undefined): Promise<void> {
-    const endMs = this.#nowMs + deltaMs;
+    const endMs = this.monotonicMs() + deltaMs;
     await settle();
-    for (let timer = this.#next(endMs); timer !== undefined; timer = this.#next(endMs)) {
-      this.#nowMs = Math.max(this.#nowMs, timer.dueMs);
-      this.#timers.delete(timer);
-      timer.callback();
+    while (this.next(endMs)) {
       await settle();
       observe();
     }
-    this.#nowMs = endMs;
+    this.runUntil(endMs);
     observe();
-  }
-
-  #next(endMs: number): Timer | undefined {
-    let first: Timer | undefined;
-    for (const timer of this.#timers) {
-      if (timer.dueMs > endMs) continue;
-      const earlier =
-        first === undefined ||
-        timer.dueMs < first.dueMs ||
-        (timer.dueMs === first.dueMs && timer.sequence < first.sequence);
-      if (earlier) first = timer;
-    }
-    return first;
   }
 }

@@ -208,6 +208,14 @@ export class OperatorBench {
     }
   }
 
+  /** Advances the cluster and reconciles the network, `count` times. */
+  async turns(count: number): Promise<void> {
+    for (let i = 0; i < count; i++) {
+      this.cluster.turn();
+      await this.reconcile();
+    }
+  }
+
   /** Reconciles and advances the cluster until the operator has applied the spec. */
   async settle(name = "demo", limit = 400): Promise<void> {
     for (let i = 0; i < limit; i++) {

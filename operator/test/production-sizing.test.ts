@@ -8,7 +8,7 @@ import {
   OUTPUT_BYTES,
   PAYMENT_BYTES,
   WORKING_BYTES,
-} from "@timecoin/sdk/node/disk-sizes";
+} from "@timecoin/runtime/daemon/disk-sizes";
 import { expect, it } from "vitest";
 import { durationMs, quantityBytes } from "../src/api/quantity.ts";
 import { GROW_DEFAULTS } from "../src/api/storage-spec.ts";

@@ -24,7 +24,7 @@ const EXTENSION = ".json.gz";
 const TIMEOUT_MS = 60_000;
 
 interface MemberResponses {
-  readonly status: { readonly lastCommitAtMs: number };
+  readonly status: { readonly version: string; readonly lastCommitAtMs: number };
   /** Results by method. */
   readonly rpc: JsonObject;
 }

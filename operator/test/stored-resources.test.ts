@@ -59,6 +59,35 @@ function withoutFirstPods(recording: Recording): Recording {
   return { ...recording, objects: objects.map((each) => (hasInit(each) ? replaced(each) : each)) };
 }
 
+/** The recording as if its members ran the previous release, so that the operator acts on every object. */
+function withSupportedNodes(recording: Recording): Recording {
+  const members = Object.entries(recording.members).map(
+    ([pod, each]) => [pod, { ...each, status: { ...each.status, version: "0.3.0" } }] as const,
+  );
+  return { ...recording, members: Object.fromEntries(members) };
+}
+
+const WITH_OLD_NODES = RECORDINGS.filter((source) =>
+  Object.values(recordingOf(source).members).some(({ status }) =>
+    /^0\.[12]\./.test(status.version),
+  ),
+);
+
+it.each(WITH_OLD_NODES)("the members of %s are too old, and keep their pods", async (source) => {
+  const cluster = await replay(recordingOf(source));
+  const { bench } = cluster;
+  const networks = bench.names("TimeCoinNetwork");
+  const workloads = () => bench.fake.table.all(KINDS.StatefulSet).map(({ spec }) => spec);
+  const before = workloads();
+  for (let i = 0; i < RECONCILES; i++) for (const name of networks) await bench.reconcile(name);
+  await cluster.close();
+  expect([workloads(), bench.cluster.evicted]).toEqual([before, []]);
+  for (const name of networks) {
+    expect(bench.condition("Ready", name).reason).toBe("ImageTooOld");
+    expect(bench.condition("Quorate", name).status).toBe("True");
+  }
+});
+
 /** Releases before 0.2.0 started each validator for the first time with --init. */
 const WITH_INIT = RECORDINGS.filter((source) => recordingOf(source).objects.some(hasInit));
 
@@ -67,7 +96,7 @@ it("finds pods with --init in the recordings of two releases", () => {
 });
 
 it.each(WITH_INIT)("of the pods of %s, those with --init are replaced in turn", async (source) => {
-  const recording = recordingOf(source);
+  const recording = withSupportedNodes(recordingOf(source));
   const cluster = await replay(recording);
   const { bench } = cluster;
   const firstPods = recording.objects.filter(hasInit).map(({ metadata }) => metadata.name);
@@ -84,7 +113,7 @@ it.each(WITH_INIT)("of the pods of %s, those with --init are replaced in turn", 
 });
 
 describe.each(RECORDINGS)("the custom resources of %s", (source) => {
-  const recording = withoutFirstPods(recordingOf(source));
+  const recording = withSupportedNodes(withoutFirstPods(recordingOf(source)));
   const recorded = (kind: string) => recording.objects.filter((each) => each.kind === kind);
   // The recording `resources` has every kind. The others have no experiment, and may have no task.
   const isExpected = (kind: string) =>

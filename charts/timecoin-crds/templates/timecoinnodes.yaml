@@ -129,8 +129,7 @@ spec:
                   type: string
                   maxLength: 400
                 disk:
-                  description: The member's volume. Updated hourly, and sooner after a larger change. Absent with an
-                    image that does not report it
+                  description: The member's volume. Updated hourly, and sooner after a larger change
                   type: object
                   properties:
                     freeBytes:

@@ -3,7 +3,7 @@
  * that the NetworkPolicies allow. Only `rpc.idleTimeout`, `rpc.corsOrigins`, `rpc.trustedProxies`, `rpc.ipFamilyPolicy`
  * and setting or removing `p2p.type` can restart the members.
  */
-import { MAX_PROXIES } from "@timecoin/sdk/node/trusted-proxies";
+import { MAX_PROXIES } from "@timecoin/runtime/daemon/trusted-proxies";
 import { z } from "zod";
 import { LabelSelector } from "./affinity.ts";
 import { atomic, duration, mapByName, type Rule, rules, text } from "./schema-parts.ts";

@@ -48,7 +48,7 @@ export const BackupSpecSchema = z
         "How many of this network's verified backups are kept. Older ones are deleted. If unset, none is",
       ),
     continuous: ContinuousSchema.optional().describe(
-      "Ships new blocks to the bucket every few seconds, so that a restore loses only seconds. It is on by default, and needs a node image of 0.3.0 or later",
+      "Ships new blocks to the bucket every few seconds, so that a restore loses only seconds. It is on by default",
     ),
     timeout: duration("1m", "168h")
       .optional()

@@ -94,15 +94,15 @@ export const BucketSchema = z
         "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally AWS_SESSION_TOKEN, ca.crt, PROXY_USERNAME and PROXY_PASSWORD. With webIdentity, only the last three are used",
       ),
     webIdentity: WebIdentitySchema.optional().describe(
-      "Logs in with the token of a ServiceAccount instead of an access key. Needs a node image of 0.3.0",
+      "Logs in with the token of a ServiceAccount instead of an access key",
     ),
     proxy: origin("http://proxy.example.com:3128")
       .optional()
       .describe(
-        "URL of an HTTP proxy for all requests to the bucket and to STS. With webIdentity, it must also be in the ServiceAccount's annotation timecoin.dev/sts-proxy. Needs a node image of 0.3.0",
+        "URL of an HTTP proxy for all requests to the bucket and to STS. With webIdentity, it must also be in the ServiceAccount's annotation timecoin.dev/sts-proxy",
       ),
     serverSideEncryption: EncryptionSchema.optional().describe(
-      "Asks the store to encrypt each upload, if the bucket's policy demands that. Needs a node image of 0.3.0",
+      "Asks the store to encrypt each upload, if the bucket's policy demands that",
     ),
   })
   .meta(

@@ -2,7 +2,7 @@
  * TimeCoinChaos: one run of an experiment on a network (docs/design/experiments.md#in-a-cluster). Its spec is the
  * schema of an experiment file, and most of its status is reported by the runner.
  */
-import { ExperimentSpec, withPlainDurations } from "@timecoin/chaos/plan/experiment";
+import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import { Changes, HeldDown, RunProgress, RunVerdict } from "@timecoin/chaos/plan/runner-protocol";
 import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
@@ -54,7 +54,7 @@ export interface TimeCoinChaos {
   readonly uid: string;
   readonly generation: number;
   readonly createdAtMs: number;
-  /** The spec to pass to the runner, which may be older: as stored, but with durations that every version can parse. */
+  /** The spec as it is stored, for the runner. */
   readonly writtenSpec: unknown;
   /** Undefined if the spec or the status fails a check that the API server does not make. `specFaults` says which. */
   readonly spec: ExperimentSpec | undefined;
@@ -75,7 +75,7 @@ export function parseChaos(object: unknown): TimeCoinChaos | undefined {
   return {
     ...data.metadata,
     createdAtMs: Date.parse(data.metadata.creationTimestamp),
-    writtenSpec: withPlainDurations(data.spec, spec.data),
+    writtenSpec: data.spec,
     spec: faults === "" ? spec.data : undefined,
     specFaults: spec.success ? faults : faultsOf(spec.error),
     status,

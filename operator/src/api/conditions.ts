@@ -13,7 +13,13 @@ interface ConditionDefinition {
 
 export type ConditionTable = Readonly<Record<string, ConditionDefinition>>;
 
+const IMAGE_TOO_OLD = {
+  ImageTooOld:
+    "An image of the spec is older than the operator's previous release, so the members keep their pods. Or it lacks the chain's active or scheduled rules, and no member is changed to it.",
+} as const;
+
 const SPEC_FAULTS = {
+  ...IMAGE_TOO_OLD,
   InvalidSpec:
     "The genesis parameters or allocations are invalid, the referenced genesis is missing or does not match, the latency map is invalid, a group that has validators was removed, no member would keep the old blocks, a node setting or an added part of the pods is refused, or this operator cannot read a field. Correct the spec in place.",
   Refused:
@@ -26,8 +32,7 @@ export const UNREADY_UPGRADES = {
     "The chain reached spec.upgrade.atHeight before all members were set to stop there. They keep the old image.",
   ImageWithheld:
     "With spec.upgrade.atHeight, the spec's image may be wrong for the chain's current height. No member gets it.",
-  ImageTooOld:
-    "An image of the spec lacks the chain's active or scheduled rules, or the signer that the spec asks for. No member is changed to it.",
+  ...IMAGE_TOO_OLD,
   Degraded: "A member failed with the new image, or finality degraded. No further member gets it.",
   RollingBack: "The new image failed. The members are returning to the previous one.",
   RolledBack: "The new image failed. All members run the previous one.",
@@ -36,7 +41,7 @@ export const UNREADY_UPGRADES = {
 /** Reasons why the members do not get the spec's image. */
 export const UPGRADE_FAULTS = {
   PreparationFailed:
-    "The new image cannot be pulled, rejects the configuration, lacks the chain's rules, or differs between workers; or the old image cannot stop at spec.upgrade.atHeight. No member gets the new image.",
+    "The new image cannot be pulled, rejects the configuration, lacks the chain's rules, or differs between workers. No member gets the new image.",
   ...UNREADY_UPGRADES,
 } as const;
 

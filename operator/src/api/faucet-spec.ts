@@ -1,5 +1,5 @@
 /** The faucet of a Devnet or Testnet, and its status (docs/guides/applications/faucet.md). No field of it restarts a member. */
-import { FAUCET_DEFAULTS } from "@timecoin/sdk/node/faucet-settings";
+import { FAUCET_DEFAULTS } from "@timecoin/runtime/daemon/faucet-settings";
 import { z } from "zod";
 import { corsOrigins, peers, trustedProxies } from "./access-spec.ts";
 import { atomic, dateTime, duration, type Rule, text } from "./schema-parts.ts";
@@ -83,7 +83,6 @@ const REASONS = [
   "WaitingForChain",
   "Suspended",
   "Starting",
-  "ImageTooOld",
   "PodFailing",
   "Refilling",
   "RefillLimit",

@@ -1,13 +1,13 @@
 /** The experiment fields of a TimeCoinNetwork: the chaos policy, the simulated latency, and the experiment permit. */
 
+import { LatencyMap, Regions } from "@timecoin/chaos/plan/regions";
+import { Changes, HeldDown } from "@timecoin/chaos/plan/runner-protocol";
 import {
   ImageName,
   REPOSITORY_PATTERN,
   TAG_PATTERN,
   UpgradeFailure,
-} from "@timecoin/chaos/internal/plan/upgrade";
-import { LatencyMap, Regions } from "@timecoin/chaos/plan/regions";
-import { Changes, HeldDown } from "@timecoin/chaos/plan/runner-protocol";
+} from "@timecoin/chaos/plan/upgrade";
 import { z } from "zod";
 import { atomic, dateTime, text } from "./schema-parts.ts";
 

@@ -148,7 +148,8 @@ export const NetworkStatusSchema = z.object({
   validators: z
     .object({
       active: count("Members that vote, according to the chain"),
-      replicas: count("Deprecated: use active, which is the same number").optional(),
+      // The CRDs are upgraded first, and the operator of 0.3.0 stops all changes if they lack a field that it writes.
+      replicas: count("Written only by the operator of 0.3.0. Use active").optional(),
       ready: count("Of these, pods that are ready"),
       updated: count("Of these, pods that run the current spec, are ready and sign"),
       summary: z.string().max(16).optional().describe("Human-readable ready/active, e.g. 3/4"),

@@ -1,4 +1,4 @@
-import { CONFIG_LEAVES } from "@timecoin/sdk/node/config-leaves";
+import { CONFIG_LEAVES } from "@timecoin/runtime/daemon/config-leaves";
 import { MAX_BATCH } from "@timecoin/sdk/rpc-client";
 import { describe, expect, it } from "vitest";
 import { readSettings } from "./node-settings.ts";

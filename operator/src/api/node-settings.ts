@@ -4,8 +4,8 @@
  * so the spelling of a setting never restarts a member.
  */
 import { shortened } from "@timecoin/protocol/types/user-text";
-import { NodeConfigSchema } from "@timecoin/sdk/node/config";
-import { explainIssues, sourceOf } from "@timecoin/sdk/node/config-explain";
+import { NodeConfigSchema } from "@timecoin/runtime/daemon/config";
+import { explainIssues, sourceOf } from "@timecoin/runtime/daemon/config-explain";
 import {
   type ConfigLayer,
   mergeTrees,
@@ -13,8 +13,8 @@ import {
   treeOf,
   valueAt,
   withTextsRead,
-} from "@timecoin/sdk/node/config-layer";
-import { CONFIG_LEAVES, leafAt } from "@timecoin/sdk/node/config-leaves";
+} from "@timecoin/runtime/daemon/config-layer";
+import { CONFIG_LEAVES, leafAt } from "@timecoin/runtime/daemon/config-leaves";
 import { LRUCache } from "lru-cache";
 import { SETTING_OWNERS } from "./setting-owners.ts";
 

@@ -46,7 +46,7 @@ export const NodeStatusSchema = z.object({
   podUID: z.string().max(64).optional().describe("UID of the pod"),
   image: z.string().max(400).optional().describe("Image of the running pod"),
   disk: DiskStatusSchema.optional().describe(
-    "The member's volume. Updated hourly, and sooner after a larger change. Absent with an image that does not report it",
+    "The member's volume. Updated hourly, and sooner after a larger change",
   ),
   conditions: ConditionsSchema.optional().describe(conditionsHelp(NODE_CONDITIONS)),
 });

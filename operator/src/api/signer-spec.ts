@@ -78,8 +78,6 @@ const VaultSchema = z
     ),
   );
 
-export type VaultSpec = z.output<typeof VaultSchema>;
-
 export const SignerSpecSchema = z
   .object({
     vault: VaultSchema.optional().describe(

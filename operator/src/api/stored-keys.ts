@@ -77,7 +77,7 @@ export const StoredKeysSpecSchema = z
   })
   .optional()
   .describe(
-    "Stores the network's Secrets in the bucket, encrypted with age. A new validator key is registered only after it is stored. If unset, no key goes into the bucket. Needs a node image of 0.3.0 or later",
+    "Stores the network's Secrets in the bucket, encrypted with age. A new validator key is registered only after it is stored. If unset, no key goes into the bucket",
   );
 
 export const KeysUploadSchema = z.object({

@@ -5,6 +5,7 @@ import { z } from "zod";
 import { BACKUP_CHOICE, backupMessage, bucketUrl, StoredBackupSchema } from "./backup-spec.ts";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp, TASK_CONDITIONS } from "./conditions.ts";
+import { NETWORK_KIND } from "./network.ts";
 import { MAX_NETWORK_NAME } from "./network-spec.ts";
 import { readStatus } from "./read-status.ts";
 import { dateTime, quantity, rules, StoredObjectSchema, text, unchanged } from "./schema-parts.ts";
@@ -246,8 +247,18 @@ interface TaskHead {
   readonly uid: string;
   readonly generation: number;
   readonly createdAtMs: number;
+  /** Its network is its owner, as for the tasks of a schedule and of spec.restore. */
+  readonly isOwned?: boolean;
   readonly status: TaskStatus;
 }
+
+const OwnedSchema = z.object({
+  metadata: z.object({
+    ownerReferences: z
+      .array(z.object({ kind: z.string() }))
+      .refine((owners) => owners.some(({ kind }) => kind === NETWORK_KIND)),
+  }),
+});
 
 export interface TimeCoinTask extends TaskHead {
   readonly spec: TaskSpec;
@@ -267,6 +278,7 @@ export function parseTask(object: unknown): TimeCoinTask | UnreadableTask | unde
   const head = {
     ...data.metadata,
     createdAtMs: Date.parse(data.metadata.creationTimestamp),
+    isOwned: OwnedSchema.safeParse(object).success,
     status,
   };
   const spec = TaskSpecSchema.safeParse(data.spec);

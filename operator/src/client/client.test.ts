@@ -134,7 +134,7 @@ it("runs the example of its guide from the package, in another project, with typ
   writeFileSync(env.KUBECONFIG, config.exportConfig());
   const packed = await run(
     process.execPath,
-    resolve("scripts/packaging/pack.ts"),
+    resolve("tools/packaging/pack.ts"),
     "client",
     "--out",
     cwd,

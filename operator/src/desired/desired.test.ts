@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import { NodeConfigSchema } from "@timecoin/sdk/node/config";
+import { NodeConfigSchema } from "@timecoin/runtime/daemon/config";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { genesisOf, healthyFacts, networkObject, networkOf } from "../../test/facts-fixture.ts";

@@ -1,4 +1,4 @@
-import { NodeConfigSchema } from "@timecoin/sdk/node/config";
+import { NodeConfigSchema } from "@timecoin/runtime/daemon/config";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { genesisOf, networkObject, networkOf } from "../../test/facts-fixture.ts";

@@ -2,7 +2,7 @@
  * The members' ports: the daemon's defaults for its profile, so that configuration, pods, Services, policies and the
  * operator's probes always agree.
  */
-import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
+import { DEFAULT_PORTS } from "@timecoin/runtime/daemon/config";
 import type { Profile } from "../api/network-spec.ts";
 
 export interface Ports {

@@ -4,6 +4,7 @@
  * minutes become one Event with a series. Callers record transitions only, and must put no key material in a note,
  * although scrub() filters it.
  */
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import { LRUCache } from "lru-cache";
 import type { Logger } from "pino";
 import { type Clock, type Random, sleep } from "./clock.ts";
@@ -11,7 +12,6 @@ import { isNotFound } from "./errors.ts";
 import type { KubeHttp } from "./http.ts";
 import { KINDS } from "./kinds.ts";
 import { microTime } from "./micro-time.ts";
-import { TokenBucket } from "./token-bucket.ts";
 import { apiVersionOf, type KubeObject } from "./types.ts";
 
 export interface EventInput {
@@ -63,7 +63,7 @@ export class EventRecorder {
   constructor(options: EventRecorderOptions) {
     this.#options = options;
     this.#maxPending = options.maxPending ?? 500;
-    this.#limiter = new TokenBucket({ ...RATE, clock: options.clock });
+    this.#limiter = new TokenBucket(RATE.ratePerSecond, RATE.burst, options.clock.monotonicMs());
   }
 
   /** Events that were not sent: the backlog was full, or the server refused them. */
@@ -109,12 +109,14 @@ export class EventRecorder {
 
   async #sendPending(signal: AbortSignal): Promise<void> {
     for (const entry of this.#pending) {
-      await sleep(this.#options.clock, this.#limiter.reserveMs() ?? 0, signal);
+      const { clock } = this.#options;
+      await sleep(clock, this.#limiter.take(1, clock.monotonicMs()), signal);
       if (signal.aborted) return;
       this.#pending.delete(entry);
       try {
         await this.#send(entry, signal);
       } catch (error) {
+        if (signal.aborted) return;
         this.#dropped++;
         this.#options.logger.debug({ error, reason: entry.input.reason }, "event not sent");
       }

@@ -1,7 +1,7 @@
 /** The types of the Kubernetes API: kinds, references, lists and watch events. */
 import type { KubeObject } from "../api/manifest.ts";
 
-export type { JsonObject, KubeObject, ObjectMeta, OwnerReference } from "../api/manifest.ts";
+export type { JsonObject, KubeObject, ObjectMeta } from "../api/manifest.ts";
 
 /** What a URL and a manifest need to know of a kind. `group` is "" for the core group. */
 export interface ResourceKind {

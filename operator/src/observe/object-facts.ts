@@ -3,8 +3,8 @@
  * absent.
  */
 
-import { oncePer } from "@timecoin/protocol/internal/types/once-per";
-import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
+import { oncePer } from "@timecoin/protocol/types/once-per";
+import { DAEMON_EXITS } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import { NETWORK_KIND } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";
 import { intentOf } from "../desired/intent-hash.ts";
@@ -24,7 +24,6 @@ import {
 } from "../desired/labels.ts";
 import { type Restarts, restartsIn } from "../desired/member/restarts.ts";
 import { RELEASE_GATE } from "../desired/task/bound-pod.ts";
-import { SIGNER_CHECK } from "../desired/upgrade/check-pod.ts";
 import { STOP_FLAG } from "../desired/upgrade/member-image.ts";
 import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
@@ -32,11 +31,11 @@ import type {
   CheckFacts,
   ClaimFacts,
   MemberFacts,
-  PodFacts,
   WorkerFacts,
   WorkloadFacts,
 } from "../plan/facts.ts";
 import { STARTING } from "../plan/permits/rollout.ts";
+import type { PodFacts } from "../plan/pod-facts.ts";
 
 export const objectIn = (parent: JsonObject | undefined, field: string): JsonObject => {
   const value = parent?.[field];
@@ -182,7 +181,7 @@ export const checkFactsOf = (pods: Iterable<KubeObject>): readonly CheckFacts[] 
       const { image, noNode } = podFactsOf(pod);
       const message = textIn(objectIn(state, "terminated"), "message");
       const [, newest] = /^rules (\d{1,5})$/.exec(message) ?? [];
-      const failure = hasPassed ? "" : signerCheckFailure(pod) || checkFailure(pod, state);
+      const failure = hasPassed ? "" : checkFailure(pod, state);
       const rules = newest === undefined ? {} : { newestRules: Number(newest) };
       return { name, uid, hasPassed, imageID, image, noNode, failure, ...rules };
     });
@@ -216,16 +215,6 @@ function bindingOf({ metadata, spec }: KubeObject): Pick<WorkerFacts, "binding">
 }
 
 const MAX_MESSAGE_CHARS = 400;
-
-function signerCheckFailure(pod: KubeObject): string {
-  const own = listIn(pod.status, "initContainerStatuses").find(({ name }) => name === SIGNER_CHECK);
-  const state = objectIn(own, "state");
-  const { exitCode, reason } = objectIn(state, "terminated");
-  if (own === undefined || exitCode === 0) return "";
-  return reason === "Error"
-    ? "the image has no `timed signer`, which spec.validators.signer needs"
-    : checkFailure(pod, state);
-}
 
 function checkFailure(pod: KubeObject, state: JsonObject): string {
   const reported = [pod.status, objectIn(state, "terminated"), objectIn(state, "waiting")].find(

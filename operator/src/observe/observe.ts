@@ -25,12 +25,12 @@ import {
   type IdentityFacts,
   isFirstClaim,
   type MemberFacts,
-  type PodFacts,
   type SignerFacts,
   type WorkloadFacts,
 } from "../plan/facts.ts";
 import { mustAwaitTrust, needsLightClient, trustedBlocksOf } from "../plan/health/trusted-block.ts";
 import { findsNoData } from "../plan/keys/custody.ts";
+import type { PodFacts } from "../plan/pod-facts.ts";
 import { mustHoldPruning } from "../plan/storage/copies.ts";
 import { withTestedImage } from "../plan/upgrade/tested-image.ts";
 import { chainSearchOf } from "./backup/chain-search.ts";
@@ -380,6 +380,7 @@ export function responseFactsOf(
         ? undefined
         : {
             ageMs,
+            version: status.version,
             genesisHash: status.genesisHash,
             height: status.height,
             blockHash: status.blockHash,
@@ -394,9 +395,8 @@ export function responseFactsOf(
             joining: status.joining,
             limitedPeer: status.limitedPeer,
             isStateLost: status.isStateLost && !isOnFirstClaim,
-            ...(status.isStateLost && isOnFirstClaim
-              ? { uninitialized: { nonce: status.firstStartNonce } }
-              : {}),
+            ...(status.isStateLost &&
+              isOnFirstClaim && { firstStartNonce: status.firstStartNonce }),
             firstHeight: collected.firstHeight ?? status.height,
             aloneMs: aloneSinceMs === undefined ? undefined : collected.askedAtMs - aloneSinceMs,
             rules: status.rules,

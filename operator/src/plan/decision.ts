@@ -1,64 +1,81 @@
-/** The result of the plan: every action that this reconcile may take, and the findings to report. */
+/** What a feature proposes, and the decision that the plan makes of all proposals. */
 
+import type { RouteStatus } from "../api/access-status.ts";
+import type { BackupStatus } from "../api/backup-spec.ts";
 import type { ConditionState } from "../api/condition.ts";
+import type { FaucetStatus } from "../api/faucet-spec.ts";
 import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
 import type { RulesStatus } from "../api/rules-spec.ts";
 import type { StorageStatus } from "../api/storage-spec.ts";
+import type { StoredKeysStatus } from "../api/stored-keys.ts";
 import type { TaskPermit } from "../api/task-permit.ts";
 import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
 import type { VoteStatus } from "../api/votes-spec.ts";
-import type { StateJob } from "../desired/copy/state-pod.ts";
 import type { ValidatorBudgetInput } from "../desired/drain/budgets.ts";
 import type { Check } from "../desired/upgrade/check-pod.ts";
-import type { BucketPodFacts } from "./backup/facts.ts";
+import type { Actions } from "./actions.ts";
+import type { ShippingCheck } from "./backup/facts.ts";
+import type { RestoreReport } from "./backup/restore-report.ts";
+import type { Wait } from "./blockers.ts";
 import type { Health } from "./health/health.ts";
 
-export interface Decision {
-  /** Nothing exists yet, and nothing is created: the spec is refused, or the genesis must be restored first. */
-  readonly isHeld: boolean;
-  /** The ttl has expired and no data is at risk: the network is deleted, and nothing else is done. */
-  readonly isExpired: boolean;
-  /** This and the next three lists hold member names, in member order. */
-  readonly createKeys: readonly string[];
-  readonly applyClaims: readonly string[];
-  /** Members whose claim gets the annotation that it holds data of this chain. */
-  readonly markClaims: readonly string[];
-  readonly applyWorkloads: readonly string[];
-  readonly genesis: GenesisDecision;
-  readonly copy?: CopyDecision;
-  readonly firstStarts: readonly FirstStartStep[];
-  /** Restored pods that must not run, and pods that have initialized their claim. */
-  readonly removePods: readonly { readonly name: string; readonly uid: string }[];
-  /** The validators with a lost key that a suspension must stop. */
-  readonly stopKeyless?: readonly string[];
-  readonly evict: Eviction | undefined;
-  readonly scale: ScaleStep | undefined;
-  /** The chain does not have the validators of the spec yet. */
-  readonly isScaling: boolean;
-  readonly upgrade: UpgradeDecision;
-  readonly rules?: RulesDecision;
-  readonly votes?: VotesDecision;
-  readonly storage?: StorageDecision;
-  readonly signers?: SignersDecision;
-  /** The three kinds of permit, as they are to be written to the status (permits/holder.ts). */
-  readonly disruptions: readonly Disruption[];
-  readonly experiment: ExperimentPermit | undefined;
-  readonly task?: TaskPermit | undefined;
-  readonly health: Health;
-  readonly budget: ValidatorBudgetInput;
+/** No two features set the same field of `actions`, `state` or `findings`. */
+export interface Proposal {
+  readonly actions?: Partial<Actions>;
+  readonly state?: Partial<PlannedState>;
+  readonly findings?: Partial<Findings>;
+  /** Blocked transitions that the user must learn of. The plan itself records the blocked actions. */
+  readonly waits?: readonly Wait[] | undefined;
+  /** Its next step needs responses of the members that are younger than FRESH_MS. */
+  readonly needsFreshResponses?: boolean;
+  /** The next reconcile is due after this time at the latest. */
+  readonly requeueAfterMs?: number | undefined;
+}
+
+/** The actions that no row of blockers.ts holds back, and everything that the features report. */
+export interface Decision extends Actions, PlannedState {
   readonly findings: Findings;
+  readonly waits: readonly Wait[];
   readonly needsFreshResponses: boolean;
   readonly requeueAfterMs: number;
 }
 
-/** What the features found. Each writes only its own fields. status/conditions.ts ranks them. */
+/** Values that go into the status or into the network's objects. No blocker removes them. */
+export interface PlannedState {
+  /** Nothing exists yet, and nothing is created: the spec is refused, or the genesis must be restored first. */
+  readonly isHeld: boolean;
+  /** A genesis is to be created. The status makes spec.chain immutable first. */
+  readonly isGenesisDue: boolean;
+  /** The chain does not have the validators of the spec yet. */
+  readonly isScaling: boolean;
+  readonly health: Health;
+  readonly budget: ValidatorBudgetInput;
+  /** The three kinds of permit (permits/holder.ts). */
+  readonly disruptions: readonly Disruption[];
+  readonly experiment: ExperimentPermit | undefined;
+  readonly task?: TaskPermit | undefined;
+  readonly upgrade: UpgradeDecision;
+  readonly rules?: RulesState;
+  readonly votes: readonly VoteStatus[];
+  readonly storage: StorageState;
+  /** The result of an action may replace each of the fields below. */
+  readonly faucet?: FaucetStatus | undefined;
+  readonly httpRoute?: RouteStatus | undefined;
+  readonly restoreStatus?: RestoreReport | undefined;
+  readonly backup?: BackupStatus | undefined;
+  readonly storedKeys?: StoredKeysStatus | undefined;
+  /** Kept in memory, and a fact of the next reconcile. */
+  readonly shippingCheck?: ShippingCheck | undefined;
+}
+
+/** What the features found. status/conditions.ts ranks these, and makes the conditions of them. */
 export interface Findings {
   /** validation/checks.ts: the first check that fails, or Valid. */
   readonly accepted: ConditionState;
   /** validation/spec-checks.ts: why the spec cannot be applied. */
   readonly specFault: ConditionState | undefined;
-  /** copy/copy.ts: the state of another chain is being read, or cannot be. */
+  /** copy/propose.ts: the state of another chain is being read, or cannot be. */
   readonly copy?: ConditionState | undefined;
   /** health/health.ts */
   readonly quorate: ConditionState;
@@ -70,15 +87,23 @@ export interface Findings {
   readonly noRpcEndpoint?: ConditionState | undefined;
   /** progress.ts: the creation, rollout, upgrade or scaling that is in progress, or Complete. */
   readonly change: ConditionState;
+  /** Sentences for the message of `change`, while its reason is Creating, Scaling or Complete respectively. */
+  readonly payoutNote?: string | undefined;
+  readonly rulesNote?: string | undefined;
+  readonly votesNote?: string | undefined;
   /** upgrade/: the state of the upgrade, also while another change goes on. */
   readonly upgrade: ConditionState | undefined;
   /** upgrade/lost-status.ts: the state of an upgrade at a height whose status is lost. */
-  readonly lostUpgrade?: ConditionState;
+  readonly lostUpgrade?: ConditionState | undefined;
   /** upgrade/digest-unchanged.ts: the spec has a new tag beside an old digest. */
   readonly digestUnchanged?: ConditionState | undefined;
   /** rules/: why the chain does not follow spec.rules, and an image of the spec that cannot run it. */
   readonly vote?: ConditionState | undefined;
   readonly imageTooOld?: ConditionState | undefined;
+  /** signers/: a sentence for each signer that does not work. */
+  readonly signerTroubles?: readonly string[];
+  /** backup/: the condition BackedUp. */
+  readonly backedUp?: ConditionState | undefined;
   /** votes/: the vote on a member that is being sent, and the condition MembershipAtRisk. */
   readonly memberVote?: ConditionState | undefined;
   readonly membershipRisk?: ConditionState | undefined;
@@ -86,16 +111,18 @@ export interface Findings {
   readonly rolloutWait: ConditionState;
   /** membership/scaling.ts: True if the next join or exit waits. */
   readonly scaleWait: ConditionState;
-  /** storage/storage.ts */
+  /** storage/propose.ts */
   readonly diskFull?: ConditionState | undefined;
   readonly storageRisk?: ConditionState | undefined;
   /** consortium/turn-budget.ts: a drain waits for the party's turn, or for a partner's validator. */
   readonly drainTurn?: ConditionState | undefined;
-  readonly drain?: {
-    readonly wait: ConditionState | undefined;
-    /** What happens to the validators on cordoned workers. */
-    readonly notes: readonly string[];
-  };
+  readonly drain?:
+    | {
+        readonly wait: ConditionState | undefined;
+        /** What happens to the validators on cordoned workers. */
+        readonly notes: readonly string[];
+      }
+    | undefined;
   readonly suspension?: {
     /** Suspending while pods are left, then Suspended. */
     readonly state: ConditionState;
@@ -103,13 +130,15 @@ export interface Findings {
     readonly progress: ConditionState;
     readonly wait: ConditionState;
   };
-  readonly resuming?: ConditionState;
-  readonly pause?: {
-    readonly progress: ConditionState;
-    readonly wait: ConditionState;
-    /** Replaces RollingBack, because nothing is rolled back during a pause. */
-    readonly failedUpgrade: ConditionState;
-  };
+  readonly resuming?: ConditionState | undefined;
+  readonly pause?:
+    | {
+        readonly progress: ConditionState;
+        readonly wait: ConditionState;
+        /** Replaces RollingBack, because nothing is rolled back during a pause. */
+        readonly failedUpgrade: ConditionState;
+      }
+    | undefined;
   readonly task?: {
     readonly progress: ConditionState;
     /** The rollout waits only for members that the task restarts anyway. */
@@ -125,106 +154,20 @@ export interface Causes {
   readonly isolated: readonly string[];
   /** Members whose claims are in phase Lost, each with its next step. */
   readonly lostVolumes: readonly string[];
-  /** Signers that do not work. */
-  readonly signers?: readonly string[];
   /** The failing members that have peers. */
   readonly failing: readonly string[];
 }
 
-/** What a task waits for, and a pause holds back, if its status is True. */
-export const pendingChange = ({ suspension, resuming, change }: Findings): ConditionState =>
-  suspension?.progress ?? resuming ?? change;
-
-export type GenesisDecision =
-  /** Nothing to do, or nothing that may be done now. */
-  | { readonly kind: "Keep" }
-  | { readonly kind: "Wait"; readonly reason: string }
-  /** Publish this party's entry, for a genesis that is assembled elsewhere. */
-  | { readonly kind: "Await" }
-  | { readonly kind: "Create" }
-  /** Recreate the genesis that was deleted while its chain's data still exists. */
-  | { readonly kind: "Restore" }
-  /** After fresh reads have shown that no claim and no running pod is left. */
-  | { readonly kind: "Replace" };
-
-/** The state pod that is to be created or removed. */
-export interface CopyDecision {
-  readonly start?: StateJob;
-  readonly remove?: BucketPodFacts | undefined;
-}
-
-export type FirstStartStep = { readonly member: string } & (
-  | { readonly kind: "Grant"; readonly nonce: string }
-  /** The steps for a node image before 0.2.0, in this order. */
-  | { readonly kind: "Stop" | "CreatePod" }
-  | { readonly kind: "ReleasePod"; readonly pod: { readonly name: string; readonly uid: string } }
-);
-
-export interface Eviction {
-  readonly member: string;
-  readonly podName: string;
-  readonly podUID: string;
-}
-
-/** What a validator asks the chain for: `register`, `ready` or `exit`. */
-export type RequestKind = "Register" | "Begin" | "Exit";
-
-export type ScaleStep =
-  /** Create the key of the next validator number, and add it to this group. */
-  | { readonly kind: "Add"; readonly group: string; readonly isGuest?: true }
-  | { readonly kind: RequestKind; readonly member: string }
-  /** The owner of the bond signs the exit. For an external validator, `member` is a description. */
-  | { readonly kind: "Withdraw"; readonly member: string; readonly nodeId: string }
-  /** Delete the objects of a validator that has no vote. */
-  | { readonly kind: "Remove"; readonly member: string };
-
-/** The size to which a member's claim is expanded. */
-export interface Growth {
-  readonly member: string;
-  readonly size: string;
-}
-
-interface StorageDecision {
-  readonly grow: readonly Growth[];
+interface StorageState {
   /** Removed full nodes keep their pods and claims, because they may have the last copy of the old blocks. */
   readonly keepsRemoved: boolean;
   readonly status: StorageStatus | undefined;
 }
 
-/** Each list has the names of validators. A signer that is in use stops through `Decision.evict`. */
-export interface SignersDecision {
-  /** Their signers' Secrets, Services, policies and claims are kept as intended. */
-  readonly keep: readonly string[];
-  readonly applyWorkloads: readonly string[];
-  /** Outdated signers that no node uses. */
-  readonly evict: readonly string[];
-  /** Signers that still serve an earlier chain. */
-  readonly serve: readonly string[];
-  /** Signers whose volume binds them to a worker on which they cannot run. */
-  readonly replaceClaims: readonly string[];
-  /** Signers of an ended chain whose keys are lost, so that no suspended workload can be built for them. */
-  readonly removeWorkloads: readonly string[];
-  readonly remove: readonly string[];
-}
-
-interface RulesDecision {
+interface RulesState {
   readonly status: RulesStatus | undefined;
   /** The version of a new genesis; undefined until its images are checked. */
   readonly firstVersion?: number | undefined;
-  /** The member that approves spec.rules now. */
-  readonly approver?: string | undefined;
-}
-
-/** A validator of this network approves an admission or a removal, or revokes that. */
-export interface VoteStep extends Pick<VoteStatus, "kind" | "name" | "nodeId" | "publicKey"> {
-  readonly nodeKey: string;
-  readonly voter: string;
-  readonly approves: boolean;
-}
-
-interface VotesDecision {
-  readonly status: readonly VoteStatus[];
-  readonly step?: VoteStep | undefined;
 }
 
 export interface UpgradeDecision {

@@ -8,15 +8,18 @@ import type { NodeStatus as ReportedStatus } from "@timecoin/sdk/node/status-sch
 import type { Rules } from "@timecoin/sdk/rules";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
-import type { TimeCoinNetwork } from "../api/network.ts";
+import type { NetworkHead, TimeCoinNetwork } from "../api/network.ts";
 import type { NodeStatus } from "../api/node.ts";
 import type { ChainKey, Holder } from "../api/reservation.ts";
 import type { TimeCoinTask } from "../api/task.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
 import type { SignerIds } from "../desired/signers/signer-pod.ts";
-import type { ChainSearch } from "./backup/facts.ts";
+import type { RouteFacts } from "./access/facts.ts";
+import type { BucketFacts, ChainSearch } from "./backup/facts.ts";
 import type { CopyFacts } from "./copy/facts.ts";
+import type { FaucetFacts } from "./faucet/facts.ts";
+import type { PodFacts } from "./pod-facts.ts";
 
 /** A key Secret: present, missing, unusable, or not read. */
 export type IdentityFacts =
@@ -66,7 +69,7 @@ export interface TransferFacts extends Pick<ClaimFacts, "uid" | "deleting"> {
   readonly takenFrom: string | undefined;
 }
 
-/** What a node reports of its disk and its blocks. Images before 0.2.0 report none of it. */
+/** What a node reports of its disk and its blocks. */
 export interface StorageFacts {
   readonly disk?:
     | {
@@ -99,57 +102,6 @@ export interface WorkloadFacts {
   readonly hasInit?: true;
 }
 
-export interface PodFacts {
-  readonly name: string;
-  readonly uid: string;
-  readonly ready: boolean;
-  /** When its readiness last changed, by the kubelet's clock; undefined if it was never reported. */
-  readonly readyTurnedAtMs: number | undefined;
-  readonly deleting: boolean;
-  /** The node's container is running. False while the pod waits for an image or a claim, or is in a crash back-off. */
-  readonly running: boolean;
-  /**
-   * "" if the pod must be replaced regardless of its hash: it or its template was edited, it crashes and predates its
-   * key or genesis, it lacks a trusted block, or it has `--init`.
-   */
-  readonly templateHash: string;
-  /** Its node asks for a trusted block, and the operator has none. It is replaced once there is one. */
-  readonly awaitsTrust?: true;
-  /** Its node has last exited with TRUST_OLD, which does not count as a crash. */
-  readonly lacksTrust?: boolean;
-  /** The hash of its template.settings, if it has any. */
-  readonly settingsHash?: string;
-  /** The address of the signer that its node uses. */
-  readonly signer?: string;
-  /** Its node prunes no block above this height. */
-  readonly archivedHeight?: number;
-  /** The container other than the node's that `waiting` is about, or that alone keeps the pod from being ready. */
-  readonly culprit?: string;
-  /** It has `--init`, from an operator before 0.2.0. */
-  readonly hasInit?: true;
-  readonly nodeName: string;
-  /** Its worker has stopped reporting, so the state of its containers is only the last one known. */
-  readonly isWorkerDown?: true;
-  /** Why it waits, e.g. ImagePullBackOff; "" while it runs. */
-  readonly waiting: string;
-  /** The scheduler's message while the pod is unschedulable; otherwise "". */
-  readonly noNode: string;
-  /** It exited with code 71 (a fork, or a diverged state) and needs manual intervention. */
-  readonly halted: boolean;
-  readonly image: string;
-  /** Its node neither signs nor accepts blocks above this height. */
-  readonly stopHeight?: number;
-  /** The number of the validator key that it was started with; absent for the first. */
-  readonly keyNumber?: number;
-  /** The next key, held during a rotation. An older operator did not label the pod with its hash. */
-  readonly nextKey?: { readonly number: number; readonly keyHash: string | undefined };
-  /** How often the node's container has restarted; 0 if it last exited because it lacks a trusted block. */
-  readonly restarts: number;
-  /** The container's last exit, if it was a crash. `cause`: the node's error code, OOMKilled, or "exit code N". */
-  readonly crash?: { readonly cause: string; readonly atMs: number };
-  readonly createdAtMs: number;
-}
-
 export interface SignerPodFacts extends PodFacts {
   /** It mounts a validator key from a Secret. */
   readonly hasKeyFile?: boolean;
@@ -158,8 +110,6 @@ export interface SignerPodFacts extends PodFacts {
   /** Its settings for Vault. */
   readonly vaultAddress?: string | undefined;
   readonly vaultKey?: string | undefined;
-  /** Its image has refused the command line. */
-  readonly lacksCommand?: boolean;
 }
 
 /** A validator's signer (docs/design/custody.md#signer-pods). */
@@ -197,9 +147,9 @@ export interface CheckFacts {
   readonly noNode?: string;
 }
 
-/** A pod that works for a task, or initializes a first claim. */
+/** A pod that works for a task. */
 export interface WorkerFacts extends Omit<CheckFacts, "failure"> {
-  /** UID of its task, or of that claim. */
+  /** UID of its task. */
   readonly task: string;
   /** Gated: it waits for its release. Copy: a pod with another UID was released (desired/task/bound-pod.ts). */
   readonly binding?: "Gated" | "Copy";
@@ -226,6 +176,8 @@ export type ReportedRules = NonNullable<ReportedStatus["rules"]>;
 export interface ResponseFacts extends StorageFacts {
   /** Time since the request was sent. */
   readonly ageMs: number;
+  /** The node's release, such as 0.4.0. */
+  readonly version?: string | undefined;
   readonly genesisHash: string;
   readonly height: number;
   readonly blockHash?: string | undefined;
@@ -243,11 +195,8 @@ export interface ResponseFacts extends StorageFacts {
   readonly signedAgeMs: number | undefined;
   /** It does not know what its key has signed, and waits for blocks before it signs. */
   readonly isStateLost: boolean;
-  /**
-   * Set instead of `isStateLost` on a first claim. The nonce is null if the node refuses a first start, and undefined
-   * if its image is too old to be granted one.
-   */
-  readonly uninitialized?: { readonly nonce: string | null | undefined };
+  /** Set instead of `isStateLost` on a first claim, unless the node refuses a first start. */
+  readonly firstStartNonce?: string | undefined;
   /** The chain's height when this pod first responded. A signature up to it may be of an earlier pod. */
   readonly firstHeight: number;
   /** How long its responses have shown no peer; undefined while it has one. */
@@ -260,7 +209,7 @@ export interface ResponseFacts extends StorageFacts {
   readonly limitedPeer?: ReportedStatus["limitedPeer"];
   /** Undefined from a node without rule changes. */
   readonly rules?: ReportedRules | undefined;
-  /** Undefined until it has committed a block, and from a node without turns. */
+  /** Undefined until it has committed a block. */
   readonly turn?: Turn | undefined;
   /** Read only from the witness of an upgrade. */
   readonly finality?: FinalityFacts | undefined;
@@ -306,7 +255,7 @@ export interface ChainMember {
   readonly publicKey: string;
   readonly formerKey?: string | undefined;
   readonly nodeId: string;
-  /** It matches `nodeId`. Nodes before rules version 3 do not report it. */
+  /** It matches `nodeId`. */
   readonly nodeKey?: string | undefined;
   /** The address that gets its rewards and its bond. */
   readonly owner: string;
@@ -450,6 +399,10 @@ export interface Facts {
   readonly cordonFault?: string;
   /** The address of the treasury, then that of an earlier one. Read only for a withdrawal; absent if the treasury is missing. */
   readonly bondOwners?: readonly string[] | undefined;
+  /** These three are absent in the plugin and the task controller. */
+  readonly faucet?: FaucetFacts;
+  readonly route?: RouteFacts | undefined;
+  readonly bucket?: BucketFacts;
   readonly checks: readonly CheckFacts[];
   /** Objects of an earlier network of this name, which Kubernetes is about to remove with it. */
   readonly leftovers: readonly string[];
@@ -472,6 +425,19 @@ export const RECENT_MS = 15_000;
 export const STALE_MS = 60_000;
 /** A validator counts as signing if it signed one of this many latest heights. */
 export const SIGNING_WINDOW = 3;
+
+export const listNames = (members: readonly MemberFacts[]): readonly string[] =>
+  members.map(({ member }) => member.name);
+
+/** The facts as they will be once these fields of the status are written. */
+export const withStatusFields = (facts: Facts, fields: Facts["network"]["status"]): Facts => ({
+  ...facts,
+  network: { ...facts.network, status: { ...facts.network.status, ...fields } },
+});
+
+/** The last status of this network could not be stored, because the CRD is older than the operator. */
+export const awaitsCrd = ({ status }: NetworkHead): boolean =>
+  status.conditions?.some(({ reason }) => reason === "CrdOutdated") === true;
 
 export const isValidator = ({ member }: MemberFacts) => member.role === "Validator";
 

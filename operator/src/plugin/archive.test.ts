@@ -22,13 +22,9 @@ it("runs from the archive that its manifest names", () => {
   execFileSync("tar", ["-xzf", basename(uri)], { cwd });
   expect(readFileSync(join(cwd, "THIRD-PARTY-NOTICES.txt"), "utf8")).toMatch(/^commander \d/m);
   // The working directory and the time differ, and the archive does not.
-  execFileSync(
-    process.execPath,
-    [resolve("scripts/packaging/pack.ts"), "plugin", "--out", "again"],
-    {
-      cwd,
-    },
-  );
+  execFileSync(process.execPath, [resolve("tools/packaging/pack.ts"), "plugin", "--out", "again"], {
+    cwd,
+  });
   expect(hash("sha256", readFileSync(join(cwd, "again", basename(uri))))).toBe(sha256);
   symlinkSync(bin, join(cwd, "link"));
   const env = { PATH: `${dirname(process.execPath)}:${process.env["PATH"]}`, KUBECTL: "false" };

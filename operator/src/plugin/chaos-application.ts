@@ -1,9 +1,9 @@
 /** Connects the user's application to the network of an experiment: local RPC URLs, and a key that the load's key funds. */
-import type { Application } from "@timecoin/chaos/internal/application/application";
-import { fundNewKey } from "@timecoin/chaos/internal/application/funded-key";
+import type { Application } from "@timecoin/chaos/application/application";
+import { fundNewKey } from "@timecoin/chaos/application/funded-key";
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import type { Seed } from "@timecoin/protocol/crypto/pure-keys";
-import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
+import { DEFAULT_PORTS } from "@timecoin/runtime/daemon/config";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { isRehearsal } from "../api/rehearsal-name.ts";
 import { hasFaultInjection } from "../desired/keys/chaos-secret.ts";

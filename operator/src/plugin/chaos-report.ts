@@ -7,13 +7,13 @@ import {
   type ApplicationFacts,
   applicationLines,
   withApplication,
-} from "@timecoin/chaos/internal/verdict/application";
+} from "@timecoin/chaos/verdict/application";
 import type { Report } from "@timecoin/chaos/verdict/report";
 import { filesOf, type ReportFiles } from "@timecoin/chaos/verdict/report-files";
 import { checkLines, Summary, summaryLines } from "@timecoin/chaos/verdict/summary";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { EXIT_CODES, exitCodeOf, VERDICT_CODES } from "@timecoin/runtime/daemon/cli-exit-codes";
 import { parseJson } from "@timecoin/sdk/http";
-import { EXIT_CODES, exitCodeOf, VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { PluginError } from "./errors.ts";
@@ -57,7 +57,7 @@ export async function saveReport(
   return resolve(out);
 }
 
-/** Undefined if the run has no such file: it was too large, or the runner is older. */
+/** Undefined if the run has no such file, because it was too large. */
 function savedFile(directory: string | null, name: string): string | undefined {
   return directory !== null && existsSync(join(directory, name))
     ? join(directory, name)

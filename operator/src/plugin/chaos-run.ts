@@ -3,10 +3,10 @@
  * never reports the verdict of another run with the same name.
  */
 import { setTimeout } from "node:timers/promises";
+import { Application } from "@timecoin/chaos/application/application";
 import { type Experiment, readExperiment } from "@timecoin/chaos/experiment-file";
-import { Application } from "@timecoin/chaos/internal/application/application";
-import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/internal/verdict/application";
-import type { ApplicationCommand } from "@timecoin/runtime/internal/application-options";
+import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/verdict/application";
+import type { ApplicationCommand } from "@timecoin/runtime/application-options";
 import { type StopSignals, stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { API_VERSION } from "../api/network.ts";

@@ -44,7 +44,7 @@ export const PLUGIN_ERRORS = {
   ),
   PLUGIN_STORED_KEYS: entry(
     "The bucket has no keys that the identity opens and that are proven to be this network's. No key was restored.",
-    "Check the identity, the genesis hash, the network's name and the bucket's prefix. If none of your validators is in the genesis, pass --node-id (docs/reference/bucket-backups.md#which-files-count).",
+    "Check the identity, the genesis hash, the network's name and the bucket's prefix. If none of your validators is in the genesis, pass --node-id (docs/reference/bucket-backups.md#which-files-count). If the network runs and the bucket has lost the keys, `kubectl timecoin backup` stores them again.",
   ),
   PLUGIN_BUCKET: entry(
     "The temporary pod could not read the bucket, or could not replace its files of keys.",

@@ -74,7 +74,7 @@ it.each([
   expect(await runPlugin(io, ["restore", "demo", "--manifest", file, "--no-wait"])).toBe(0);
   expect(stderr).toContain(`In context recovery, namespace ${namespace}:\nAre both true?`);
   const flags = `--context=recovery --namespace=${namespace}`;
-  expect(calls()).toContain(`${flags} create --filename=-`);
+  expect(calls()).toContain(`${flags} create --field-manager=kubectl --filename=-`);
   expect(calls().filter((call) => !call.startsWith(flags))).toEqual([]);
 });
 

@@ -20,7 +20,7 @@ interface FakePod {
   readonly namespace: string;
   readonly watches: string | undefined;
   readonly levels: LevelControl;
-  /** Undefined in a pod of an older image. */
+  /** Undefined if log.serveLevel is false. */
   server: Server | undefined;
   container: object;
 }
@@ -186,7 +186,7 @@ it.each([true, false])(
     pods.delete("demo-val-2-0");
     const { code, out, err } = await plugin("log-level demo debug --json");
     expect(JSON.parse(out)).toMatchObject([
-      { name: "val-0", error: expect.stringContaining("its image old:1 has no log level port") },
+      { name: "val-0", error: expect.stringContaining("it has no log level port") },
       { name: "val-1", error: "it is not running: CrashLoopBackOff" },
       { name: "val-2", error: "it has no pod" },
       { name: "val-3", level: "debug" },

@@ -36,7 +36,6 @@ const PodStatusSchema = z.object({
     .array(
       z.object({
         name: z.string(),
-        image: z.string().default("unknown"),
         started: z.boolean().default(false),
         state: z
           .object({
@@ -167,10 +166,9 @@ function outcomeOf(group: Group, pod: KubeObject | undefined, reply: PodReply | 
     return data ?? { error: `unexpected response: ${reply.text.slice(0, 200)}` };
   }
   if (!reply.isPortClosed) return { error: reply.error };
-  const { started, image } = containerOf(group, pod);
-  if (started !== true) return { error: "it is still starting" };
+  if (containerOf(group, pod).started !== true) return { error: "it is still starting" };
   return {
-    error: `its image ${image} has no log level port, or log.serveLevel is false. Upgrade it, or set ${group.setting}, which restarts it`,
+    error: `it has no log level port, because log.serveLevel is false. Set ${group.setting}, which restarts it`,
   };
 }
 

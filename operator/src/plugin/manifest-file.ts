@@ -1,7 +1,7 @@
 /** Reads Kubernetes objects from a user's file. The file may hold keys, so no error quotes its text. */
-import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
-import { plainYaml } from "@timecoin/runtime/internal/pure/plain-yaml";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import { readText } from "@timecoin/runtime/local-files";
+import { plainYaml } from "@timecoin/runtime/pure/plain-yaml";
 import { aliasFault } from "@timecoin/runtime/pure/user-yaml";
 import { parseJson } from "@timecoin/sdk/http";
 import { parseAllDocuments } from "yaml";

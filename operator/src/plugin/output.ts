@@ -1,5 +1,7 @@
 /** A command's output: a value for --json, lines of text, and files that only their owner can read. */
+
 import { writeNewFile } from "@timecoin/runtime/local-files";
+import { alignColumns } from "@timecoin/runtime/pure/print";
 import { stringify } from "yaml";
 import { API_VERSION, NETWORK_KIND } from "../api/network.ts";
 import { PluginError } from "./errors.ts";
@@ -34,14 +36,7 @@ export const networkPatch = (name: string, spec: object): object => ({
 
 /** Aligns the cells in columns. */
 export function columns(rows: readonly (readonly (string | number | undefined)[])[]): string[] {
-  const cells = rows.map((row) => row.map((cell) => String(cell ?? "-")));
-  const widthOf = (i: number) => Math.max(...cells.map((row) => row[i]?.length ?? 0));
-  return cells.map((row) =>
-    row
-      .map((cell, i) => cell.padEnd(widthOf(i)))
-      .join("  ")
-      .trimEnd(),
-  );
+  return alignColumns(rows.map((row) => row.map((cell) => String(cell ?? "-"))));
 }
 
 export function writePrivate(file: string, content: string | Uint8Array): Output {

@@ -309,10 +309,7 @@ it("plans an upgrade at a height, says what it waits for, and refuses a height t
   };
   expect(await planFor(1)).toMatch(/^no member is started or stopped\n[^]*reached height 1 before/);
   expect(await planFor(900)).toMatch(/check[^]*restart +val-0[^]*wait .*900[^]*restart +5 members/);
-  for (let i = 0; i < 60; i++) {
-    bench.cluster.turn();
-    await bench.reconcile();
-  }
+  await bench.turns(60);
   const { text } = await plugin("plan", "demo");
   expect(text).toContain("5 of 5 members are set to stop after height 900");
   expect(text).not.toContain("so that it stops");

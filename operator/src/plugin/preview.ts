@@ -24,7 +24,7 @@ import { parametersText } from "../plan/rules/parameters.ts";
 import { isSignerOutdated } from "../plan/signers/signer-state.ts";
 import { isSetToStop, planAtHeight } from "../plan/upgrade/at-height.ts";
 import { digestUnchanged } from "../plan/upgrade/digest-unchanged.ts";
-import { lostUpgrade } from "../plan/upgrade/lost-status.ts";
+import { reconstructLostUpgrade } from "../plan/upgrade/lost-status.ts";
 import { preparationOf } from "../plan/upgrade/preparation.ts";
 import { planUpgrade, upgradeOrder } from "../plan/upgrade/upgrade.ts";
 import { specFault } from "../plan/validation/spec-checks.ts";
@@ -228,7 +228,7 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
 function heightProgress(facts: Facts): ConditionState | undefined {
   const quorate = conditionIn(facts.network.status, "Quorate") as ConditionState | undefined;
   return (
-    lostUpgrade(facts) ??
+    reconstructLostUpgrade(facts) ??
     (quorate && planAtHeight(facts, { health: healthOf(facts), quorate }))
   )?.progress;
 }

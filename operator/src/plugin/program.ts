@@ -2,10 +2,7 @@
 import { inspect } from "node:util";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
-import {
-  addApplicationOptions,
-  applicationCommandOf,
-} from "@timecoin/runtime/internal/application-options";
+import { addApplicationOptions, applicationCommandOf } from "@timecoin/runtime/application-options";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError, Option } from "commander";

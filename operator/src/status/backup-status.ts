@@ -4,18 +4,13 @@
  * Ready and in the summary, so that such a tool waits for it instead of failing. While the restore only waits for the
  * network, the network's own cause and Stalled are reported.
  */
-import { type BackupStatus, isRestoreOpen } from "../api/backup-spec.ts";
+
+import { isRestoreOpen } from "../api/backup-spec.ts";
 import type { ConditionState } from "../api/condition.ts";
 import { type Kstatus, reconciling, stalled } from "../api/kstatus.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
-import type { RestoreReport } from "../plan/backup/restore-report.ts";
 import { NO_BACKUPS } from "../plan/backup/schedule.ts";
-
-export interface BucketResults {
-  readonly condition: ConditionState;
-  readonly backup?: BackupStatus | undefined;
-  readonly restore?: RestoreReport | undefined;
-}
+import type { Decision } from "../plan/decision.ts";
 
 interface BucketReport {
   readonly fields: Pick<NetworkStatus, "backup" | "restore">;
@@ -32,8 +27,9 @@ interface OwnReport {
   readonly summary: { readonly detail: string };
 }
 
-export function bucketReport(results: BucketResults | undefined, own: OwnReport): BucketReport {
-  const { condition: BackedUp = NO_BACKUPS, backup, restore: report } = results ?? {};
+export function bucketReport(decision: Decision, own: OwnReport): BucketReport {
+  const { backup, restoreStatus: report } = decision;
+  const { backedUp: BackedUp = NO_BACKUPS } = decision.findings;
   if (report === undefined) return { fields: { ...(backup && { backup }) }, states: { BackedUp } };
   const { nextSteps = [], awaitsNetwork = false, ...restore } = report;
   const fields = { ...(backup && { backup }), restore };

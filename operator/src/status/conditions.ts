@@ -6,15 +6,13 @@
  * (backup-status.ts). If the network cannot be observed or its
  * status cannot be stored, `unobservedStatus` in network-status.ts sets Ready and Accepted to False.
  */
-import type { RouteStatus } from "../api/access-status.ts";
+
 import type { ConditionState } from "../api/condition.ts";
 import { type ConditionType, UNREADY_UPGRADES } from "../api/conditions.ts";
-import type { FaucetStatus } from "../api/faucet-spec.ts";
-import type { StoredKeysStatus } from "../api/stored-keys.ts";
 import type { Decision, Findings } from "../plan/decision.ts";
 import { NOT_REFUSED, withWait } from "../plan/membership/scaling.ts";
 import { NOT_BLOCKED } from "../plan/permits/rollout.ts";
-import type { BucketResults } from "./backup-status.ts";
+import { describeWaits } from "./waits.ts";
 
 /** What the actions of a reconcile ran into. */
 export interface ActionResults {
@@ -66,7 +64,7 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ upgrade, pause }) => upgrade?.reason === "RollingBack" && pause?.failedUpgrade,
     ({ upgrade }) =>
       upgrade !== undefined && upgrade.reason in UNREADY_UPGRADES && asFalse(upgrade),
-    // ImageTooOld: plan/rules/rules.ts.
+    // ImageTooOld: plan/rules/propose.ts.
     ({ imageTooOld }) => imageTooOld,
     // MemberFailing: plan/health/failing.ts.
     ({ failing }) => failing.length > 0 && memberFailing(failing),
@@ -124,7 +122,7 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ suspension }) => suspension && NOT_REFUSED,
     ({ scaleWait }) => scaleWait,
   ],
-  // Both: plan/storage/storage.ts.
+  // Both: plan/storage/propose.ts.
   DiskFull: [({ diskFull }) => diskFull, () => none("no disk is full")],
   StorageAtRisk: [
     ({ growthRefused }) => growthRefused,
@@ -144,22 +142,31 @@ export interface Assessment extends Decision {
   readonly isInterrupted?: boolean;
   /** How long a network that should be Ready, or should finish a change, has made no progress. */
   readonly idleMs?: number;
-  /** No condition depends on it. */
-  readonly faucet?: FaucetStatus | undefined;
-  readonly httpRoute?: RouteStatus | undefined;
-  readonly bucket?: BucketResults;
-  readonly storedKeys?: StoredKeysStatus | undefined;
 }
 
 export function assess(decision: Decision, results: ActionResults = {}): Assessment {
-  const findings = { ...decision.findings, vote: results.voteRefused ?? decision.findings.vote };
+  const findings = {
+    ...decision.findings,
+    change: describeChange(decision),
+    vote: results.voteRefused ?? decision.findings.vote,
+  };
   const inputs = { ...findings, ...results };
   const entries = Object.entries(RULES).map(([type, rules]) => [type, firstMatch(rules, inputs)]);
-  return {
-    ...decision,
-    findings,
-    conditions: withDetails(Object.fromEntries(entries) as Conditions, inputs),
+  const conditions = withDetails(Object.fromEntries(entries) as Conditions, inputs);
+  const Progressing = withCauses(conditions.Progressing, describeWaits(decision.waits));
+  return { ...decision, findings, conditions: { ...conditions, Progressing } };
+}
+
+/** The change in progress, with the sentence that a feature has for its reason. */
+function describeChange({ findings }: Decision): ConditionState {
+  const { change, payoutNote, rulesNote, votesNote } = findings;
+  const notes: Partial<Record<ConditionState["reason"], string | undefined>> = {
+    Creating: payoutNote,
+    Scaling: rulesNote,
+    Complete: votesNote,
   };
+  const note = notes[change.reason];
+  return note === undefined ? change : { ...change, message: `${change.message}; ${note}` };
 }
 
 function firstMatch(rules: readonly Rule[], inputs: Inputs): ConditionState {
@@ -201,11 +208,11 @@ const memberFailing = (failing: readonly string[]): ConditionState => ({
  * `kubectl get tcn` shows only the message of Progressing. No status or reason changes here.
  */
 function withDetails(conditions: Conditions, inputs: Inputs): Conditions {
-  const { causes, refused, latencyNotSet, scaleRefused } = inputs;
+  const { causes, signerTroubles: signers = [], refused, latencyNotSet, scaleRefused } = inputs;
   const { DisruptionBlocked: blocked } = conditions;
   let { Ready, Progressing } = conditions;
   if (causes !== undefined) {
-    const { broken, isolated, lostVolumes, failing, signers = [] } = causes;
+    const { broken, isolated, lostVolumes, failing } = causes;
     const namesNobody = Ready.status === "True" || Ready.reason === "Resuming";
     if (Ready !== refused && Ready !== latencyNotSet)
       Ready = withCauses(Ready, [

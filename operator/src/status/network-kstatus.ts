@@ -56,7 +56,7 @@ function whyStalled(facts: Facts, assessment: Assessment): Cause | undefined {
     return idle;
   // Validators that stay do no harm, so they must not hide the remedy for a failure.
   if (fault.reason === "SurplusNotNamed") return idle ?? fault;
-  const restore = assessment.bucket?.restore;
+  const restore = assessment.restoreStatus;
   if (isRestoreOpen(restore) && restore.hasData !== true && !restore.awaitsNetwork)
     return idle ?? fault;
   return LOSSES.has(fault.reason) ? { ...fault, ...repairUnderWay(facts, assessment) } : fault;

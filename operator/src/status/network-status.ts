@@ -58,7 +58,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
   const validators = members.filter(isVoter);
   const kstatus = networkKstatus(facts, assessment);
   const summary = summaryOf(facts, assessment, kstatus);
-  const bucket = bucketReport(assessment.bucket, { kstatus, summary });
+  const bucket = bucketReport(assessment, { kstatus, summary });
   const { doing, detail } = bucket.summary ?? summary;
   const Progressing = { ...assessment.conditions.Progressing, message: detail };
   const states = {
@@ -88,14 +88,13 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...consortiumStatus(facts, assessment),
     validators: {
       active: validators.length,
-      replicas: validators.length,
       ready,
       updated: validators.filter((each) => worksUpdated(facts, assessment, each)).length,
       summary: `${ready}/${validators.length}`,
     },
     ...signersStatus(facts),
     groups: groupsOf(facts, assessment),
-    ...(assessment.storage?.status && { storage: assessment.storage.status }),
+    ...(assessment.storage.status && { storage: assessment.storage.status }),
     version: {
       current: currentVersion(facts),
       target: network.ignoredTag ?? network.spec.image.tag,
@@ -187,11 +186,14 @@ const worksUpdated = (facts: Facts, { health }: Assessment, subject: MemberFacts
  * The CRD makes spec.chain immutable once `status.chain` exists. So it is written before the genesis is created, and
  * stays if the genesis is lost.
  */
-function chainStatus(facts: Facts, { health, genesis }: Assessment): Pick<NetworkStatus, "chain"> {
+function chainStatus(
+  facts: Facts,
+  { health, isGenesisDue }: Assessment,
+): Pick<NetworkStatus, "chain"> {
   const before = facts.network.status.chain;
   if (facts.genesis.state !== "Present") {
     if (before?.genesisHash !== undefined) return { chain: before };
-    return genesis.kind === "Create" ? { chain: {} } : {};
+    return isGenesisDue ? { chain: {} } : {};
   }
   if (findsNoData(facts)) return {};
   const genesisHash = facts.genesis.genesis.hash;
@@ -222,7 +224,7 @@ function rulesStatus({ rules, findings: { vote } }: Assessment): Pick<NetworkSta
 
 function votesStatus(
   facts: Facts,
-  { votes: { status: votes } = { status: [] } }: Assessment,
+  { votes }: Assessment,
 ): Pick<NetworkStatus, "votes" | "votedOut" | "voidKeyLost"> {
   const { genesis, members, network } = facts;
   const voidKeyLost = [...voidDeclarations(facts)];

@@ -11,9 +11,10 @@ import {
   withStatus,
 } from "../../test/facts-fixture.ts";
 import { nextStep } from "../api/next-steps.ts";
-import type { Facts, PodFacts, ResponseFacts } from "../plan/facts.ts";
+import type { Facts, ResponseFacts } from "../plan/facts.ts";
 import { lostQuorumAdvice } from "../plan/health/repairs.ts";
 import { membersKnown } from "../plan/keys/external-validators.ts";
+import type { PodFacts } from "../plan/pod-facts.ts";
 import { assess } from "./conditions.ts";
 import { networkStatus } from "./network-status.ts";
 import { withIdleTime } from "./no-progress.ts";

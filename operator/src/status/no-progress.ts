@@ -55,7 +55,7 @@ function goalOf(facts: Facts, assessment: Assessment): Goal | undefined {
   if (Ready.reason === "AwaitingGenesis" || hasLeft(facts)) return undefined;
   // Reading a state has its own bound.
   if (assessment.findings.copy !== undefined) return undefined;
-  const restore = assessment.bucket?.restore;
+  const restore = assessment.restoreStatus;
   if (isRestoreOpen(restore)) return restore.state === "Restoring" ? "Ready" : undefined;
   if (Ready.status !== "True") return "Ready";
   const isBlocked = isScalingBlocked(facts, assessment) || failedTaskAdvice(facts) !== undefined;
@@ -195,7 +195,7 @@ function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
     .flatMap((each) => diskOrSigner(facts, each) ?? []);
   if (ofSigner !== undefined) return ofSigner;
   // spec.restore recovers the quorum by itself.
-  const restore = assessment.bucket?.restore;
+  const restore = assessment.restoreStatus;
   const recoversItself = isRestoreOpen(restore) && !restore.awaitsNetwork;
   if (recoversItself || !areAllUp) return undefined;
   return lostQuorumAdvice(facts, assessment.conditions.Quorate.message);
@@ -209,7 +209,7 @@ function otherCause(facts: Facts, assessment: Assessment): Advice {
   if (outside !== undefined) return outside;
   const holder = holderOf(facts);
   if (holder !== undefined) return taskAdvice(facts, holder, "DeleteTask");
-  const restore = assessment.bucket?.restore;
+  const restore = assessment.restoreStatus;
   const state = isRestoreOpen(restore) ? restore.message : Ready.message;
   // On a halted chain no validator signs, so only a member that is down or alone is a cause.
   const suspect = failing.find(

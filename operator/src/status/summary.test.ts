@@ -11,7 +11,8 @@ import {
 } from "../../test/facts-fixture.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
-import type { Facts, PodFacts, ResponseFacts } from "../plan/facts.ts";
+import type { Facts, ResponseFacts } from "../plan/facts.ts";
+import type { PodFacts } from "../plan/pod-facts.ts";
 import { networkStatus, unobservedStatus } from "./network-status.ts";
 import { nodeStatus } from "./node-status.ts";
 import { networkStatusIsDue } from "./worth-writing.ts";
@@ -127,7 +128,7 @@ describe("DOING and DETAIL", () => {
       i === 0 ? outdated(each) : each,
     );
     expect(lineOf(statusOf(facts))).toBe(
-      "RollingOut,Scaling: 1 member to update; 5 validators vote, and the spec asks for 4; val-4 leaves",
+      "RollingOut,Scaling: 1 member to update; 5 validators vote, and the spec asks for 4; val-4 leaves; the next restart waits while validators join or leave",
     );
   });
 

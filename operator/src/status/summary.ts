@@ -71,7 +71,7 @@ function troublesOf(facts: Facts, assessment: Assessment, { Reconciling }: Kstat
   const { Accepted, Ready, DiskFull, MembershipAtRisk } = assessment.conditions;
   const crashing = facts.members.find((each) => !isStopped(facts, each) && crashes(facts, each));
   const alone = noPeersText(facts);
-  const [ofSigner] = assessment.findings.causes?.signers ?? [];
+  const [ofSigner] = assessment.findings.signerTroubles ?? [];
   return [
     Accepted.status === "True" ? undefined : toSummary(Accepted),
     DiskFull.status === "True" ? toSummary(DiskFull) : undefined,

@@ -6,7 +6,8 @@ import {
   withMembers,
   withStatus,
 } from "../../test/facts-fixture.ts";
-import type { Facts, MemberFacts, PodFacts } from "../plan/facts.ts";
+import type { Facts, MemberFacts } from "../plan/facts.ts";
+import type { PodFacts } from "../plan/pod-facts.ts";
 import { networkStatus } from "./network-status.ts";
 import { nodeStatus } from "./node-status.ts";
 import {
@@ -76,7 +77,7 @@ describe("the network's status", () => {
     });
     const { validators, groups } = statusOf(facts);
     expect([validators, groups?.[0]?.updated]).toEqual([
-      { active: 4, replicas: 4, ready: 3, updated: 2, summary: "3/4" },
+      { active: 4, ready: 3, updated: 2, summary: "3/4" },
       2,
     ]);
   });

@@ -2,7 +2,7 @@
  * The fake's etcd: current objects, one revision counter, and a bounded history that watches replay. Objects are never
  * mutated: every write stores a new one.
  */
-import { oncePer } from "@timecoin/protocol/internal/types/once-per";
+import { oncePer } from "@timecoin/protocol/types/once-per";
 import type { KubeObject, ResourceKind } from "../../src/kube/types.ts";
 import type { Ownership } from "./managed-fields.ts";
 

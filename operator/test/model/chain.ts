@@ -3,7 +3,7 @@
  * the operator's.
  */
 
-import type { RequestKind } from "../../src/plan/decision.ts";
+import type { RequestKind } from "../../src/plan/actions.ts";
 import type { ChainFacts, ChainState } from "../../src/plan/facts.ts";
 import { CHAIN, GENESIS_HASH, NOW_MS } from "../facts-fixture.ts";
 import type { Cluster, Seat } from "./cluster.ts";

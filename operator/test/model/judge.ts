@@ -4,7 +4,8 @@
  */
 
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
-import type { Decision, RequestKind } from "../../src/plan/decision.ts";
+import type { RequestKind } from "../../src/plan/actions.ts";
+import type { Decision } from "../../src/plan/decision.ts";
 import { type Chain, MAX_CHANGES, MIN_VALIDATORS, quorumIn } from "./chain.ts";
 import { type Cluster, NO_REPLICAS, type Seat } from "./cluster.ts";
 

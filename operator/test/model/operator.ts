@@ -9,6 +9,7 @@ import type { NetworkSpecInput } from "../../src/api/network-spec.ts";
 import { validatorBudget } from "../../src/desired/drain/budgets.ts";
 import { checkName } from "../../src/desired/upgrade/check-pod.ts";
 import { imageOf } from "../../src/desired/upgrade/member-image.ts";
+import { listWorkloadsToWrite } from "../../src/plan/actions.ts";
 import type { Decision } from "../../src/plan/decision.ts";
 import type { ChainFacts, CheckFacts, Facts, MemberFacts } from "../../src/plan/facts.ts";
 import type { Assessment } from "../../src/status/conditions.ts";
@@ -115,11 +116,13 @@ export class Operator {
     return true;
   }
 
-  #writeWorkloads({ applyWorkloads, experiment }: Decision, isDown: boolean): void {
+  #writeWorkloads(decision: Decision, isDown: boolean): void {
+    const { experiment } = decision;
+    const toWrite = listWorkloadsToWrite(decision);
     const { cluster, judge } = this.#options;
     const due = cluster.seats.filter((seat) => {
       const goesDown = isDown && experiment?.down.some(({ member }) => member === seat.name);
-      return applyWorkloads.includes(seat.name) && (goesDown === true || !this.#isHeldDown(seat));
+      return toWrite.includes(seat.name) && (goesDown === true || !this.#isHeldDown(seat));
     });
     const running = due.filter(({ written }) => !written.endsWith(NO_REPLICAS));
     for (const seat of due) seat.written = this.#wanted(seat);

@@ -2,8 +2,9 @@
  * The guarantee between parties: no planned act leaves the chain below its quorum. A validator that has just failed is
  * excused, because nobody can know that yet. One that any party has stopped never is, even while it still signs.
  */
+
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
-import type { RequestKind } from "../../src/plan/decision.ts";
+import type { RequestKind } from "../../src/plan/actions.ts";
 import { type Chain, quorumIn } from "./chain.ts";
 import type { Cluster, Seat } from "./cluster.ts";
 import type { Judging } from "./operator.ts";

@@ -10,7 +10,7 @@ import { sampleOfFeatures, specOf } from "./recovery-features.ts";
 const OTHER_FIELDS: Readonly<Record<string, string>> = {
   "the user's steps and the faults set them":
     "expectedGenesisHash restore votes.remove validators.members consortium.trustedBlock rules.parameters rules.admissionKey",
-  "operator.planner has rollouts, drains and experiments":
+  "the model of the plan has rollouts, drains and experiments":
     "upgrade disruption chaos restartedAt logLevel",
   "they change only what the model does not run: containers, Services, and the node's RPC":
     "image.digest image.pullPolicy image.pullSecrets expose history platform latency template.metadata template.scheduling template.resources template.env template.envFrom template.volumes template.volumeMounts template.sidecars template.initContainers template.serviceAccountName",

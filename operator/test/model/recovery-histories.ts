@@ -108,7 +108,7 @@ async function start(
   const features = { ...drawFeatures(random, seed), ...script?.features };
   trace?.(JSON.stringify(features));
   const newestRules = features.rules === "oldImages" ? 2 : undefined;
-  const options = { isOld: false, waitBlocks: 10, newestRules };
+  const options = { waitBlocks: 10, newestRules };
   const world = await RestoreWorld.start(specOf(features), options);
   const { bench } = world;
   // The keys have their own generator, so that a change of the operator does not change the faults of a seed.

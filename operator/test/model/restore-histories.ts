@@ -88,7 +88,6 @@ const NAMES = [
 const dice = fc.noBias(fc.nat(99_999));
 const history = fc.record({
   profile: fc.constantFrom("Testnet", "Testnet", "Devnet"),
-  isOld: fc.boolean(),
   firstSteps: fc.noBias(fc.nat(16)),
   events: fc.array(fc.tuple(fc.noBias(fc.constantFrom(...NAMES)), dice, dice), {
     minLength: 3,
@@ -100,9 +99,9 @@ const history = fc.record({
 export async function checkRestores(
   parameters: Pick<fc.Parameters, "numRuns" | "seed" | "endOnFailure">,
 ): Promise<void> {
-  const property = fc.asyncProperty(history, async ({ firstSteps, events, profile, isOld }) => {
+  const property = fc.asyncProperty(history, async ({ firstSteps, events, profile }) => {
     const spec = { chain: { id: "demo-1", profile }, rules: { version: 1 } };
-    const world = await RestoreWorld.start(spec, { isOld, waitBlocks: 3 });
+    const world = await RestoreWorld.start(spec, { waitBlocks: 3 });
     try {
       await run(world, firstSteps);
       for (const [name, a, b] of events) await EVENTS[name](world, a, b);

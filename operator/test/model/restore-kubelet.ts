@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { runInNewContext } from "node:vm";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
+import { DAEMON_EXITS } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import { rfc3339 } from "../../src/api/rfc3339.ts";
 import {
   CHECK_LABEL,

@@ -4,8 +4,8 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { lowestKeptAbove, PRUNED_WAIT_MS } from "@timecoin/node/internal/driver/sync/pruned-peers";
-import type { SignerGuard } from "@timecoin/node/internal/signer/signer-guard";
+import { lowestKeptAbove, PRUNED_WAIT_MS } from "@timecoin/node/driver/sync/pruned-peers";
+import type { SignerGuard } from "@timecoin/node/signer/signer-guard";
 import { TurnTracker } from "@timecoin/protocol/turns";
 import type { NodeResponse } from "../../src/observe/health/node-probe.ts";
 import { type Block, descendsFrom, quorumAfter, type RestoreChain } from "./restore-chain.ts";
@@ -186,8 +186,8 @@ export class RestoreNode {
       lastCommitAtMs: this.#lastCommitAtMs,
       lastSignedHeight: this.#lastSignedHeight,
       isStateLost: state.isLost,
-      firstStartNonce: state.isLost ? this.nonce : null,
-      nextKey: keys[1] ?? null,
+      firstStartNonce: state.isLost ? this.nonce : undefined,
+      nextKey: keys[1],
       isCaughtUp: this.isCaughtUp,
       ...(this.#targetHeight > head.height + 10 && { isCatchingUp: true }),
       ...(this.#peers.length === 0 && { isAlone: true }),

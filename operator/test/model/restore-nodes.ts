@@ -8,7 +8,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
-import { firstStartToken } from "@timecoin/sdk/node/first-start";
+import { firstStartToken } from "@timecoin/runtime/daemon/first-start";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import type { NodeProbe } from "../../src/observe/health/collector.ts";
 import type { NodeResponse, ProbeTarget } from "../../src/observe/health/node-probe.ts";
@@ -16,8 +16,6 @@ import { type Block, quorumAfter, RestoreChain } from "./restore-chain.ts";
 import type { RestoreNode, SignState, Volume } from "./restore-node.ts";
 
 export interface NodesOptions {
-  /** The node image is one before 0.2.0. */
-  readonly isOld: boolean;
   /** The blocks that a validator with a lost sign state waits for. */
   readonly waitBlocks: number;
   /** The newest version of the rules that the image reports. Defaults to this release's. */
@@ -138,10 +136,7 @@ export class RestoreNodes implements NodeProbe {
   async status({ address }: ProbeTarget): Promise<NodeResponse | undefined> {
     const response = await this.#at(address)?.status();
     if (response?.rules === undefined) return response;
-    if (!this.#options.isOld)
-      return { ...response, rules: { ...response.rules, newest: this.newestRules } };
-    const { firstStartNonce: _, rules: __, storage: ___, ...old } = response;
-    return old;
+    return { ...response, rules: { ...response.rules, newest: this.newestRules } };
   }
 
   async firstStart({ address }: ProbeTarget, token: string): Promise<boolean> {

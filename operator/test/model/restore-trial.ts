@@ -1,6 +1,6 @@
 /**
  * `node restore-trial.ts HISTORIES [FILE TEXT REPLACEMENT]...`: random histories of restores, with these replacements
- * in files of src. It ends at the first failure, and prints a line of JSON. Run by the benchmark operator.restores.
+ * in files of src. It ends at the first failure, and prints a line of JSON. Run by e2e/release/operator-models.test.ts.
  */
 import { plantFaults } from "./plant-fault.ts";
 import "./speed-ups.ts";

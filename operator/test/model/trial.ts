@@ -1,8 +1,8 @@
 /**
  * `node trial.ts one|parties STATES [FILE GUARD REPLACEMENT]`: random histories of one party or of several, until the
  * plan has decided on this many
- * states, with one guard of a file of src/plan replaced while it is loaded. Prints a line of JSON. Run by the
- * benchmark operator.planner.
+ * states, with one guard of a file of src/plan replaced while it is loaded. Prints a line of JSON. Run by
+ * e2e/release/operator-models.test.ts.
  */
 import type { Counts } from "./histories.ts";
 import { plantFault } from "./plant-fault.ts";

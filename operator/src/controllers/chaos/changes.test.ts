@@ -39,7 +39,7 @@ async function start(validators: number, ...changes: readonly string[]): Promise
 /** As the runner does it: first the members go down, then it asks for the change. */
 async function ask(changes: Changes, killed: readonly string[], beats: number): Promise<void> {
   const down = killed.map((member) => ({ member, action: "Kill" as const }));
-  chaos.answer = { ...chaos.answer, down };
+  chaos.answer = { ...RUNNING, ...chaos.answer, down };
   await chaos.steps("a", 4);
   chaos.answer = { ...RUNNING, down, changes };
   await chaos.steps("a", beats);

@@ -1,4 +1,4 @@
-// Experiments with `via: ChaosMesh` on the fake API server. The benchmark chaos.mesh has the real Chaos Mesh.
+// Experiments with `via: ChaosMesh` on the fake API server. e2e/release/chaos-mesh.test.ts has the real Chaos Mesh.
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { ExperimentBench, RUNNING } from "../../../test/experiment-bench.ts";
 import { NAMESPACE } from "../../../test/kube-harness.ts";

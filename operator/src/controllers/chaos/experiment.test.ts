@@ -4,26 +4,22 @@ import { gunzipSync } from "node:zlib";
 import {
   Assignment,
   type RunnerAnswer,
-  type RunnerRequest,
   type RunResult,
 } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { ExperimentBench, RUNNING } from "../../../test/experiment-bench.ts";
 import { VAULT } from "../../../test/fake-signers.ts";
-import { NAMESPACE } from "../../../test/kube-harness.ts";
+import { configMap } from "../../../test/kube-harness.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
-import { ChaosStatusSchema } from "../../api/chaos.ts";
-import { API_VERSION } from "../../api/network.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import { NetworkStatusSchema } from "../../api/network-status.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import { experimentReconcile } from "./experiment.ts";
+import type { JsonObject } from "../../kube/types.ts";
 
 const stepsOf = (fault: object, length = "5s") => [
   { name: "hit", for: length, faults: [{ target: { count: 1 }, ...fault }] },
 ];
-const RUNNING: RunnerAnswer = { progress: { resolved: [], injection: [] }, down: [] };
 const KILLING: RunnerAnswer = { ...RUNNING, down: [{ member: "val-1", action: "Kill" }] };
 const PASSED: RunResult = {
   verdict: "Passed",
@@ -34,14 +30,11 @@ const PASSED: RunResult = {
 };
 
 let bench: OperatorBench;
-let response: RunnerAnswer | undefined;
-let orders: RunnerRequest["order"][];
-let lastRequest: RunnerRequest | undefined;
-let aheadMs: number;
+let chaos: ExperimentBench;
 
 beforeEach(async () => {
   bench = await OperatorBench.start();
-  [response, orders, aheadMs] = [RUNNING, [], 0];
+  chaos = new ExperimentBench(bench);
 });
 afterEach(() => bench.close());
 
@@ -50,50 +43,18 @@ function applyNetwork(spec: Partial<NetworkSpecInput> = {}): void {
   bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", genesis }, ...spec } });
 }
 
-function put(
-  kind: "TimeCoinChaos" | "Pod" | "ConfigMap",
-  name: string,
-  rest: Partial<KubeObject>,
-): void {
-  const own = { name, namespace: NAMESPACE, uid: randomUUID(), generation: 1 };
-  const metadata = { ...rest.metadata, ...own, creationTimestamp: rfc3339(Date.now()) };
-  const object = {
-    ...rest,
-    apiVersion: kind === "TimeCoinChaos" ? API_VERSION : "v1",
-    kind,
-    metadata,
-  };
-  bench.fake.table.put({ kind: KINDS[kind], object, ownership: new Map() });
-}
-
 const applyChaos = (name: string, spec: JsonObject = {}) =>
-  put("TimeCoinChaos", name, {
+  chaos.put("TimeCoinChaos", name, {
     spec: { steps: stepsOf({ process: { action: "Kill" } }), ...spec },
   });
 
-const statusOf = (name = "a") =>
-  ChaosStatusSchema.parse(bench.object("TimeCoinChaos", name)?.status);
-const reasonOf = (type: string, name = "a") =>
-  statusOf(name).conditions?.find((each) => each.type === type)?.reason;
+const statusOf = () => chaos.statusOf("a");
+const reasonOf = (type: string, name = "a") => chaos.conditionOf(name, type)?.reason;
 const networkStatus = () =>
   NetworkStatusSchema.parse(bench.object("TimeCoinNetwork", "demo")?.status);
-const runnerTemplate = () =>
-  bench.object("Job", statusOf().job ?? "")?.spec?.["template"] as KubeObject;
-
-function askRunner(_address: string, request: RunnerRequest) {
-  orders.push(request.order);
-  lastRequest = request;
-  return Promise.resolve(response);
-}
-
 async function beats(count = 5): Promise<void> {
   for (let i = 0; i < count; i++) {
-    for (const name of bench.names("TimeCoinChaos")) {
-      await bench.reconcileWith((parts) => {
-        const clock = { ...parts.clock, epochMs: () => Date.now() + aheadMs };
-        return experimentReconcile({ ...parts, clock, askRunner });
-      }, name);
-    }
+    for (const name of bench.names("TimeCoinChaos")) await chaos.reconcile(name);
     await bench.reconcile();
     bench.cluster.turn();
   }
@@ -112,8 +73,7 @@ async function untilRunning(): Promise<void> {
 }
 
 async function startRunner(): Promise<void> {
-  const status = { podIP: "10.1.0.1", containerStatuses: [{ state: { running: {} } }] };
-  put("Pod", "runner", { ...runnerTemplate(), status });
+  chaos.startRunner("a");
   await beats(1);
   expect(reasonOf("Complete")).toBe("Running");
 }
@@ -130,7 +90,8 @@ it("gives the runner the members' settings and hardware, without names of worker
   bench.fake.table.put({ kind: KINDS.Node, object, ownership: new Map() });
   const env = [{ name: "API_TOKEN", value: "private" }];
   await untilJob({ template: { settings: { mempool: { maxTxs: 7_000 } }, env } });
-  const assignment = runnerTemplate().metadata.annotations?.["timecoin.dev/assignment"] ?? "";
+  const assignment =
+    chaos.runnerTemplate("a").metadata.annotations?.["timecoin.dev/assignment"] ?? "";
   expect(Assignment.parse(JSON.parse(assignment)).setup).toMatchObject({
     settings: { "val.settings.mempool.maxTxs": 7_000, "val.resources.limits.memory": "512Mi" },
     workers: [
@@ -151,11 +112,11 @@ it("with signers, kills only the node, and brings it back", async () => {
   await startRunner();
   const signerUid = () => bench.object("Pod", "demo-val-1-signer-0")?.metadata.uid;
   const before = signerUid();
-  response = KILLING;
+  chaos.answer = KILLING;
   await beats();
-  expect(lastRequest?.withoutReplica).toEqual(["val-1"]);
+  expect(chaos.request?.withoutReplica).toEqual(["val-1"]);
   expect(bench.names("Pod")).not.toContain("demo-val-1-0");
-  response = { ...RUNNING, result: PASSED };
+  chaos.answer = { ...RUNNING, result: PASSED };
   await beats();
   await bench.settle();
   expect([statusOf().verdict, bench.condition("Ready").reason]).toEqual(["Passed", "Ready"]);
@@ -166,28 +127,28 @@ describe("an experiment that runs", () => {
   beforeEach(untilRunning);
 
   it("holds a member down, and ends with the runner's verdict and report, also under a new operator", async () => {
-    expect(lastRequest?.withoutReplica).toEqual([]);
-    response = KILLING;
+    expect(chaos.request?.withoutReplica).toEqual([]);
+    chaos.answer = KILLING;
     await beats();
-    expect(lastRequest?.withoutReplica).toEqual(["val-1"]);
+    expect(chaos.request?.withoutReplica).toEqual(["val-1"]);
     expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
     expect(bench.names("Pod")).not.toContain("demo-val-1-0");
     bench.restart();
-    response = { ...RUNNING, result: PASSED };
+    chaos.answer = { ...RUNNING, result: PASSED };
     await beats();
     expect(statusOf()).toMatchObject({ verdict: "Passed", reportRef: { configMap: "a-report" } });
     const packed = bench.object("ConfigMap", "a-report")?.["binaryData"] as Record<string, string>;
     expect(String(gunzipSync(Buffer.from(packed["report.json.gz"] ?? "", "base64")))).toBe("{}");
     expect(bench.names("Pod")).toContain("demo-val-1-0");
-    expect([networkStatus().experiment, orders.at(-1)]).toEqual([undefined, "Exit"]);
+    expect([networkStatus().experiment, chaos.request?.order]).toEqual([undefined, "Exit"]);
     const reported = bench.events.filter(({ action }) => action === "RunExperiment");
     expect(reported.map(({ reason }) => reason)).toEqual(["Started", "Passed"]);
   });
 
   it("leaves a foreign ConfigMap alone, and a file out that is too large", async () => {
-    put("ConfigMap", "a-report", { data: { mine: "yes" } });
+    await bench.createForeign("ConfigMap", configMap("a-report", { data: { mine: "yes" } }));
     const files = { ...PASSED.files, "chart.svg": randomBytes(500_000).toString("hex") };
-    response = { ...RUNNING, result: { ...PASSED, files } };
+    chaos.answer = { ...RUNNING, result: { ...PASSED, files } };
     await beats(1);
     expect(bench.object("ConfigMap", "a-report")?.data).toEqual({ mine: "yes" });
     const report = bench.object("ConfigMap", statusOf().reportRef?.configMap ?? "");
@@ -195,7 +156,7 @@ describe("an experiment that runs", () => {
   });
 
   it("gives its runner no token of the API server, and one Secret", () => {
-    const { spec } = runnerTemplate();
+    const { spec } = chaos.runnerTemplate("a");
     expect(spec?.["automountServiceAccountToken"]).toBe(false);
     expect(JSON.stringify(spec).match(/"secret":\{.*?\}/g)).toEqual([
       '"secret":{"name":"demo-chaos"}',
@@ -203,9 +164,9 @@ describe("an experiment that runs", () => {
   });
 
   const abort = () =>
-    bench.change("TimeCoinChaos", "a", (chaos) => ({
-      ...chaos,
-      spec: { ...chaos.spec, abort: true },
+    bench.change("TimeCoinChaos", "a", (object) => ({
+      ...object,
+      spec: { ...object.spec, abort: true },
     }));
   const expire = () =>
     bench.change("TimeCoinNetwork", "demo", (network) => {
@@ -214,7 +175,7 @@ describe("an experiment that runs", () => {
     });
 
   it("takes a member's replica before it evicts the next one", async () => {
-    response = { ...RUNNING, down: [...KILLING.down, { member: "val-2", action: "Kill" }] };
+    chaos.answer = { ...RUNNING, down: [...KILLING.down, { member: "val-2", action: "Kill" }] };
     bench.lines.length = 0;
     await beats();
     // Each has two lines: its eviction, and its StatefulSet.
@@ -224,15 +185,16 @@ describe("an experiment that runs", () => {
 
   it("deletes no pod while the budget cannot be written", async () => {
     bench.forbid("apply", /poddisruptionbudgets/);
-    response = KILLING;
+    chaos.answer = KILLING;
     await beats();
     expect([bench.cluster.evicted, bench.condition("Accepted").reason]).toEqual([[], "Refused"]);
   });
 
   it("reports its runner of an abort", async () => {
+    expect(chaos.request?.order).toBe("Run");
     abort();
     await beats(1);
-    expect(orders).toEqual(["Run", "Abort"]);
+    expect(chaos.request?.order).toBe("Abort");
   });
 
   it.each([
@@ -276,9 +238,9 @@ describe("an experiment that runs", () => {
     ],
     ["the owner forbids it", "PermitLost", () => applyNetwork({ chaos: { policy: "Forbidden" } })],
   ])("is Inconclusive and frees everything if %s", async (_, reason, happen) => {
-    response = KILLING;
+    chaos.answer = KILLING;
     await beats(3);
-    response = undefined;
+    chaos.answer = undefined;
     happen();
     await beats();
     expect([statusOf().verdict, reasonOf("Complete")]).toEqual(["Inconclusive", reason]);
@@ -295,7 +257,7 @@ describe("an experiment that runs", () => {
     ["that would come back with another spec", () => applyNetwork({ logLevel: "debug" })],
   ])("deletes no pod %s", async (_, happen) => {
     happen();
-    response = KILLING;
+    chaos.answer = KILLING;
     await beats(2);
     expect([bench.cluster.evicted, reasonOf("Complete")]).toEqual([[], "PermitLost"]);
   });
@@ -310,7 +272,7 @@ describe("an experiment that runs", () => {
   });
 
   it("ends if the network is suspended, and brings no member back", async () => {
-    response = KILLING;
+    chaos.answer = KILLING;
     await beats(3);
     applyNetwork({ suspend: true });
     await beats();
@@ -330,17 +292,17 @@ describe("an experiment that runs", () => {
   it("keeps a new image from a member that it kills, and begins no upgrade before its verdict", async () => {
     const before = networkStatus().upgrade;
     applyNetwork({ image: { repository: "registry.example/timed", tag: "2.0.0" } });
-    response = KILLING;
+    chaos.answer = KILLING;
     await beats(8);
-    response = RUNNING;
+    chaos.answer = RUNNING;
     await beats();
     expect([reasonOf("Complete"), bench.cluster.evicted]).toEqual(["Running", ["demo-val-1-0"]]);
     expect(JSON.stringify(bench.object("Pod", "demo-val-1-0"))).toContain("timed:1.4.0");
     expect(networkStatus().upgrade).toEqual(before);
-    response = { ...RUNNING, result: PASSED };
+    chaos.answer = { ...RUNNING, result: PASSED };
     await beats(8);
     expect(networkStatus().upgrade).not.toEqual(before);
-    expect(JSON.stringify(runnerTemplate())).toContain("timed:1.4.0");
+    expect(JSON.stringify(chaos.runnerTemplate("a"))).toContain("timed:1.4.0");
   });
 
   it("keeps the next one waiting until it is gone", async () => {
@@ -369,14 +331,14 @@ describe("an experiment", () => {
     bench.cluster.halt("demo-val-2-0");
     applyChaos("a");
     await beats();
-    aheadMs = 16 * 60_000;
+    chaos.nowMs = Date.now() + 16 * 60_000;
     await beats(1);
     expect([reasonOf("Complete"), bench.names("Job")]).toEqual(["DeadlineExceeded", []]);
   });
 
   it("gives up a runner that never starts", async () => {
     await untilJob();
-    aheadMs = 4 * 60_000;
+    chaos.nowMs = Date.now() + 4 * 60_000;
     await beats(2);
     expect([reasonOf("Complete"), networkStatus().experiment, bench.names("Job")]).toEqual([
       "RunnerFailed",

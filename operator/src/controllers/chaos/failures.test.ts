@@ -1,44 +1,31 @@
 // Experiments beside an API server that fails for one kind, and beside objects that cannot be read.
-import { randomUUID } from "node:crypto";
 import type { RunnerAnswer } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { NAMESPACE } from "../../../test/kube-harness.ts";
+import { ExperimentBench, RUNNING } from "../../../test/experiment-bench.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
-import { ChaosStatusSchema } from "../../api/chaos.ts";
-import { API_VERSION } from "../../api/network.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
-import { KINDS } from "../../kube/kinds.ts";
-import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import { experimentReconcile } from "./experiment.ts";
+import type { JsonObject } from "../../kube/types.ts";
 
-const RUNNING: RunnerAnswer = { progress: { resolved: [], injection: [] }, down: [] };
 const KILLING: RunnerAnswer = { ...RUNNING, down: [{ member: "val-1", action: "Kill" }] };
 const BROKEN = { type: "status", status: 503, reason: "ServiceUnavailable" } as const;
 const times = Number.POSITIVE_INFINITY;
 
 let bench: OperatorBench;
-let response: RunnerAnswer;
+let chaos: ExperimentBench;
 
 beforeEach(async () => {
   bench = await OperatorBench.start();
-  response = RUNNING;
+  chaos = new ExperimentBench(bench);
   const genesis = { create: { faultInjection: true } };
   bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", genesis } } });
   await bench.settle();
   const faults = [{ target: { count: 1 }, process: { action: "Kill" } }];
-  put("TimeCoinChaos", { spec: { steps: [{ name: "hit", for: "5s", faults }] } });
+  chaos.put("TimeCoinChaos", "a", { spec: { steps: [{ name: "hit", for: "5s", faults }] } });
 });
 afterEach(() => bench.close());
 
-function put(kind: "TimeCoinChaos" | "Pod", rest: Partial<KubeObject>): void {
-  const own = { name: "a", namespace: NAMESPACE, uid: randomUUID(), generation: 1 };
-  const metadata = { ...rest.metadata, ...own, creationTimestamp: rfc3339(Date.now()) };
-  const object = { ...rest, apiVersion: kind === "Pod" ? "v1" : API_VERSION, kind, metadata };
-  bench.fake.table.put({ kind: KINDS[kind], object, ownership: new Map() });
-}
-
-const statusOf = () => ChaosStatusSchema.parse(bench.object("TimeCoinChaos", "a")?.status);
-const complete = () => statusOf().conditions?.find(({ type }) => type === "Complete");
+const statusOf = () => chaos.statusOf("a");
+const complete = () => chaos.conditionOf("a", "Complete");
 const addToNetwork = (fields: JsonObject) =>
   bench.change("TimeCoinNetwork", "demo", (network) => ({
     ...network,
@@ -46,12 +33,9 @@ const addToNetwork = (fields: JsonObject) =>
   }));
 
 async function beats(count: number, eachMs = 0): Promise<void> {
-  const askRunner = () => Promise.resolve(response);
   for (let i = 0; i < count; i++) {
     await bench.pauses.advance(eachMs);
-    await Promise.allSettled([
-      bench.reconcileWith((parts) => experimentReconcile({ ...parts, askRunner }), "a"),
-    ]);
+    await Promise.allSettled([chaos.reconcile("a")]);
     await Promise.allSettled([bench.reconcile()]);
     bench.cluster.turn();
   }
@@ -59,9 +43,7 @@ async function beats(count: number, eachMs = 0): Promise<void> {
 
 async function untilRunning(): Promise<void> {
   await beats(5);
-  const template = bench.object("Job", statusOf().job ?? "")?.spec?.["template"] as KubeObject;
-  const status = { podIP: "10.1.0.1", containerStatuses: [{ state: { running: {} } }] };
-  put("Pod", { ...template, status });
+  chaos.startRunner("a");
   await beats(1);
 }
 
@@ -97,9 +79,9 @@ it("a runner that a quota can never admit ends the experiment at once, with the 
 it("a runner waits for a full quota, and both it and a rollout say why they wait", async () => {
   refuseRunner("exceeded quota: q, requested: pods=1");
   await beats(5);
-  bench.change("TimeCoinChaos", "a", (chaos) => ({
-    ...chaos,
-    status: { ...chaos.status, startTime: rfc3339(Date.now() - 20_000) },
+  bench.change("TimeCoinChaos", "a", (object) => ({
+    ...object,
+    status: { ...object.status, startTime: rfc3339(Date.now() - 20_000) },
   }));
   addToNetwork({ logLevel: "debug" });
   await beats(2);
@@ -124,7 +106,7 @@ it("a report that cannot be stored for long is reported, and its verdict is kept
   await untilRunning();
   bench.fake.faults.inject({ path: /configmaps/, times }, BROKEN);
   const result = { reasons: [], checks: [], injected: "AllBit", files: {} } as const;
-  response = { ...RUNNING, result: { ...result, verdict: "Failed", reasons: [], checks: [] } };
+  chaos.answer = { ...RUNNING, result: { ...result, verdict: "Failed", reasons: [], checks: [] } };
   await beats(5, 10_000);
   expect(complete()?.message).toContain("503");
   bench.fake.faults.clear();
@@ -135,7 +117,7 @@ it("a report that cannot be stored for long is reported, and its verdict is kept
 it("a Job that cannot be deleted after the verdict is reported, and deleted once it can be", async () => {
   await untilRunning();
   bench.forbid("delete", /jobs/);
-  response = { ...RUNNING, error: { isRefusal: false, message: "it broke" } };
+  chaos.answer = { ...RUNNING, error: { isRefusal: false, message: "it broke" } };
   await beats(2);
   expect(bench.events.find(({ reason }) => reason === "RunnerNotEnded")?.note).toContain("403");
   bench.fake.faults.clear();
@@ -143,29 +125,29 @@ it("a Job that cannot be deleted after the verdict is reported, and deleted once
   expect(bench.names("Job")).toEqual([]);
 });
 
-it("a key that an older runner refuses is blamed on the node image", async () => {
+it("an experiment that its runner refuses is invalid", async () => {
   await untilRunning();
-  const message = 'CHAOS_EXPERIMENT: steps.0: Unrecognized key: "slo"';
-  response = { ...RUNNING, error: { isRefusal: true, message } };
+  const message = "CHAOS_EXPERIMENT: steps.0: the target has no member";
+  chaos.answer = { ...RUNNING, error: { isRefusal: true, message } };
   await beats(2);
   expect(statusOf().verdict).toBe("Inconclusive");
   expect(statusOf().conditions?.find(({ type }) => type === "Accepted")).toMatchObject({
     reason: "InvalidExperiment",
-    message: expect.stringMatching(/node image, which is too old .*"slo"/) as string,
+    message,
   });
 });
 
 it("a refused eviction of a member is not sent at every reconcile", async () => {
   await untilRunning();
   bench.forbid("evict", /pods/);
-  response = KILLING;
+  chaos.answer = KILLING;
   await beats(6);
   expect(bench.fake.seenBy("evict").filter(({ url }) => url.includes("-val-"))).toHaveLength(1);
 });
 
 it("a network that cannot be read is named, and gets back the member that was held down", async () => {
   await untilRunning();
-  response = KILLING;
+  chaos.answer = KILLING;
   await beats(4);
   addToNetwork({ logLevel: "trace" });
   await beats(2);
@@ -180,7 +162,7 @@ it("a network of another class that cannot be read is left to its operator", asy
 });
 
 it("a status that cannot be read ends the experiment, and starts no run", async () => {
-  bench.change("TimeCoinChaos", "a", (chaos) => ({ ...chaos, status: { step: "one" } }));
+  bench.change("TimeCoinChaos", "a", (object) => ({ ...object, status: { step: "one" } }));
   await beats(5);
   expect([statusOf().verdict, bench.names("Job")]).toEqual(["Inconclusive", []]);
   expect(complete()?.message).toContain("status.step");

@@ -2,8 +2,9 @@
  * The runner's Job and NetworkPolicy. Both are deleted with the experiment. The pod does not carry the network's label:
  * Services and policies would mistake it for a member.
  */
-import { hasUpgrade } from "@timecoin/chaos/internal/plan/upgrade";
+
 import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
+import { hasUpgrade } from "@timecoin/chaos/plan/upgrade";
 import { CHAOS_KIND, type TimeCoinChaos } from "../../api/chaos.ts";
 import type { JsonObject, Manifest, ManifestMeta } from "../../api/manifest.ts";
 import { API_VERSION } from "../../api/network.ts";

@@ -150,7 +150,7 @@ export async function followRunner(options: ChaosOptions, run: Run): Promise<Run
   await keepMeshObjects(options, run, objects, response.mesh);
   const { progress, down, changes, result, error } = response;
   if (error?.isRefusal === true)
-    return refused({ reason: "InvalidExperiment", message: refusalText(error.message) });
+    return refused({ reason: "InvalidExperiment", message: error.message });
   if (error !== undefined) return inconclusive("RunnerFailed", error.message);
   if (result === undefined)
     return unfinished("Running", "the runner responds", {
@@ -220,9 +220,3 @@ export async function endRunner(options: ChaosOptions, chaos: TimeCoinChaos): Pr
     });
   });
 }
-
-/** The operator has accepted the same spec, so a key that the runner does not know is newer than its image. */
-const refusalText = (message: string): string =>
-  message.includes("Unrecognized key")
-    ? `the runner uses the network's node image, which is too old for this experiment. Upgrade the image, or remove the keys. ${message}`
-    : message;

@@ -5,7 +5,7 @@
  */
 
 import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
-import { parseCron, type Schedule } from "@timecoin/chaos/plan/schedule";
+import { nextCronTime, type Schedule } from "@timecoin/chaos/plan/schedule";
 import { CHAOS_KIND, MAX_CHAOS_NAME, parseChaos, type TimeCoinChaos } from "../../api/chaos.ts";
 import { API_VERSION } from "../../api/network.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
@@ -98,11 +98,12 @@ const runsOf = (
 function dueMinute({ chaos, schedule }: Scheduled, nowMs: number): number | undefined {
   const { lastScheduleTime } = chaos.status;
   const afterMs = lastScheduleTime === undefined ? chaos.createdAtMs : Date.parse(lastScheduleTime);
-  const isNamed = parseCron(schedule.cron);
-  return Array.from(
-    { length: MAX_LATE_MINUTES },
-    (_, back) => Math.floor(nowMs / MINUTE_MS) - back,
-  ).find((minute) => minute * MINUTE_MS > afterMs && isNamed?.(minute * MINUTE_MS));
+  const oldestMs = (Math.floor(nowMs / MINUTE_MS) - MAX_LATE_MINUTES) * MINUTE_MS;
+  let due: number | undefined;
+  let nextMs = nextCronTime(schedule.cron, Math.max(afterMs, oldestMs));
+  for (; nextMs !== undefined && nextMs <= nowMs; nextMs = nextCronTime(schedule.cron, nextMs))
+    due = nextMs / MINUTE_MS;
+  return due;
 }
 
 /** Its seed is that of the schedule plus its minute, so that each run hits other members. */

@@ -2,7 +2,7 @@
  * The settings and workers of an experiment's members, for its report. Pipelines publish reports, so this has no
  * environment variable, no name of a worker, and no address.
  */
-import { flatSettings, type Settings, type Setup } from "@timecoin/chaos/internal/plan/tested";
+import { flatSettings, type Settings, type Setup } from "@timecoin/chaos/plan/tested";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { QUANTITY_PATTERN, quantityValue } from "../../api/quantity.ts";
 import { GROUP_LABEL, MEMBER_LABEL, ROLE_LABEL } from "../../desired/labels.ts";

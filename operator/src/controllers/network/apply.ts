@@ -33,9 +33,11 @@ import {
   withoutRivals,
 } from "../../observe/drift/drift.ts";
 import { type ChildKind, childOf } from "../../observe/stores.ts";
+import { listWorkloadsToWrite } from "../../plan/actions.ts";
 import { restoreSpecFault } from "../../plan/backup/restore.ts";
 import type { Decision } from "../../plan/decision.ts";
 import { hasRun } from "../../plan/keys/lost-keys.ts";
+import { heldDown } from "../../plan/permits/experiments.ts";
 import { newClaimSize } from "../../plan/storage/growth.ts";
 import { membersToWrite } from "../../plan/validation/spec-checks.ts";
 import type { NetworkView } from "../shared/build.ts";
@@ -90,7 +92,7 @@ export async function applyMembers(
   const genesisHash = facts.genesis.state === "Present" ? facts.genesis.genesis.hash : "";
   const apply = (manifest: Manifest) => applyOne(options, object, manifest);
   const unwritten = new Set<string>();
-  const members = membersToWrite(facts);
+  const members = decision.keepObjects ? membersToWrite(facts) : [];
   const writes = eachLimited(members, PARALLEL_WRITES, async (subject) => {
     const { member, claim: known } = subject;
     const isBegun = decision.markClaims.includes(member.name);
@@ -109,7 +111,11 @@ export async function applyMembers(
     }
   });
   await refusals.isDone(writes);
-  const due = decision.applyWorkloads.filter((name) => !unwritten.has(name));
+  // `takeDown` writes the members that an experiment holds down. One whose eviction has failed keeps its replica.
+  const held = heldDown(facts.network);
+  const due = listWorkloadsToWrite(decision).filter(
+    (name) => !unwritten.has(name) && !held.includes(name),
+  );
   const workloads = eachLimited(due, PARALLEL_WRITES, async (name) => {
     unwritten.add(name);
     const { pod, claim } = facts.members.find(({ member }) => member.name === name) ?? {};

@@ -1,10 +1,4 @@
-/**
- * Keeps the HTTPRoute of spec.expose.rpc.httpRoute. The cluster may lack its kind, so it is read by name at intervals
- * instead of being watched. Whatever fails here shows in status.httpRoute, and holds up nothing else.
- *
- * The route is created only once that status exists, and the status stays until the route is deleted. So no route is
- * forgotten, and a network that never had one makes no request.
- */
+/** Applies or removes the HTTPRoute. Whatever fails here shows in status.httpRoute, and holds up nothing else. */
 
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import type { RouteStatus } from "../../api/access-status.ts";
@@ -21,52 +15,52 @@ import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { refuseUnowned } from "../../observe/by-name.ts";
 import { driftOf, FIELD_MANAGER } from "../../observe/drift/drift.ts";
+import type { Observation } from "../../observe/observation.ts";
+import type { RouteFacts } from "../../plan/access/facts.ts";
+import { routeCheckMs } from "../../plan/access/propose.ts";
 import { routeState, stateOfRoute } from "../../status/access-status.ts";
 import { contextOf, type NetworkView } from "../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
 import { refuseForeign, reportRepair, type Work, whyApplied } from "./apply.ts";
-import { whyIdle } from "./faucet/faucet.ts";
-
-const CHECK_MS = 30_000;
-/** While it is not accepted, or its kind is missing. */
-const WAITING_MS = 5_000;
 
 const NO_KIND =
   "the cluster has no HTTPRoute of gateway.networking.k8s.io/v1. Install the Gateway API's CRDs and a controller, or use spec.expose.rpc.ingress";
 
-/** When the next reconcile is due for the route's sake. */
-export function routeCheckMs(status: RouteStatus | undefined): number {
-  if (status === undefined) return Number.POSITIVE_INFINITY;
-  return status.ready ? CHECK_MS : WAITING_MS;
+const paceKey = (uid: string): string => `route of ${uid}`;
+
+export function recallRoute(
+  { routeChecks, pace }: ReconcileOptions,
+  { facts: { network } }: Observation,
+): RouteFacts | undefined {
+  const last = routeChecks.get(network.uid);
+  if (last?.generation !== network.generation) return undefined;
+  return {
+    status: last.status,
+    isStale: pace.isDue(paceKey(network.uid), routeCheckMs(last.status)),
+  };
 }
 
 /** Never throws. Returns the route's status, or undefined if there is no route. */
-export async function keepHttpRoute(
+export async function performRouteAction(
   options: ReconcileOptions,
   view: NetworkView,
   work: Work,
 ): Promise<RouteStatus | undefined> {
-  const { routeChecks, pace } = options;
-  const { spec, status, uid, generation } = view.facts.network;
-  const { httpRoute: route } = spec.expose.rpc;
-  if (status.httpRoute === undefined)
-    return route && routeState("Pending", "the route is created once the spec is applied");
-  if (whyIdle(view, work) !== undefined) return status.httpRoute;
-  const [last, check] = [routeChecks.get(uid), `route of ${uid}`];
-  const known = last?.generation === generation ? last : undefined;
-  if (known !== undefined && !pace.isDue(check, routeCheckMs(known.status))) return known.status;
+  const { keepRoute, httpRoute: planned } = work.decision;
+  if (keepRoute === undefined) return planned;
+  const { uid, generation } = view.facts.network;
   const update = async (): Promise<RouteStatus | undefined> => {
-    if (route === undefined) return await removeRoute(options, view, work.object);
-    const manifest = withIntentHash(httpRoute(contextOf(options, view), route));
-    return stateOfRoute(route, await applyRoute(options, work.object, manifest));
+    if (keepRoute === "Remove") return await removeRoute(options, view, work.object);
+    const manifest = withIntentHash(httpRoute(contextOf(options, view), keepRoute));
+    return stateOfRoute(keepRoute, await applyRoute(options, work.object, manifest));
   };
-  const next = await update().catch((error: unknown) => failureOf(error));
-  routeChecks.set(uid, { generation, status: next });
-  pace.note(check);
+  const next = await update().catch((error: unknown) => describeFailure(error));
+  options.routeChecks.set(uid, { generation, status: next });
+  options.pace.note(paceKey(uid));
   return next;
 }
 
-function failureOf(error: unknown): RouteStatus {
+function describeFailure(error: unknown): RouteStatus {
   // An apply creates a missing object, so its 404 is about the kind.
   if (isNotFound(error)) return routeState("NoGatewayAPI", NO_KIND);
   if (isRefusal(error)) return routeState("Refused", describeRefusal(error));

@@ -38,7 +38,7 @@ export async function prune(
 ): Promise<void> {
   const names = new Set(view.facts.members.map(({ member }) => member.name));
   for (const kind of PRUNED) {
-    if (decision.storage?.keepsRemoved === true && kind !== "TimeCoinNode") continue;
+    if (decision.storage.keepsRemoved && kind !== "TimeCoinNode") continue;
     for (const child of childrenOf(options.reflectors, kind, view.facts.network).values()) {
       if (!isLeftOver(kind, child, names) || !mayGo(view, kind, child)) continue;
       const member = child.metadata.labels?.[MEMBER_LABEL] ?? "";

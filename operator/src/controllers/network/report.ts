@@ -14,6 +14,7 @@ import { workloadName } from "../../desired/names.ts";
 import { eachLimited } from "../../kube/each-limited.ts";
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
+import { awaitsCrd } from "../../plan/facts.ts";
 import { parametersText } from "../../plan/rules/parameters.ts";
 import type { Assessment } from "../../status/conditions.ts";
 import { networkStatus, unobservedStatus } from "../../status/network-status.ts";
@@ -27,7 +28,7 @@ import {
 } from "../../status/worth-writing.ts";
 import { applyStatus, tryStatus } from "../shared/apply-status.ts";
 import type { NetworkView } from "../shared/build.ts";
-import { awaitsCrd, OldCrd } from "../shared/old-crd.ts";
+import { OldCrd } from "../shared/old-crd.ts";
 import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
 import { recordAccess } from "./http-route.ts";
 

@@ -5,9 +5,6 @@ import { networkObject } from "../../../test/facts-fixture.ts";
 import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
 import { type NetworkHead, parseNetworkHead } from "../../api/network.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
-import { operatorPodsOf } from "../../desired/access/network-policy.ts";
-import { INTENT_ANNOTATION } from "../../desired/labels.ts";
-import { ObjectStore } from "../../kube/controller/store.ts";
 import { Serving } from "./serving.ts";
 
 const MINUTE_MS = 60_000;
@@ -15,12 +12,11 @@ const MINUTE_MS = 60_000;
 /** A network, and operators that all see its current state. */
 class World {
   readonly clock = new VirtualClock();
-  readonly policies = new ObjectStore();
   network: NetworkHead = parseNetworkHead(networkObject()) ?? expect.unreachable();
   records = 0;
 
   operator(namespace: string): Serving {
-    return new Serving({ namespace, clock: this.clock, policies: this.policies });
+    return new Serving({ namespace, clock: this.clock });
   }
 
   write(change: NetworkHead["status"]): void {
@@ -31,16 +27,6 @@ class World {
 
   heartbeat(change: NetworkHead["status"] = {}): void {
     this.write({ observedAt: rfc3339(this.clock.epochMs()), ...change });
-  }
-
-  admit(namespace: string, intent = namespace): void {
-    const annotations = { [INTENT_ANNOTATION]: intent };
-    this.policies.set({
-      apiVersion: "networking.k8s.io/v1",
-      kind: "NetworkPolicy",
-      metadata: { namespace: this.network.namespace, name: "demo-node", annotations },
-      spec: { ingress: [{}, { from: [operatorPodsOf({ namespace, clusterDomain: "" })] }] },
-    });
   }
 
   /** Does what the controller does, and returns whether the operator serves the network then. */
@@ -69,7 +55,6 @@ function served(): { readonly world: World; readonly a: Serving } {
   const world = new World();
   const a = world.operator("a");
   world.step(a);
-  world.admit("a");
   world.heartbeat();
   expect(world.step(a)).toBe(true);
   return { world, a };
@@ -125,23 +110,16 @@ describe("within one installation", () => {
     expect(world.operator("a").turnFor(world.network)).toEqual({ kind: "Record" });
   });
 
-  it("an upgrade from version 0.1.0 serves at once", () => {
+  it("a network whose status names no operator is served at once", () => {
     const { world } = served();
     world.heartbeat({ operator: undefined });
     expect(world.step(world.operator("a"))).toBe(true);
-  });
-
-  it("a manual edit of the NetworkPolicy is not taken for another operator", () => {
-    const { world, a } = served();
-    world.admit("b", "a");
-    expect(world.step(a)).toBe(true);
   });
 });
 
 describe("a network that was restored in another cluster", () => {
   it("is served at once without its status", () => {
     const world = new World();
-    world.admit("a");
     expect(world.step(world.operator("b"))).toBe(true);
   });
 
@@ -151,28 +129,5 @@ describe("a network that was restored in another cluster", () => {
     expect(world.step(b)).toBe(false);
     await world.clock.advance(3 * MINUTE_MS);
     expect(world.step(b)).toBe(true);
-  });
-});
-
-describe("beside an operator of version 0.1.0", () => {
-  it.each([
-    ["rewrites the NetworkPolicy", (world: World) => world.admit("old")],
-    ["writes the status", (world: World) => world.heartbeat({ operator: undefined })],
-  ])("gives way once that %s, until it has stopped", async (_, act) => {
-    const { world, a } = served();
-    act(world);
-    await world.during(5, (isFullMinute) => {
-      if (isFullMinute) world.heartbeat({ operator: undefined });
-      expect(world.step(a)).toBe(false);
-    });
-    await world.clock.advance(3 * MINUTE_MS);
-    expect([world.step(a), world.records]).toEqual([true, 2]);
-  });
-
-  it("writes nothing for a network that it serves already", () => {
-    const world = new World();
-    world.admit("old");
-    world.heartbeat();
-    expect([world.step(world.operator("a")), world.records]).toEqual([false, 0]);
   });
 });

@@ -6,11 +6,7 @@
  * takes over only after it has seen none for TAKEOVER_MS. Each measures that on its own monotonic clock.
  */
 import type { NetworkHead } from "../../api/network.ts";
-import { admittedOperators } from "../../desired/access/network-policy.ts";
-import { intentOf } from "../../desired/intent-hash.ts";
-import { policyName } from "../../desired/names.ts";
 import type { Clock } from "../../kube/clock.ts";
-import type { Reflectors } from "../../observe/stores.ts";
 
 /** The status is written once a minute, so a separate renewal is needed only while a network cannot be observed. */
 const RENEW_MS = 90_000;
@@ -32,18 +28,13 @@ interface Memory {
   heartbeatAtMs: number;
   /** The resourceVersion over which this operator last wrote its name. */
   recordedOver?: string;
-  /** The intent of the members' NetworkPolicy when it last admitted this operator. */
-  ownPolicy?: string | undefined;
   other?: string | undefined;
 }
 
 export interface ServingOptions {
   readonly namespace: string;
   readonly clock: Clock;
-  readonly policies: Reflectors["NetworkPolicy"]["store"];
 }
-
-const operatorIn = (namespace: string): string => `the operator in namespace ${namespace}`;
 
 export class Serving {
   readonly namespace: string;
@@ -65,7 +56,8 @@ export class Serving {
     const memory = this.#memoryOf(network);
     if (memory.recordedOver === network.resourceVersion) return { kind: "Wait" };
     const quietMs = this.#quietMs(memory);
-    const other = this.#otherOperator(network, memory);
+    const named = network.status.operator?.namespace ?? this.namespace;
+    const other = named === this.namespace ? undefined : `the operator in namespace ${named}`;
     memory.other = other;
     if (other !== undefined)
       return quietMs < TAKEOVER_MS ? { kind: "StandBack", other } : { kind: "Record", from: other };
@@ -75,9 +67,7 @@ export class Serving {
 
   /** This operator has written its name over this version of the network. */
   recorded(network: NetworkHead): void {
-    const memory = this.#memoryOf(network);
-    memory.recordedOver = network.resourceVersion;
-    memory.ownPolicy = undefined;
+    this.#memoryOf(network).recordedOver = network.resourceVersion;
   }
 
   /** Whether what a deleted network has left is still another operator's to clean up. If not, it is forgotten. */
@@ -111,28 +101,5 @@ export class Serving {
     const memory = { uid, heartbeat, heartbeatAtMs: clock.monotonicMs() - ageMs };
     this.#memories.set(key, memory);
     return memory;
-  }
-
-  /**
-   * An operator of version 0.1.0 never stands back, and writes no name. It shows by the NetworkPolicy, which admits only
-   * the operator that wrote it, and by its status writes, which remove the name.
-   */
-  #otherOperator({ namespace, name, status }: NetworkHead, memory: Memory): string | undefined {
-    const named = status.operator?.namespace;
-    if (named !== undefined && named !== this.namespace) return operatorIn(named);
-    // A new network, or one that was restored without its status.
-    if (status.observedAt === undefined) return undefined;
-    const policy = this.#options.policies.get(`${namespace}/${policyName(name)}`);
-    const admitted = admittedOperators(policy?.spec);
-    const intent = policy && intentOf(policy);
-    const [first] = admitted;
-    if (admitted.includes(this.namespace)) memory.ownPolicy = intent;
-    else if (first !== undefined) {
-      // A manual edit leaves the intent as it is, and is repaired.
-      const isRewritten = memory.ownPolicy !== undefined && memory.ownPolicy !== intent;
-      if (named === undefined || isRewritten) return operatorIn(first);
-    }
-    const wasRemoved = named === undefined && memory.recordedOver !== undefined;
-    return wasRemoved ? "an operator of version 0.1.0" : undefined;
   }
 }

@@ -8,7 +8,6 @@ import { FakeCluster } from "../../../test/fake-cluster.ts";
 import { silent } from "../../../test/kube-harness.ts";
 import { API_VERSION } from "../../api/network.ts";
 import { parseConfig } from "../../config.ts";
-import { admittedOperators } from "../../desired/access/network-policy.ts";
 import { type Clock, systemClock } from "../../kube/clock.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject } from "../../kube/types.ts";
@@ -85,11 +84,11 @@ const statusOf = (kind: keyof typeof KINDS) =>
   fake.table.row(KINDS[kind], "chain", "demo")?.object.status;
 const servedBy = () =>
   (statusOf("TimeCoinNetwork")?.["operator"] as JsonObject | undefined)?.["namespace"];
-const admitted = () => [
-  ...new Set(
-    admittedOperators(fake.table.row(KINDS.NetworkPolicy, "chain", "demo-node")?.object.spec),
-  ),
-];
+/** The operators' namespaces that the members' NetworkPolicy names. */
+const admitted = () => {
+  const policy = fake.table.row(KINDS.NetworkPolicy, "chain", "demo-node")?.object.spec;
+  return ["one", "two"].filter((namespace) => JSON.stringify(policy).includes(`"${namespace}"`));
+};
 const notesOf = (reason: string) =>
   fake.table
     .all(KINDS.Event)

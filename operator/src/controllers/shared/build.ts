@@ -25,7 +25,6 @@ import {
 import type { Observation } from "../../observe/observation.ts";
 import { type MemberFacts, usableIdentity } from "../../plan/facts.ts";
 import { trustFor } from "../../plan/health/trusted-block.ts";
-import { isStoppedForInit } from "../../plan/keys/first-start.ts";
 import { heldDown } from "../../plan/permits/experiments.ts";
 import { awaitsMigratingImage } from "../../plan/rules/migration.ts";
 import { isInTransfer } from "../../plan/storage/transfer.ts";
@@ -101,8 +100,7 @@ function desiredWorkloads(
     const isDown =
       heldDown(network).includes(member.name) ||
       isHeldByTask(network, member.name) ||
-      isInTransfer(subject) ||
-      isStoppedForInit(facts, subject);
+      isInTransfer(subject);
     workloads.set(member.name, isDown ? withoutPod(wanted) : wanted);
   }
   return workloads;

@@ -14,7 +14,6 @@ import type { Tier } from "@timecoin/protocol/types/tiers";
 import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import type { AsyncValidatorRequest } from "@timecoin/sdk/draft-transfer";
 import { getRules } from "@timecoin/sdk/get-rules";
-import { signedRequest, type ValidatorKey } from "@timecoin/sdk/node/validator-key";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import {
   CLOSED_ADMISSION,
@@ -23,6 +22,7 @@ import {
   memberChangeView,
 } from "@timecoin/sdk/rules";
 import { prepareTransfer, refundAmount } from "@timecoin/sdk/send-transfer";
+import { signedRequest, type ValidatorKey } from "@timecoin/sdk/validator-key";
 import {
   askToApprove,
   askToExit,
@@ -38,7 +38,7 @@ import type { GenesisFacts } from "../../desired/context.ts";
 import type { SigningKeys } from "../../observe/keys/signing-keys.ts";
 import type { Treasury } from "../../observe/keys/treasury-key.ts";
 import { ListSchema, nodeKeyOf } from "../../observe/membership/validator-list.ts";
-import type { RequestKind } from "../../plan/decision.ts";
+import type { RequestKind } from "../../plan/actions.ts";
 import type { ChainState } from "../../plan/facts.ts";
 import { chainStateOf } from "../../plan/membership/members.ts";
 import { needsApproval } from "../../plan/rules/vote.ts";

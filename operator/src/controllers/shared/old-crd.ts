@@ -2,7 +2,6 @@
  * A CRD that is older than the operator lacks fields of a status, such as a permit (docs/design/operator.md#crds). The
  * API server refuses such a write, or drops the fields. Both show in its response, so no right to read CRDs is needed.
  */
-import type { NetworkHead } from "../../api/network.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isJsonObject, KubeError } from "../../kube/errors.ts";
 import type { KubeObject } from "../../kube/types.ts";
@@ -18,10 +17,6 @@ export class OldCrd extends TerminalError {
     this.resourceVersion = resourceVersion;
   }
 }
-
-/** The last status of this network could not be stored. Nothing is changed until one can. */
-export const awaitsCrd = ({ status }: NetworkHead): boolean =>
-  status.conditions?.some(({ reason }) => reason === "CrdOutdated") === true;
 
 /**
  * The result of a status write.

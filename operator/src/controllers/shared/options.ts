@@ -4,7 +4,6 @@ import type { ShippingStatus } from "@timecoin/sdk/node/backup";
 import type { Logger } from "pino";
 import type { RouteStatus } from "../../api/access-status.ts";
 import type { FaucetStatus } from "../../api/faucet-spec.ts";
-import type { Advice } from "../../api/next-steps.ts";
 import type { OperatorSettings } from "../../desired/context.ts";
 import type { Clock } from "../../kube/clock.ts";
 import type { EventInput } from "../../kube/events.ts";
@@ -17,7 +16,7 @@ import { lruCache } from "../../observe/lru.ts";
 import { NamespaceReader } from "../../observe/namespace-facts.ts";
 import type { ObserveOptions } from "../../observe/observation.ts";
 import { SignerAdmin, type SignerAdminOptions } from "../../observe/signers/signer-admin.ts";
-import type { ShippingFacts, ShippingRecord } from "../../plan/backup/shipping.ts";
+import type { ShippingCheck } from "../../plan/backup/facts.ts";
 import type { Assessment } from "../../status/conditions.ts";
 import { StatusDebouncer } from "../../status/debouncer.ts";
 import { ProgressClock } from "../../status/progress-clock.ts";
@@ -76,18 +75,6 @@ export interface ReconcileOptions extends GivenOptions, ObserveOptions, BuildOpt
   readonly keysChecks: ReturnType<typeof lruCache<KeysCheck>>;
   /** The same for its shipping pod. */
   readonly shippingChecks: ReturnType<typeof lruCache<ShippingCheck>>;
-}
-
-export interface ShippingCheck {
-  readonly inputs: string;
-  readonly destination: string;
-  /** Since when some member has had no pod. */
-  readonly podlessSinceMs: number | undefined;
-  readonly seen: ShippingFacts;
-  /** Newer than the stored status. */
-  readonly record: ShippingRecord;
-  /** Why the objects could not be written. */
-  readonly fault: Advice | undefined;
 }
 
 interface FaucetCheck {

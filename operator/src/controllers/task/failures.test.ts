@@ -237,10 +237,10 @@ describe("while a task has stopped its member", () => {
   });
 });
 
-it("a backup notes the last hash of an older image, and a restore demands that hash", async () => {
+it("a backup notes its last hash, and a restore demands that hash", async () => {
   const hash = "ab".repeat(32);
   tasks.apply(SNAPSHOT);
-  const message = `saved blocks 5 to 9; the last has the hash ${hash}`;
+  const message = JSON.stringify({ firstHeight: 5, height: 9, blockHash: hash });
   await tasks.stopWorker({ terminated: { exitCode: 0, reason: "Completed", message } });
   await tasks.finishDying();
   bench.remove("TimeCoinTask", "a");

@@ -7,7 +7,8 @@ import { traitsOf } from "../../api/task-traits.ts";
 import { isConflict, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { refuseUnowned } from "../../observe/by-name.ts";
-import type { Facts, MemberFacts, PodFacts, WorkerFacts } from "../../plan/facts.ts";
+import type { Facts, MemberFacts, WorkerFacts } from "../../plan/facts.ts";
+import type { PodFacts } from "../../plan/pod-facts.ts";
 import { releasePod } from "../shared/release-pod.ts";
 import {
   type ActionModule,
@@ -17,7 +18,7 @@ import {
   type TaskContext,
   type TaskInput,
 } from "./action.ts";
-import { running } from "./states.ts";
+import { howToGiveUp, running } from "./states.ts";
 
 /** How long a pod may wait for a node, a volume or its image. */
 const START_MS = 300_000;
@@ -85,7 +86,7 @@ export function runJobs(
   const { name, message } = shown.worker;
   const state = message === "" ? "works" : `waits: ${message}`;
   // Deleting a Move does not bring its member back.
-  const giveUp = traitsOf(task.spec).movesData ? "" : `. To give up, delete task ${task.name}`;
+  const giveUp = traitsOf(task.spec).movesData ? "" : howToGiveUp(task);
   return { ...running(`pod ${name} ${state}${giveUp}`), isLong: true };
 }
 

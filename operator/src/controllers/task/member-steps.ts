@@ -21,7 +21,7 @@ import { signerTrouble } from "../../plan/signers/signer-state.ts";
 import { stopKeyless } from "../shared/stop-keyless.ts";
 import { acting, type Step, type TaskInput } from "./action.ts";
 import { claimJob, ended, runJobs, stoppingPod } from "./jobs.ts";
-import { failed, refused, running } from "./states.ts";
+import { failed, howToGiveUp, refused, running } from "./states.ts";
 
 export type Subjects = readonly [MemberFacts, ...MemberFacts[]];
 
@@ -94,9 +94,9 @@ export function whyUp({ facts, task }: TaskInput, subject: MemberFacts): string 
   return why.startsWith(`${member.name} `) ? why : `${member.name} may not stop yet: ${why}`;
 }
 
-export const failedWhileStopped = (message: string, { name, status }: TimeCoinTask): Step =>
+export const failedWhileStopped = (message: string, task: TimeCoinTask): Step =>
   failed(
-    `${message}. Until then ${status.plan?.members.join(", ")} stays stopped. To give up and let it start, delete task ${name}`,
+    `${message}. Until then ${task.status.plan?.members.join(", ")} stays stopped${howToGiveUp(task, " and let it start")}`,
   );
 
 /** Runs a pod on the claim of each member. Undefined once all have succeeded. */

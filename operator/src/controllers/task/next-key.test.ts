@@ -65,10 +65,7 @@ it.each([
 describe("a Secret that is being deleted", () => {
   it("stops no member, also before the task has seen it", async () => {
     bench.markDeleted("Secret", SECRET);
-    for (let i = 0; i < 6; i++) {
-      bench.cluster.turn();
-      await bench.reconcile();
-    }
+    await bench.turns(6);
     await tasks.reach("Refused");
     await tasks.turns(4);
     expect([tasks.permit(), bench.cluster.evicted]).toEqual([undefined, []]);

@@ -153,13 +153,6 @@ it("no key is made and nobody is restarted while the Secret of the treasury is m
   await tasks.finish();
 });
 
-it("an image that cannot hold two keys is not restarted", async () => {
-  bench.cluster.holdsOneKey = true;
-  bench.later(60_000);
-  await tasks.reach("Refused");
-  expect([tasks.state(), bench.cluster.evicted]).toEqual([expect.stringContaining("too old"), []]);
-});
-
 it("a task that is deleted before the chain was reported leaves the member with its old key alone", async () => {
   await tasks.until(() => tasks.status().step === "Rotating");
   await bench.reconcile();

@@ -52,7 +52,6 @@ export const SNAPSHOT: ActionModule<ClaimFindings> = {
   pod: (context, job) =>
     taskPod(context, job, {
       args: [...chainArgs("save"), ...BACKUP_ARGS],
-      // An environment variable, because an older image would refuse an unknown flag.
       container: { env: [{ name: "TIMED_REPORT_FORMAT", value: "json" }] },
       mounts: [dataMount(context, job), ...backupMounts(context, false)],
     }),
@@ -120,13 +119,6 @@ function next(input: Input, subjects: Subjects): Step {
   );
 }
 
-/** Releases before 0.3.0 report exactly this sentence instead of JSON. */
-function parseOldResult(text: string): ChainSaved | undefined {
-  const [, first, last, blockHash] =
-    /^saved blocks (\d+) to (\d+); the last has the hash (\w+)$/.exec(text) ?? [];
-  return ChainSaved.safeParse({ firstHeight: Number(first), height: Number(last), blockHash }).data;
-}
-
 const withoutHash = (output: string): Step =>
   aborted(
     `the copy cannot be trusted, because its result has no block hash: "${output}". Check the member's image`,
@@ -134,7 +126,7 @@ const withoutHash = (output: string): Step =>
 
 function saved(facts: Facts, { name }: Job): Step {
   const output = outputOf(facts, name);
-  const result = resultOf(facts, name, ChainSaved) ?? parseOldResult(output);
+  const result = resultOf(facts, name, ChainSaved);
   if (result === undefined) return withoutHash(output);
   const { firstHeight, height, blockHash: hash } = result;
   const text = `saved blocks ${firstHeight} to ${height}; the last has the hash ${hash}`;
@@ -144,8 +136,7 @@ function saved(facts: Facts, { name }: Job): Step {
 /** The hash is stored outside the volume, so someone who edits a backup cannot adjust it. */
 function recordingHash(input: Input): Step | undefined {
   const { lastBlock, result = "" } = input.task.status;
-  // An operator before 0.3.0 may have begun the task.
-  const hash = lastBlock?.hash ?? parseOldResult(result)?.blockHash;
+  const hash = lastBlock?.hash;
   if (hash === undefined) return withoutHash(result);
   if (input.findings.backup !== "Usable" || hash === input.findings.lastHash) return undefined;
   return ended(input, acting("recording the backup's last hash", "NoteHash", recordHash, hash));

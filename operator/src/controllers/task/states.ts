@@ -26,6 +26,10 @@ export const running = (message: string, fields: TaskStatus = {}): TaskState => 
 export const aborted = (failure: string): TaskState =>
   running(`aborting: ${failure}`, { step: "Starting", failure: failure.slice(0, 2048) });
 
+/** The last sentence of a message, or "". The operator would create a deleted task of spec.restore again. */
+export const howToGiveUp = ({ name, spec, isOwned }: TimeCoinTask, effect = ""): string =>
+  isOwned && spec.action !== "Backup" ? "" : `. To give up${effect}, delete task ${name}`;
+
 export const isOver = ({ reason }: TaskState): boolean => reason === "Done" || reason === "Refused";
 
 /** Reconciling and Stalled, from the condition Complete. */

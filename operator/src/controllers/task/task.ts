@@ -50,6 +50,7 @@ import { startJob } from "./jobs.ts";
 import {
   aborted,
   failed,
+  howToGiveUp,
   isOver,
   refused,
   running,
@@ -235,7 +236,7 @@ async function takeStep(
     if (!isRefusal(error)) throw error;
     const cause = describeRefusal(error);
     if ("job" in act && traitsOf(task.spec).onlyReads) return aborted(cause);
-    return failed(`${cause}. It will be retried. To give up, delete task ${task.name}`);
+    return failed(`${cause}. It will be retried${howToGiveUp(task)}`);
   }
 }
 

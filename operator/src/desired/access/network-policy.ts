@@ -6,8 +6,7 @@
  * and the state pod reach the operations port. Other task and check pods open no connections, except to a bucket (bucket.ts).
  */
 
-import { SIGNER_PORT } from "@timecoin/sdk/node/signer-protocol";
-import { z } from "zod";
+import { SIGNER_PORT } from "@timecoin/runtime/signer/signer-protocol";
 import { inheritsState } from "../../api/copy-spec.ts";
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
@@ -54,21 +53,6 @@ export function operatorPodsOf({ namespace }: BuildContext["operator"]): JsonObj
     namespace === undefined ? {} : { matchLabels: { [NAMESPACE_LABEL]: namespace } };
   return { namespaceSelector, podSelector: OPERATOR_PODS };
 }
-
-const AdmittedOperator = z.object({
-  podSelector: z.object({ matchLabels: z.object({ [NAME_LABEL]: z.literal(OPERATOR_NAME) }) }),
-  namespaceSelector: z.object({ matchLabels: z.object({ [NAMESPACE_LABEL]: z.string() }) }),
-});
-const Ingress = z.object({
-  ingress: z.array(z.object({ from: z.array(z.unknown()).default([]) })),
-});
-
-/** The namespaces whose operators the spec of a stored policy admits by name. */
-export const admittedOperators = (spec: unknown): readonly string[] =>
-  (Ingress.safeParse(spec).data?.ingress ?? [])
-    .flatMap(({ from }) => from)
-    .flatMap((peer) => AdmittedOperator.safeParse(peer).data ?? [])
-    .map(({ namespaceSelector }) => namespaceSelector.matchLabels[NAMESPACE_LABEL]);
 
 /** @param usesSigners a node uses a signer, even if the spec no longer has any. */
 export function networkPolicy(

@@ -44,7 +44,6 @@ const originOf = ({ endpoint }: BucketSpec): string => endpoint.replace(/\/$/, "
 /** Identifies the place of the backups, whatever the credentials are. */
 export const bucketUrlOf = (bucket: BucketSpec): string => `${originOf(bucket)}/${pathOf(bucket)}`;
 
-/** An image of 0.2.0 lacks these flags, so none is passed unless its field is set. */
 function storeArgs({ webIdentity, proxy, serverSideEncryption }: BucketSpec): string[] {
   const flags = {
     "sts-endpoint": webIdentity?.stsEndpoint,

@@ -5,10 +5,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { sha256 } from "@timecoin/protocol/crypto/hash";
-import {
-  type StateSummary,
-  votedParametersOf,
-} from "@timecoin/protocol/internal/genesis/inherited-state";
+import { type StateSummary, votedParametersOf } from "@timecoin/protocol/genesis/inherited-state";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";

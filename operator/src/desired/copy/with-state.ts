@@ -1,12 +1,12 @@
 /** What a new genesis takes from another chain. A copy takes all its rules, and a successor those that a vote can change. */
 
 import type { GenesisPlan } from "@timecoin/protocol/genesis";
-import type { LastState } from "@timecoin/protocol/genesis/last-state";
 import {
   inheritedParametersOf,
   type StateSummary,
   votedParametersOf,
-} from "@timecoin/protocol/internal/genesis/inherited-state";
+} from "@timecoin/protocol/genesis/inherited-state";
+import type { LastState } from "@timecoin/protocol/genesis/last-state";
 import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 

@@ -2,8 +2,9 @@
  * The objects of a network's faucet. Its pod mounts the faucet's own key and nothing else. The pod lacks the network's
  * label, so that the members' Services, policy and budgets do not select it.
  */
+
+import { FAUCET_PORT } from "@timecoin/runtime/daemon/faucet-settings";
 import { originOf } from "@timecoin/runtime/pure/cors";
-import { FAUCET_PORT } from "@timecoin/sdk/node/faucet-settings";
 import { DEFAULT_TOTAL_LIMIT, type FaucetSpec } from "../../api/faucet-spec.ts";
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { DNS_RULES, needsEgressRules, tcp } from "../access/network-policy.ts";

@@ -3,7 +3,7 @@ import { genesisOf, healthyFacts } from "../../../test/facts-fixture.ts";
 import type { Additions } from "../../api/additions-spec.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import { workloadOf } from "../desired.ts";
-import { firstStartPod } from "../keys/first-start-pod.ts";
+import { memberJobPod, taskOwner } from "../task/one-shot-pod.ts";
 import { checkPod } from "../upgrade/check-pod.ts";
 import { podPartsOf } from "./additions.ts";
 
@@ -19,7 +19,12 @@ function built(spec: Partial<NetworkSpecInput>) {
     fault: podPartsOf(network.spec, member).fault,
     others: [
       checkPod(context, { member, worker: "" }, ""),
-      firstStartPod(context, member, { claimUid: "", config: "" }),
+      memberJobPod(context, member, {
+        name: "job",
+        owner: taskOwner({ name: "task", uid: "1" }),
+        worksFor: "1",
+        args: [],
+      }),
     ],
   };
 }

@@ -6,8 +6,8 @@
  */
 
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
-import type { NodeConfigInput } from "@timecoin/sdk/node/config";
-import { mergeTrees } from "@timecoin/sdk/node/config-layer";
+import type { NodeConfigInput } from "@timecoin/runtime/daemon/config";
+import { mergeTrees } from "@timecoin/runtime/daemon/config-layer";
 import { stringify } from "yaml";
 import { durationMs } from "../../api/quantity.ts";
 import { nextKeyNumberOf } from "../../api/task-permit.ts";

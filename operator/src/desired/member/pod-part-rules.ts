@@ -3,8 +3,9 @@
  * a key or the data of any member in the namespace. These rules prevent accidents. They do not confine someone who may
  * edit a network, who also chooses its image (docs/guides/production/hardening.md#threat-model).
  */
+
+import { CONFIG_LEAVES } from "@timecoin/runtime/daemon/config-leaves";
 import { LEVEL_PORT } from "@timecoin/runtime/pure/level-port-number";
-import { CONFIG_LEAVES } from "@timecoin/sdk/node/config-leaves";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { containersIn, type PartPath, type PodParts } from "../../api/pod-parts.ts";
 import { SETTING_OWNERS } from "../../api/setting-owners.ts";

@@ -8,7 +8,7 @@
 
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
-import { ARCHIVED_HEIGHT_FILE } from "@timecoin/sdk/node/archived-height";
+import { ARCHIVED_HEIGHT_FILE } from "@timecoin/runtime/daemon/archived-height";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { JsonObject } from "../../api/manifest.ts";
 import { GRACE_PERIOD_SECONDS } from "../../api/node-settings.ts";
@@ -257,7 +257,7 @@ function container(
   };
 }
 
-export const MEMBER_MOUNTS = [
+const MEMBER_MOUNTS = [
   { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
   { name: "data", mountPath: DATA_FOLDER },
 ];
@@ -293,7 +293,7 @@ const vaultKeySource = (name: string, prefix: string) => ({
   },
 });
 
-export function memberVolumes(
+function memberVolumes(
   owner: BuildContext["network"],
   member: Member,
   usesSigner = false,

@@ -3,7 +3,7 @@
  * takes it for a member. It mounts its own identity, the validator's keys that are in Secrets, and the login to Vault.
  */
 
-import { SIGNER_OPS_PORT, SIGNER_PORT } from "@timecoin/sdk/node/signer-protocol";
+import { SIGNER_OPS_PORT, SIGNER_PORT } from "@timecoin/runtime/signer/signer-protocol";
 import type { JsonObject } from "../../api/manifest.ts";
 import type { BuildContext, Identity } from "../context.ts";
 import { intentHash } from "../intent-hash.ts";

@@ -4,8 +4,8 @@
  */
 
 import { fromHex } from "@timecoin/protocol/codec/hex";
-import { formatKeyReference } from "@timecoin/sdk/node/key-reference";
-import { SIGNER_PORT } from "@timecoin/sdk/node/signer-protocol";
+import { formatKeyReference } from "@timecoin/runtime/signer/key-reference";
+import { SIGNER_PORT } from "@timecoin/runtime/signer/signer-protocol";
 import type { Manifest } from "../../api/manifest.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { DNS_RULES, needsEgressRules, operatorPodsOf, tcp } from "../access/network-policy.ts";

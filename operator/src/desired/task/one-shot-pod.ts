@@ -105,7 +105,7 @@ export function oneShotPod(context: BuildContext, parts: PodParts): Manifest {
 export interface MemberPodParts extends Omit<PodParts, "image" | "resources"> {
   /** Defaults to the member's image. */
   readonly image?: string;
-  /** The UID of the task, or of the claim that the pod initializes. */
+  /** The UID of the task. */
   readonly worksFor: string;
   /** The pod runs beside the member. */
   readonly isCheck?: boolean;

@@ -7,7 +7,6 @@
 import { stringify } from "yaml";
 import type { Manifest } from "../../api/manifest.ts";
 import { ownerOf } from "../../api/network.ts";
-import type { NetworkSpec } from "../../api/network-spec.ts";
 import type { BuildContext } from "../context.ts";
 import { intentHash } from "../intent-hash.ts";
 import { CHECK_LABEL, CONFIG_ANNOTATION, networkLabels } from "../labels.ts";
@@ -23,7 +22,7 @@ import { CONFIG_SOURCE } from "../member/pod-template.ts";
 import type { Member } from "../names.ts";
 import { jobMetadata, NO_SIDECAR } from "../task/job-metadata.ts";
 import { CHECK_REQUESTS, oneShotPod } from "../task/one-shot-pod.ts";
-import { imageName, pinned, STOP_FLAG } from "./member-image.ts";
+import { imageName, pinned } from "./member-image.ts";
 
 export interface Check {
   /** Represents all members of its group on that worker. */
@@ -36,28 +35,18 @@ export interface Check {
   readonly isFirst?: true;
   /** The hash of the settings that it checks, if it is not the image that is new. */
   readonly settings?: string;
-  /** Checks instead whether the old image can stop at this height (docs/design/rollouts.md#at-a-height). */
-  readonly stop?: { readonly image: string; readonly height: number };
 }
-
-/** The init container that fails if the image has no `timed signer`. */
-export const SIGNER_CHECK = "signer";
-
-/** The signers of a new network start before its nodes, and show it themselves. */
-const checksSigner = (
-  { validators }: NetworkSpec,
-  { member, isFirst, stop, settings }: Check,
-): boolean =>
-  validators.signer !== undefined &&
-  member.role === "Validator" &&
-  (isFirst ?? stop ?? settings) === undefined;
 
 /** A different image or different pull secrets give a different check. */
 export function checkName({ name, spec }: BuildContext["network"], check: Check): string {
-  const { member, worker, stop, image, settings } = check;
+  const { member, worker, image, settings } = check;
   const pulled = image === undefined ? spec.image : [image, spec.image.pullSecrets];
-  const asked = [stop ?? [], settings ?? [], checksSigner(spec, check) ? SIGNER_CHECK : []].flat();
-  const hash = intentHash([pulled, member.group, worker, ...asked]);
+  const hash = intentHash([
+    pulled,
+    member.group,
+    worker,
+    ...(settings === undefined ? [] : [settings]),
+  ]);
   return `${name}-check-${hash.slice(0, 10)}`;
 }
 
@@ -74,18 +63,14 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
   const { metadata: ofMember, resources, scheduling } = templateOf(network.spec, check.member);
   const metadata = jobMetadata(network.spec, ofMember, NO_SIDECAR);
   const { nodeSelector, tolerations } = scheduling;
-  const { stop } = check;
   return oneShotPod(context, {
     name: checkName(network, check),
     owner: ownerOf(network),
     labels: { ...metadata.labels, ...networkLabels(network.name), [CHECK_LABEL]: "image" },
     annotations: { ...metadata.annotations, [CONFIG_ANNOTATION]: config },
-    image: check.image ?? pinned(network, stop?.image ?? imageName(image)),
+    image: check.image ?? pinned(network, imageName(image)),
     resources: { requests: CHECK_REQUESTS, limits: resources.limits },
-    ...(checksSigner(network.spec, check) && {
-      init: { name: SIGNER_CHECK, args: ["help", "signer"] },
-    }),
-    args: ["config", "--config", CONFIG_FILE, ...(stop ? [`${STOP_FLAG}${stop.height}`] : [])],
+    args: ["config", "--config", CONFIG_FILE],
     mounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true, source: CONFIG_SOURCE }],
     spec: {
       ...(check.worker === "" ? { nodeSelector } : { nodeName: check.worker }),

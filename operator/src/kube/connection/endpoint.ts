@@ -6,7 +6,7 @@
 import type { OutgoingHttpHeaders } from "node:http";
 import { Agent, type RequestOptions } from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
-import { Reloading, readCompleteText } from "@timecoin/runtime/internal/reloading";
+import { Reloading, readCompleteText } from "@timecoin/runtime/reloading";
 import { KubeError } from "../errors.ts";
 
 export interface EndpointOptions extends RequestOptions {

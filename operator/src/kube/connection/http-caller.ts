@@ -3,12 +3,13 @@
  * jittered backoff or after Retry-After. If that wait would block a worker too long, the caller gets the error with
  * retryAfterMs instead.
  */
+
 import type { Readable } from "node:stream";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import { backoffMs } from "../backoff.ts";
 import type { CallOptions } from "../call-options.ts";
 import { type Clock, type Random, sleep } from "../clock.ts";
 import { errorOfResponse, isJsonObject, KUBE_ERRORS, KubeError } from "../errors.ts";
-import { TokenBucket } from "../token-bucket.ts";
 import type { JsonObject } from "../types.ts";
 import type { Endpoint } from "./endpoint.ts";
 import {
@@ -73,7 +74,7 @@ export class HttpCaller {
     const { clock, ratePerSecond = RATE.ratePerSecond, burst = RATE.burst } = options;
     this.#options = options;
     this.#transport = options.transport ?? new Transport(options.endpoint, clock);
-    this.#limiter = new TokenBucket({ ratePerSecond, burst, clock });
+    this.#limiter = new TokenBucket(ratePerSecond, burst, clock.monotonicMs());
   }
 
   /** Returns the response's JSON object. Throws KubeError. */
@@ -145,7 +146,7 @@ export class HttpCaller {
   }
 
   async #admit(signal: AbortSignal | undefined): Promise<void> {
-    const waitMs = this.#limiter.reserveMs(MAX_LIMITER_WAIT_MS);
+    const waitMs = this.#limiter.reserve(1, this.#options.clock.monotonicMs(), MAX_LIMITER_WAIT_MS);
     if (waitMs === undefined) {
       throw new KubeError({
         code: "Throttled",

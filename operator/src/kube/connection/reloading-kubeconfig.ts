@@ -6,11 +6,7 @@ import { existsSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import type { Cluster, KubeConfig, User } from "@kubernetes/client-node";
-import {
-  Reloading,
-  type ReloadingOptions,
-  readCompleteText,
-} from "@timecoin/runtime/internal/reloading";
+import { Reloading, type ReloadingOptions, readCompleteText } from "@timecoin/runtime/reloading";
 import { parse } from "yaml";
 import * as z from "zod";
 import { type Endpoint, kubeEndpoint } from "./endpoint.ts";

@@ -4,10 +4,10 @@
  * s) and an overall rate limit (10/s, burst 100); an add does not shorten that delay. The queue holds at most `maxKeys`
  * distinct keys. It rejects further ones, which the controller's resync adds again.
  */
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import { LRUCache } from "lru-cache";
 import { backoffMs } from "../backoff.ts";
 import type { Clock } from "../clock.ts";
-import { TokenBucket } from "../token-bucket.ts";
 
 export interface QueueOptions {
   readonly clock: Clock;
@@ -23,6 +23,10 @@ interface Delay {
   /** The key failed, so no add can shorten this delay. */
   readonly isBackoff: boolean;
 }
+
+/** Of all keys together. */
+const RETRIES_PER_SECOND = 10;
+const RETRY_BURST = 100;
 
 export class WorkQueue {
   readonly #clock: Clock;
@@ -45,7 +49,7 @@ export class WorkQueue {
     this.#maxKeys = options.maxKeys ?? 10_000;
     this.#failures = new LRUCache({ max: this.#maxKeys });
     this.#onDepth = options.onDepth ?? (() => undefined);
-    this.#limiter = new TokenBucket({ ratePerSecond: 10, burst: 100, clock: options.clock });
+    this.#limiter = new TokenBucket(RETRIES_PER_SECOND, RETRY_BURST, options.clock.monotonicMs());
   }
 
   /** The number of keys waiting for a worker, excluding delayed ones. */
@@ -80,7 +84,7 @@ export class WorkQueue {
     if (!this.#admits(key)) return false;
     const failures = this.#failures.get(key) ?? 0;
     this.#failures.set(key, failures + 1);
-    const overallMs = this.#limiter.reserveMs() ?? 0;
+    const overallMs = this.#limiter.take(1, this.#clock.monotonicMs());
     this.#delay(key, Math.max(backoffMs(failures, RETRY_BACKOFF), overallMs, atLeastMs), true);
     return true;
   }

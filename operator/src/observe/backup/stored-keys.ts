@@ -1,7 +1,8 @@
 /** Reads the objects that go into the encrypted file of keys, and the pod that uploads it. */
+
 import { hash } from "node:crypto";
+import { KeysStored } from "@timecoin/runtime/daemon/stored-keys";
 import { parseJson } from "@timecoin/sdk/http";
-import { KeysStored } from "@timecoin/sdk/internal/node/stored-keys";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import {
   type KeysUpload,
@@ -22,7 +23,8 @@ import { eachLimited } from "../../kube/each-limited.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import { type KeysPodFacts, keysDestinationOf } from "../../plan/backup/stored-keys.ts";
+import type { KeysPodFacts } from "../../plan/backup/facts.ts";
+import { keysDestinationOf } from "../../plan/backup/stored-keys.ts";
 import type { Facts } from "../../plan/facts.ts";
 import { isGranted, referenceId, referencesOf } from "../../plan/validation/grants.ts";
 import { loadedFrom } from "../keys/key-custody.ts";

@@ -1,10 +1,7 @@
 /** Reads the state pod, what that pod has printed, and what a new pod would read. */
 
 import { checkGenesisPlan } from "@timecoin/protocol/genesis";
-import {
-  type StateSummary,
-  StateSummarySchema,
-} from "@timecoin/protocol/internal/genesis/inherited-state";
+import { type StateSummary, StateSummarySchema } from "@timecoin/protocol/genesis/inherited-state";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
 import { parseJson } from "@timecoin/sdk/http";
 import { z } from "zod";

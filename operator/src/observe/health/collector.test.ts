@@ -1,4 +1,4 @@
-import { membersDigest } from "@timecoin/protocol/crypto/members-digest";
+import { listDigest } from "@timecoin/protocol/crypto/members-digest";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
@@ -126,8 +126,7 @@ describe("NodeCollector", () => {
     let isReached = true;
     const { collector } = bench(
       {
-        status: async () =>
-          isReached ? { ...RESPONSE, membersHash: membersDigest([]) } : undefined,
+        status: async () => (isReached ? { ...RESPONSE, membersHash: listDigest([]) } : undefined),
         rpc: (): RpcClient => ({ url: "", call: async () => list }),
       },
       clock,
@@ -150,7 +149,7 @@ describe("NodeCollector", () => {
       status: async ({ address }) => ({
         ...RESPONSE,
         ...(address === "10.0.0.0" ? first : others),
-        membersHash: membersDigest([]),
+        membersHash: listDigest([]),
       }),
       rpc: ({ address }): RpcClient => ({ url: address, call: async () => undefined }),
     });

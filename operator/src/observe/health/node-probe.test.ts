@@ -44,13 +44,14 @@ const switching = () =>
   serve((_, response) => response.writeHead(101, { Connection: "Upgrade", Upgrade: "x" }).end());
 
 const STATUS: NodeStatus = NodeStatusSchema.parse({
-  version: "0.1.0",
+  version: "0.4.0",
   chainId: "demo-1",
   genesisHash: "9f".repeat(32),
   height: 41,
   blockHash: "3c".repeat(32),
   lastCommitAtMs: 1_700_000_000_000,
   emptyBlockIntervalMs: 1000,
+  rules: { version: 3, since: 0, newest: 3, hasVotes: true },
   round: 0,
   step: "propose",
   validators: { count: 4, total: 4, quorum: 3, signedRecently: [], signedRecentlyPower: 0 },
@@ -79,16 +80,17 @@ describe("/status", () => {
 
   it("of the node's own schema is understood", async () => {
     expect(await askStatus(await answering(200, STATUS), options)).toEqual({
+      version: "0.4.0",
       genesisHash: STATUS.genesisHash,
       height: 41,
       blockHash: STATUS.blockHash,
       lastCommitAtMs: 1_700_000_000_000,
       lastSignedHeight: 40,
       isStateLost: false,
-      nextKey: null,
       isCaughtUp: true,
       signedRecently: [],
       faults: [],
+      rules: STATUS.rules,
     });
     const lost = { ...STATUS, self: { ...STATUS.self, signState: "lost" } };
     expect(await askStatus(await answering(200, lost), options)).toMatchObject({

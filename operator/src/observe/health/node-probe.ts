@@ -4,9 +4,9 @@
  * than the operator.
  */
 import type { Agent } from "node:http";
+import { FIRST_START_PATH } from "@timecoin/runtime/daemon/first-start";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { fetchWith, parseJson } from "@timecoin/sdk/http";
-import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
 import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { probe } from "@timecoin/sdk/ops-client";
 import { boundedArray, createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
@@ -19,6 +19,8 @@ import type {
 } from "../../plan/facts.ts";
 
 export interface NodeResponse {
+  /** The node's release. */
+  readonly version?: string | undefined;
   readonly genesisHash: string;
   readonly height: number;
   /** Of the block at that height. */
@@ -34,15 +36,15 @@ export interface NodeResponse {
   /** It does not know what its key has signed. */
   readonly isStateLost: boolean;
   readonly lockedBlock?: ResponseFacts["lockedBlock"];
-  /** Null if it refuses a first start. Undefined from a node that is too old to be granted one. */
-  readonly firstStartNonce?: string | null | undefined;
-  /** The validator key that it holds beside its own; null for none. Undefined from a node that is too old to hold two. */
-  readonly nextKey?: string | null | undefined;
+  /** Undefined if it refuses a first start. */
+  readonly firstStartNonce?: string | undefined;
+  /** The validator key that it holds beside its own. */
+  readonly nextKey?: string | undefined;
   readonly isCaughtUp?: boolean;
   /** It has no link to any peer. */
   readonly isAlone?: true;
   readonly limitedPeer?: ResponseFacts["limitedPeer"];
-  /** The most complete hash that it has of the validator list; undefined from a node that is too old to report one. */
+  /** The hash of its validator list. */
   readonly membersHash?: string | undefined;
   /** The validators that it has recently seen to sign. */
   readonly signedRecently?: readonly string[];
@@ -87,19 +89,19 @@ const orAbsent = <Schema extends z.ZodType>(schema: Schema) => schema.optional()
 const optionalHash = orAbsent(z.string().regex(/^[0-9a-f]{64}$/));
 
 const StatusSchema = z.object({
+  version: orAbsent(z.string().regex(/^[\w.+-]{1,64}$/)),
   genesisHash: z.string(),
   height: z.int().min(0),
   blockHash: optionalHash,
   lastCommitAtMs: z.number().nullish(),
   validators: z
     .object({
-      membersHash: z.string().optional(),
       listHash: z.string().optional(),
       signedRecently: boundedArray(z.string(), 256).catch([]),
     })
     .optional(),
   faults: boundedArray(z.object({ id: z.string(), endsAtMs: z.number() }), MAX_FAULTS).optional(),
-  rules: NodeStatusSchema.shape.rules,
+  rules: NodeStatusSchema.shape.rules.optional(),
   limitedPeer: NodeStatusSchema.shape.limitedPeer.catch(undefined),
   turn: NodeStatusSchema.shape.turn.catch(undefined),
   self: z.object({
@@ -107,12 +109,8 @@ const StatusSchema = z.object({
     lastSignedHeight: z.int().min(0).nullish(),
     signState: z.string().nullish(),
     lockedBlock: optionalHash,
-    firstStartNonce: z
-      .string()
-      .regex(/^[0-9a-f]{32}$/)
-      .nullish()
-      .catch(null),
-    nextPublicKey: z.string().nullish(),
+    firstStartNonce: orAbsent(z.string().regex(/^[0-9a-f]{32}$/)),
+    nextPublicKey: orAbsent(z.string()),
     signer: orAbsent(
       z.object({
         problem: z.object({
@@ -152,6 +150,7 @@ export async function askStatus(
   const { disk, store, sync } = parsed.data;
   const storage = { disk, lowestBlock: store?.baseHeight, lowestPeerBlock: sync?.lowestPeerBlock };
   return {
+    version: parsed.data.version,
     genesisHash,
     height,
     blockHash,
@@ -170,7 +169,7 @@ export async function askStatus(
     nextKey: self.nextPublicKey,
     ...(self.signer && { signerProblem: self.signer.problem }),
     isCaughtUp: parsed.data.sync?.state === "caughtUp",
-    membersHash: validators?.listHash ?? validators?.membersHash,
+    membersHash: validators?.listHash,
     signedRecently: validators?.signedRecently ?? [],
     faults: parsed.data.faults,
     ...(sync?.joining && { joining: sync.joining }),

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
-import { stateFileOf } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { stateFileOf } from "@timecoin/protocol/genesis/inherited-state";
 import { evidenceAgeMsOf } from "@timecoin/protocol/ledger/horizons";
 import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import { z } from "zod";

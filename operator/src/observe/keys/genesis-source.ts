@@ -5,7 +5,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
-import { plainJson } from "@timecoin/protocol/internal/types/pasted-spaces";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import { PARTIES_KEY } from "../../desired/consortium/party-entry.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { keysName } from "../../desired/names.ts";

@@ -6,7 +6,7 @@
 
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
-import type { PodFacts } from "../../plan/facts.ts";
+import type { PodFacts } from "../../plan/pod-facts.ts";
 
 export const YOUNG_KEY_MS = 5_000;
 /** Up to this many members, every key is read every YOUNG_KEY_MS. */

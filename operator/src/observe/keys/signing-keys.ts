@@ -1,6 +1,6 @@
 /** A validator's keys behind the signing port, whether its Secret or Vault has the validator key. */
 
-import type { ValidatorKey } from "@timecoin/sdk/node/validator-key";
+import type { ValidatorKey } from "@timecoin/sdk/validator-key";
 import { signerOf } from "@timecoin/sdk/validator-requests";
 import type { Member } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";

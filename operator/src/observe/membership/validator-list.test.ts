@@ -1,4 +1,4 @@
-import { listDigest, membersDigest } from "@timecoin/protocol/crypto/members-digest";
+import { listDigest } from "@timecoin/protocol/crypto/members-digest";
 import { expect, it } from "vitest";
 import { agreeingMembers, isHashOf } from "./validator-list.ts";
 
@@ -12,11 +12,6 @@ it.each([
 ])("a member that %s does not have the list that the others agree on", (_, real, reported) => {
   expect(isHashOf([real], listDigest([real]))).toBe(true);
   expect(isHashOf([reported], listDigest([real]))).toBe(false);
-});
-
-it("older nodes and operators keep their hash, with and without a rotation", () => {
-  expect(membersDigest([rotated])).toBe(membersDigest([first]));
-  expect(isHashOf([rotated], membersDigest([first]))).toBe(true);
 });
 
 it.each([

@@ -4,11 +4,7 @@
  * At rest only a party requests it, because /status shows whether it has changed, but no open vote.
  */
 import { fromHex } from "@timecoin/protocol/codec/hex";
-import {
-  listDigest,
-  type MemberTimes,
-  membersDigest,
-} from "@timecoin/protocol/crypto/members-digest";
+import { listDigest, type MemberTimes } from "@timecoin/protocol/crypto/members-digest";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_MEMBERS } from "@timecoin/protocol/types/limits";
@@ -157,12 +153,8 @@ export function withNewestRules(list: KnownList, before: KnownList | undefined):
   return isOlder ? { ...list, rules: known } : list;
 }
 
-/**
- * Older nodes report only the hash without former keys. A Byzantine member cannot choose that one, because the members
- * must agree on the hash.
- */
 export const isHashOf = (members: readonly MemberTimes[], hash: string | undefined): boolean =>
-  hash === listDigest(members) || hash === membersDigest(members);
+  hash === listDigest(members);
 
 /** The result of an RPC call; undefined if the node does not respond, or returns an error. */
 export async function resultOrNothing<T>(response: Promise<T>): Promise<T | undefined> {

@@ -6,14 +6,14 @@
 
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, fail } from "@timecoin/protocol/types/errors";
-import { SignerClient, type SignerClientOptions } from "@timecoin/sdk/node/signer-client";
+import { SignerClient, type SignerClientOptions } from "@timecoin/runtime/signer/signer-client";
 import {
   SIGNER_PORT,
   type SignerRequest,
   type SignerResult,
   type SignerValue,
-} from "@timecoin/sdk/node/signer-protocol";
-import { keyInSigner, type ValidatorKey } from "@timecoin/sdk/node/validator-key";
+} from "@timecoin/runtime/signer/signer-protocol";
+import { keyInSigner, type ValidatorKey } from "@timecoin/sdk/validator-key";
 import type { KubeObject } from "../../api/manifest.ts";
 import { NODE_KEY_FILE } from "../../desired/keys/keys-secret.ts";
 import { signerAdminName, signerName } from "../../desired/names.ts";

@@ -1,6 +1,5 @@
 /** The facts of a network's signers. A network that has none costs no request. */
 
-import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { isDeclaredLost } from "../../api/lifecycle-spec.ts";
 import type { JsonObject, KubeObject } from "../../api/manifest.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -112,14 +111,11 @@ export function signerFlag(podSpec: JsonObject | undefined, flag: string): strin
 
 function signerPodFacts(pod: KubeObject): SignerPodFacts {
   const container = nodeContainerOf(pod);
-  const facts = podFactsOf(pod);
   return {
-    ...facts,
+    ...podFactsOf(pod),
     address: container?.["started"] === false ? undefined : podAddressOf(pod),
     hasKeyFile: signerFlag(pod.spec, "key") !== undefined,
     vaultAddress: signerFlag(pod.spec, "vault-address"),
     vaultKey: signerFlag(pod.spec, "vault-key"),
-    // Any other refusal to start has an error code.
-    lacksCommand: facts.crash?.cause === `exit code ${DAEMON_EXITS.usage.number}`,
   };
 }

@@ -3,12 +3,8 @@
 import { QUANTITY_PATTERN, quantityBytes } from "../../api/quantity.ts";
 import { GROWN_AT_ANNOTATION, TAKEN_FROM_ANNOTATION } from "../../desired/labels.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import {
-  type ClaimFacts,
-  isFullDiskCode,
-  type PodFacts,
-  type TransferFacts,
-} from "../../plan/facts.ts";
+import { type ClaimFacts, isFullDiskCode, type TransferFacts } from "../../plan/facts.ts";
+import type { PodFacts } from "../../plan/pod-facts.ts";
 import { isResizing } from "../../plan/storage/growth.ts";
 import { claimFactsOf, listIn, objectIn, textIn } from "../object-facts.ts";
 

@@ -5,7 +5,7 @@ import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
 import { isRefusal } from "../../kube/refusal.ts";
 import type { Facts } from "../../plan/facts.ts";
-import { needsSpace } from "../../plan/storage/storage.ts";
+import { needsSpace } from "../../plan/storage/propose.ts";
 
 export async function readFixedClasses(http: KubeHttp, facts: Facts): Promise<string[]> {
   const filling = facts.members.filter((each) => needsSpace(facts, each));

@@ -1,4 +1,3 @@
-import { parseCron } from "@timecoin/chaos/plan/schedule";
 import { expect, it } from "vitest";
 import { healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
 import { withBackupDefaults } from "../../api/backup-spec.ts";
@@ -6,24 +5,10 @@ import { quantityBytes, quantityText } from "../../api/quantity.ts";
 import { bucketUrlOf } from "../../desired/backup/bucket.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { claimSizeFor } from "./claim-size.ts";
-import { nextTimeOf } from "./cron.ts";
 import { planBackups } from "./schedule.ts";
 import { sourceOf, whyNoBackups } from "./source.ts";
 
-const START_MS = Date.parse("2027-01-30T22:58:30Z");
-
-it.each(["* * * * *", "30 2 * * *", "*/20 9-17 * * 1-5", "0 0 1 * 3", " 5  4 31 * * "])(
-  "finds the next time of %s, as a search of every minute does",
-  (line) => {
-    let expectedMs = START_MS + 30_000;
-    const isNamed = parseCron(line);
-    while (isNamed?.(expectedMs) === false) expectedMs += 60_000;
-    expect(nextTimeOf(line, START_MS)).toBe(expectedMs);
-  },
-);
-
-it("finds a leap day, and reports a schedule that names no time", () => {
-  expect(nextTimeOf("0 0 29 2 *", START_MS)).toBe(Date.parse("2028-02-29T00:00:00Z"));
+it("reports a schedule that names no time", () => {
   const bucket = { endpoint: "https://s3.example", name: "chains", secretRef: { name: "s3" } };
   for (const schedule of ["0 0 30 2 *", "60 * * * *"]) {
     const { condition, create } = planBackups(healthyFacts(), { schedule, bucket }, []);

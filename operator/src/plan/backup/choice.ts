@@ -3,7 +3,7 @@
  * one bucket. A backup of another network is never restored, and its blocks are not compared with the request.
  */
 import type { Backup, BackupGenesis, BackupSeries } from "@timecoin/sdk/node/backup";
-import { type RestoreSpec, shippingOf } from "../../api/backup-spec.ts";
+import type { RestoreSpec } from "../../api/backup-spec.ts";
 import { type Advice, advice, nextStep } from "../../api/next-steps.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { parseSavedMembers, type SavedMembers } from "../../desired/backup/saved-members.ts";
@@ -32,17 +32,6 @@ export interface Choice {
 export interface Candidate {
   readonly candidateId: string;
 }
-
-/** An image before 0.3.0 reports only one backup. */
-export const seriesIn = ({
-  series,
-  backup,
-  note,
-  newestBlockTime,
-}: BackupGenesis): readonly BackupSeries[] =>
-  series ?? [
-    { name: backup.series ?? "", newestVerifiedId: backup.id, backup, note, newestBlockTime },
-  ];
 
 /** The current and the first validators of the network that wrote a backup. */
 export function validatorsIn({
@@ -73,11 +62,11 @@ function recognisedSeries({
   // Without any key, the user's word decides.
   const isNamed = ({ name }: BackupSeries): boolean =>
     nodeIDs.size === 0 && request.backupId !== undefined && name === (found.backup.series ?? "");
-  const known = seriesIn(found).filter((each) => isOfAny(nodeIDs, each) || isNamed(each));
+  const known = found.series.filter((each) => isOfAny(nodeIDs, each) || isNamed(each));
   if (known.length > 0 || genesis.state !== "Present") return known;
   const { roster, firstMembers = [] } = genesis.genesis;
   const ofRoster = new Set([...roster.validators, ...firstMembers].map(({ nodeID }) => nodeID));
-  return seriesIn(found).filter((each) => isOfAny(ofRoster, each));
+  return found.series.filter((each) => isOfAny(ofRoster, each));
 }
 
 /**
@@ -86,7 +75,7 @@ function recognisedSeries({
  */
 function seriesOfOthers(input: ChoiceInput): readonly BackupSeries[] {
   const { facts, request, found } = input;
-  const all = seriesIn(found);
+  const all = found.series;
   const hasPartners = isShared(facts.network);
   const recognised = recognisedSeries(input);
   const origins = new Set([...recognised.map(originIn), ...(hasPartners ? [] : [originOf({})])]);
@@ -104,14 +93,8 @@ function seriesOfOthers(input: ChoiceInput): readonly BackupSeries[] {
 /** The backup to restore, or why there is none. */
 export function chooseBackup(input: ChoiceInput): Choice | Candidate | Advice {
   const { facts, request, found } = input;
-  if (found.series === undefined && shippingOf(facts.network.spec.backup) !== undefined)
-    return adviceOf(
-      facts,
-      "continuous backup is on, and only a node image of 0.3.0 or newer restores shipped blocks",
-      "ChangeImage",
-    );
   const otherSeries = seriesOfOthers(input).map(({ name }) => name);
-  const own = seriesIn(found).filter(({ name }) => !otherSeries.includes(name));
+  const own = found.series.filter(({ name }) => !otherSeries.includes(name));
   const id =
     request.backupId ??
     own
@@ -146,13 +129,6 @@ function notOurs({ facts, found, nodeIDs }: ChoiceInput, own: readonly BackupSer
       facts,
       "the key Secrets are missing, so the operator cannot tell this network's backups from those of its partners",
       "RestoreKeys",
-      "ChooseBackup",
-    );
-  if (found.series === undefined)
-    return adviceOf(
-      facts,
-      `${cause}. In a shared bucket, only a node image of 0.3.0 or newer finds this network's backups`,
-      "ChangeImage",
       "ChooseBackup",
     );
   return adviceOf(

@@ -1,8 +1,83 @@
 /** The facts of backups. No decision about a running member depends on them. */
-import type { ChainsFound } from "@timecoin/sdk/node/backup";
-import type { StoredBackup } from "../../api/backup-spec.ts";
+
+import type { ChainsFound, ShippingStatus } from "@timecoin/sdk/node/backup";
+import type { BackupStatus, StoredBackup } from "../../api/backup-spec.ts";
+import type { KeysUpload } from "../../api/stored-keys.ts";
 import type { TaskSpec, TaskStatus } from "../../api/task.ts";
 import type { BucketAccess } from "../../desired/backup/bucket.ts";
+import type { ShippingSource } from "../../desired/backup/shipping.ts";
+import type { PodFacts } from "../pod-facts.ts";
+
+export interface BucketFacts {
+  readonly runs: readonly TaskRun[];
+  /** The pods that work on the bucket, except those for the keys and for a copy. */
+  readonly restorePods: readonly BucketPodFacts[];
+  readonly hasShippingObjects: boolean;
+  /** Undefined if the spec has no backup, or turns the shipping off. */
+  readonly shipping: ShippingObservation | undefined;
+  /** Undefined without a genesis. */
+  readonly keys: StoredKeysFacts | undefined;
+}
+
+export interface ShippingObservation {
+  readonly deployment:
+    | {
+        /** It ships to the bucket of the spec. */
+        readonly hasDestination: boolean;
+        readonly sources: readonly ShippingSource[];
+        /** Why it has no pod, or "". */
+        readonly podRefusal: string;
+      }
+    | undefined;
+  readonly pod: PodFacts | undefined;
+  /** The same object as `last.probe`, unless the pod was asked again. */
+  readonly probe: ShippingProbe;
+  /** Undefined if this process has none for the bucket of the spec. */
+  readonly last: ShippingCheck | undefined;
+}
+
+/** A request for the status of the shipping pod. */
+export interface ShippingProbe {
+  readonly atMs: number;
+  readonly destination: string;
+  /** Changes with everything that makes a new probe due. */
+  readonly inputs: string;
+  readonly response: ShippingStatus | undefined;
+  /** The last full backup that the pod has made. */
+  readonly fullBackup: StoredBackup | undefined;
+}
+
+/** What the plan has made of a probe. */
+export interface ShippingCheck {
+  readonly probe: ShippingProbe;
+  /** Why no pod could start. */
+  readonly wait: string | undefined;
+  /** Since when some member has had no pod. */
+  readonly podlessSinceMs: number | undefined;
+  /** Newer than the stored status. */
+  readonly record: ShippingRecord;
+  /** Why the objects could not be written. */
+  readonly fault?: string;
+}
+
+export type ShippingRecord = Pick<BackupStatus, "shipped" | "continuous">;
+
+export interface KeysPodFacts extends BucketPodFacts {
+  /** Undefined if the pod is not this network's. */
+  readonly upload: KeysUpload | undefined;
+  /** It waits for its ConfigMap, which is created after the pod. */
+  readonly lacksFile: boolean;
+}
+
+export interface StoredKeysFacts {
+  readonly pod: KeysPodFacts | undefined;
+  /** Of an upload of the keys as they are now. Undefined if none is wanted, or the keys could not be read. */
+  readonly digest: string | undefined;
+  /** The API server has refused a read. */
+  readonly fault: string | undefined;
+  /** The annotation with which the plugin records that it has encrypted the old files again. */
+  readonly reencrypted: string | undefined;
+}
 
 /** A task of the network, finished or not. */
 export interface TaskRun {

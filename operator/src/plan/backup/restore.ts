@@ -13,6 +13,7 @@
  * 6. Once a backup is chosen, the removal of the request only withdraws its statement. The restore then waits.
  * 7. A fault of the restore has next steps. If the restore only waits for the network, the network reports the cause.
  */
+
 import {
   isRestoreOpen,
   RESTORE_VALID_MS,
@@ -36,6 +37,7 @@ import { hasHadData } from "../keys/custody.ts";
 import { isShared, othersOf } from "../keys/external-validators.ts";
 import { allowsRepairs, hasQuorumOfKeys } from "../keys/lost-keys.ts";
 import { missingGrants } from "../validation/grants.ts";
+import type { RestoreStep } from "./actions.ts";
 import { originOf } from "./choice.ts";
 import {
   type BucketPodFacts,
@@ -48,7 +50,6 @@ import { whySpecIsOutdated } from "./outdated-spec.ts";
 import {
   adviceOf,
   podFault,
-  type RestoreReport,
   renewal,
   restoreReport,
   storedReport,
@@ -63,30 +64,6 @@ const REFUSED_MARKS: Readonly<Record<string, string>> = {
   BACKUP_MARK_TAKEN: "the statement of this requestedAt has been used by an earlier restore",
   BACKUP_CHAIN_WENT_ON: "the old validators have decided blocks after spec.restore.requestedAt",
 };
-
-export interface GenesisRead {
-  readonly pod: string;
-  readonly choice: string;
-  /** Covers the choice and the image. */
-  readonly intent: string;
-}
-
-export type RestoreAction =
-  | { readonly kind: "StartPod"; readonly command: RestoreCommand }
-  | ({ readonly kind: "ReadGenesis" } & GenesisRead)
-  | { readonly kind: "CreateTask"; readonly name: string; readonly spec: TaskFields }
-  | { readonly kind: "Approve"; readonly task: TaskRun }
-  | { readonly kind: "CheckRotations" };
-
-type TaskFields = Omit<TaskSpec, "networkRef">;
-
-export interface RestoreStep {
-  readonly status: RestoreReport;
-  readonly act?: RestoreAction;
-  /** The pods and the one unstarted task of the restore that are still needed. */
-  readonly pods?: readonly string[];
-  readonly task?: string;
-}
 
 export interface RestoreInput {
   readonly facts: Facts;
@@ -237,7 +214,7 @@ export const genesisCommand = (
   ],
 });
 
-/** What keeps the marks of networks apart that share a bucket. An image before 0.3.0 lacks these flags. */
+/** What keeps the marks of networks apart that share a bucket. */
 export interface MarkScope {
   readonly name: string;
   readonly ignoredSeries: readonly string[];
@@ -387,7 +364,7 @@ function filling(input: RestoreInput, backup: StoredBackup): RestoreStep {
   if (task === undefined) {
     const { lastHash } = request;
     const spec = { action: "Restore", source: "Bucket", backupId: backup.id } as const;
-    // The task ends at the block whose validators are known, and an image that reads no shipped block fails.
+    // The task ends at the block whose validators are known.
     const hasEnd = (backup.fullHeight ?? request.untilHeight) !== undefined;
     const act = {
       kind: "CreateTask",

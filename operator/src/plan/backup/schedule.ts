@@ -2,6 +2,7 @@
  * When a backup is due, and what the status says about backups. Both follow from the stored status and the Backup
  * tasks, so an interrupted reconcile loses nothing. All runs that were missed count as one.
  */
+import { nextCronTime } from "@timecoin/chaos/plan/schedule";
 import {
   type BackupSpec,
   type BackupStatus,
@@ -16,7 +17,6 @@ import { bucketUrlOf } from "../../desired/backup/bucket.ts";
 import { discardsOldBlocks } from "../../desired/storage/retention.ts";
 import type { Facts } from "../facts.ts";
 import { awaitsGenesis } from "../keys/founding.ts";
-import { nextTimeOf } from "./cron.ts";
 import { isFinished, stateOfRun, type TaskRun } from "./facts.ts";
 import { whyNoBackups } from "./source.ts";
 
@@ -137,7 +137,7 @@ function nextRunMs(
   { since, lastRunAt, failure }: BackupStatus,
 ): number | undefined {
   if (schedule === undefined || since === undefined) return undefined;
-  const scheduledMs = nextTimeOf(schedule, Date.parse(lastRunAt ?? since));
+  const scheduledMs = nextCronTime(schedule, Date.parse(lastRunAt ?? since));
   if (scheduledMs === undefined) return undefined;
   if (lastRunAt === undefined) return Date.parse(since);
   if (failure === undefined || later(lastRunAt, failure.time)) return scheduledMs;
@@ -156,10 +156,10 @@ function lateSinceMs(nowMs: number, spec: BackupSpec, { last, since }: BackupSta
   const { schedule } = spec;
   if (schedule === undefined || since === undefined) return undefined;
   const dueMs = later(last?.verifiedAt, since)
-    ? nextTimeOf(schedule, Date.parse(last?.verifiedAt ?? ""))
+    ? nextCronTime(schedule, Date.parse(last?.verifiedAt ?? ""))
     : Date.parse(since);
   if (dueMs === undefined || nowMs - dueMs <= LEAST_LATE_MS) return undefined;
-  const periodMs = (nextTimeOf(schedule, dueMs) ?? dueMs) - dueMs;
+  const periodMs = (nextCronTime(schedule, dueMs) ?? dueMs) - dueMs;
   return nowMs - dueMs > Math.min(periodMs, timeoutMsOf(spec)) ? dueMs : undefined;
 }
 
@@ -184,7 +184,7 @@ function conditionOf(
   { open, hold }: { readonly open: TaskRun | undefined; readonly hold: string | undefined },
 ): ConditionState {
   const { last, failure, deletionFailure } = record;
-  if (spec.schedule !== undefined && nextTimeOf(spec.schedule, nowMs) === undefined)
+  if (spec.schedule !== undefined && nextCronTime(spec.schedule, nowMs) === undefined)
     return notBackedUp(
       "InvalidSpec",
       `spec.backup.schedule "${spec.schedule}" has a number that is out of range, or names no day that exists`,

@@ -2,6 +2,7 @@
  * Whether the shipping pod runs, which members it reads from, and how far the bucket is behind. The lag is counted from
  * a time in the status, so it keeps growing while the pod is missing, restarts or does not respond.
  */
+
 import type { ShippingStatus } from "@timecoin/sdk/node/backup";
 import {
   type BackupSpec,
@@ -13,8 +14,10 @@ import {
 import type { ConditionState } from "../../api/condition.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { intervalMsOf, type ShippingSource } from "../../desired/backup/shipping.ts";
-import type { Facts, MemberFacts, PodFacts } from "../facts.ts";
+import type { Facts, MemberFacts } from "../facts.ts";
 import { healthOf } from "../health/health.ts";
+import type { PodFacts } from "../pod-facts.ts";
+import type { ShippingRecord } from "./facts.ts";
 import { isComplete, mayServe, rankOf, whyNoBackups } from "./source.ts";
 
 const MAX_SOURCES = 3;
@@ -114,8 +117,6 @@ function problemIn({ response, silence }: ShippingFacts): string | undefined {
   if (failure !== undefined) return `${failure.code}: ${failure.message}`;
   return reason && `it makes a full backup, because ${reason}`;
 }
-
-export type ShippingRecord = Pick<BackupStatus, "shipped" | "continuous">;
 
 /** `before` is the newest earlier record for this bucket. The lag begins with the network's first block. */
 export function shippingRecord(

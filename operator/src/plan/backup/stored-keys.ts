@@ -2,6 +2,7 @@
  * When the keys are uploaded, and when a new key may go to the chain (docs/design/backups.md#keys-in-the-bucket). An
  * upload is in the status before its pod is removed, so an operator that dies in between does not lose it.
  */
+
 import { advice, type NextAction, nextStep } from "../../api/next-steps.ts";
 import {
   type KeysUpload,
@@ -13,6 +14,7 @@ import {
 import { counted } from "../../api/wording.ts";
 import { bucketUrlOf } from "../../desired/backup/bucket.ts";
 import type { Facts, IdentityFacts } from "../facts.ts";
+import type { KeysPodFacts } from "./facts.ts";
 import { type BucketPodFacts, failureOfPod } from "./facts.ts";
 
 const RETRY_MS = 30_000;
@@ -45,13 +47,6 @@ export function keyStorageWait(
   return `${wait}: ${message}. To continue without a stored key, remove spec.backup.keys`;
 }
 
-export interface KeysPodFacts extends BucketPodFacts {
-  /** Undefined if the pod is not this network's. */
-  readonly upload: KeysUpload | undefined;
-  /** It waits for its ConfigMap, which is created after the pod. */
-  readonly lacksFile: boolean;
-}
-
 export interface KeysStep {
   readonly status: StoredKeysStatus;
   readonly act?: "Upload" | "RemovePod";
@@ -82,8 +77,7 @@ function storing({ network }: Facts, message: string): StoredKeysStatus {
   return { ...before, state: "Storing", message: message.slice(0, MAX_STORED_KEYS_MESSAGE) };
 }
 
-function repairOf({ end }: BucketPodFacts, failure: string): NextAction {
-  if (failure.includes("unknown command")) return "ChangeImage";
+function repairOf({ end }: BucketPodFacts): NextAction {
   return /^(BUCKET_|BACKUP_DAMAGED)/.test(end?.failure?.code ?? "")
     ? "RepairBucket"
     : "Investigate";
@@ -128,7 +122,7 @@ export function nextKeysStep(
     const running = storing(facts, `pod ${pod.name} ${doing}`);
     return pod.lacksFile ? { status: running, act: "Upload" } : { status: running };
   }
-  const failed = storeFailed(facts, failure, repairOf(pod, failure));
+  const failed = storeFailed(facts, failure, repairOf(pod));
   const isPausing = end !== undefined && nowMs < end.atMs + RETRY_MS;
   return isPausing ? { status: failed } : { status: failed, act: "RemovePod" };
 }

@@ -5,52 +5,56 @@
 
 import type { ConditionState } from "../../api/condition.ts";
 import { outsideBudget, type ValidatorBudgetInput } from "../../desired/drain/budgets.ts";
-import type { Decision } from "../decision.ts";
 import { budgetFigures } from "../drain/budget.ts";
-import { drainedValidators, withBudgetHeld } from "../drain/drain.ts";
+import { drainedValidators, replacesOnDrain } from "../drain/drain.ts";
 import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
+import type { Health } from "../health/health.ts";
 import { quorateState, signersOf } from "../health/health.ts";
 import { stopRuleOf } from "../membership/gap.ts";
 import { mayStop } from "../permits/arbiter.ts";
 import { partiesOf } from "./parties.ts";
 import { isTurnNear, takesTurns, windowWait } from "./turns.ts";
 
-/** The budget must close soon after the window does. */
-const TURN_CHECK_MS = 1_000;
+interface TurnInput {
+  readonly health: Health;
+  readonly budget: ValidatorBudgetInput;
+  /** The operator itself stops a member, or has the permit to. */
+  readonly isDisrupted: boolean;
+}
 
-export function withTurnBudget(facts: Facts, decision: Decision): Decision {
+interface TurnPlan {
+  /** A drain may evict a validator now. */
+  readonly isOpen: boolean;
+  /** A drain waits, and the party's turn has begun or is about to. */
+  readonly isNear?: boolean;
+  readonly wait?: ConditionState | undefined;
+}
+
+/** Undefined if the budget does not depend on turns. */
+export function planTurn(
+  facts: Facts,
+  { health, budget, isDisrupted }: TurnInput,
+): TurnPlan | undefined {
   // With Replace, the budget is always closed and the operator moves the validator itself.
-  if (!takesTurns(facts) || facts.network.spec.disruption.onDrain === "Replace") return decision;
-  const held = withBudgetHeld(decision);
-  const drained = drainedOf(facts, decision);
+  if (!takesTurns(facts) || replacesOnDrain(facts)) return undefined;
+  const drained = findDrained(facts, budget);
   const [first] = drained;
-  if (first === undefined) return held;
-  const wait = windowWait(facts, first);
-  const isKnown = facts.cordonFault === undefined;
-  const findings = {
-    ...decision.findings,
-    drainTurn: isKnown ? whyDrainWaits(facts, decision, first) : undefined,
-  };
-  if (!isTurnNear(facts)) return { ...held, findings };
-  const quorate = quorateState(facts, decision.health);
+  if (first === undefined) return { isOpen: false };
+  const wait = facts.cordonFault === undefined ? whyDrainWaits(facts, health, first) : undefined;
+  if (!isTurnNear(facts)) return { isOpen: false, wait };
+  const quorate = quorateState(facts, health);
   const isOpen =
-    wait === undefined &&
-    decision.evict === undefined &&
-    decision.disruptions.length === 0 &&
+    windowWait(facts, first) === undefined &&
+    !isDisrupted &&
     drained.every((each) => mayStop(facts, each, quorate).allowed);
-  return {
-    ...(isOpen ? decision : held),
-    findings,
-    needsFreshResponses: true,
-    requeueAfterMs: Math.min(decision.requeueAfterMs, TURN_CHECK_MS),
-  };
+  return { isOpen, isNear: true, wait };
 }
 
 /**
  * The budget of a party whose operator takes no action. It admits no eviction of the decision, and also covers the
  * members whose data is at risk, because their own budget is not written then.
  */
-export function closedBudget(facts: Facts, { health }: Decision): ValidatorBudgetInput {
+export function closedBudget(facts: Facts, health: Health): ValidatorBudgetInput {
   const budget = budgetFigures(facts, health);
   return { ...budget, needed: budget.active, kept: [], keptSigning: 0 };
 }
@@ -58,7 +62,7 @@ export function closedBudget(facts: Facts, { health }: Decision): ValidatorBudge
 /** No turn helps while the chain cannot spare the validator. drain.ts reports the causes other than a partner. */
 function whyDrainWaits(
   facts: Facts,
-  { health }: Decision,
+  health: Health,
   subject: MemberFacts,
 ): ConditionState | undefined {
   if (quorateState(facts, health).status !== "True") return undefined;
@@ -74,7 +78,7 @@ function whyDrainWaits(
 }
 
 /** The validators of the budget that a drain may be waiting for: all, if the cordons are unknown. */
-function drainedOf(facts: Facts, { budget }: Decision): readonly MemberFacts[] {
+function findDrained(facts: Facts, budget: ValidatorBudgetInput): readonly MemberFacts[] {
   const { members, cordonFault } = facts;
   const cordons = drainedValidators(facts);
   const outside = outsideBudget(budget);

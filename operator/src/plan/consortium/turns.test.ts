@@ -1,7 +1,7 @@
 // Several operators that share only a chain, each with the real plan and the nodes' real turns.
 
 import { describe, expect, it } from "vitest";
-import { assessed, healthyFacts, outdated, withMembers } from "../../../test/facts-fixture.ts";
+import { healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
 import { Consortium, type Party } from "../../../test/model/consortium.ts";
 import { checkPartyHistories } from "../../../test/model/party-histories.ts";
 import { isCutOff } from "./turns.ts";
@@ -95,11 +95,6 @@ it.each([
     response: response && { ...response, ...fields },
   }));
   expect(facts.members.map((each) => isCutOff(facts, each))).toEqual([isExempt]);
-});
-
-it("says that an image without turns must be upgraded first", () => {
-  const facts = withMembers(healthyFacts({ spec: { consortium: ALONE.consortium } }), outdated);
-  expect(assessed(facts).conditions.DisruptionBlocked.message).toContain("knows no turns");
 });
 
 it("keeps the quorum in random histories of up to four parties, and ends every change", () => {

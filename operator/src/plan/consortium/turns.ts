@@ -123,14 +123,9 @@ function returnedValidators(facts: Facts): readonly ChainValidator[] {
   );
 }
 
-function awaitingTurn(facts: Facts, { member, response }: Voter): ConditionState {
+function awaitingTurn(facts: Facts, { member }: Voter): ConditionState {
   const next = nextOwnTurn(facts);
-  const lacksTurns = response?.commitAgeMs !== undefined && response.turn === undefined;
-  const when = lacksTurns
-    ? ", but its image knows no turns. Remove spec.consortium, upgrade the image, and set it again"
-    : next === undefined
-      ? ""
-      : `, which begins at ${rfc3339(next.atMs)}`;
+  const when = next === undefined ? "" : `, which begins at ${rfc3339(next.atMs)}`;
   const message = `${member.name} waits for the turn of ${facts.network.spec.consortium?.party}${when}`;
   return { status: "True", reason: "AwaitingTurn", message };
 }

@@ -12,9 +12,9 @@ import type { CopiedFrom } from "../../api/copy-spec.ts";
 import { type Advice, type NextAction, type NextStep } from "../../api/next-steps.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { LONGEST_READ } from "../../desired/copy/state-pod.ts";
+import type { CopyDecision } from "../actions.ts";
 import { failureOfPod } from "../backup/facts.ts";
 import { adviceOf } from "../backup/restore-report.ts";
-import type { CopyDecision, Decision } from "../decision.ts";
 import { type Facts, isValidator, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { provenOf } from "../health/trusted-block.ts";
@@ -29,7 +29,7 @@ const STILL_FAILED_MS = 60_000;
 const LOG_MS = 30_000;
 
 /** How many of the first blocks are not known to be decided. */
-function unpaidBlocks(facts: Facts): number {
+export function countUnpaidBlocks(facts: Facts): number {
   const { genesis } = facts;
   const blocks = genesis.state === "Present" ? (genesis.genesis.inherited?.blocks ?? 0) : 0;
   return Math.max(0, blocks - (provenOf(facts).decidedHeight ?? 0));
@@ -46,7 +46,9 @@ export function needsState(facts: Facts): boolean {
   const heights = members
     .filter(({ member, claim }) => claim !== undefined && firstClaims[member.name] === claim.uid)
     .flatMap((each) => validResponse(facts, each, STALE_MS)?.height ?? []);
-  return unpaidBlocks(facts) > 0 && heights.some((height) => height < (inherited?.blocks ?? 0));
+  return (
+    countUnpaidBlocks(facts) > 0 && heights.some((height) => height < (inherited?.blocks ?? 0))
+  );
 }
 
 /** After the genesis, a working pod outlasts changes of the spec, because it may hold the last copy of the state. */
@@ -56,26 +58,6 @@ export function isCurrent({ genesis, network, nowMs }: Facts, pod: StatePodFacts
   const { blockHash } = genesis.genesis.inherited ?? {};
   const isOfGenesis = (pod.read?.blockHash ?? blockHash) === blockHash;
   return isOfGenesis && (isOfSpec || failureOfPod(pod, nowMs) === undefined);
-}
-
-export function withCopy(facts: Facts, decision: Decision): Decision {
-  const { copy: found } = facts;
-  if (found === undefined) return decision;
-  const { findings } = decision;
-  if (!needsState(facts) || findings.accepted.status !== "True") {
-    const isKept = hasNeverStarted(facts) || unpaidBlocks(facts) > 0;
-    return isKept ? decision : { ...decision, copy: { remove: found.pod } };
-  }
-  const { state, ...copy } = nextStep(facts, found);
-  const change = state === undefined ? withPayout(facts, findings.change) : findings.change;
-  return { ...decision, copy, findings: { ...findings, change, copy: state } };
-}
-
-function withPayout(facts: Facts, change: ConditionState): ConditionState {
-  const blocks = unpaidBlocks(facts);
-  if (blocks === 0 || change.reason !== "Creating") return change;
-  const message = `${change.message}; the first blocks pay out the inherited coins, with ${blocks} to go`;
-  return { ...change, message };
 }
 
 interface CopyStep extends CopyDecision {
@@ -89,7 +71,10 @@ const failed = (fault: Advice): ConditionState => ({
   ...fault,
 });
 
-function nextStep(facts: Facts, { pod, source, summary, summaryFault }: CopyFacts): CopyStep {
+export function chooseCopyStep(
+  facts: Facts,
+  { pod, source, summary, summaryFault }: CopyFacts,
+): CopyStep {
   const { genesis, members, nowMs } = facts;
   if (pod === undefined) {
     if (source === undefined) return {};

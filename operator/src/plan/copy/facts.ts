@@ -1,5 +1,5 @@
 /** The facts of a network that begins with the state of another chain. */
-import type { StateSummary } from "@timecoin/protocol/internal/genesis/inherited-state";
+import type { StateSummary } from "@timecoin/protocol/genesis/inherited-state";
 import type { Advice } from "../../api/next-steps.ts";
 import type { StateSource } from "../../desired/copy/state-pod.ts";
 import type { BucketPodEnd, BucketPodFacts } from "../backup/facts.ts";

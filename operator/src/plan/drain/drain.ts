@@ -6,16 +6,19 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
+import type { ValidatorBudgetInput } from "../../desired/drain/budgets.ts";
 import { minAvailableOf, outsideBudget } from "../../desired/drain/budgets.ts";
-import type { Decision } from "../decision.ts";
+import type { Findings } from "../decision.ts";
 import { type Cordon, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
+import type { Health } from "../health/health.ts";
 
 const GUIDE = "docs/guides/kubernetes/drain.md";
 
-const isReplacing = ({ network }: Facts) => network.spec.disruption.onDrain === "Replace";
+export const replacesOnDrain = ({ network }: Facts): boolean =>
+  network.spec.disruption.onDrain === "Replace";
 
 function namesWith(facts: Facts, way: Cordon["way"]): readonly string[] {
-  if (!isReplacing(facts)) return [];
+  if (!replacesOnDrain(facts)) return [];
   return (facts.cordons ?? []).filter((each) => each.way === way).map(({ member }) => member);
 }
 
@@ -32,7 +35,7 @@ export const isKeptForDrain = (facts: Facts, { member, pod, wanted }: MemberFact
 
 /** While cordons are unknown, a surplus validator may be the replacement of another. */
 export const mayHideReplacement = (facts: Facts): boolean =>
-  isReplacing(facts) && facts.cordonFault !== undefined;
+  replacesOnDrain(facts) && facts.cordonFault !== undefined;
 
 /**
  * The validators whose pods move to another worker. None during an experiment, which would mistake the move for a spec
@@ -42,8 +45,8 @@ export const movedForDrain = (facts: Facts): readonly string[] =>
   facts.network.status.experiment === undefined ? namesWith(facts, "Move") : [];
 
 /** Marks the pods that must move as outdated. */
-export function withMovesDue(all: Facts): Facts {
-  const facts = withSignerMovesDue(all);
+export function markMovesDue(all: Facts): Facts {
+  const facts = markSignerMovesDue(all);
   const due = movedForDrain(facts);
   if (due.length === 0) return facts;
   const members = facts.members.map((each) =>
@@ -55,8 +58,8 @@ export function withMovesDue(all: Facts): Facts {
 }
 
 /** A signer can always move, because it may leave its volume behind. */
-function withSignerMovesDue(facts: Facts): Facts {
-  if (!isReplacing(facts) || facts.network.status.experiment !== undefined) return facts;
+function markSignerMovesDue(facts: Facts): Facts {
+  if (!replacesOnDrain(facts) || facts.network.status.experiment !== undefined) return facts;
   const members = facts.members.map((each) => {
     const { signer, member } = each;
     if (
@@ -81,32 +84,26 @@ export const drainedValidators = ({
     .map(({ member, signer }) => ({ member: member.name, worker: signer?.pod?.nodeName ?? "" })),
 ];
 
-/** Adds why a drain waits. With `onDrain: Replace` it also closes the disruption budget. */
-export function withDrain(facts: Facts, decision: Decision): Decision {
-  const held = isReplacing(facts) ? withBudgetHeld(decision) : decision;
+interface DrainInput {
+  readonly health: Health;
+  readonly budget: ValidatorBudgetInput;
+  readonly scaleWait: ConditionState;
+}
+
+/** Why a drain waits, and what happens to the validators on cordoned workers. */
+export function reportDrain(facts: Facts, input: DrainInput): Findings["drain"] {
   const { cordons = [], cordonFault } = facts;
-  if (drainedValidators(facts).length === 0 && cordonFault === undefined) return held;
-  const why = isReplacing(facts) ? whyNotReplaced(facts, held) : whyNotEvicted(facts, held);
+  if (drainedValidators(facts).length === 0 && cordonFault === undefined) return undefined;
+  const why = replacesOnDrain(facts) ? whyNotReplaced(facts, input) : whyNotEvicted(facts, input);
   const wait: ConditionState | undefined =
     why === undefined
       ? undefined
       : { status: "True", reason: "DrainWaits", message: `${why}: ${GUIDE}` };
   const notes = [
     ...(cordonFault === undefined ? [] : [unseenText(cordonFault)]),
-    ...(isReplacing(facts) ? cordons.slice(0, MAX_NAMED).map(wayText) : []),
+    ...(replacesOnDrain(facts) ? cordons.slice(0, MAX_NAMED).map(wayText) : []),
   ];
-  return { ...held, findings: { ...held.findings, drain: { wait, notes } } };
-}
-
-/**
- * `kubectl drain` evicts immediately after it cordons. So the budget is closed in advance, and admits only the eviction
- * that the operator makes in this reconcile.
- */
-export function withBudgetHeld(decision: Decision): Decision {
-  const { budget, evict } = decision;
-  const going = evict === undefined || outsideBudget(budget).includes(evict.member);
-  const withoutVote = going ? budget.withoutVote : [...budget.withoutVote, evict.member];
-  return { ...decision, budget: { ...budget, needed: budget.active, withoutVote } };
+  return { wait, notes };
 }
 
 const MAX_NAMED = 5;
@@ -124,7 +121,7 @@ const wayText = ({ member, worker, way, isDeleted }: Cordon) =>
 const unseenText = (fault: string) => `cordons are unknown, because ${fault}`;
 
 /** Other reasons are reported by the rollout and by scaling. */
-function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
+function whyNotReplaced(facts: Facts, input: DrainInput): string | undefined {
   const { cordons = [], cordonFault, members } = facts;
   if (cordonFault !== undefined)
     return `${unseenText(cordonFault)}. Grant the operator the permissions of its chart, or set spec.disruption.onDrain to Wait`;
@@ -134,7 +131,7 @@ function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
   const stuck = cordons.find(({ way }) => way === "Stuck");
   if (stuck !== undefined)
     return `${wayText(stuck)}. Use a StorageClass with volumeBindingMode WaitForFirstConsumer. To try another newcomer, give ${stuck.member} state Leave in spec.validators.members`;
-  const missing = missingVote(facts, decision);
+  const missing = describeMissingVote(facts, input);
   if (missing !== undefined) return missing;
   const kept = members.find((each) => isKeptForDrain(facts, each));
   return (
@@ -144,8 +141,8 @@ function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
 }
 
 /** If too few validators sign for a replacement: which one does not, and how to restore its vote. */
-function missingVote(facts: Facts, { findings, health }: Decision): string | undefined {
-  if (findings.scaleWait.reason !== "QuorumReserve") return undefined;
+function describeMissingVote(facts: Facts, { scaleWait, health }: DrainInput): string | undefined {
+  if (scaleWait.reason !== "QuorumReserve") return undefined;
   const replaced = (facts.cordons ?? []).filter(({ way }) => way === "Replace");
   const among = (some: readonly MemberFacts[]) =>
     replaced.find(({ member }) => some.some((each) => each.member.name === member));
@@ -171,7 +168,7 @@ function missingVote(facts: Facts, { findings, health }: Decision): string | und
   return `${name} signs nothing, and without its vote ${waiting.member} cannot be replaced. ${next}`;
 }
 
-function whyNotEvicted(facts: Facts, { budget }: Decision): string | undefined {
+function whyNotEvicted(facts: Facts, { budget }: DrainInput): string | undefined {
   const { signers, ...ofNodes } = budget;
   const outside = outsideBudget(ofNodes);
   const isUp = ({ member, pod }: MemberFacts) =>

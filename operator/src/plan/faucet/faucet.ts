@@ -1,18 +1,23 @@
 /** The state of a network's faucet: whether it can run, whether its pod does, and whether it has coins. Pure. */
 
 import { formatTime, SATOSHI_PER_TIME } from "@timecoin/protocol/codec/amount";
-import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
-import { FAUCET_DEFAULTS } from "@timecoin/sdk/node/faucet-settings";
+import { FAUCET_DEFAULTS } from "@timecoin/runtime/daemon/faucet-settings";
+import type { FaucetStatus } from "../../api/faucet-spec.ts";
 import {
   DEFAULT_TOTAL_LIMIT,
   DEFAULT_TREASURY_RESERVE,
   type FaucetReason,
   type FaucetSpec,
+  MAX_FAUCET_MESSAGE,
 } from "../../api/faucet-spec.ts";
 import { durationMs } from "../../api/quantity.ts";
-import type { PodFacts } from "../facts.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import type { Facts } from "../facts.ts";
+import { findsNoData } from "../keys/custody.ts";
 import { STARTING } from "../permits/rollout.ts";
+import type { PodFacts } from "../pod-facts.ts";
 import { originsFault, proxiesFault } from "../validation/spec-checks.ts";
+import type { RefillRecord } from "./facts.ts";
 
 export interface FaucetState {
   readonly ready: boolean;
@@ -24,6 +29,18 @@ export const notReady = (reason: FaucetReason, message: string): FaucetState => 
   ready: false,
   reason,
   message,
+});
+
+export const REFILLING = notReady("Refilling", "the treasury refills it");
+
+/** The address and the balance stay in the status while the faucet is not ready. */
+export const updateFaucetStatus = (
+  before: FaucetStatus | undefined,
+  found: FaucetStatus,
+): FaucetStatus => ({
+  ...before,
+  ...found,
+  message: found.message.slice(0, MAX_FAUCET_MESSAGE),
 });
 
 /** Amounts are in satoshi. */
@@ -42,14 +59,16 @@ export const refillTermsOf = (faucet: FaucetSpec): RefillTerms => ({
   reserve: satoshiOf(faucet.treasuryReserve ?? DEFAULT_TREASURY_RESERVE),
 });
 
-/** Why nothing may be created for the faucet. An older CRD, or one without its rules, may have let it in. */
-export function faucetFault(faucet: FaucetSpec, profile: string): FaucetState | undefined {
+/** Why nothing may be created for the faucet. An older CRD, or one without its rules, may have admitted a bad spec. */
+export function whyFaucetCannotRun(facts: Facts, faucet: FaucetSpec): FaucetState | undefined {
   const fault =
-    profile === "Mainnet"
+    facts.network.spec.chain.profile === "Mainnet"
       ? "a Mainnet must not have a faucet: remove spec.faucet"
       : (originsFault("spec.faucet.corsOrigins", faucet.corsOrigins) ??
         proxiesFault("spec.faucet.trustedProxies", faucet.trustedProxies));
-  return fault === undefined ? undefined : notReady("Refused", fault);
+  if (fault !== undefined) return notReady("Refused", fault);
+  const hasChain = facts.genesis.state === "Present" && !findsNoData(facts);
+  return hasChain ? undefined : notReady("WaitingForChain", "the network has no genesis");
 }
 
 /**
@@ -62,12 +81,7 @@ export function podState(pod: PodFacts | undefined, refusal: string): FaucetStat
       ? notReady("Starting", "its pod is being created")
       : notReady("Refused", `its pod cannot be created: ${refusal}`);
   if (pod.ready) return undefined;
-  const { name, image, crash, running, noNode, waiting } = pod;
-  if (crash?.cause === `exit code ${DAEMON_EXITS.usage.number}`)
-    return notReady(
-      "ImageTooOld",
-      `image ${image} has no \`timed faucet\`, or lacks an option that spec.faucet sets: upgrade spec.image`,
-    );
+  const { name, crash, running, noNode, waiting } = pod;
   if (crash !== undefined)
     return notReady(
       "PodFailing",
@@ -79,7 +93,18 @@ export function podState(pod: PodFacts | undefined, refusal: string): FaucetStat
 }
 
 /** @param obstacle why the faucet has less than it should. */
-export function fundsState(
+export const reportFunds = (
+  faucet: FaucetSpec,
+  balance: bigint,
+  obstacle: FaucetState | undefined,
+  refill: RefillRecord | undefined,
+): FaucetStatus => ({
+  ...judgeBalance(faucet, balance, obstacle),
+  balance: formatTime(balance),
+  ...(refill && { refilledAt: rfc3339(refill.atMs) }),
+});
+
+function judgeBalance(
   faucet: FaucetSpec,
   balance: bigint,
   obstacle: FaucetState | undefined,

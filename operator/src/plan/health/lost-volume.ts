@@ -2,9 +2,9 @@
 
 import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
 import { claimName } from "../../desired/names.ts";
-import { type Facts, isVoter, type MemberFacts } from "../facts.ts";
+import type { Facts, MemberFacts } from "../facts.ts";
 import { isInTransfer } from "../storage/transfer.ts";
-import { healthOf, reportedQuorate } from "./health.ts";
+import { healthOf, reportedQuorate, signersOf } from "./health.ts";
 import { restoreStep } from "./repairs.ts";
 
 export const hasLostVolume = ({ claim }: MemberFacts): boolean => claim?.isLost === true;
@@ -29,9 +29,12 @@ export function lostVolumeDeletion(facts: Facts, subject: MemberFacts): Advice {
  */
 export function lostVolumeRepair(facts: Facts, subject: MemberFacts): Advice {
   const health = healthOf(facts);
-  const lost = facts.members.filter(isVoter).filter(hasLostVolume).length;
+  // A halt is reported only after a delay, and the last signatures of these members are still recent.
+  const lost = facts.members.filter(
+    (each) => hasLostVolume(each) && health.signing.has(each.member.name),
+  ).length;
   const isQuorate =
-    health.total - lost >= health.needed && reportedQuorate(facts, health).status === "True";
+    signersOf(health) - lost >= health.needed && reportedQuorate(facts, health).status === "True";
   if (!isQuorate || isInTransfer(subject)) return lostVolumeDeletion(facts, subject);
   return unlessVolumeReturns(facts, subject, restoreStep(facts, subject, "ReplaceClaim"));
 }

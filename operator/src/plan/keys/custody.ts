@@ -10,8 +10,8 @@
  */
 
 import { isRestoreOpen } from "../../api/backup-spec.ts";
+import type { GenesisDecision } from "../actions.ts";
 import { chainInBucket } from "../backup/chain-search.ts";
-import type { GenesisDecision } from "../decision.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { isInTransfer } from "../storage/transfer.ts";

@@ -11,13 +11,13 @@ import {
   isValidator,
   isVoter,
   type MemberFacts,
-  type PodFacts,
   runsRetiredKey,
   usableIdentity,
 } from "../facts.ts";
 import { healthOf } from "../health/health.ts";
 import { quorumOf } from "../health/quorum.ts";
 import { isToLeave } from "../membership/shares.ts";
+import type { PodFacts } from "../pod-facts.ts";
 import { isInVault, signerHasKey } from "../signers/signer-state.ts";
 import { isShared } from "./external-validators.ts";
 

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { healthyFacts, podOf, withMembers } from "../../../test/facts-fixture.ts";
-import { type MemberFacts, type PodFacts, runsRetiredKey } from "../facts.ts";
+import { type MemberFacts, runsRetiredKey } from "../facts.ts";
+import type { PodFacts } from "../pod-facts.ts";
 import { isAtRisk } from "./at-risk.ts";
 
 const healthy = healthyFacts();

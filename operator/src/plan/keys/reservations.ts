@@ -7,20 +7,13 @@ import type { ConditionState } from "../../api/condition.ts";
 import { nextStep } from "../../api/next-steps.ts";
 import { reservationName } from "../../api/reservation.ts";
 import { counted } from "../../api/wording.ts";
-import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
 
-/** The decision without the workloads that would give a pod a key which is not reserved for it. */
-export function withReservations(facts: Facts, decision: Decision): Decision {
-  const mayWrite = (name: string): boolean => {
-    const reservation = facts.reservations?.get(name);
-    if (reservation === undefined || reservation.state === "Held" || reservation.isInUse)
-      return true;
-    const subject = facts.members.find(({ member }) => member.name === name);
-    return facts.network.spec.suspend && subject?.workload !== undefined;
-  };
-  return { ...decision, applyWorkloads: decision.applyWorkloads.filter(mayWrite) };
-}
+/** The members whose next pod would get a key that is not reserved for it. */
+export const findUnreserved = ({ reservations }: Facts): readonly string[] =>
+  [...(reservations ?? [])]
+    .filter(([, { state, isInUse }]) => state !== "Held" && !isInUse)
+    .map(([name]) => name);
 
 /** The check of Accepted: whether someone else in the cluster has the key of a validator. */
 export function keysReserved({ reservations, network }: Facts): ConditionState | undefined {

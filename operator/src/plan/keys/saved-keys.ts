@@ -7,7 +7,6 @@ import { advice, nextStep } from "../../api/next-steps.ts";
 import { named } from "../../api/wording.ts";
 import { keysName, withNextKey } from "../../desired/names.ts";
 import { keyStorageWait, keysDestinationOf } from "../backup/stored-keys.ts";
-import type { Decision } from "../decision.ts";
 import { type Facts, isFirstClaim, isValidator } from "../facts.ts";
 import { isShared } from "./external-validators.ts";
 
@@ -80,6 +79,3 @@ export function firstKeysSaved(facts: Facts): ConditionState | undefined {
   const nextSteps = [nextStep(network, "RepairBucket"), nextStep(network, "CorrectSpec")];
   return { status: "False", reason, message, nextSteps };
 }
-
-export const withFirstKeysSaved = (facts: Facts, decision: Decision): Decision =>
-  firstKeysSaved(facts) === undefined ? decision : { ...decision, applyWorkloads: [] };

@@ -7,10 +7,10 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/storage/retention.ts";
+import type { ScaleStep } from "../actions.ts";
 import { keyStorageWait } from "../backup/stored-keys.ts";
 import { doubtAboutVote, hasLeft, isLeaving, syncWait } from "../consortium/membership.ts";
 import { turnWait } from "../consortium/turns.ts";
-import type { ScaleStep } from "../decision.ts";
 import { mayHideReplacement } from "../drain/drain.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
 import { type Health, signersOf } from "../health/health.ts";

@@ -3,7 +3,6 @@
  * only a network at rest grants it.
  */
 
-import { upgradeImageOf } from "@timecoin/chaos/internal/plan/upgrade";
 import { alertWaitMsOf } from "@timecoin/chaos/plan/alerts";
 import { restartsMembers, timesOf } from "@timecoin/chaos/plan/changes";
 import {
@@ -12,6 +11,7 @@ import {
   harmsData,
   hitsFullNodes,
 } from "@timecoin/chaos/plan/experiment";
+import { upgradeImageOf } from "@timecoin/chaos/plan/upgrade";
 import type { TimeCoinChaos } from "../../api/chaos.ts";
 import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
@@ -26,7 +26,6 @@ import { isLeaving } from "../consortium/membership.ts";
 import { replacedForDrain } from "../drain/drain.ts";
 import { type Facts, FRESH_MS, isValidator, isVoter } from "../facts.ts";
 import { signingMembers } from "../health/health.ts";
-import { dataAtRisk } from "../keys/at-risk.ts";
 import { groupRegionsOf } from "../membership/regions.ts";
 import { upgradeRefusal } from "../upgrade/tested-image.ts";
 
@@ -126,46 +125,42 @@ export interface ExperimentDecision {
   readonly needsFreshResponses: boolean;
 }
 
-const NONE: ExperimentDecision = { permit: undefined, needsFreshResponses: false };
+export const NO_EXPERIMENT: ExperimentDecision = { permit: undefined, needsFreshResponses: false };
 
 /** @param isAtRest blocks are decided, and no member is being created, replaced, added or removed. */
-export function planExperiment(
-  facts: Facts,
-  accepted: ConditionState,
-  isAtRest: boolean,
-): ExperimentDecision {
+export function planExperiment(facts: Facts, isAtRest: boolean): ExperimentDecision {
   const { network, nowMs, chain } = facts;
-  if (accepted.status !== "True" || dataAtRisk(facts) !== undefined) return NONE;
-  const { paused, suspend } = network.spec;
-  if (paused || suspend || facts.members.some(({ member }) => isFenced(network.spec, member)))
-    return NONE;
+  if (facts.members.some(({ member }) => isFenced(network.spec, member))) return NO_EXPERIMENT;
   const open = facts.experiments.filter(
     ({ spec }) => spec !== undefined && experimentRefusal(network, spec) === undefined,
   );
   const held = network.status.experiment;
-  if (held !== undefined) return { ...NONE, permit: kept(held, open, facts) };
+  if (held !== undefined) return { ...NO_EXPERIMENT, permit: kept(held, open, facts) };
   const [next] = open
     .filter(({ status }) => status.startTime === undefined)
     .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
   // The runner cannot inject faults into external validators, or observe them.
-  if (next?.spec === undefined || !isAtRest || chain?.others !== 0) return NONE;
+  if (next?.spec === undefined || !isAtRest || chain?.others !== 0) return NO_EXPERIMENT;
   const voters = facts.members.filter(isVoter);
   // The runner would mistake a non-voting validator for the guest that the experiment adds.
   const isExact = voters.length === facts.members.filter(isValidator).length;
-  if (timesOf(next.spec.steps, "Join") > 0 && !isExact) return NONE;
+  if (timesOf(next.spec.steps, "Join") > 0 && !isExact) return NO_EXPERIMENT;
   const signing = signingMembers(facts, FRESH_MS);
   if (!voters.every(({ member, pod }) => pod?.ready === true && signing.has(member.name)))
-    return { ...NONE, needsFreshResponses: true };
+    return { ...NO_EXPERIMENT, needsFreshResponses: true };
   const fullNodes = hitsFullNodes(next.spec)
     ? facts.members.filter((one) => !isValidator(one))
     : [];
-  if (fullNodes.some(({ pod }) => pod?.ready !== true)) return NONE;
+  if (fullNodes.some(({ pod }) => pod?.ready !== true)) return NO_EXPERIMENT;
   const deadline = rfc3339(nowMs + permitMsOf(next.spec));
   const members = [...voters, ...fullNodes].map(({ member }) => member.name);
   const { name, uid } = next;
   const permit = { name, uid, deadline, members, down: [], ...latencyOf(network) };
   const hasChanges = next.spec.steps.some(({ change }) => change !== undefined);
-  return { ...NONE, permit: hasChanges ? { ...permit, generation: network.generation } : permit };
+  return {
+    ...NO_EXPERIMENT,
+    permit: hasChanges ? { ...permit, generation: network.generation } : permit,
+  };
 }
 
 function latencyOf({ spec }: TimeCoinNetwork): Pick<ExperimentPermit, "latency"> {

@@ -8,8 +8,8 @@ import type { ConditionState } from "../../api/condition.ts";
 import type { Disruption } from "../../api/network-status.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { counted } from "../../api/wording.ts";
+import type { Eviction } from "../actions.ts";
 import { isTurnNext } from "../consortium/turns.ts";
-import type { Eviction } from "../decision.ts";
 import { isKeptForDrain, movedForDrain, replacedForDrain } from "../drain/drain.ts";
 import {
   type Facts,

@@ -12,7 +12,6 @@ import { isHeldByTask, type TaskPermit } from "../../api/task-permit.ts";
 import { traitsOf } from "../../api/task-traits.ts";
 import { servesRpc } from "../../desired/access/rpc-servers.ts";
 import { isTurnNext, takesTurns } from "../consortium/turns.ts";
-import { type Decision, pendingChange } from "../decision.ts";
 import { cannotSync, type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
 import { needsCopy } from "../health/chain-copy.ts";
 import { hasFullDisk } from "../health/failing.ts";
@@ -20,72 +19,39 @@ import { healthOf, quorateState, reportedQuorate, validResponse } from "../healt
 import { podsAtRisk, risksOf, signerRisks } from "../keys/at-risk.ts";
 import { allowsRepairs, hasLostKey, lacksKey } from "../keys/lost-keys.ts";
 import { nextKeyFault } from "../keys/next-key.ts";
-import { frozenUpgrade } from "../lifecycle/lifecycle.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
 import { mayStop } from "./arbiter.ts";
 import { permitHolder } from "./holder.ts";
-import { outdatedMembers, patchPending } from "./rollout.ts";
+import { patchPending } from "./rollout.ts";
 
 /** The transaction of a deleted rotation task may still be in flight. The validator keeps both keys for this long. */
 const ROTATION_MS = 30_000;
-const BUSY_MS = 1_000;
 
 /** The two conditions that decide whether a task may start. */
 type NetworkState = Readonly<
   Record<"Accepted" | "Progressing", Omit<ConditionState, "reason"> & { reason: string }>
 >;
 
-/** Grants or keeps a task's permit, and withdraws the actions that would interfere with it. */
-export function withTask(facts: Facts, decision: Decision): Decision {
-  const { network } = facts;
-  if (network.spec.paused) return { ...decision, task: network.status.task };
-  const due = facts.tasks.filter(isDue);
-  const open = network.status.task;
-  const task = open === undefined ? adopted(facts, due, decision) : kept(facts, due, open);
-  // No member starts while a worker pod uses its claim, even if the network was applied again and has no permit yet.
-  const worked = facts.tasks.flatMap((each) => workedOn(facts, each));
-  const free = decision.applyWorkloads.filter((name) => !worked.includes(name));
-  if (open === undefined && task === undefined)
-    return due.length === 0
-      ? decision
-      : { ...decision, applyWorkloads: free, needsFreshResponses: true };
-  // A StatefulSet is scaled to zero only if the stored permit says so and the arbiter still agrees.
-  const written = open?.held ?? [];
-  const holder = due.find(({ uid }) => uid === task?.uid);
-  const goesDown = facts.members
-    .filter(({ member }) => written.includes(member.name) && task?.held.includes(member.name))
-    .filter((each) => patchPending(each) || decision.applyWorkloads.includes(each.member.name))
-    .filter((each) => holder !== undefined && whyNotStop(facts, holder, each) === undefined)
-    .map(({ member }) => member.name);
-  const others = free.filter((name) => !written.includes(name));
-  const finding = network.spec.suspend ? {} : { task: findingOf(facts, task, decision) };
-  return {
-    ...decision,
-    task,
-    applyWorkloads: [...others, ...goesDown],
-    scale: undefined,
-    experiment: undefined,
-    upgrade: frozenUpgrade(facts),
-    // The task has the whole disruption budget, so no drain takes a second member.
-    budget: { ...decision.budget, needed: decision.budget.active },
-    findings: { ...decision.findings, ...finding },
-    needsFreshResponses: true,
-    requeueAfterMs: BUSY_MS,
-  };
+/** A member is scaled to zero only if the stored permit and the next one say so, and the arbiter still agrees. */
+export function findMembersToStop(
+  facts: Facts,
+  next: TaskPermit | undefined,
+): readonly MemberFacts[] {
+  const stored = facts.network.status.task?.held ?? [];
+  const holder = facts.tasks.filter(isTaskDue).find(({ uid }) => uid === next?.uid);
+  return facts.members
+    .filter(({ member }) => stored.includes(member.name) && next?.held.includes(member.name))
+    .filter((each) => holder !== undefined && whyNotStop(facts, holder, each) === undefined);
 }
 
-function findingOf(facts: Facts, task: TaskPermit | undefined, { findings }: Decision) {
-  const message = task === undefined ? "a task ends" : progressOf(facts, task);
-  const progress: ConditionState = { status: "True", reason: "RunningTask", message };
-  // The task restarts its own members, so their updates are not reported as blocked.
-  const own = (task ?? facts.network.status.task)?.members;
-  const coversRollout =
-    findings.rolloutWait.reason === "TaskRunning" &&
-    outdatedMembers(facts).every(({ member }) => own?.includes(member.name));
-  return { progress, coversRollout };
-}
+export const findMembersWithWorker = (facts: Facts): readonly string[] =>
+  facts.tasks.flatMap((each) => workedOn(facts, each));
 
-const isDue = ({ spec, status: { plan, planHash, startTime } }: TimeCoinTask): boolean =>
+/** The message of Progressing while a task has the permit, or gives it up. */
+export const describeTask = (facts: Facts, permit: TaskPermit | undefined): string =>
+  permit === undefined ? "a task ends" : progressOf(facts, permit);
+
+export const isTaskDue = ({ spec, status: { plan, planHash, startTime } }: TimeCoinTask): boolean =>
   plan !== undefined && (startTime !== undefined || isApproved(spec, planHash ?? "none"));
 
 const hasStarted = ({ status }: TimeCoinTask): boolean => status.startTime !== undefined;
@@ -97,11 +63,9 @@ const workedOn = ({ workers }: Facts, { uid, status }: TimeCoinTask): readonly s
     : [];
 
 /** A task that has already started comes first: its network was applied again, or has lost its status. */
-function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision) {
-  if (decision.experiment !== undefined) return undefined;
-  const { findings } = decision;
-  const conditions = { Accepted: findings.accepted, Progressing: pendingChange(findings) };
-  const next = due
+export function grantPermit(facts: Facts, conditions: NetworkState): TaskPermit | undefined {
+  const next = facts.tasks
+    .filter(isTaskDue)
     .toSorted(
       (a, b) =>
         Number(hasStarted(b)) - Number(hasStarted(a)) ||
@@ -127,12 +91,9 @@ function permitOf({ name, uid, spec: { action, source }, status }: TimeCoinTask)
   };
 }
 
-function kept(
-  facts: Facts,
-  due: readonly TimeCoinTask[],
-  open: TaskPermit,
-): TaskPermit | undefined {
-  const holder = due.find(({ uid }) => uid === open.uid);
+/** The open permit with the members that its task holds down now; undefined if it has ended. */
+export function renewPermit(facts: Facts, open: TaskPermit): TaskPermit | undefined {
+  const holder = facts.tasks.filter(isTaskDue).find(({ uid }) => uid === open.uid);
   // Whatever has become of the task, no member starts on a claim that its worker may still write to.
   const isWorked = facts.workers.some(({ task }) => task === open.uid);
   if (holder === undefined) return isWorked ? open : ending(facts, open);

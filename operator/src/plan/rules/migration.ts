@@ -8,7 +8,6 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { type Check, checkName } from "../../desired/upgrade/check-pod.ts";
 import { imageOf } from "../../desired/upgrade/member-image.ts";
-import type { Decision } from "../decision.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { newestOf } from "./chain-rules.ts";
 import { imageChecksOf } from "./first-rules.ts";
@@ -24,23 +23,17 @@ export function awaitsMigratingImage(
   return (newestOf(network.status, imageOf(network, member.name)) ?? 0) === 0;
 }
 
-export function withMigration(facts: Facts, decision: Decision): Decision {
+export interface Migration {
+  readonly checks: readonly Check[];
+  readonly progress: ConditionState | undefined;
+}
+
+/** Undefined if no member waits for such an image. */
+export function planMigration(facts: Facts): Migration | undefined {
   const members = facts.members.filter((each) => awaitsMigratingImage(facts, each));
-  if (members.length === 0) return decision;
+  if (members.length === 0) return undefined;
   const checks = imageChecksOf({ ...facts, members });
-  const progress = checks.map((check) => progressOf(facts, check)).find((each) => each);
-  const { upgrade, findings } = decision;
-  return {
-    ...decision,
-    upgrade: {
-      ...upgrade,
-      // The image of the rules-0 build never becomes the stable one.
-      status: facts.network.status.upgrade && upgrade.status,
-      checks: [...(upgrade.checks ?? []), ...checks],
-      ...(progress && { progress }),
-    },
-    findings: progress ? { ...findings, change: progress, upgrade: progress } : findings,
-  };
+  return { checks, progress: checks.map((check) => progressOf(facts, check)).find((each) => each) };
 }
 
 /** Undefined once the check has shown an image without rule changes, which ImageTooOld reports. */

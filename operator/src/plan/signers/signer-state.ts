@@ -123,16 +123,7 @@ function heldUpText({ network }: Facts, signer: Workload): string {
     : "";
 }
 
-function whyNotRunning({
-  name,
-  image,
-  lacksCommand,
-  crash,
-  noNode,
-  waiting,
-}: SignerPodFacts): string | undefined {
-  if (lacksCommand === true)
-    return `cannot start, because ${image} lacks \`timed signer\` or one of its options. Name a newer image`;
+function whyNotRunning({ name, crash, noNode, waiting }: SignerPodFacts): string | undefined {
   if (crash !== undefined)
     return `has crashed with ${crash.cause}: read kubectl logs --previous ${name}`;
   if (noNode !== "") return `finds no node (${noNode})`;

@@ -16,10 +16,11 @@ import {
   retainBlocksOf,
   retentionsOf,
 } from "../../desired/storage/retention.ts";
-import { type Facts, isValidator, type MemberFacts, type PodFacts } from "../facts.ts";
+import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { provenOf } from "../health/trusted-block.ts";
 import { genesisDecision } from "../keys/custody.ts";
+import type { PodFacts } from "../pod-facts.ts";
 import { hasNeverStarted } from "../validation/spec-checks.ts";
 
 /**
@@ -37,7 +38,7 @@ const UNPRUNED_BLOCKS = 4_000;
 const lastResponse = (facts: Facts, subject: MemberFacts) =>
   validResponse(facts, subject, Number.POSITIVE_INFINITY);
 
-/** Whether the member is known to lack block 1. An image before 0.2.0 does not report that. */
+/** Whether the member is known to lack block 1. */
 export function lacksOldBlocks(facts: Facts, subject: MemberFacts): boolean {
   const { claimUID, disk } = subject.node?.status ?? {};
   const reported = claimUID === subject.claim?.uid ? disk?.lowestBlock : undefined;

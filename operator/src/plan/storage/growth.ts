@@ -7,7 +7,7 @@ import { largerOf, quantityBytes, quantityText } from "../../api/quantity.ts";
 import { GROW_DEFAULTS } from "../../api/storage-spec.ts";
 import { templateOf } from "../../desired/member/member-template.ts";
 import { claimName } from "../../desired/names.ts";
-import type { Growth } from "../decision.ts";
+import type { Growth } from "../actions.ts";
 import { type ClaimFacts, type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { hasFullDisk } from "../health/failing.ts";
 import { validResponse } from "../health/health.ts";

@@ -1,4 +1,4 @@
-import { NodeConfigSchema } from "@timecoin/sdk/node/config";
+import { NodeConfigSchema } from "@timecoin/runtime/daemon/config";
 import { expect, it } from "vitest";
 import { networkOf } from "../../../test/facts-fixture.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";

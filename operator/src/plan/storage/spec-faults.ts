@@ -1,6 +1,6 @@
 /** The checks of retention and growth that need more than one field. */
 
-import { valueAt } from "@timecoin/sdk/node/config-layer";
+import { valueAt } from "@timecoin/runtime/daemon/config-layer";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { quantityBytes } from "../../api/quantity.ts";
 import { settingsOf } from "../../desired/member/additions.ts";

@@ -10,7 +10,8 @@ import {
 } from "../../../test/facts-fixture.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { imageOf, stopHeightOf } from "../../desired/upgrade/member-image.ts";
-import type { Facts, PodFacts, ResponseFacts } from "../facts.ts";
+import type { Facts, ResponseFacts } from "../facts.ts";
+import type { PodFacts } from "../pod-facts.ts";
 
 const image = { repository: "registry.example/timed", tag: "2.0.0" };
 const [stable, target] = ["registry.example/timed:1.4.0", "registry.example/timed:2.0.0"];

@@ -114,10 +114,9 @@ function preparing(
   kept: UpgradeStatus,
   isHeld = false,
 ): UpgradeDecision | undefined {
-  const { facts, health, target, stopHeight, members } = input;
+  const { facts, health, target, members } = input;
   const isSet = kept.stopHeight !== undefined;
-  const stop = isSet ? undefined : { image: kept.stable, height: stopHeight };
-  const { checks, passed, failure } = preparationOf(facts, stop);
+  const { checks, passed, failure } = preparationOf(facts);
   const stopNote = isSet && switchedIn(kept) === undefined ? `; ${setText(input)}` : "";
   const waits = (progress: ConditionState): UpgradeDecision => ({
     status: { ...kept, target, stage: "Preparing" },

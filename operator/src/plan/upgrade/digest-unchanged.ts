@@ -1,8 +1,6 @@
 /** What the status and `kubectl timecoin plan` report about a tag that observe/upgrade/ignored-tag.ts ignores. */
 import type { ConditionState } from "../../api/condition.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
-import type { Decision } from "../decision.ts";
-import type { Facts } from "../facts.ts";
 
 export function digestUnchanged({
   name,
@@ -13,8 +11,3 @@ export function digestUnchanged({
   const message = `the tag ${ignoredTag} is ignored, because the digest in spec.image is still that of ${spec.image.tag}. Set the digest of ${ignoredTag}, or remove the digest. If both tags name one image, run \`kubectl timecoin promote ${name}\``;
   return { status: "False", reason: "DigestUnchanged", message };
 }
-
-export const withIgnoredTag = ({ network }: Facts, decision: Decision): Decision => ({
-  ...decision,
-  findings: { ...decision.findings, digestUnchanged: digestUnchanged(network) },
-});

@@ -7,18 +7,21 @@
 import type { ConditionState } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { imageName } from "../../desired/upgrade/member-image.ts";
-import type { Decision } from "../decision.ts";
+import type { UpgradeDecision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
 import { isCurrent } from "./upgrade.ts";
 
-interface Found {
+export interface LostUpgrade extends UpgradeDecision {
   /** The reconstructed status; undefined if there are no pods to derive it from. */
   readonly status: UpgradeStatus | undefined;
   readonly progress: ConditionState;
 }
 
 /** Undefined if the status exists, or if the spec's image is right for all members. */
-export function lostUpgrade({ network: { spec, status }, members }: Facts): Found | undefined {
+export function reconstructLostUpgrade({
+  network: { spec, status },
+  members,
+}: Facts): LostUpgrade | undefined {
   const { atHeight } = spec.upgrade;
   if (atHeight === undefined || status.upgrade !== undefined) return undefined;
   const target = imageName(spec.image);
@@ -43,21 +46,5 @@ export function lostUpgrade({ network: { spec, status }, members }: Facts): Foun
       ...(image === undefined ? {} : { assigned: [{ image, members: names }] }),
     },
     progress: { status: "True", reason: "Preparing", message },
-  };
-}
-
-/** Withholds all workload changes while the status is lost. A suspension still stops the members. */
-export function withLostUpgrade(facts: Facts, decision: Decision): Decision {
-  const upgrade = lostUpgrade(facts);
-  if (upgrade === undefined) return decision;
-  const { spec, status } = facts.network;
-  if (spec.suspend || spec.paused) return { ...decision, upgrade };
-  return {
-    ...decision,
-    upgrade,
-    applyWorkloads: [],
-    evict: undefined,
-    disruptions: status.disruptions ?? [],
-    findings: { ...decision.findings, lostUpgrade: upgrade.progress },
   };
 }

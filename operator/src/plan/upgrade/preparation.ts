@@ -15,29 +15,20 @@ export interface Preparation {
   readonly failure: string | undefined;
 }
 
-/** With `stop`, one more pod checks that the old image supports a stop height. */
-export function preparationOf(facts: Facts, stop?: Check["stop"]): Preparation {
+export function preparationOf(facts: Facts): Preparation {
   const { network } = facts;
   const checks = new Map(network.spec.upgrade.prepare ? checksOf(facts) : []);
-  const [first] = checks.values();
-  if (stop !== undefined && first !== undefined)
-    checks.set(checkName(network, { ...first, stop }), { ...first, stop });
   const pods = facts.checks
     .filter(({ name }) => checks.has(name))
-    // The old image only has to reach the height.
-    .map((pod) => (checks.get(pod.name)?.stop ? pod : withRulesVerdict(network.status, pod)));
+    .map((pod) => withRulesVerdict(network.status, pod));
   const failed = pods.find(({ failure }) => failure !== "");
-  const next =
-    checks.get(failed?.name ?? "")?.stop === undefined
-      ? "Correct spec.image"
-      : `It asks whether ${stop?.image} can stop at a height. First roll out a version that knows consensus.stopHeight`;
   return {
     checks: [...checks.values()],
     passed: pods.filter(({ hasPassed }) => hasPassed).length,
     failure:
       failed === undefined
         ? (disagreementOf(facts, checks) ?? (checks.size === 0 ? knownFaultOf(facts) : undefined))
-        : `pod ${failed.name} failed: ${failed.failure}. ${next}, or delete that pod to try again`,
+        : `pod ${failed.name} failed: ${failed.failure}. Correct spec.image, or delete that pod to try again`,
   };
 }
 
@@ -64,7 +55,7 @@ function resolvedBy(facts: Facts, checks: ReadonlyMap<string, Check>): readonly 
     const check = checks.get(name);
     const [, repository = "", digest] =
       /^(?:[a-z-]+:\/\/)?(?:(.+)@)?(sha256:[0-9a-f]{64})$/.exec(imageID) ?? [];
-    if (!hasPassed || digest === undefined || check === undefined || check.stop) return [];
+    if (!hasPassed || digest === undefined || check === undefined) return [];
     return [{ worker: check.worker || name, repository: shortName(repository), digest }];
   });
 }

@@ -3,8 +3,8 @@
  * the runner through the permit. The first failure is kept, with its blame, because only a bad build may fail the run.
  */
 
-import type { UpgradeFailure } from "@timecoin/chaos/internal/plan/upgrade";
 import { MAX_TEXT, type UpgradeState } from "@timecoin/chaos/plan/runner-protocol";
+import type { UpgradeFailure } from "@timecoin/chaos/plan/upgrade";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { ExperimentPermit } from "../../api/network-chaos.ts";
 import { imageName } from "../../desired/upgrade/member-image.ts";

@@ -4,8 +4,8 @@
  * written. When the permit ends, the same code returns the members to the stored image.
  */
 
-import { hasUpgrade, upgradeImageOf } from "@timecoin/chaos/internal/plan/upgrade";
 import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
+import { hasUpgrade, upgradeImageOf } from "@timecoin/chaos/plan/upgrade";
 import type { ConditionState } from "../../api/condition.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { digestIn, imageName, tagIn } from "../../desired/upgrade/member-image.ts";

@@ -1,5 +1,5 @@
 /** Checks the settings and pod parts of every group. */
-import { valueAt } from "@timecoin/sdk/node/config-layer";
+import { valueAt } from "@timecoin/runtime/daemon/config-layer";
 import { type NetworkSpec, VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import { type GroupRef, podPartsOf, settingsOf } from "../../desired/member/additions.ts";
 import type { Facts } from "../facts.ts";

@@ -27,7 +27,7 @@ import { keysImported } from "../keys/imported.ts";
 import { keysDistinct, keysOfGenesis, keysPresent } from "../keys/key-checks.ts";
 import { keysReserved } from "../keys/reservations.ts";
 import { firstKeysSaved } from "../keys/saved-keys.ts";
-import { hasNeverStarted, specFault } from "./spec-checks.ts";
+import { hasNeverStarted, refuseSpecOfRestore, specFault } from "./spec-checks.ts";
 
 type Check = (facts: Facts) => ConditionState | undefined;
 
@@ -157,7 +157,8 @@ const CHECKS: readonly Check[] = [
   keysDistinct,
   keysOfGenesis,
   keysReserved,
-  // Repairs run although these two fail, so the checks of keys that must stop a repair come first.
+  refuseSpecOfRestore,
+  // Repairs run although these two fail, so the checks that must stop a repair come first.
   keysPresent,
   signStatePresent,
   claimsOfThisChain,

@@ -5,8 +5,8 @@
  */
 
 import { checkGenesisPlan } from "@timecoin/protocol/genesis";
+import { PROXY_HINT, proxyRangeOf } from "@timecoin/runtime/daemon/trusted-proxies";
 import { ORIGIN_HINT, originOf } from "@timecoin/runtime/pure/cors";
-import { PROXY_HINT, proxyRangeOf } from "@timecoin/sdk/node/trusted-proxies";
 import type { ConditionState } from "../../api/condition.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { quantityValue } from "../../api/quantity.ts";
@@ -28,6 +28,7 @@ import { storageFault } from "../storage/spec-faults.ts";
 import { settingsCheckFault } from "../upgrade/settings-check.ts";
 import { additionsFault } from "./addition-checks.ts";
 import { missingGrants } from "./grants.ts";
+import { refuseUnsupportedImage } from "./unsupported-image.ts";
 
 /** The network has no genesis, and no trace of a lost one. */
 export const hasNeverStarted = (facts: Facts): boolean =>
@@ -111,12 +112,18 @@ export function specFault(facts: Facts): ConditionState | undefined {
   if (ofValues !== undefined) return refused("InvalidSpec", `${ofValues}; correct it in place`);
   const ofAdditions = additionsFault(facts) ?? settingsCheckFault(facts);
   if (ofAdditions !== undefined) return refused("InvalidSpec", ofAdditions);
-  const ofRestore = restoreSpecFault(facts);
-  if (ofRestore !== undefined) return { status: "False", reason: "InvalidSpec", ...ofRestore };
+  const ofRestore = refuseSpecOfRestore(facts);
+  if (ofRestore !== undefined) return ofRestore;
   const ofData = storageFault(spec) ?? signerSpecFault(facts);
   if (ofData !== undefined) return refused("InvalidSpec", ofData);
   const { refusal } = facts;
-  return refusal === undefined ? undefined : refused("Refused", refusal);
+  return refusal === undefined ? refuseUnsupportedImage(facts) : refused("Refused", refusal);
+}
+
+/** No member starts while an open restore refuses the spec, so no repair could end. */
+export function refuseSpecOfRestore(facts: Facts): ConditionState | undefined {
+  const fault = restoreSpecFault(facts);
+  return fault && { status: "False", reason: "InvalidSpec", ...fault };
 }
 
 /** The API server checks only the form. A node would refuse an origin whose host or port is impossible. */

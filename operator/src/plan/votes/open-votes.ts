@@ -7,14 +7,14 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
 import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
 import { counted } from "../../api/wording.ts";
-import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
 import { quorumOf } from "../health/quorum.ts";
 import { rulesToSet } from "../rules/parameters.ts";
-import { type Proposal, proposalsOn, quorumOn } from "./voters.ts";
+import type { Situation } from "../situation.ts";
+import { type ChainProposal, proposalsOn, quorumOn } from "./voters.ts";
 import { chainMemberOf, isSameChange, labelConflict, wantedChanges } from "./wanted.ts";
 
-export interface OpenVote extends Proposal {
+export interface OpenVote extends ChainProposal {
   readonly isWanted: boolean;
   /** Why this network gives it no further approval. */
   readonly hold?: string | undefined;
@@ -23,7 +23,8 @@ export interface OpenVote extends Proposal {
 }
 
 /** The wanted changes first. */
-export function openVotesOf(facts: Facts, decision: Decision): readonly OpenVote[] {
+export function listOpenVotes(situation: Situation): readonly OpenVote[] {
+  const { facts } = situation;
   const proposals = proposalsOn(facts);
   const wanted = wantedChanges(facts).map((change) => ({
     approvers: [],
@@ -35,8 +36,8 @@ export function openVotesOf(facts: Facts, decision: Decision): readonly OpenVote
     .filter((each) => !wanted.some((one) => isSameChange(one, each)))
     .map((each) => ({ ...each, isWanted: false }))
     .toSorted((a, b) => b.approvers.length - a.approvers.length);
-  const all = [...ranked(facts, wanted), ...others];
-  const unsafe = unsafeRemovals(facts, decision, all);
+  const all = [...sortByPriority(facts, wanted), ...others];
+  const unsafe = findUnsafeRemovals(situation, all);
   return all.map((each) =>
     each.isWanted
       ? {
@@ -53,7 +54,7 @@ export function openVotesOf(facts: Facts, decision: Decision): readonly OpenVote
  * that absent candidates cannot keep them out, then the network's own newcomers. Within each kind, a change that
  * another party approves comes before one that only this party may want. The node id decides the rest.
  */
-function ranked(facts: Facts, wanted: readonly OpenVote[]): readonly OpenVote[] {
+function sortByPriority(facts: Facts, wanted: readonly OpenVote[]): readonly OpenVote[] {
   const { chain, genesis } = facts;
   const roster = genesis.state === "Present" ? genesis.genesis.roster.validators : [];
   const ofOthers = (chain?.validators ?? []).filter(({ member }) => member === undefined);
@@ -98,12 +99,11 @@ const canRegister = (publicKey: string, nodeKey: string): boolean =>
  * The removals that would leave too few signing validators, after those before them. Removing a validator that does not
  * sign never does. A validator cannot protect itself by stopping others, because the quorum that removes it still signs.
  */
-function unsafeRemovals(
-  facts: Facts,
-  { health, disruptions, task }: Decision,
+function findUnsafeRemovals(
+  { facts, health, rolloutPermits, taskPermit }: Situation,
   votes: readonly OpenVote[],
 ): ReadonlyMap<OpenVote, string> {
-  const stopping = [...disruptions.map(({ member }) => member), ...(task?.held ?? [])];
+  const stopping = [...rolloutPermits.map(({ member }) => member), ...(taskPermit?.held ?? [])];
   const staying = (facts.chain?.validators ?? []).filter(
     ({ nodeId }) => chainMemberOf(facts, nodeId)?.state === "Voting",
   );

@@ -26,14 +26,14 @@ export const votersOf = (facts: Facts): readonly Voter[] =>
     return canSign && !lacksKey(facts, subject) ? [{ name: member.name, publicKey }] : [];
   });
 
-export interface Proposal extends Change {
+export interface ChainProposal extends Change {
   /** Validator keys. */
   readonly approvers: readonly string[];
   /** The chain's limit that delays a removal with a quorum. */
   readonly delayedBy?: string | undefined;
 }
 
-export const proposalsOn = ({ chain }: Facts): readonly Proposal[] =>
+export const proposalsOn = ({ chain }: Facts): readonly ChainProposal[] =>
   (chain?.rules?.memberProposals ?? []).map(
     ({ kind, nodeId, nodeKey, publicKey, approvals, delayedBy }) => ({
       kind: kind === "admit" ? "Admit" : "Remove",

@@ -5,9 +5,9 @@ import { publicKeyOf as keyOfSeed, nodeIdOf } from "@timecoin/protocol/crypto/pu
 import { MAX_MEMBER_APPROVALS } from "@timecoin/protocol/types/limits";
 import type { MemberProposalView, Rules } from "@timecoin/sdk/rules";
 import { describe, expect, it } from "vitest";
-import { CHAIN, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
+import { assessed, CHAIN, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
 import type { VotesSpec } from "../../api/votes-spec.ts";
-import type { VoteStep } from "../decision.ts";
+import type { VoteStep } from "../actions.ts";
 import type { Facts } from "../facts.ts";
 import { quorumOf } from "../health/quorum.ts";
 import { plan } from "../plan.ts";
@@ -91,7 +91,9 @@ class Chain {
   /** In each round all parties decide on the same state, until none has anything to send. */
   settle(specs: readonly VotesSpec[]): void {
     for (let round = 0; round < 100; round++) {
-      const steps = specs.map((votes, party) => plan(this.factsOf(party, votes)).votes?.step);
+      const steps = specs
+        .map((votes, party) => plan(this.factsOf(party, votes)))
+        .map((each) => each.revokeUnsafeVote ?? each.voteOnMember);
       if (!steps.some(Boolean)) return;
       for (const [party, step] of steps.entries()) if (step) this.take(party, step);
     }
@@ -109,7 +111,7 @@ describe("more changes than a validator has slots", () => {
     const specs = [common, common.toReversed(), common].map(admitting);
     chain.settle(specs);
     expect(chain.approved).toHaveLength(16);
-    const { status = [] } = plan(chain.factsOf(0, admitting(common))).votes ?? {};
+    const { votes: status } = plan(chain.factsOf(0, admitting(common)));
     expect(status.filter(({ waiting }) => waiting?.includes("16 other changes"))).toHaveLength(24);
   });
 
@@ -147,8 +149,8 @@ describe("a removal", () => {
     const chain = new Chain(size, down);
     chain.settle([removing(...targets)]);
     expect(chain.paid).toBe(count);
-    const { votes, findings } = plan(chain.factsOf(0, removing(...targets)));
-    const held = votes?.status.filter(({ waiting }) => waiting?.includes("holds back"));
+    const { votes, findings } = assessed(chain.factsOf(0, removing(...targets)));
+    const held = votes.filter(({ waiting }) => waiting?.includes("holds back"));
     expect(held).toHaveLength(targets.length - count);
     expect(findings.change.message.includes("would sign")).toBe(targets.length > count);
   });
@@ -194,7 +196,7 @@ describe("a removal", () => {
     chain.settle([removing(3)]);
     chain.down = [2];
     const facts = { ...chain.factsOf(0, removing(3)), refusal: "a quota is full" };
-    expect(plan(facts).votes?.step).toMatchObject({ approves: false, nodeId: idOf(3) });
+    expect(plan(facts).revokeUnsafeVote).toMatchObject({ approves: false, nodeId: idOf(3) });
   });
 
   it("is the same for all parties if the quorum can spare only one of two", () => {
@@ -216,15 +218,15 @@ describe("a removal", () => {
 
   it("is not approved if its label names another member, and carries a member's real name", () => {
     const voteFor = (name: string, index: number) =>
-      plan(new Chain(4).factsOf(0, { remove: [{ name, nodeId: idOf(index) }] })).votes;
-    expect(voteFor("val-0", 3)?.step).toBeUndefined();
-    expect(voteFor("val-0", 3)?.status[0]?.waiting).toContain(`val-0 has the node id ${idOf(0)}`);
-    expect(voteFor("west", 0)?.step?.name).toBe("val-0");
+      plan(new Chain(4).factsOf(0, { remove: [{ name, nodeId: idOf(index) }] }));
+    expect(voteFor("val-0", 3).voteOnMember).toBeUndefined();
+    expect(voteFor("val-0", 3).votes[0]?.waiting).toContain(`val-0 has the node id ${idOf(0)}`);
+    expect(voteFor("west", 0).voteOnMember?.name).toBe("val-0");
   });
 
   it("of an unknown node costs nothing, and is reported", () => {
-    const { votes, findings } = plan(new Chain(4).factsOf(0, removing(9)));
-    expect([votes?.step, votes?.status]).toEqual([undefined, []]);
+    const { votes, voteOnMember, findings } = assessed(new Chain(4).factsOf(0, removing(9)));
+    expect([voteOnMember, votes]).toEqual([undefined, []]);
     expect(findings.change.message).toContain(`${idOf(9)} in spec.votes.remove is no validator`);
   });
 });
@@ -232,9 +234,11 @@ describe("a removal", () => {
 it.each(["0".repeat(64), nodeKeyOf(7)])(
   "pays for no candidate with the vote key %s",
   (publicKey) => {
-    const { votes } = plan(new Chain(4).factsOf(0, { admit: [{ ...candidate(7), publicKey }] }));
-    expect(votes?.step).toBeUndefined();
-    expect(votes?.status[0]?.waiting).toContain("two different, valid public keys");
+    const { votes, voteOnMember } = plan(
+      new Chain(4).factsOf(0, { admit: [{ ...candidate(7), publicKey }] }),
+    );
+    expect(voteOnMember).toBeUndefined();
+    expect(votes[0]?.waiting).toContain("two different, valid public keys");
   },
 );
 

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { plainHex } from "@timecoin/protocol/types/user-text";
+import { KeysFetched } from "@timecoin/runtime/daemon/stored-keys";
 import { readText } from "@timecoin/runtime/local-files";
-import { KeysFetched } from "@timecoin/sdk/internal/node/stored-keys";
 import { InvalidArgumentError } from "commander";
 import type { BucketSpec } from "../../api/backup-spec.ts";
 import { CA_KEY, CREDENTIAL_KEYS, PROXY_KEYS } from "../../desired/backup/bucket.ts";

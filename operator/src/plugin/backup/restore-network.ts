@@ -117,14 +117,13 @@ const manifestOf = ({ network, unapplied }: NetworkSource, fields: RestoreFields
     : networkPatch(network.name, fields);
 
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+/** The field manager with which `kubectl apply set-last-applied` writes. */
+const RECORD_MANAGER = "kubectl";
 
-/** `kubectl apply` removes the fields that the last applied manifest had, so that record must lack the restore's. */
-function withRecordOf(manifest: KubeObject, fields: RestoreFields): object {
-  const { [LAST_APPLIED]: _, ...own } = manifest.metadata.annotations ?? {};
-  const record = { ...manifest, metadata: { ...manifest.metadata, annotations: own } };
-  const annotations = { ...own, [LAST_APPLIED]: JSON.stringify(record) };
-  const spec = { ...manifest.spec, ...fields };
-  return { ...manifest, metadata: { ...manifest.metadata, annotations }, spec };
+/** The manifest without a record of an earlier apply, which `kubectl create` would rewrite to all that it sends. */
+function withoutApplyRecord(manifest: KubeObject): KubeObject {
+  const { [LAST_APPLIED]: _, ...annotations } = manifest.metadata.annotations ?? {};
+  return { ...manifest, metadata: { ...manifest.metadata, annotations } };
 }
 
 function submit(
@@ -134,8 +133,11 @@ function submit(
 ): Promise<string> {
   const { kubectl, network, unapplied } = source;
   if (unapplied !== undefined)
-    return kubectl.run(["create", "--filename=-", ...flags], {
-      input: JSON.stringify(withRecordOf(unapplied, fields)),
+    return kubectl.run(["create", `--field-manager=${RECORD_MANAGER}`, "--filename=-", ...flags], {
+      input: JSON.stringify({
+        ...withoutApplyRecord(unapplied),
+        spec: { ...unapplied.spec, ...fields },
+      }),
     });
   // In a merge patch, null removes the statement of an earlier request.
   const restore = { ...fields.restore, statement: fields.restore.statement ?? null };
@@ -154,9 +156,10 @@ const fieldSetOf = (value: unknown): object =>
   );
 
 /**
- * `kubectl apply --server-side` takes over all fields of the command that has created the network, and removes those
- * that its manifest lacks. It keeps a field that has a second manager. That manager is added with a patch, because an
- * apply of only the restore's fields would remove all others in the same way.
+ * Lets the user apply the manifest later without removing the restore's fields.
+ * - `kubectl apply` removes only fields of the last applied manifest, so the user's manifest is recorded as that.
+ * - `kubectl apply --server-side` takes over all fields of the manager of that record, and keeps a field that has a
+ *   second manager. That manager is added with a patch, because an apply would take over the other fields too.
  */
 async function protectFromApply(
   { kubectl, network, unapplied }: NetworkSource,
@@ -172,6 +175,9 @@ async function protectFromApply(
   };
   const patch = JSON.stringify([{ op: "add", path: "/metadata/managedFields/-", value }]);
   await kubectl.run(["patch", NETWORKS, network.name, "--type=json", `--patch=${patch}`]);
+  await kubectl.run(["apply", "set-last-applied", "--create-annotation", "--filename=-"], {
+    input: JSON.stringify(withoutApplyRecord(unapplied)),
+  });
 }
 
 /** Creates the file's objects except the genesis, which the operator takes from the backup with its validators. */
@@ -213,7 +219,7 @@ function follow(
     const fault = stalled?.status === "True" ? stalled.message : undefined;
     const state = restore?.state ?? "Waiting";
     const message = withoutNextSteps(
-      restore?.message ?? fault ?? "no operator has read the request",
+      restore?.message ?? fault ?? "no operator has read the current spec",
       status,
     );
     const value = { network: name, restore, nextSteps: status.nextSteps };

@@ -1,13 +1,11 @@
 /** How an entry relates to this party's approvals, on a chain that admits by vote. */
 import { type PartyEntry, validatorNameOf } from "@timecoin/protocol/consortium/party-entry";
-import { isAdmissionByVote } from "@timecoin/protocol/types/member-votes";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { type Candidate, isSameCandidate } from "../member-votes.ts";
 import { nodeIdOfKey, votersIn } from "../shares.ts";
 
-/** An operator of 0.2.0 reports only the key. */
 export const admitsByVote = ({ status: { rules } }: TimeCoinNetwork): boolean =>
-  rules?.admitsByVote ?? isAdmissionByVote(rules?.version ?? 0, rules?.admissionKey);
+  rules?.admitsByVote === true;
 
 /** Whether the candidate has a name from this party's entry, or is one of these nodes. */
 export const isCandidateOf = (

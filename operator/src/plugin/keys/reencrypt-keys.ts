@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
-import { KeysStored } from "@timecoin/sdk/internal/node/stored-keys";
+import { KeysStored } from "@timecoin/runtime/daemon/stored-keys";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { REENCRYPTED_ANNOTATION, reencryptionOf } from "../../api/stored-keys.ts";
 import { counted } from "../../api/wording.ts";

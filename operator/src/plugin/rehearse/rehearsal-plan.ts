@@ -4,8 +4,8 @@
  */
 import { type Experiment, experimentOf } from "@timecoin/chaos/plan/parse-experiment";
 import { orThrow } from "@timecoin/protocol/types/errors";
+import { mergeTrees, type Tree } from "@timecoin/runtime/daemon/config-layer";
 import { formatDuration } from "@timecoin/runtime/pure/duration";
-import { mergeTrees, type Tree } from "@timecoin/sdk/node/config-layer";
 import type { CopyOf } from "../../api/copy-spec.ts";
 import { API_VERSION, NETWORK_KIND, type TimeCoinNetwork } from "../../api/network.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";

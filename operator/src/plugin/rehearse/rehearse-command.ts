@@ -1,6 +1,6 @@
 /** The command line of `rehearse`. */
 
-import { ImageName } from "@timecoin/chaos/internal/plan/upgrade";
+import { ImageName } from "@timecoin/chaos/plan/upgrade";
 import { millisecondsOption, secondsOption } from "@timecoin/runtime/duration-option";
 import { yamlValueOf } from "@timecoin/runtime/pure/user-yaml";
 import { wholeNumber } from "@timecoin/runtime/whole-number";

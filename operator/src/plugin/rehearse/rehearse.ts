@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import type { Experiment } from "@timecoin/chaos/experiment-file";
-import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/internal/verdict/application";
+import { applicationWordsOf, commandLineOf } from "@timecoin/chaos/verdict/application";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { CHAOS_KIND } from "../../api/chaos.ts";
 import { API_VERSION, NETWORK_KIND, type TimeCoinNetwork } from "../../api/network.ts";

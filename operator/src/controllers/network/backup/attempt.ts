@@ -1,9 +1,11 @@
 /** Runs the writes of backups and restores so that their failures do not end the network's reconcile. */
+
 import { type Advice, advice } from "../../../api/next-steps.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { KubeError } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { describeRefusal, isRefusal } from "../../../kube/refusal.ts";
+import type { Observation } from "../../../observe/observation.ts";
 import type { TaskRun } from "../../../plan/backup/facts.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import { unlessGone } from "../../shared/guards.ts";
@@ -24,7 +26,7 @@ export class AdvisedError extends TerminalError {
 /** Returns the refusal, if there is one. The next reconcile repeats a call that has failed, and the backoff turns a lasting failure into a refusal. */
 export async function attempt(
   { backoff }: ReconcileOptions,
-  { key, facts: { network } }: NetworkView,
+  { key, facts: { network } }: Observation,
   what: string,
   step: () => Promise<void>,
 ): Promise<Advice | undefined> {

@@ -18,8 +18,6 @@ export async function keepSearchPod(
 ): Promise<void> {
   const { facts } = view;
   const { network, chainSearch: { pod: current, access } = {} } = facts;
-  // The facts of a refused spec may come from the caches alone, and then lack the search.
-  if (work.decision.findings.specFault !== undefined) return;
   for (const pod of bucketPodsOf(options.reflectors, network)) {
     const isKept = pod.uid === current?.uid && !isRetryDue(facts, pod);
     if (isSearchPodName(network, pod.name) && !isKept && !pod.deleting)

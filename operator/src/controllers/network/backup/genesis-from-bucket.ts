@@ -2,6 +2,7 @@
  * Creates the genesis ConfigMap from what a pod has read in the bucket. The text must have spec.expectedGenesisHash.
  * The ConfigMap names no first claims, so no validator gets a new sign state.
  */
+
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { BackupGenesis } from "@timecoin/sdk/node/backup";
@@ -13,8 +14,9 @@ import { formatRoster, parseRoster, withJoined } from "../../../desired/membersh
 import { genesisName, keysName, validatorNamed, withNextKey } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { storedBackupOf } from "../../../observe/backup/bucket-pods.ts";
-import { chooseBackup, seriesIn, validatorsIn } from "../../../plan/backup/choice.ts";
-import { type GenesisRead, hasPeersOutside } from "../../../plan/backup/restore.ts";
+import type { GenesisRead } from "../../../plan/backup/actions.ts";
+import { chooseBackup, validatorsIn } from "../../../plan/backup/choice.ts";
+import { hasPeersOutside } from "../../../plan/backup/restore.ts";
 import { adviceOf, renewal, restoreReport } from "../../../plan/backup/restore-report.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { createOnce } from "../../shared/bucket-objects.ts";
@@ -28,7 +30,7 @@ async function ownNodeIDs(
   { network, members }: Facts,
   found: BackupGenesis,
 ): Promise<ReadonlySet<string>> {
-  const candidates = seriesIn(found)
+  const candidates = found.series
     .flatMap(validatorsIn)
     .map(({ name, keyNumber }) => ({ ...validatorNamed(name), keyNumber }))
     .flatMap((member) => [member, withNextKey(member)]);
@@ -45,7 +47,9 @@ async function readChoice(options: ReconcileOptions, { facts }: NetworkView, pod
   const log = await options.http.jsonLog({ namespace, name: pod }, BUCKET_CONTAINER);
   const found = BackupGenesis.safeParse(log).data;
   if (found === undefined || request === undefined)
-    throw new AdvisedError(renewal(facts, `pod ${pod} has printed no genesis`));
+    throw new AdvisedError(
+      renewal(facts, `pod ${pod} has printed no genesis. Its image must be 0.3.0 or later`),
+    );
   const { genesis: text } = found;
   const parsed = parseGenesisFor(hash, text, options.isPossessed);
   if (!parsed.ok || toHex(genesisHashOf(parsed.value)) !== hash) {
@@ -59,8 +63,7 @@ async function readChoice(options: ReconcileOptions, { facts }: NetworkView, pod
   const { backup, members, otherSeries } = choice;
   const { revokedRecipients } = request;
   const genesis = { text, hash, firstClaims: {}, revokedRecipients, ...members };
-  const isOldImage = found.series === undefined;
-  return { backup: storedBackupOf(backup), genesis, otherSeries: [...otherSeries], isOldImage };
+  return { backup: storedBackupOf(backup), genesis, otherSeries: [...otherSeries] };
 }
 
 /** External nodes have the blocks after the backup, so the validators that joined in those blocks stay members. */
@@ -87,7 +90,7 @@ export async function genesisFromBucket(
     const report = restoreReport(view.facts, "Restoring", { message: `reading backup ${id}` });
     return { ...report, candidate: { id, foundBy: intent } };
   }
-  const { backup, genesis, otherSeries, isOldImage } = read;
+  const { backup, genesis, otherSeries } = read;
   const configMap = genesisConfigMap(contextOf(options, view), genesis);
   const isCreated = await createOnce(options, KINDS.ConfigMap, configMap);
   // A genesis that is there may have the validators of another time.
@@ -98,10 +101,7 @@ export async function genesisFromBucket(
     const metadata = { annotations: { [ROSTER_ANNOTATION]: rosterText } };
     await options.http.mergePatch({ ...ref, name: genesisName(network.name) }, { metadata });
   }
-  const caution = isOldImage
-    ? ". This node image would not see blocks that were shipped later"
-    : "";
-  const message = `backup ${backup.id} is being restored. Its last block ${backup.height} is of ${backup.blockTime}, and has the hash ${backup.hash}${caution}`;
+  const message = `backup ${backup.id} is being restored. Its last block ${backup.height} is of ${backup.blockTime}, and has the hash ${backup.hash}`;
   const event = { type: "Normal", reason: "BackupChosen", action: "Restore" } as const;
   options.events.record({ regarding: object, ...event, note: message });
   return {

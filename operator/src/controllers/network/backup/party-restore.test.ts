@@ -53,13 +53,6 @@ it("ignores a partner's later backup, ends without a trusted block, and backs up
     backup: { ...own.backup, id, series: "east", blockTime: "2027-03-01T11:00:00Z" },
     note: formatSavedMembers({ ...east, firstMembers: east.validators }),
   });
-  bucket.isOldImage = true;
-  await world.reach("RestoreFailed", "Stalled");
-  expect(world.state("Stalled")).toContain(`backup ${id} belongs to another network`);
-  expect(world.nextActions()[0]).toBe("ChangeImage");
-
-  bucket.isOldImage = false;
-  bench.applyNetwork({ spec: { ...manifest, image: { repository: "timed", tag: "1.5.0" } } });
   await world.until(() => bench.names("Pod").includes("demo-val-0-0"));
   expect(world.status().restore).toMatchObject({
     backup: { id: own.backup.id },

@@ -1,4 +1,4 @@
-// Fixed histories of the model in test/model. The benchmark operator.recovery runs 2,000, and plants faults.
+// Fixed histories of the model in test/model. e2e/release/operator-recovery.test.ts runs 500, and plants faults.
 
 import { expect, it } from "vitest";
 import { FEATURE_EVENTS } from "../../../../test/model/recovery-faults.ts";
@@ -23,6 +23,18 @@ it.each([
   expect(failure).toBeUndefined();
   expect(outcome).toBe("Ready");
   expect(steps.join()).toContain(action);
+});
+
+it("advises no task that needs new blocks if a stolen key and a lost volume halt the chain", async () => {
+  const { failure, outcome, steps } = await runRecovery(10519);
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toContain("DeleteClaim val-2");
+});
+
+it("asks for the statement of an open restore, without which no repair can end", async () => {
+  const { failure, outcome, steps } = await runRecovery(11342);
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toContain("AddStatement");
 });
 
 it("replaces both validators of a party that loses its keys while the second one joins", async () => {

@@ -349,6 +349,20 @@ it("lets nobody sign if the old cluster writes a backup during the restore", asy
   expect([world.overrides(), bucket.marks.size]).toEqual([[], 0]);
 });
 
+it("does not advise deleting its own task, and lets nobody sign once the statement is removed", async () => {
+  await backUp();
+  world.bucket.slow.add("restore");
+  const requestedAt = rfc3339(Date.now());
+  await applyInNewCluster(request({ requestedAt }));
+  const message = () => world.status().restore?.message ?? "";
+  await world.until(() => /: pod \S+ works/.test(message()));
+  expect(message()).not.toContain("delete task");
+  world.bench.applyNetwork({ spec: { ...inGit, restore: { requestedAt } } });
+  world.bucket.slow.clear();
+  await world.until(() => world.status().restore?.state === "AwaitingStatement");
+  expect(world.overrides()).toEqual([]);
+});
+
 it("restores one member after an approval, but not from a history that was given up", async () => {
   const { bench, bucket, tasks } = world;
   await backUp();

@@ -3,28 +3,18 @@
 import type { Advice } from "../../../api/next-steps.ts";
 import { restoreBucketOf } from "../../../desired/backup/bucket.ts";
 import { type RestoreCommand, restoreCommandPod } from "../../../desired/backup/bucket-pods.ts";
-import { keysPodName } from "../../../desired/backup/keys-pod.ts";
-import { statePodName } from "../../../desired/copy/state-pod.ts";
 import { serviceAccount } from "../../../desired/desired.ts";
 import { withIntentHash } from "../../../desired/intent-hash.ts";
 import { ownTask } from "../../../desired/task/own-task.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { bucketPodsOf } from "../../../observe/backup/bucket-pods.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
-import { runsOf } from "../../../observe/task/task-runs.ts";
+import type { RestoreStep } from "../../../plan/backup/actions.ts";
 import type { TaskRun } from "../../../plan/backup/facts.ts";
-import {
-  isUnstarted,
-  nextRestoreStep,
-  type RestoreStep,
-  stepWithoutRequest,
-} from "../../../plan/backup/restore.ts";
 import {
   adviceOf,
   type RestoreReport,
   restoreReport,
-  storedReport,
 } from "../../../plan/backup/restore-report.ts";
 import { createOnce, evictBucketPod } from "../../shared/bucket-objects.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
@@ -34,48 +24,34 @@ import { AdvisedError, attempt, deleteTask } from "./attempt.ts";
 import { genesisFromBucket } from "./genesis-from-bucket.ts";
 import { withUndoneRotations } from "./undone-rotations.ts";
 
-interface RestoreWork extends Work {
-  /** Nothing may be written. */
-  readonly isIdle: boolean;
+interface WorkWithPolicy extends Work {
+  /** Why the NetworkPolicy that a pod needs could not be written. */
   readonly policyFault: Advice | undefined;
 }
 
-export async function keepRestore(
+/** Returns the planned status, unless the step has another result. */
+export async function performRestoreAction(
   options: ReconcileOptions,
   view: NetworkView,
-  work: RestoreWork,
+  work: WorkWithPolicy,
 ): Promise<RestoreReport | undefined> {
   const { facts } = view;
-  const { network } = facts;
-  const { restore: request } = network.spec;
-  if (work.isIdle || (request ?? network.status.restore) === undefined) return storedReport(facts);
-  const [runs, pods] = [
-    runsOf(options.reflectors, network),
-    bucketPodsOf(options.reflectors, network).filter(
-      ({ name }) => name !== keysPodName(network.name) && name !== statePodName(network),
-    ),
-  ];
-  const { findings } = work.decision;
-  const input = { facts, findings, runs, pods };
-  const step = request ? nextRestoreStep({ ...input, request }) : stepWithoutRequest(input);
-  // The restore ends only once the rotations are checked, because its last message is final.
-  let status = step?.act?.kind === "CheckRotations" ? storedReport(facts) : step?.status;
+  let status = work.decision.restoreStatus;
+  if (work.decision.restore === undefined) return status;
+  const { step, removePods, removeTasks } = work.decision.restore;
   const fault = await attempt(options, view, `restore (${step?.act?.kind ?? "wait"})`, async () => {
-    for (const pod of pods.filter(({ ownerUid }) => ownerUid === network.uid))
-      if (step?.pods?.includes(pod.name) !== true && !pod.deleting)
-        await evictBucketPod(options, network.namespace, pod);
-    for (const run of runs.filter(isUnstarted))
-      if (run.name !== step?.task) await deleteTask(options, view, run);
+    for (const pod of removePods) await evictBucketPod(options, facts.network.namespace, pod);
+    for (const run of removeTasks) await deleteTask(options, view, run);
     if (step !== undefined) status = await perform(options, view, work, step);
   });
-  if (fault === undefined || step === undefined || step.act === undefined) return status;
+  if (fault === undefined || step?.act === undefined) return status;
   return restoreReport(facts, "RestoreFailed", fault);
 }
 
 async function perform(
   options: ReconcileOptions,
   view: NetworkView,
-  work: RestoreWork,
+  work: WorkWithPolicy,
   { act, status }: RestoreStep,
 ): Promise<RestoreReport> {
   const { network } = view.facts;
@@ -92,7 +68,7 @@ async function perform(
 async function startPod(
   options: ReconcileOptions,
   view: NetworkView,
-  { object, policyFault }: RestoreWork,
+  { object, policyFault }: WorkWithPolicy,
   command: RestoreCommand,
 ): Promise<void> {
   const { network } = view.facts;

@@ -161,20 +161,14 @@ async function loseCluster(spec: Spec = {}) {
 }
 
 it("restores every shipped block with the newest validators, and ships only afterwards", async () => {
-  const { bench, bucket } = world;
+  const { bucket } = world;
   await beginShipping();
   const grown = { validators: { replicas: 5 } };
   apply(grown);
   await world.until(() => world.status().validators?.updated === 5);
   await world.turns(3);
   const { height } = objects().at(-1)?.last ?? expect.unreachable();
-  bucket.isOldImage = true;
   await loseCluster(grown);
-  await world.reach("RestoreFailed", "Stalled");
-  expect(world.nextActions()).toEqual(["ChangeImage"]);
-
-  bucket.isOldImage = false;
-  bench.remove("Pod", bucket.pods()[0]?.metadata.name ?? "");
   await world.until(() => {
     const isRestored = world.status().restore?.state === "Restored";
     if (!isRestored) expect(shippingObjects()).toEqual([]);

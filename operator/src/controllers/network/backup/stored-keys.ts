@@ -2,16 +2,12 @@
  * Keeps the network's Secrets in the bucket, encrypted for spec.backup.keys.recipients. Only ciphertext leaves this
  * module. A failure shows in the condition KeysSaved, and delays nothing but a new validator key.
  */
+
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
-import { MAX_KEYS_FILE_BYTES } from "@timecoin/sdk/internal/node/stored-keys";
-import type { BackupStatus } from "../../../api/backup-spec.ts";
+import { MAX_KEYS_FILE_BYTES } from "@timecoin/runtime/daemon/stored-keys";
 import { advice, type NextAction, nextStep } from "../../../api/next-steps.ts";
 import { rfc3339 } from "../../../api/rfc3339.ts";
-import {
-  REENCRYPTED_ANNOTATION,
-  REVOKED_ANNOTATION,
-  type StoredKeysStatus,
-} from "../../../api/stored-keys.ts";
+import { REVOKED_ANNOTATION, type StoredKeysStatus } from "../../../api/stored-keys.ts";
 import { keysConfigMap, keysPod } from "../../../desired/backup/keys-pod.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { listText } from "../../../desired/keys/saved-objects.ts";
@@ -19,66 +15,41 @@ import { genesisName } from "../../../desired/names.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
-import {
-  digestOf,
-  keyHashesIn,
-  readKeysPod,
-  readSavedObjects,
-} from "../../../observe/backup/stored-keys.ts";
+import { digestOf, keyHashesIn, readSavedObjects } from "../../../observe/backup/stored-keys.ts";
+import type { KeysPodFacts } from "../../../plan/backup/facts.ts";
 import { stateOfRun } from "../../../plan/backup/facts.ts";
 import { revocationsOf } from "../../../plan/backup/revoked-recipients.ts";
-import {
-  type KeysPodFacts,
-  keysDestinationOf,
-  nextKeysStep,
-  storeFailed,
-  withFormerRecipients,
-} from "../../../plan/backup/stored-keys.ts";
+import { keysDestinationOf, storeFailed } from "../../../plan/backup/stored-keys.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { createOnce, evictBucketPod } from "../../shared/bucket-objects.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
-import { awaitsCrd } from "../../shared/old-crd.ts";
-import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
+import type { ReconcileOptions } from "../../shared/options.ts";
+import type { Work } from "../apply.ts";
 import { AdvisedError, attempt } from "./attempt.ts";
 
 /** Secrets are not watched. Without a sign of a change, all are read once in 15 s for each member, within these bounds. */
 const READ_EVERY = { minMs: 60_000, msPerMember: 15_000, maxMs: 600_000 };
 
-/**
- * It throws only for a broken invariant.
- * `backup` is as this reconcile will report it, so that no status has a new backup beside keys that count as stored.
- */
-export async function keepStoredKeys(
+/** Returns the planned status, unless the action was refused. It throws only for a broken invariant. */
+export async function performKeysAction(
   options: ReconcileOptions,
   view: NetworkView,
-  { backup, object }: { readonly backup: BackupStatus | undefined; readonly object: NetworkObject },
+  { decision: { storeKeys, storedKeys: planned } }: Work,
 ): Promise<StoredKeysStatus | undefined> {
-  const { network, genesis, leftovers } = view.facts;
-  const facts = { ...view.facts, network: { ...network, status: { ...network.status, backup } } };
-  const isWanted = keysDestinationOf(network) !== undefined;
-  const isIdle = network.spec.paused || awaitsCrd(network) || leftovers.length > 0;
-  let status = isWanted ? network.status.storedKeys : undefined;
-  let pod: KeysPodFacts | undefined;
-  let isDue = false;
-  if (genesis.state !== "Present") return status;
-  const fault = await attempt(options, view, "check the stored keys", async () => {
-    pod = await readKeysPod(options, network);
-    const step = isWanted
-      ? nextKeysStep(facts, await currentDigest(options, facts, genesis.genesis), pod)
-      : ({ status, act: "RemovePod" } as const);
-    status = step.status;
-    isDue = step.act === "Upload" && !isIdle;
-    if (step.act === "RemovePod" && pod?.deleting === false && !isIdle)
-      await evictBucketPod(options, network.namespace, pod);
-  });
-  const refusal = isDue
-    ? await attempt(options, view, "store the keys", () =>
-        upload(options, view, genesis.genesis, pod),
-      )
-    : fault;
-  if (refusal !== undefined && isWanted) status = storeFailed(facts, refusal.message);
-  const reencrypted = object.metadata.annotations?.[REENCRYPTED_ANNOTATION];
-  return status && withFormerRecipients(facts, status, { upload: pod?.upload, reencrypted });
+  const { network, genesis, bucket } = view.facts;
+  if (storeKeys === undefined || genesis.state !== "Present") return planned;
+  const pod = bucket?.keys?.pod;
+  const fault =
+    storeKeys === "RemovePod" && pod !== undefined
+      ? await attempt(options, view, "remove the pod of the keys", () =>
+          evictBucketPod(options, network.namespace, pod),
+        )
+      : await attempt(options, view, "store the keys", () =>
+          upload(options, view, genesis.genesis, pod),
+        );
+  if (fault === undefined || planned === undefined) return planned;
+  const { state, message } = storeFailed(view.facts, fault.message);
+  return { ...planned, state, message };
 }
 
 /** Changes whenever the operator knows of a new key. The message of a rotation shows that it has created its Secret. */
@@ -98,7 +69,8 @@ function signsOfChange({ network, members, tasks, nowMs }: Facts, genesis: Genes
   ]);
 }
 
-async function currentDigest(
+/** The digest of an upload of the keys as they are now. */
+export async function readKeysDigest(
   options: ReconcileOptions,
   facts: Facts,
   genesis: GenesisFacts,

@@ -140,7 +140,7 @@ it("takes only the authority and the proxy's login from the Secret of a web iden
   });
 });
 
-it("passes the flags that an image of 0.2.0 lacks only if their fields are set", () => {
+it("passes optional flags only if their fields are set", () => {
   const flagsOf = (bucket: BucketSpec) => bucketArgs("list", { bucket, hasCa: false }, "ab");
   const plain = flagsOf(BUCKET);
   expect(plain.map((flag) => flag.split("=")[0]).join(" ")).toBe(

@@ -1,4 +1,4 @@
-/** Starts and removes the pod that plan/copy/copy.ts asks for. */
+/** Starts and removes the pod that plan/copy/propose.ts asks for. */
 import { statePod } from "../../../desired/copy/state-pod.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { createOnce, evictBucketPod } from "../../shared/bucket-objects.ts";
@@ -12,7 +12,7 @@ export async function keepStatePod(
   view: NetworkView,
   work: Work,
 ): Promise<void> {
-  const { start, remove } = work.decision.copy ?? {};
+  const { start, remove } = work.decision.statePod ?? {};
   if (remove !== undefined) await evictBucketPod(options, view.facts.network.namespace, remove);
   if (start === undefined) return;
   // In a namespace that denies all traffic, the pod would fail without its policy.

@@ -7,8 +7,6 @@ import { validatorBudget } from "../../../desired/drain/budgets.ts";
 import { withIntentHash } from "../../../desired/intent-hash.ts";
 import { validatorBudgetName } from "../../../desired/names.ts";
 import { childOf } from "../../../observe/stores.ts";
-import { closedBudget } from "../../../plan/consortium/turn-budget.ts";
-import { takesTurns } from "../../../plan/consortium/turns.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 import { applyOne, type Work } from "../apply.ts";
@@ -20,9 +18,9 @@ export async function closeBudget(
   { decision, object }: Work,
 ): Promise<void> {
   const { facts } = view;
-  if (!takesTurns(facts) || facts.leftovers.length > 0) return;
+  if (decision.closeBudget === undefined) return;
   const name = validatorBudgetName(facts.network.name);
   if (childOf(options.reflectors.PodDisruptionBudget, facts.network, name) === undefined) return;
-  const budget = validatorBudget(contextOf(options, view), closedBudget(facts, decision));
+  const budget = validatorBudget(contextOf(options, view), decision.closeBudget);
   await applyOne(options, object, withIntentHash(budget));
 }

@@ -224,7 +224,7 @@ describe("Replace", () => {
     await start(LOCAL, REPLACE, [FIRST]);
     bench.cluster.lostStates.add(`demo-${name}-0`);
     cordon();
-    await beats(15);
+    await bench.turns(15);
     const why = `${name} signs nothing, and without its vote val-0 cannot be replaced. ${next}`;
     expect(bench.condition("DisruptionBlocked")).toMatchObject({
       reason: "DrainWaits",
@@ -243,13 +243,6 @@ describe("Replace", () => {
 
 const FIRST = "demo-val-0-0";
 
-async function beats(count: number): Promise<void> {
-  for (let i = 0; i < count; i++) {
-    bench.cluster.turn();
-    await bench.reconcile();
-  }
-}
-
 /** Only val-0 is on the worker. It ends when val-4 has joined, before anybody is asked to leave. */
 async function untilFiveVote(): Promise<void> {
   await start(LOCAL, REPLACE, [FIRST]);
@@ -266,7 +259,7 @@ describe("a worker whose Node is deleted", () => {
     await untilFiveVote();
     deleteWorker();
     if (pod === "is gone") bench.remove("Pod", FIRST);
-    await beats(1);
+    await bench.turns(1);
     expect(bench.condition("Progressing").message).toContain("old is deleted, and val-0 is repl");
     await settled(bench);
     expect([numbers(), bench.cluster.stalls]).toEqual([[1, 2, 3, 4], []]);
@@ -283,7 +276,7 @@ describe("a worker whose Node is deleted", () => {
     bench.fake.table.put({ kind: KINDS.Node, object, ownership: new Map() });
     bench.cluster.schedule = () => "";
     bench.remove("Pod", FIRST);
-    await beats(5);
+    await bench.turns(5);
     expect(numbers()).toEqual([0, 1, 2, 3]);
   });
 });
@@ -307,7 +300,7 @@ describe("if cordons cannot be read", () => {
     await untilFiveVote();
     bench.forbid(verb, path);
     bench.restart();
-    await beats(8);
+    await bench.turns(8);
     expect(chain().requests).toHaveLength(2);
     expect(bench.condition("DisruptionBlocked").message).toContain("cordons are unknown");
   });
@@ -325,7 +318,7 @@ describe("a newcomer that finds no node", () => {
   it("is not replaced if its volume is on the cordoned worker", async () => {
     await getStuck();
     bind("val-4", LOCAL);
-    await beats(8);
+    await bench.turns(8);
     expect(numbers()).toEqual([0, 1, 2, 3, 4]);
     expect(bench.condition("DisruptionBlocked")).toMatchObject({
       reason: "DrainWaits",
@@ -336,7 +329,7 @@ describe("a newcomer that finds no node", () => {
   it("holds up no upgrade, and the validator that keeps its pod is named", async () => {
     await getStuck();
     bench.applyNetwork({ spec: { ...REPLACE, image: image("1.4.1"), upgrade: { canary: 0 } } });
-    await beats(45);
+    await bench.turns(45);
     expect(bench.object("TimeCoinNetwork", "demo")?.status?.["upgrade"]).toEqual({
       stable: "registry.example/timed:1.4.1",
     });
@@ -353,7 +346,7 @@ describe("a newcomer that finds no node", () => {
     bench.cluster.crashingTags.add("crashing");
     const spec = { ...REPLACE, image: image("crashing"), upgrade: { canary: 0 } };
     bench.applyNetwork({ spec: { ...spec, logLevel: "debug" } });
-    await beats(55);
+    await bench.turns(55);
     expect(bench.condition("Ready")).toMatchObject({
       reason: "RolledBack",
       message: expect.stringContaining("All members but val-0 run"),

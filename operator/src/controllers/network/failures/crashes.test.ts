@@ -1,10 +1,7 @@
-// Every write of a creation, and a sample of the other changes. The long form, operator.crash, has all of them.
+// Every write of a creation, and a sample of the other changes.
 
-import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
 import { expect, it } from "vitest";
 import { CHANGES, crashTrial } from "../../../../test/crash-trials.ts";
-
-const TIMEOUT_MS = IS_LONG_FORM ? 3_600_000 : undefined;
 
 it("a network is the same after a crash at any write of its creation", async () => {
   const { end, deaths, failures } = await crashTrial(CHANGES.create);
@@ -27,15 +24,10 @@ it.each([
   ["rotation", 9, "4 validators after 1 requests"],
   ["deletion", 2, "no chain"],
   ["return after a deletion", 13, "Quorate CommitsFresh"],
-] as const)(
-  "a %s has the same end after a crash",
-  async (name, usualStride, fact) => {
-    const stride = Math.ceil(usualStride / longFormCount(1, usualStride));
-    const { end, deaths, failures } = await crashTrial(CHANGES[name], stride);
-    expect(failures).toEqual([]);
-    expect(deaths).toBeGreaterThan(0);
-    expect(end).toContain(fact);
-    expect(end).not.toContain("the chain halted");
-  },
-  TIMEOUT_MS,
-);
+] as const)("a %s has the same end after a crash", async (name, stride, fact) => {
+  const { end, deaths, failures } = await crashTrial(CHANGES[name], stride);
+  expect(failures).toEqual([]);
+  expect(deaths).toBeGreaterThan(0);
+  expect(end).toContain(fact);
+  expect(end).not.toContain("the chain halted");
+});

@@ -3,9 +3,10 @@
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { parseJson } from "@timecoin/sdk/http";
 import type { BuildContext } from "../../../desired/context.ts";
 import { FAUCET_KEY_FILE, faucetSecret } from "../../../desired/faucet/faucet.ts";
-import { NETWORK_LABEL } from "../../../desired/labels.ts";
+import { NETWORK_LABEL, REFILL_ANNOTATION } from "../../../desired/labels.ts";
 import { faucetKeyName } from "../../../desired/names.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { KINDS } from "../../../kube/kinds.ts";
@@ -13,17 +14,13 @@ import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { fileIn } from "../../../observe/keys/key-custody.ts";
 import { isLeftover } from "../../../observe/object-facts.ts";
+import type { FaucetAccount } from "../../../plan/faucet/facts.ts";
+import { RefillRecordSchema } from "../../../plan/faucet/facts.ts";
 import { isShared } from "../../../plan/keys/external-validators.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 
-export interface FaucetAccount {
-  readonly address: string;
-  /** Of its Secret. */
-  readonly metadata: KubeObject["metadata"];
-}
-
 /** @throws TerminalError if the Secret is not this network's, or holds no key. */
-function accountIn(secret: KubeObject, { network }: BuildContext): FaucetAccount {
+function parseAccount(secret: KubeObject, { network }: BuildContext): FaucetAccount {
   const { metadata } = secret;
   const refused = (reason: string) => new TerminalError(`Secret ${metadata.name} ${reason}`);
   if (metadata.deletionTimestamp !== undefined || isLeftover(secret, network))
@@ -36,13 +33,14 @@ function accountIn(secret: KubeObject, { network }: BuildContext): FaucetAccount
   if (!file.ok) throw refused(`${file.reason}. Restore it, or delete it to get a new key`);
   const address = addressOf(publicKeyOf(file.seed), "testnet");
   file.seed.fill(0);
-  return { address, metadata };
+  return { address, resourceVersion: metadata.resourceVersion, refill: undefined };
 }
 
 /** Undefined if it has no key yet. */
 export async function readAccount(
   { http }: ReconcileOptions,
   context: BuildContext,
+  genesisHash: string,
 ): Promise<FaucetAccount | undefined> {
   const { name, namespace } = context.network;
   const secret = await readIfThere(http, {
@@ -50,7 +48,13 @@ export async function readAccount(
     namespace,
     name: faucetKeyName(name),
   });
-  return secret && accountIn(secret, context);
+  if (secret === undefined) return undefined;
+  const text = secret.metadata.annotations?.[REFILL_ANNOTATION] ?? "";
+  const record = RefillRecordSchema.safeParse(parseJson(text)).data;
+  return {
+    ...parseAccount(secret, context),
+    refill: record?.genesisHash === genesisHash ? record : undefined,
+  };
 }
 
 export async function createAccount(
@@ -61,7 +65,7 @@ export async function createAccount(
   const seed = randomBytes(32);
   const manifest = faucetSecret(context, formatSeed(seed), isShared(context.network));
   seed.fill(0);
-  const account = accountIn(await http.create(KINDS.Secret, manifest), context);
+  const account = parseAccount(await http.create(KINDS.Secret, manifest), context);
   const lost = context.network.status.faucet?.address;
   const made = `Secret ${manifest.metadata.name} has the faucet's key, of address ${account.address}`;
   events.record({

@@ -168,15 +168,15 @@ it.each([1, 2, 3])("pays once if the operator dies at write %i of a refill", asy
   expect([status()?.ready, await balance()]).toEqual([true, "10000"]);
 });
 
-it("reports an old image, a refusal and a lost treasury, and the network stays Ready", async () => {
+it("reports a crash, a refusal and a lost treasury, and the network stays Ready", async () => {
   const state = { waiting: { reason: "CrashLoopBackOff" } };
   const crashed = {
-    containerStatuses: [{ name: "timed", state, lastState: { terminated: { exitCode: 2 } } }],
+    containerStatuses: [{ name: "timed", state, lastState: { terminated: { exitCode: 1 } } }],
   };
   await start({ faucet: {} }, crashed);
-  expect([status()?.reason, await balance()]).toEqual(["ImageTooOld", "0"]);
+  expect([status()?.reason, await balance()]).toEqual(["PodFailing", "0"]);
   expect(await plugin("fund", "demo", ELSEWHERE)).toMatch(
-    /PLUGIN_FAUCET_NOT_READY.*has no `timed faucet`/,
+    /PLUGIN_FAUCET_NOT_READY.*see kubectl logs/,
   );
   bench.remove("Secret", "demo-treasury");
   await beats(2);

@@ -8,50 +8,33 @@ import { formatTime } from "@timecoin/protocol/codec/amount";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { satoshiOf } from "@timecoin/sdk/arguments";
 import { coinLadder } from "@timecoin/sdk/coin-ladder";
-import { isNotShown } from "@timecoin/sdk/error-code";
-import { parseJson } from "@timecoin/sdk/http-request";
+import { isUnclear } from "@timecoin/sdk/error-code";
 import { listCoins } from "@timecoin/sdk/list-coins";
-import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type PreparedTransfer, prepareSpending } from "@timecoin/sdk/send-transfer";
-import { isUnclear } from "@timecoin/sdk/submit-transfer";
-import { z } from "zod";
-import { rfc3339 } from "../../../api/rfc3339.ts";
 import type { BuildContext } from "../../../desired/context.ts";
 import { REFILL_ANNOTATION } from "../../../desired/labels.ts";
+import { faucetKeyName } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { Treasury } from "../../../observe/keys/treasury-key.ts";
-import { type FaucetState, notReady, type RefillTerms } from "../../../plan/faucet/faucet.ts";
+import type { RefillStep } from "../../../plan/actions.ts";
+import type { FaucetAccount, RefillRecord } from "../../../plan/faucet/facts.ts";
+import {
+  type FaucetState,
+  notReady,
+  REFILLING,
+  type RefillTerms,
+} from "../../../plan/faucet/faucet.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { ScaleRefusal } from "../../shared/scale-refusal.ts";
 import { openTreasury } from "../../shared/treasury.ts";
 import { SPENDABLE_COINS, WATCHED_COINS } from "../../shared/treasury-coins.ts";
-import type { FaucetAccount } from "./faucet-key.ts";
-
-/** A stored format. */
-const RecordSchema = z.object({
-  version: z.literal(1),
-  genesisHash: z.string(),
-  atMs: z.int().min(0).max(8e15),
-  txid: z.string(),
-  /** The transaction, until it is final or can never be. */
-  hex: z.string().optional(),
-});
-type RefillRecord = z.output<typeof RecordSchema>;
-
-const Balance = z.object({
-  satoshi: z
-    .string()
-    .regex(/^\d{1,20}$/)
-    .transform(BigInt),
-});
-const Found = z.object({ status: z.enum(["pending", "final"]) });
+import { readBalance } from "./read-faucet.ts";
 
 /** Several coins let the faucet pay side by side. Under rules version 1, small ones also keep its fees low. */
 const COINS = 8;
 /** 1 TIME, the highest that a vote can make the minimum fee. */
 const FEE_MARGIN = 100_000_000n;
-
-const REFILLING = notReady("Refilling", "the treasury refills it");
 
 export interface RefillWork {
   readonly context: BuildContext;
@@ -60,21 +43,12 @@ export interface RefillWork {
   readonly genesisHash: string;
   readonly account: FaucetAccount;
   readonly terms: RefillTerms;
-  /** Why nothing may be paid or written now; undefined if it may. */
-  readonly hold: string | undefined;
-}
-
-export interface Funds {
-  readonly balance: bigint;
-  /** Why the faucet has less than it should. */
-  readonly obstacle: FaucetState | undefined;
-  readonly refilledAtMs: number | undefined;
 }
 
 const isRemote = (error: unknown, ...codes: readonly string[]): boolean =>
   error instanceof RemoteError && codes.includes(error.code);
 
-/** One check of the faucet's account. */
+/** One step of a refill. */
 export class Refill {
   readonly #options: ReconcileOptions;
   readonly #work: RefillWork;
@@ -82,61 +56,43 @@ export class Refill {
   #resourceVersion: string | undefined;
 
   constructor(options: ReconcileOptions, work: RefillWork) {
-    const { annotations, resourceVersion } = work.account.metadata;
-    const record = RecordSchema.safeParse(parseJson(annotations?.[REFILL_ANNOTATION] ?? "")).data;
     this.#options = options;
     this.#work = work;
-    this.#record = record?.genesisHash === work.genesisHash ? record : undefined;
-    this.#resourceVersion = resourceVersion;
+    this.#record = work.account.refill;
+    this.#resourceVersion = work.account.resourceVersion;
   }
 
-  /** @throws CodedError or RemoteError if the node does not respond; KubeError. */
-  async run(): Promise<Funds> {
-    const { client, account, terms, hold } = this.#work;
-    if (hold === undefined) await this.#follow();
-    // Read afterwards, so that it includes a payment that was just seen to be final.
-    const { satoshi: balance } = await ask(
-      client,
-      "getbalance",
-      { address: account.address },
-      Balance,
-    );
-    const obstacle =
-      balance >= terms.amount && this.#record?.hex === undefined ? undefined : await this.#refill();
-    return { balance, obstacle, refilledAtMs: this.#record?.atMs };
+  /** As it is stored now. */
+  get record(): RefillRecord | undefined {
+    return this.#record;
+  }
+
+  /**
+   * Returns the outcome of a new payment; undefined for the other steps.
+   * @throws CodedError or RemoteError if the node does not respond; KubeError.
+   */
+  async perform(step: RefillStep): Promise<FaucetState | undefined> {
+    if (step === "Pay") return await this.#begin();
+    if (this.#record?.hex === undefined) return undefined;
+    const { hex, ...closed } = this.#record;
+    // A payment that is rejected now still counts, because a node may have pruned it.
+    if (step === "Close" || (await this.#send(hex)) !== undefined) await this.#save(closed);
+    return undefined;
   }
 
   /** Fails with a conflict if the record has changed since it was read. */
   async #save(record: RefillRecord | undefined): Promise<void> {
-    const { name = "", namespace = "" } = this.#work.account.metadata;
+    const { name: network, namespace } = this.#work.context.network;
     const annotations = {
       [REFILL_ANNOTATION]: record === undefined ? null : JSON.stringify(record),
     };
     const metadata = { resourceVersion: this.#resourceVersion, annotations };
     const saved = await this.#options.http.mergePatch(
-      { kind: KINDS.Secret, namespace, name },
+      { kind: KINDS.Secret, namespace, name: faucetKeyName(network) },
       { metadata },
     );
     this.#record = record;
     this.#resourceVersion = saved.metadata.resourceVersion;
-  }
-
-  /** Sends an open payment again during its period, or closes its record. A rejected one counts: a node may have pruned it. */
-  async #follow(): Promise<void> {
-    if (this.#record?.hex === undefined) return;
-    const { hex, ...closed } = this.#record;
-    const { client } = this.#work;
-    const found = await ask(client, "gettransaction", { txid: closed.txid }, Found).catch(
-      (error: unknown) => {
-        if (!isNotShown(error)) throw error;
-      },
-    );
-    const isDue = this.#options.clock.epochMs() < closed.atMs + this.#work.terms.periodMs;
-    const isOpen =
-      found === undefined
-        ? isDue && (await this.#send(hex)) === undefined
-        : found.status === "pending";
-    if (!isOpen) await this.#save(closed);
   }
 
   /** Returns the node's rejection, if the transaction itself is the reason. */
@@ -152,16 +108,10 @@ export class Refill {
     }
   }
 
-  async #refill(): Promise<FaucetState> {
-    const { terms, hold, context } = this.#work;
-    if (hold !== undefined) return notReady("Refilling", `no refill while ${hold}`);
-    if (this.#record?.hex !== undefined) return REFILLING;
-    const nextMs = this.#record === undefined ? 0 : this.#record.atMs + terms.periodMs;
-    if (this.#options.clock.epochMs() < nextMs)
-      return notReady("RefillLimit", `the next refill is at ${rfc3339(nextMs)}`);
+  async #begin(): Promise<FaucetState> {
     let treasury: Treasury | undefined;
     try {
-      treasury = await openTreasury(this.#options, context);
+      treasury = await openTreasury(this.#options, this.#work.context);
       const prepared = await this.#prepare(treasury);
       return "hex" in prepared ? await this.#pay(prepared) : prepared;
     } catch (error) {
@@ -190,7 +140,7 @@ export class Refill {
       sum += value;
       mostCoins++;
     }
-    const { satoshi: balance } = await ask(client, "getbalance", { address }, Balance);
+    const balance = await readBalance(client, address);
     const poor = notReady(
       "TreasuryEmpty",
       `the treasury has ${formatTime(balance)} TIME, too little to pay ${formatTime(amount)} and keep ${formatTime(reserve)}. Pay to ${address}, or lower totalLimit or treasuryReserve in spec.faucet`,

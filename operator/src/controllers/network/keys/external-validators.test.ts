@@ -28,13 +28,6 @@ function outside(signs: boolean, ...numbers: readonly number[]): void {
   for (const number of numbers) bench.cluster.outsiders.set(entryOf(number).publicKey, signs);
 }
 
-async function beats(count: number): Promise<void> {
-  for (let i = 0; i < count; i++) {
-    bench.cluster.turn();
-    await bench.reconcile();
-  }
-}
-
 const quorum = () => bench.object("TimeCoinNetwork", "demo")?.status?.["quorum"];
 const minAvailable = () =>
   bench.object("PodDisruptionBudget", "demo-validators")?.spec?.["minAvailable"];
@@ -63,7 +56,7 @@ describe("a genesis from elsewhere", () => {
     await give();
     apply({}, numbers.length);
     for (const [i, number] of numbers.entries()) await importAs(bench, `val-${i}`, seedsOf(number));
-    await beats(12);
+    await bench.turns(12);
   }
 
   it("is refused while it is missing or does not fit, and the spec can still be corrected", async () => {
@@ -90,7 +83,7 @@ describe("a genesis from elsewhere", () => {
     await give(marked);
     apply({ chain: { ...CHAIN, genesis: { from: { ...from, sha256: sha256Of(marked) } } } });
     await importAs(bench, "val-0", seedsOf(3));
-    await beats(12);
+    await bench.turns(12);
     expect(bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"]).toBe(GENESIS);
     expect(bench.condition("Ready").status).toBe("True");
   });
@@ -120,7 +113,7 @@ describe("a genesis from elsewhere", () => {
     const metadata = { name: "demo-val-0-keys-2", namespace: "chain" };
     await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
     await give();
-    await beats(12);
+    await bench.turns(12);
     expect(JSON.stringify(bench.object("Pod", "demo-val-0-0")?.spec)).toContain(metadata.name);
     expect(quorum()).toMatchObject({ total: 4, signing: 4 });
   });
@@ -139,11 +132,11 @@ describe("a genesis from elsewhere", () => {
       // A node that is behind may not have the block with the change yet.
       bench.cluster.behind.set("demo-val-0-0", 0);
       await give();
-      await beats(12);
+      await bench.turns(12);
       expect(mounts()).toContain(metadata.name);
       outside(signs, 2);
       bench.cluster.behind.clear();
-      await beats(16);
+      await bench.turns(16);
       expect(mounts()).toContain('"demo-val-0-keys"');
       expect(quorum()).toMatchObject({ total: 4, signing: signs ? 4 : 3 });
     },
@@ -154,7 +147,7 @@ describe("a genesis from elsewhere", () => {
     apply({}, 2);
     await importAs(bench, "val-0", seedsOf(7));
     await importAs(bench, "val-1", { ...seedsOf(8), nodeSeed: seedsOf(7).nodeSeed });
-    await beats(6);
+    await bench.turns(6);
     expect(bench.condition("Accepted").message).toContain("the same node key");
     expect(bench.names("ConfigMap")).toEqual(["given"]);
   });
@@ -164,7 +157,7 @@ describe("a genesis from elsewhere", () => {
     outside(false, 2);
     await join([3]);
     apply(RESTART);
-    await beats(10);
+    await bench.turns(10);
     expect([bench.cluster.evicted, minAvailable()]).toEqual([[], 1]);
     outside(true, 2);
     await bench.settle();
@@ -179,12 +172,12 @@ describe("a genesis from elsewhere", () => {
     bench.cluster.mute.add("demo-rpc-0-0");
     outside(false, 2);
     bench.elapse(3_000);
-    await beats(2);
+    await bench.turns(2);
     bench.change("Pod", "demo-val-0-0", (pod) => {
       const annotations = { ...pod.metadata.annotations, "timecoin.dev/template": "old" };
       return { ...pod, metadata: { ...pod.metadata, annotations } };
     });
-    await beats(6);
+    await bench.turns(6);
     expect(bench.cluster.evicted).toEqual([]);
   });
 
@@ -197,7 +190,7 @@ describe("a genesis from elsewhere", () => {
     bench.cluster.mute.add("demo-rpc-0-0");
     outside(false, 2);
     bench.elapse(16_000);
-    await beats(3);
+    await bench.turns(3);
     expect([bench.condition("Quorate").status, minAvailable()]).toEqual(["True", 1]);
   });
 
@@ -206,7 +199,7 @@ describe("a genesis from elsewhere", () => {
     await join([3]);
     expect(bench.condition("Quorate").message).toContain("check spec.externalPeers");
     apply({ externalPeers: [PEER.replace("seed", "right")] });
-    await beats(8);
+    await bench.turns(8);
     expect(configOf("val-0")).toContain("right.example");
   });
 
@@ -226,7 +219,7 @@ describe("a genesis from elsewhere", () => {
     await join([7]);
     bench.remove("Secret", "demo-val-0-keys");
     bench.later(60_000);
-    await beats(4);
+    await bench.turns(4);
     expect(bench.names("StatefulSet")).toEqual(["demo-val-0"]);
     await importAs(bench, "val-1", seedsOf(3));
     await bench.pauses.advance(60_000);

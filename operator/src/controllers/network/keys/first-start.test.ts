@@ -4,7 +4,6 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { isFirstStart } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import { restoreCopy } from "../../../../test/restored-copy.ts";
-import { TaskBench } from "../../../../test/task-bench.ts";
 import { FIRST_START_ANNOTATION, NOT_BACKED_UP } from "../../../desired/labels.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
@@ -48,18 +47,6 @@ it("goes to no second process", async () => {
   await bench.patchForeign("PersistentVolumeClaim", "demo-val-1-data", patch);
   await bench.converge();
   expect(MEMBERS.filter((member) => !isFirstStart(bench, member))).toEqual(["val-1"]);
-});
-
-it("is made by one pod for each validator if the image is older than 0.2.0", async () => {
-  const tasks = new TaskBench(bench);
-  bench.cluster.tagsWithoutGrant.add("1.4.0");
-  await bench.settle();
-  await bench.converge();
-  expect(tasks.commands()).toEqual(
-    MEMBERS.map(() => "init --config /etc/timecoin/config.yaml --signed-up-to 0"),
-  );
-  expect([bench.names("Pod"), templates.size]).toEqual([PODS, 4]);
-  expect(bench.condition("Ready").status).toBe("True");
 });
 
 it("is not granted after a restore without volumes", async () => {

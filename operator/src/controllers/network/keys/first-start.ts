@@ -3,25 +3,23 @@
  * gets the grant. That write names the claim's version, so it also proves that the claim is still the first one.
  */
 
-import { firstStartToken } from "@timecoin/sdk/node/first-start";
-import { firstStartPod } from "../../../desired/keys/first-start-pod.ts";
+import { firstStartToken } from "@timecoin/runtime/daemon/first-start";
 import { FIRST_START_ANNOTATION, NOT_BACKED_UP } from "../../../desired/labels.ts";
 import { claimName, type Member } from "../../../desired/names.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
-import { isAlreadyExists, isConflict, isNotFound } from "../../../kube/errors.ts";
+import { isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import type { Decision, FirstStartStep } from "../../../plan/decision.ts";
-import { FOR_A_POD } from "../../../plan/keys/first-start.ts";
+import type { FirstStartStep } from "../../../plan/actions.ts";
+import type { Decision } from "../../../plan/decision.ts";
 import { usesSigner } from "../../../plan/signers/signer-state.ts";
-import { contextOf, type NetworkView } from "../../shared/build.ts";
+import type { NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
-import { releasePod } from "../../shared/release-pod.ts";
 
 const PARALLEL = 16;
 
 /** The object has changed since the plan saw it, so the next reconcile decides again. */
 function unlessOutdated(error: unknown): void {
-  if (!isConflict(error) && !isNotFound(error) && !isAlreadyExists(error)) throw error;
+  if (!isConflict(error) && !isNotFound(error)) throw error;
 }
 
 export async function grantFirstStarts(
@@ -30,50 +28,26 @@ export async function grantFirstStarts(
   { firstStarts }: Decision,
 ): Promise<void> {
   await eachLimited(firstStarts, PARALLEL, (step) =>
-    takeStep(options, view, step).catch(unlessOutdated),
+    grant(options, view, step).catch(unlessOutdated),
   );
-}
-
-async function takeStep(
-  options: ReconcileOptions,
-  view: NetworkView,
-  step: FirstStartStep,
-): Promise<void> {
-  const { member, claim } =
-    view.facts.members.find((each) => each.member.name === step.member) ?? {};
-  const config = view.workloads.get(step.member)?.config;
-  if (member === undefined || claim === undefined || config === undefined) return;
-  switch (step.kind) {
-    case "Grant":
-      return await grant(options, view, member, step.nonce);
-    case "Stop":
-      return await recordRecipient(options, view, member, FOR_A_POD);
-    case "CreatePod": {
-      const pod = firstStartPod(contextOf(options, view), member, { claimUid: claim.uid, config });
-      await options.http.create(KINDS.Pod, pod);
-      return;
-    }
-    case "ReleasePod":
-      await recordRecipient(options, view, member, step.pod.uid);
-      await releasePod(options, view, step.pod);
-      logGrant(options, view, member);
-  }
 }
 
 async function grant(
   options: ReconcileOptions,
   view: NetworkView,
-  member: Member,
-  nonce: string,
+  step: FirstStartStep,
 ): Promise<void> {
+  const { member: name, nonce } = step;
+  const subject = view.facts.members.find((each) => each.member.name === name);
+  if (subject === undefined || !view.workloads.has(name)) return;
+  const { member } = subject;
   const { collector, custody } = options;
   // The only grant must not go to a process that has ended since its last response.
   const status = await collector.statusNow(view.key, member.name);
   if (status?.firstStartNonce !== nonce) return;
   using keys = await custody.open(view.facts.network, member);
-  const isRemote = view.facts.members.some((each) => each.member === member && usesSigner(each));
   // The token is derived from a secret that the node has.
-  const key = isRemote ? keys?.node : keys?.validator;
+  const key = usesSigner(subject) ? keys?.node : keys?.validator;
   if (key === undefined || !("seed" in key)) return;
   const token = firstStartToken(key.seed, { genesisHash: status.genesisHash, nonce });
   await recordRecipient(options, view, member, nonce);
@@ -99,18 +73,30 @@ function logGrant({ actionLog }: ReconcileOptions, { key }: NetworkView, { name 
   actionLog.did("granted the first start", { network: key, member: name, reason });
 }
 
-/** Removes the pods that the plan names. One with `--init` that must run until its turn is kept out of backups. */
-export async function removeFirstStartPods(
+export async function removeRestoredPods(
   { http, actionLog }: ReconcileOptions,
-  { key, facts: { network, members }, live }: NetworkView,
+  { key, facts: { network } }: NetworkView,
   { removePods }: Decision,
 ): Promise<void> {
   const { namespace } = network;
   await eachLimited(removePods, PARALLEL, async ({ name, uid }) => {
     await http.evict({ namespace, name }, { uid }).catch(unlessOutdated);
-    const reason = "it has done its work, or must not run";
+    const reason = "it was restored, and must not run";
     actionLog.did("removed a pod", { network: key, object: `Pod ${name}`, reason });
   });
+}
+
+/** A pod with `--init` that must run until its turn in a rollout is kept out of backups. */
+export async function labelInitPods(
+  { http }: ReconcileOptions,
+  {
+    facts: {
+      network: { namespace },
+      members,
+    },
+    live,
+  }: NetworkView,
+): Promise<void> {
   const unlabelled = members
     .flatMap(({ pod }) => (pod?.hasInit === true ? [pod.name] : []))
     .filter((name) => {

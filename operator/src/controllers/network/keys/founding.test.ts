@@ -394,10 +394,7 @@ it("a party without the admission key waits for an admission when it scales", as
   await north.apply();
   await found("east");
   await north.patch({ validators: { replicas: 2 } });
-  for (let i = 0; i < 12; i++) {
-    north.bench.cluster.turn();
-    await north.bench.reconcile();
-  }
+  await north.bench.turns(12);
   expect(north.bench.condition("ScaleRefused").reason).toBe("AwaitingAdmission");
   expect(isFirstStart(north.bench, "val-1")).toBe(false);
 });

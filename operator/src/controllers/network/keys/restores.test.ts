@@ -1,4 +1,4 @@
-// Random losses and restores (test/model/restore-world.ts). The benchmark operator.restores runs many more, and checks
+// Random losses and restores (test/model/restore-world.ts). e2e/release/operator-models.test.ts runs many more, and checks
 // that the model notices planted faults.
 
 import { it } from "vitest";

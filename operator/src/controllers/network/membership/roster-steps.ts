@@ -22,7 +22,7 @@ import { TerminalError } from "../../../kube/controller/controller.ts";
 import { isConflict } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
-import type { ScaleStep } from "../../../plan/decision.ts";
+import type { ScaleStep } from "../../../plan/actions.ts";
 import { importsKeys } from "../../../plan/keys/imported.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { deleteClaim, unlessGone, wouldLoseClaim } from "../../shared/guards.ts";

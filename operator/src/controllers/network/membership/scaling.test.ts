@@ -49,7 +49,6 @@ describe("kubectl scale", () => {
     expect(chain().voters).toHaveLength(6);
     expect(statusOf().validators).toEqual({
       active: 6,
-      replicas: 6,
       ready: 6,
       updated: 6,
       summary: "6/6",

@@ -21,7 +21,7 @@ export async function approveRules(
 ): Promise<void> {
   const { network, members } = view.facts;
   const rules = wantedRules(view.facts);
-  const member = members.find((each) => each.member.name === decision.rules?.approver)?.member;
+  const member = members.find((each) => each.member.name === decision.approveRules)?.member;
   if (rules === undefined || member === undefined) return;
   const client = options.collector.clientOf(view.key);
   if (client === undefined || !(await isStillWanted(options, view))) return;

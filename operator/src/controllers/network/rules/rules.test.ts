@@ -28,18 +28,11 @@ afterEach(() => bench.close());
 
 const apply = (spec: Spec) => bench.applyNetwork({ spec: { upgrade: { canary: 0 }, ...spec } });
 
-async function beats(count: number): Promise<void> {
-  for (let i = 0; i < count; i++) {
-    bench.cluster.turn();
-    await bench.reconcile();
-  }
-}
-
 /** Returns the reason of Progressing. */
 async function settle(spec: Spec): Promise<string> {
   apply(spec);
   await bench.settle();
-  await beats(2);
+  await bench.turns(2);
   return bench.condition("Progressing").reason;
 }
 
@@ -83,18 +76,18 @@ describe("a new genesis", () => {
     bench.fake.admission = ({ metadata }) =>
       metadata.name?.includes("-check-") ? "minimum cpu usage per Container is 50m" : undefined;
     apply(spec);
-    await beats(6);
+    await bench.turns(6);
     expect(genesis()).toBeUndefined();
     expect(bench.condition("Stalled").message).toContain("Set spec.rules.version");
     apply({ ...spec, ...V2 });
-    await beats(6);
+    await bench.turns(6);
     expect(genesis()).toContain('"rulesVersion": 2');
   });
 
   it("waits for an image that can be pulled and has the spec's version", async () => {
     bench.cluster.brokenTags.add("typo");
     apply(imageOf("typo"));
-    await beats(4);
+    await bench.turns(4);
     expect([genesis(), message()]).toEqual([
       undefined,
       expect.stringContaining("ImagePullBackOff"),
@@ -125,11 +118,11 @@ describe("a chain of version 1", () => {
     const fullNodes = [{ name: "rpc", replicas: 1 }];
     await settle({ ...imageOf("old"), fullNodes });
     apply({ ...imageOf("old"), fullNodes, ...V2 });
-    await beats(3);
+    await bench.turns(3);
     expect(bench.condition("Progressing").reason).toBe("AwaitingSupport");
     expect(rules()?.waiting).toContain("5 members lack");
     apply({ fullNodes, ...V2 });
-    for (let i = 0; i < 99 && paid() === 0; i++) await beats(1);
+    for (let i = 0; i < 99 && paid() === 0; i++) await bench.turns(1);
     expect([bench.cluster.evicted.length, paid()]).toEqual([5, 1]);
     bench.restart();
     for (let i = 0; i < 3; i++) await bench.reconcile();
@@ -163,7 +156,7 @@ describe("a chain of version 1", () => {
     await settle({ chain, rules: { version: 1 } });
     expect(rules()).toMatchObject({ version: 1, hasVotes: false });
     apply({ chain, ...V2 });
-    await beats(14);
+    await bench.turns(14);
     expect([paid(), rules()?.proposal?.missing]).toEqual([4, 1]);
     expect(bench.condition("Progressing").reason).toBe("AwaitingApprovals");
     expect(message()).toContain(`governance approve ${rules()?.proposal?.id}`);
@@ -176,7 +169,7 @@ describe("an old manifest of a Mainnet", () => {
 
   async function rollBack(old: object, current: object): Promise<string> {
     await startFundedMainnet(bench, withRules(old));
-    await beats(2);
+    await bench.turns(2);
     expect(await settle(fundedMainnet(withRules(current)))).toBe("Complete");
     bench.restart();
     return await settle(fundedMainnet(withRules(old)));
@@ -193,7 +186,7 @@ describe("an old manifest of a Mainnet", () => {
     expect([await rollBack(old, current), paid()]).toEqual(["RulesRefused", 3]);
     expect(message()).toContain("set a new spec.rules.activationHeight");
     apply(fundedMainnet(withRules({ ...old, activationHeight: 9_000 })));
-    await beats(10);
+    await bench.turns(10);
     expect(bench.condition("Progressing").reason).toBe("AwaitingActivation");
   });
 
@@ -239,7 +232,7 @@ describe("a chain of version 2", () => {
     // As if others had cast the last vote.
     apply(withFee("0.5"));
     bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status }));
-    await beats(4);
+    await bench.turns(4);
     expect([paid(), message()]).toEqual([9, expect.stringContaining("overruled")]);
   });
 
@@ -268,7 +261,7 @@ describe("a chain of version 2", () => {
       rules: { version: NEWEST_RULES + 1, activationHeight: 9_000 },
     };
     apply(spec);
-    await beats(10);
+    await bench.turns(10);
     expect(bench.condition("Progressing").reason).toBe("AwaitingActivation");
     expect([rules()?.scheduled, paid()]).toEqual([{ version: NEWEST_RULES + 1, height: 9_000 }, 3]);
     // As if the vote had overtaken the end of the upgrade, which then fails.

@@ -412,23 +412,18 @@ describe("a move", () => {
     expectHealthy();
   });
 
-  it("stops no validator for an image without the signer", async () => {
-    signers.oldTags.add("old");
+  it("stops no validator for a signer that crashes", async () => {
+    signers.crashingTags.add("old");
     await apply(withTag("old"));
     bench.applyNetwork({ spec: { ...FILES, ...withTag("old") } });
     await tasks.turns(10);
-    expect(bench.condition("Ready")).toMatchObject({
-      reason: "ImageTooOld",
-      message: expect.stringContaining("timed signer"),
-    });
+    bench.elapse(60_000);
+    await tasks.turns(3);
+    expect(bench.condition("Ready").message).toContain("has crashed");
     expect(bench.cluster.evicted).toEqual([]);
     await apply({ ...FILES, ...withTag("new") });
     expect(status().signers?.inUse).toBe(4);
     expectHealthy();
-    bench.cluster.evicted.length = 0;
-    await apply({ ...FILES, ...withTag("old") });
-    expect(bench.condition("Progressing").message).toContain("has no `timed signer`");
-    expect(bench.cluster.evicted).toEqual([]);
   });
 });
 

@@ -1,4 +1,4 @@
-/** Carries out what plan/signers/signers.ts has decided. Nothing here deletes a key, in a Secret or in Vault. */
+/** Carries out what plan/signers/propose.ts has decided. Nothing here deletes a key, in a Secret or in Vault. */
 
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { NODE_KEY_FILE } from "../../../desired/keys/keys-secret.ts";
@@ -23,7 +23,8 @@ import { podFactsOf } from "../../../observe/object-facts.ts";
 import { signerTargetOf } from "../../../observe/signers/signer-admin.ts";
 import { signerFactsOf } from "../../../observe/signers/signer-facts.ts";
 import { type ChildKind, SIGNER_KINDS } from "../../../observe/stores.ts";
-import type { PodFacts, SignerFacts } from "../../../plan/facts.ts";
+import type { SignerFacts } from "../../../plan/facts.ts";
+import type { PodFacts } from "../../../plan/pod-facts.ts";
 import { isSignerOutdated, isSignerWritten } from "../../../plan/signers/signer-state.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { comparedSigner } from "../../shared/build-signers.ts";

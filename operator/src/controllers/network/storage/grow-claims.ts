@@ -15,7 +15,7 @@ export async function growClaims(
   { decision, object, refusals }: Work,
 ): Promise<void> {
   const { name: network, namespace } = facts.network;
-  for (const { member, size } of decision.storage?.grow ?? []) {
+  for (const { member, size } of decision.growClaims) {
     const name = claimName(network, member);
     // The version makes sure that no step is taken twice from a stale cache.
     const { uid, resourceVersion } = live.claims.get(name)?.metadata ?? {};

@@ -99,13 +99,6 @@ it("takes a full node that has stopped at the height out of its budget", async (
   expect([...budgets].map((spec) => spec.includes('"rpc-0"'))).toEqual([false, true]);
 });
 
-it("restarts nobody if the old image cannot stop at a height", async () => {
-  bench.cluster.tagsWithoutStop.add("1.4.0");
-  expect(await upgrade("2.0.0", height() + 60)).toBe("PreparationFailed");
-  expect(bench.condition("Progressing").message).toContain("First roll out a version that knows");
-  expect(bench.cluster.evicted).toEqual([]);
-});
-
 it("starts nobody if the network is applied again, and nothing shows the height", async () => {
   const image = { repository: "registry.example/timed", tag: "2.0.0" };
   const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};

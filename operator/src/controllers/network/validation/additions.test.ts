@@ -1,6 +1,6 @@
 // Settings and added parts of a running network: a good change is rolled out, and a bad one restarts nobody.
 
-import { NodeConfigSchema } from "@timecoin/sdk/node/config";
+import { NodeConfigSchema } from "@timecoin/runtime/daemon/config";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse } from "yaml";
 import { GRANTED } from "../../../../test/kube-harness.ts";

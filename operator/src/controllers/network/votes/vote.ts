@@ -5,8 +5,8 @@ import type { MemberChange } from "@timecoin/protocol/types/member-votes";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { signingKeysOf } from "../../../observe/keys/signing-keys.ts";
-import type { VoteStep } from "../../../plan/decision.ts";
-import { stepText } from "../../../plan/votes/votes.ts";
+import type { VoteStep } from "../../../plan/actions.ts";
+import { describeVoteStep } from "../../../plan/votes/propose.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { sendMemberVote } from "../../shared/member-requests.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
@@ -20,7 +20,7 @@ export async function voteOnMember(
   view: NetworkView,
   { decision, object }: Work,
 ): Promise<void> {
-  const step = decision.votes?.step;
+  const step = decision.revokeUnsafeVote ?? decision.voteOnMember;
   const member = view.facts.members.find((each) => each.member.name === step?.voter)?.member;
   const client = options.collector.clientOf(view.key);
   if (step === undefined || member === undefined || client === undefined) return;
@@ -41,7 +41,7 @@ export async function voteOnMember(
       type: "Normal",
       reason: approves ? "MemberApproved" : "ApprovalRevoked",
       action: "Vote",
-      note: `${stepText(step)}: transaction ${txid}`,
+      note: `${describeVoteStep(step)}: transaction ${txid}`,
     });
   } catch (error) {
     throw withTreasuryAdvice(view.facts, treasury, error);

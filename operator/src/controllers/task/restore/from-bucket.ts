@@ -33,7 +33,7 @@ import type {
 import { checkJob, claimJob, jobName, runJobs } from "../jobs.ts";
 import { planForMember } from "../member-plan.ts";
 import { beforeWork, type Subjects, starting, withSubjects, worked } from "../member-steps.ts";
-import { aborted, failed, refused, running } from "../states.ts";
+import { aborted, failed, howToGiveUp, refused, running } from "../states.ts";
 import { bucketWorkerPod } from "./bucket-pod.ts";
 import { countCopies } from "./copies.ts";
 import { type RestoreFindings, restoreOf, restoreOfAll } from "./plan.ts";
@@ -137,7 +137,7 @@ function whyTooShort(
   const isRunning = quorateState(facts, healthOf(facts)).status === "True";
   if (shipped === undefined || backupId !== undefined || isRunning) return undefined;
   return shipped.height > height && shipped.blockTime >= blockTime
-    ? `backup ${id} ends at block ${height}, and blocks were shipped up to ${shipped.height}. Use a node image of 0.3.0 or newer, name a newer backup in backupId, ${orElse}`
+    ? `backup ${id} ends at block ${height}, and blocks were shipped up to ${shipped.height}. Name a newer backup in backupId, ${orElse}`
     : undefined;
 }
 
@@ -161,7 +161,7 @@ function copying(input: Input, subjects: Subjects): Step {
   const jobs = subjects.map((subject) => claimJob(task, subject));
   const step = runJobs(input, "CopyFromBucket", jobs, (cause, { name }) =>
     failed(
-      `${endOf(findings.pods, name)?.failure?.message ?? cause}. To try again, delete pod ${name}. To give up, delete task ${task.name}`,
+      `${endOf(findings.pods, name)?.failure?.message ?? cause}. To try again, delete pod ${name}${howToGiveUp(task)}`,
     ),
   );
   if (step !== undefined) return step;

@@ -50,8 +50,6 @@ export function rotationOf({ facts, findings, subject }: MemberInput<RotationFin
   const { keys, membership } = facts.network.spec.validators;
   if (keys.source === "Import" || membership.mode === "Manual") return refused(manualSteps(after));
   if (own === undefined) return waiting(`${name} must respond first`);
-  if (own.nextKey === undefined)
-    return refused(`the image of ${name} is too old to hold two keys. Upgrade the network first`);
   if (treasuryFault !== undefined)
     return waiting(`the treasury pays for the change of the key. ${treasuryFault}`);
   return {

@@ -1,6 +1,6 @@
 /** Reads what a task that ends a chain needs: the names that it will use, and the output of its pods. */
 
-import { StateSummarySchema } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { StateSummarySchema } from "@timecoin/protocol/genesis/inherited-state";
 import { genesisName, lastStateName } from "../../../desired/names.ts";
 import { CONTAINER_NAME } from "../../../desired/task/one-shot-pod.ts";
 import { KubeError } from "../../../kube/errors.ts";

@@ -3,7 +3,7 @@
  * running member. Pure.
  */
 
-import type { StateSummary } from "@timecoin/protocol/internal/genesis/inherited-state";
+import type { StateSummary } from "@timecoin/protocol/genesis/inherited-state";
 import type { SuccessorSpec } from "../../../api/task.ts";
 import { counted, noSuchMember } from "../../../api/wording.ts";
 import { hasFaultInjection } from "../../../desired/keys/chaos-secret.ts";

@@ -3,7 +3,7 @@
  * change is the last one, the creation of a ConfigMap. Before that it can abort, and the members start again.
  */
 
-import type { StateSummary } from "@timecoin/protocol/internal/genesis/inherited-state";
+import type { StateSummary } from "@timecoin/protocol/genesis/inherited-state";
 import type { Manifest } from "../../../api/manifest.ts";
 import type { SuccessorSpec, TaskPlan } from "../../../api/task.ts";
 import { isHeldByTask } from "../../../api/task-permit.ts";

@@ -1,16 +1,18 @@
-/** Adds what concerns the disks to a decision: the claims to expand, the full nodes to keep, and two conditions. */
+/** Proposes which claims grow, decides which removed full nodes stay, and reports full disks and blocks at risk. */
 
 import { isRestoreOpen } from "../../api/backup-spec.ts";
 import type { ConditionState } from "../../api/condition.ts";
 import { advice, nextStep } from "../../api/next-steps.ts";
 import { named } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/storage/retention.ts";
-import type { Decision } from "../decision.ts";
+import type { Proposal } from "../decision.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
+import { listNames } from "../facts.ts";
 import { DISK_GUIDE, hasFullDisk } from "../health/failing.ts";
 import { provenOf } from "../health/trusted-block.ts";
 import { mayHaveForeignClaims } from "../keys/custody.ts";
 import { outdatedMembers } from "../permits/rollout.ts";
+import type { Situation } from "../situation.ts";
 import {
   archivedHeight,
   keepsAllBlocks,
@@ -22,22 +24,19 @@ import {
 import { expansionFailure, growthOf, whyNoGrowth } from "./growth.ts";
 import { unfinishedMove } from "./transfer.ts";
 
-export function withStorage(facts: Facts, decision: Decision): Decision {
+export function proposeStorage({ facts }: Situation): Proposal {
   const grow = mayHaveForeignClaims(facts)
     ? []
     : facts.members.flatMap((each) => growthOf(facts, each) ?? []);
   const keepsRemoved = mustKeepRemoved(facts);
   const risk =
     moveRisk(facts) ?? expansionRisk(facts) ?? copyRisk(facts, keepsRemoved) ?? lowDisk(facts);
-  const findings = { diskFull: diskFull(facts), storageRisk: risk };
   return {
-    ...decision,
-    storage: { grow, keepsRemoved, status: storageStatusOf(facts) },
-    findings: { ...decision.findings, ...findings },
+    actions: { growClaims: grow, limitPruning: true },
+    state: { storage: { keepsRemoved, status: storageStatusOf(facts) } },
+    findings: { diskFull: diskFull(facts), storageRisk: risk },
   };
 }
-
-const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
 const atRisk = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "True",
@@ -50,7 +49,7 @@ function diskFull(facts: Facts): ConditionState | undefined {
   const [first] = full;
   if (first === undefined) return undefined;
   const growth = whyNoGrowth(facts, first) ?? "its claim is expanded";
-  const who = named(namesOf(full), "has a full disk", "have full disks");
+  const who = named(listNames(full), "has a full disk", "have full disks");
   return atRisk("DiskFull", `${who} (${first.member.name}: ${growth}). See ${DISK_GUIDE}`);
 }
 
@@ -64,7 +63,8 @@ function expansionRisk(facts: Facts): ConditionState | undefined {
     (each) => expansionFailure(facts, each) !== undefined,
   );
   if (first === undefined) return undefined;
-  const more = others.length === 0 ? "" : `. ${named(namesOf(others), "is", "are")} also affected`;
+  const more =
+    others.length === 0 ? "" : `. ${named(listNames(others), "is", "are")} also affected`;
   const target = { member: first.member.name };
   return {
     status: "True",
@@ -84,7 +84,7 @@ function holdText(facts: Facts): string {
   );
   return pruning.length === 0
     ? "no member prunes"
-    : `pruning is to stop, but ${named(namesOf(pruning), "needs", "need")} a restart first`;
+    : `pruning is to stop, but ${named(listNames(pruning), "needs", "need")} a restart first`;
 }
 
 function copyRisk(facts: Facts, keepsRemoved: boolean): ConditionState | undefined {
@@ -143,6 +143,6 @@ function lowDisk(facts: Facts): ConditionState | undefined {
   const [first] = low;
   if (first === undefined) return undefined;
   const detail = `${first.member.name}: ${first.node?.status.disk?.summary}, and ${whyNoGrowth(facts, first)}`;
-  const who = named(namesOf(low), "is", "are");
+  const who = named(listNames(low), "is", "are");
   return atRisk("DiskLow", `${who} running out of space (${detail}). See ${DISK_GUIDE}`);
 }

@@ -9,55 +9,32 @@
 import { isRestoreOpen } from "../../api/backup-spec.ts";
 import { VALIDATOR_GROUP } from "../../api/group-spec.ts";
 import { createsKeysInVault } from "../../desired/signers/vault-key.ts";
-import type { Decision, Findings, SignersDecision } from "../decision.ts";
-import { type Facts, type MemberFacts, RECENT_MS, STALE_MS } from "../facts.ts";
+import type { SignersDecision } from "../actions.ts";
+import type { Proposal } from "../decision.ts";
+import { type Facts, listNames, type MemberFacts, RECENT_MS, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
-import { canEverStopOne } from "../health/quorum.ts";
-import { isAtRisk } from "../keys/at-risk.ts";
+import { BUSY_MS } from "../pace.ts";
+import type { Situation } from "../situation.ts";
 import { hasNeverStarted } from "../validation/spec-checks.ts";
-import {
-  dependsOnSigner,
-  isInVault,
-  isSignerOutdated,
-  isSignerWritten,
-  signerHasKey,
-  signerTrouble,
-  usesSigner,
-} from "./signer-state.ts";
+import { isKeyGoing, isUnused } from "./evictions.ts";
+import { isInVault, signerHasKey, signerTrouble, usesSigner } from "./signer-state.ts";
 
-const BUSY_MS = 1_000;
-
-export function withSigners(facts: Facts, decision: Decision): Decision {
+export function proposeSigners(situation: Situation): Proposal {
+  const { facts, scaling, signersToEvict } = situation;
   const subjects = facts.members.filter(({ signer }) => signer !== undefined);
-  if (subjects.length === 0 && facts.otherSigners === undefined) return decision;
-  const findings = withTroubles(facts, decision.findings);
-  const isRefused = findings.specFault !== undefined;
+  if (subjects.length === 0 && facts.otherSigners === undefined) return {};
+  const isRefused = situation.specFault !== undefined;
   const isAsked = facts.network.spec.validators.signer !== undefined;
-  const namesOf = (holds: (each: MemberFacts) => boolean) =>
-    subjects.filter(holds).map(({ member }) => member.name);
-  const isFree = (each: MemberFacts) =>
-    !isRefused && !dependsOnSigner(each) && !isAtRisk(facts, each) && !isKeyGoing(each);
+  const namesOf = (holds: (each: MemberFacts) => boolean) => listNames(subjects.filter(holds));
   const mayWrite = (each: MemberFacts) =>
-    (each.signer?.workload === undefined && !isRefused) ||
-    isFree(each) ||
+    (!isRefused && (each.signer?.workload === undefined || isUnused(facts, each))) ||
     (followsNode(each) && !isKeyGoing(each));
-  // No permit is ever granted there. The user has replaced the node's pod, and so has chosen this moment.
-  const isByHand = (each: MemberFacts) =>
-    !canEverStopOne(decision.health.total) &&
-    !isAtRisk(facts, each) &&
-    each.pod?.templateHash === each.wanted?.templateHash &&
-    each.signer?.pod?.templateHash !== "";
   const signers: SignersDecision = {
     keep: namesOf((each) => isAsked && (!isRefused || each.signer?.workload !== undefined)),
     applyWorkloads: namesOf(
       (each) => isUnwritten(each) && mayWrite(each) && !awaitsNode(facts, each),
     ),
-    evict: namesOf(
-      (each) =>
-        isSignerOutdated(each.signer) &&
-        isSignerWritten(each.signer) &&
-        (isFree(each) || isByHand(each)),
-    ),
+    evict: signersToEvict,
     serve: namesOf(
       (each) => validResponse(facts, each, STALE_MS)?.signerProblem?.code === "SIGNER_OTHER_CHAIN",
     ),
@@ -71,22 +48,15 @@ export function withSigners(facts: Facts, decision: Decision): Decision {
     ),
     remove: isRefused
       ? []
-      : [...namesOf((each) => !isAsked && hasMovedBack(each)), ...formerSigners(facts, decision)],
+      : [
+          ...namesOf((each) => !isAsked && hasMovedBack(each)),
+          ...findFormerSigners(facts, scaling.progress !== undefined),
+        ],
   };
-  const requeueAfterMs = signers.evict.length > 0 ? BUSY_MS : decision.requeueAfterMs;
-  // The budget of a network that can spare no validator would refuse these evictions.
-  const withoutVote = [
-    ...new Set([
-      ...decision.budget.withoutVote,
-      ...namesOf((each) => signers.evict.includes(each.member.name) && dependsOnSigner(each)),
-    ]),
-  ];
   return {
-    ...decision,
-    signers,
-    findings,
-    requeueAfterMs,
-    budget: { ...decision.budget, withoutVote },
+    actions: { signers },
+    findings: situation.causes === undefined ? {} : { signerTroubles: describeTroubles(facts) },
+    requeueAfterMs: signersToEvict.length > 0 ? BUSY_MS : undefined,
   };
 }
 
@@ -103,10 +73,6 @@ const awaitsNode = ({ network }: Facts, { signer, pod }: MemberFacts): boolean =
 const followsNode = ({ workload, wanted }: MemberFacts): boolean =>
   wanted !== undefined && workload?.intent === wanted.intent;
 
-/** The signer's pod may then have the last copy, even if the node has no pod. */
-const isKeyGoing = ({ identity }: MemberFacts): boolean =>
-  identity.state === "Present" && identity.deleting === true;
-
 const hasMovedBack = (subject: MemberFacts): boolean =>
   subject.identity.state === "Present" &&
   !isInVault(subject.identity) &&
@@ -115,7 +81,7 @@ const hasMovedBack = (subject: MemberFacts): boolean =>
   subject.workload?.usesSigner !== true;
 
 /** Without the roster, a validator that has joined would look like a former one. */
-function formerSigners(facts: Facts, { isScaling }: Decision): readonly string[] {
+function findFormerSigners(facts: Facts, isScaling: boolean): readonly string[] {
   const { genesis, network, otherSigners } = facts;
   const names = [...(otherSigners?.keys() ?? [])];
   if (genesis.state !== "Present") return hasNeverStarted(facts) ? names : [];
@@ -137,23 +103,9 @@ function isStranded(facts: Facts, subject: MemberFacts): boolean {
   );
 }
 
-function withTroubles(facts: Facts, findings: Findings): Findings {
-  const { causes } = findings;
-  if (causes === undefined) return findings;
-  const signers = [
-    ...facts.members.flatMap((each) => signerTrouble(facts, each.member.name, each) ?? []),
-    ...[...(facts.otherSigners ?? [])].flatMap(
-      ([name, signer]) => signerTrouble(facts, name, { signer }) ?? [],
-    ),
-  ];
-  const old = facts.members.find(({ signer }) => signer?.pod?.lacksCommand === true);
-  const message =
-    old && findings.upgrade === undefined ? signerTrouble(facts, old.member.name, old) : undefined;
-  return {
-    ...findings,
-    causes: { ...causes, signers },
-    ...(message !== undefined && {
-      imageTooOld: { status: "False", reason: "ImageTooOld", message },
-    }),
-  };
-}
+const describeTroubles = (facts: Facts): readonly string[] => [
+  ...facts.members.flatMap((each) => signerTrouble(facts, each.member.name, each) ?? []),
+  ...[...(facts.otherSigners ?? [])].flatMap(
+    ([name, signer]) => signerTrouble(facts, name, { signer }) ?? [],
+  ),
+];
