@@ -1,10 +1,10 @@
 import { join, relative } from "node:path";
+import { testSeed } from "@timecoin/protocol/test/seed";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { BUNDLES } from "./scripts/bundle-for-tests.ts";
-import { PROJECTS, type Project, TIERS } from "./scripts/test-runner/projects.ts";
-import { testSeed } from "./scripts/test-runner/seed.ts";
-import { startRank, testFiles } from "./scripts/test-runner/tiers.ts";
+import { BUNDLES } from "./tools/test-runner/bundle-for-tests.ts";
+import { PROJECTS, type Project, TIERS } from "./tools/test-runner/projects.ts";
+import { startRank, testFiles } from "./tools/test-runner/tiers.ts";
 
 // One project for each level (docs/design/tests.md#levels), so that what a level needs is known before it runs. A
 // timeout detects a hang, not a slow machine: each is many times what its slowest test takes.
@@ -37,8 +37,12 @@ const project = (name: Project, testTimeout: number, options: object) => ({
 /** The files of a worker share the cluster's setup. A poll costs a request, or even a kubectl process. */
 const ON_CLUSTER = { isolate: false, expect: { poll: { timeout: 60_000, interval: 500 } } };
 
+/** A file of e2e/release uses all cores, and logs its progress. Its steps have timeouts of their own. */
+const LONG = { ...ALONE, disableConsoleIntercept: true };
+const RELEASE_TIMEOUT_MS = 6 * 3_600_000;
+
 const BUNDLED = {
-  globalSetup: "scripts/bundle-for-tests.ts",
+  globalSetup: "tools/test-runner/bundle-for-tests.ts",
   env: { E2E_BUNDLES: BUNDLES },
 };
 
@@ -63,8 +67,8 @@ export default defineConfig({
       NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/tests"),
       TEST_SEED: `${testSeed()}`,
     },
-    globalSetup: "scripts/test-runner/print-seed.ts",
-    setupFiles: "scripts/test-runner/apply-seed.ts",
+    globalSetup: "tools/test-runner/print-seed.ts",
+    setupFiles: "tools/test-runner/apply-seed.ts",
     sequence: { sequencer: LongestFirst },
     expect: { poll: { timeout: 60_000 } },
     // Process and cluster tests mostly wait for blocks and for Kubernetes, so some run side by side.
@@ -79,6 +83,8 @@ export default defineConfig({
       // The CPU requests of their pods limit the workers on a cluster (e2e/cluster/README.md).
       project("cluster", 1_800_000, { ...ON_CLUSTER, ...BUNDLED, maxWorkers: 3 }),
       project("api-server", 900_000, ON_CLUSTER),
+      project("release-simulated", RELEASE_TIMEOUT_MS, LONG),
+      project("release", RELEASE_TIMEOUT_MS, { ...LONG, setupFiles: ["e2e/release/setup.ts"] }),
     ],
   },
 });

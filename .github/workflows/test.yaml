@@ -4,6 +4,9 @@ on:
   pull_request:
   push:
     branches: [main]
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
   workflow_call:
 
 permissions:
@@ -65,27 +68,36 @@ jobs:
           path: ~/.cache/timecoin/logs
           include-hidden-files: true
 
-  # The short form of cluster.production needs a kind cluster with three workers, so it has a machine of its own.
-  production:
+  # The files of e2e/release take hours, so they run for a release and once a week, and not for each change.
+  release:
+    if: github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 330
     steps:
       - uses: actions/checkout@v5
         with:
+          # Some tests build the previous release.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
           node-version: 24
           cache: npm
+      # For Velero, Flux and Chaos Mesh.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
       # Micromamba fetches Vault and SeaweedFS.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: npm run benchmarks -- --small cluster.production
+      # The two named packages are for install-guide.test.ts.
+      - run: .ci/install-packages docker-registry skopeo
+      - run: npm run test:release -- --levels release
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: logs-production
+          name: logs-release
           path: ~/.cache/timecoin/logs
           include-hidden-files: true

@@ -11,7 +11,7 @@ export interface Measurement {
   readonly figures: readonly Figure[];
   /** What a reader needs to follow up a missed target. It is printed, and not recorded. */
   readonly detail?: string;
-  /** Recorded with the figures, so that `npm run bench -- --append` can add runs to them. */
+  /** Recorded with the figures, so that `node e2e/bench/comparison.ts --append` can add runs to them. */
   readonly samples?: Samples;
   /** The points of its curves. They are recorded, and the chart is drawn from them. */
   readonly points?: readonly Point[];
@@ -19,29 +19,26 @@ export interface Measurement {
   readonly tables?: Readonly<Record<string, readonly object[]>>;
 }
 
-/** A fault that was planted, and a figure that the benchmark's own code then took. It must miss its target. */
-export interface Control {
-  readonly fault: string;
-  readonly figure: Figure;
-}
-
-/** The result of a small form: the benchmark's own code with the least work that reaches all of it, and a control. */
-export interface SmallRun extends Measurement {
-  readonly control: Control;
-}
-
 /** Prints a line of what a benchmark does. */
 export type Say = (line: string) => void;
 
 /** The part of a long benchmark to run. A benchmark ignores what does not apply to it. */
 export interface Selection {
-  /** The name that was typed. An alias may select a part. */
-  readonly name?: string | undefined;
   readonly validators?: readonly number[] | undefined;
   readonly repeats?: number | undefined;
+  /** A commit that replaces the baseline of perf.builds. */
+  readonly beside?: string | undefined;
+  /** The first seed of a search. */
+  readonly seed?: number | undefined;
   /** One of `count` equal parts; `number` counts from 1. */
   readonly part?: { readonly number: number; readonly count: number } | undefined;
 }
+
+/** The items of one part, in their order. Together, the parts have each item once. */
+export const selectPart = <T>(
+  items: readonly T[],
+  { number, count }: Selection["part"] = { number: 1, count: 1 },
+): T[] => items.filter((_, index) => Math.floor((index * count) / items.length) === number - 1);
 
 /** The target of a benchmark that only reports a figure. It passes if it runs to its end. */
 export const NO_TARGET = "measured, without a bound";
@@ -53,12 +50,6 @@ export interface Benchmark {
   readonly what: string;
   /** At a scale below 1, a benchmark may do only that share of its work. */
   readonly measure: (say: Say, scale: number, selection?: Selection) => Promise<Measurement>;
-  /** Proves that it still runs and can fail. small-form.ts judges the result. */
-  readonly small: (say: Say) => Promise<SmallRun>;
-  /** Other names that run it, or a part of it. They record nothing. */
-  readonly aliases?: readonly string[];
-  /** Searches of the same kind with more cases. Each runs by its own name, and records nothing. */
-  readonly longForms?: readonly Benchmark[];
 }
 
 export const seconds = (ms: number): string =>

@@ -2,9 +2,9 @@
 // its start until its first link. The compile cache is warm, as in the image.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { withRunningDaemons } from "../tools/processes/compiled-daemon.ts";
-import type { LocalNetwork, LocalNode } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { withRunningDaemons } from "../harness/processes/compiled-daemon.ts";
+import type { LocalNetwork, LocalNode } from "../harness/processes/local-network.ts";
 import { type Benchmark, NO_TARGET } from "./benchmark.ts";
 import { median } from "./comparison/median.ts";
 import { total } from "./comparison/total.ts";
@@ -57,17 +57,10 @@ async function figuresOf(network: LocalNetwork, scale: number): Promise<readonly
 
 export const DAEMON_BENCHMARK: Benchmark = {
   name: "daemon.cpu",
-  aliases: ["daemon.start", "daemon.rest"],
   target: NO_TARGET,
   what: "CPU time of one daemon among four",
   measure: (_say, scale) =>
     withRunningDaemons(NO_BLOCKS, 0, async (network) => ({
       figures: await figuresOf(network, scale),
     })),
-  small: () =>
-    withRunningDaemons(NO_BLOCKS, 0, async (network) => {
-      const figures = await figuresOf(network, 0.02);
-      await network.node(0).end("SIGKILL");
-      return { figures, control: { fault: "a killed daemon", figure: runningFigure(network) } };
-    }),
 };

@@ -2,17 +2,11 @@
 
 import { existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { run } from "../tools/run-command.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { run } from "../../tools/programs/run-command.ts";
 
 const TIMEOUT = { timeoutMs: 120_000 };
 
-/** The oldest supported release (docs/compatibility.md). */
-export const RELEASE = "b1dcf56a";
-/** The last release whose first pods have `--init`. */
-export const RELEASE_WITH_INIT = "11f3838a";
-/** Version 0.2.0: the last release without rules version 3, and the baseline of the performance targets. */
-export const RELEASE_0_2 = "550f5675";
 /** Version 0.3.0, from which most users upgrade. */
 export const PREVIOUS_RELEASE = "afea4ea2";
 

@@ -10,7 +10,7 @@ export interface Figure {
   readonly target: string;
   readonly isMeasured: boolean;
   readonly isMet: boolean;
-  /** It depends on the machine's speed, memory or load. A small form measures it, but does not judge it. */
+  /** It depends on the machine's speed, memory or load. */
   readonly isTimed: boolean;
 }
 

@@ -8,14 +8,14 @@ import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { readText } from "@timecoin/runtime/local-files";
-import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import { run } from "../tools/run-command.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { compiledDaemon } from "../harness/processes/compiled-daemon.ts";
 import type { Benchmark, Say } from "./benchmark.ts";
 import { observerOf } from "./comparison/json-post.ts";
 import { loadFiguresOf } from "./comparison/load-figures.ts";
 import { median } from "./comparison/median.ts";
-import { OfferedLoad } from "./comparison/offered-load.ts";
+import { countFinal, OfferedLoad } from "./comparison/offered-load.ts";
 import { paymentsOn } from "./comparison/timecoin-api.ts";
 import { atLeast, atMost, check, exactly, type Figure, figure, timed } from "./figure.ts";
 
@@ -87,10 +87,9 @@ async function loadFigures(directory: string, validators: number, seconds: numbe
   const load = new OfferedLoad(urls, (await paymentsOn(network, urls, CHAINS)).prepare(count));
   const outcome = await load.send({ ...OFFER, txPerSec: TX_PER_SEC, seconds });
   const { finalPerSec, intervalMs, longestGapMs } = loadFiguresOf(outcome, 0);
-  const final = outcome.sent.filter(({ finalHeight }) => finalHeight !== undefined);
   const inSync = await nodesWithBlock(urls, await rpc<number>("getblockcount"));
   return [
-    figure("final payments", final.length, exactly(count)),
+    figure("final payments", countFinal(outcome), exactly(count)),
     timed("payments final each second", finalPerSec, atLeast(0.95 * TX_PER_SEC)),
     timed("mean time between blocks", intervalMs / 1_000, undefined, "s"),
     timed("longest gap", longestGapMs / 1_000, atMost(10), "s"),
@@ -124,10 +123,6 @@ export const LARGE_DEVNET_BENCHMARK: Benchmark = {
   what: "five starts of timed devnet -n 100, then 20 payments a second for 3 minutes",
   measure: async (say, scale, { repeats = Math.ceil(STARTS * scale) } = {}) => ({
     figures: await figuresOf(say, 100, repeats, Math.ceil(LOAD_SECONDS * scale)),
-  }),
-  small: async (say) => ({
-    figures: await figuresOf(say, 4, 2, 3),
-    control: { fault: "no validator", figure: cleanRuns([await startDevnet(say, 0)]) },
   }),
 };
 
@@ -208,12 +203,5 @@ export const SHARED_DEVNET_BENCHMARK: Benchmark = {
   what: "timed devnet -n 100 with and without --shared-processes, then a payment with -n 256; memory is PSS",
   measure: async (say, scale) => ({
     figures: await sharedFigures(say, Math.ceil(100 * scale), Math.ceil(MAX_VALIDATORS * scale)),
-  }),
-  small: async (say) => ({
-    figures: await sharedFigures(say, 4, 16),
-    control: {
-      fault: "nodes that share a process and must restart singly",
-      figure: cleanRuns([await startDevnet(say, 4, undefined, [...SHARED, "--restart"])]),
-    },
   }),
 };

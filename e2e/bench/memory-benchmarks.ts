@@ -1,10 +1,10 @@
 // net.memory: the resident memory of the largest of four daemons: after 1,000 blocks, while 40,000 signed payments are
 // sent to them as fast as they accept them, and while the same payments are sent to a halted chain.
 
-import { withRunningDaemons } from "../tools/processes/compiled-daemon.ts";
-import { allReach, type LocalNetwork } from "../tools/processes/local-network.ts";
-import { type Benchmark, type Say, type SmallRun } from "./benchmark.ts";
-import { OfferedLoad, type Outcome } from "./comparison/offered-load.ts";
+import { withRunningDaemons } from "../harness/processes/compiled-daemon.ts";
+import { allReach, type LocalNetwork } from "../harness/processes/local-network.ts";
+import { type Benchmark, type Measurement, type Say } from "./benchmark.ts";
+import { countFinal, OfferedLoad } from "./comparison/offered-load.ts";
 import { paymentsOn } from "./comparison/timecoin-api.ts";
 import { below, exactly, type Figure, figure, timed } from "./figure.ts";
 
@@ -20,9 +20,6 @@ export const largest = ({ nodes }: LocalNetwork, of: "residentMiB" | "peakReside
 /** A size of 0 means that the process has ended, or that the system has no /proc. */
 export const residentFigure = (name: string, mib: number): Figure =>
   timed(name, mib === 0 ? Number.NaN : (mib * 2 ** 20) / 1e6, below(500), "MB");
-
-export const finalIn = ({ sent }: Outcome): number =>
-  sent.filter(({ finalHeight }) => finalHeight !== undefined).length;
 
 /** Payments that do not depend on each other, for the first `entries` nodes. */
 async function loadOf(network: LocalNetwork, payments: number, entries: number) {
@@ -40,7 +37,7 @@ const underPayments = (size: number) =>
     );
     const offer = { mode: "window", size, seconds: WAIT_MS / 1_000, drainMs: WAIT_MS } as const;
     const outcome = await load.send(offer).finally(() => clearInterval(timer));
-    return { mib, final: finalIn(outcome) };
+    return { mib, final: countFinal(outcome) };
   });
 
 /** Two validators are down while the payments come, so the node admits all that it can. Then the chain continues. */
@@ -52,15 +49,15 @@ const whileHalted = (size: number, seconds: number) =>
     const [present, absent] = [network.nodes.slice(0, 2), network.nodes.slice(2)];
     for (const node of present) node.start();
     await allReach(present, 1, WAIT_MS);
-    const final = finalIn(await load.send({ mode: "window", size, seconds }));
+    await load.send({ mode: "window", size, seconds });
     const mib = largest(network, "peakResidentMiB");
     for (const node of absent) node.start();
     // Sends nothing more, and waits for what was admitted.
     await load.send({ mode: "window", size: 0, seconds: 0, drainMs: WAIT_MS });
-    return { mib, final, laterMiB: largest(network, "peakResidentMiB") };
+    return { mib, laterMiB: largest(network, "peakResidentMiB") };
   });
 
-async function measure(say: Say, scale: number): Promise<SmallRun> {
+async function measure(say: Say, scale: number): Promise<Measurement> {
   const [blocks, payments] = [Math.ceil(1_000 * scale), Math.ceil(40_000 * scale)];
   say(`${blocks} blocks`);
   const quietMiB = await withRunningDaemons(
@@ -75,24 +72,20 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
   const loaded = await underPayments(payments);
   say("the same on a halted chain");
   const halted = await whileHalted(payments, Math.max(1, HALTED_SECONDS * scale));
-  const finalFigure = (count: number) => figure("payments final", count, exactly(payments));
   return {
     figures: [
-      finalFigure(loaded.final),
+      figure("payments final", loaded.final, exactly(payments)),
       residentFigure("after 1,000 blocks", quietMiB),
       timed("peak with 40,000 payments at once", loaded.mib, undefined, "MiB"),
       timed("peak if the chain is halted", halted.mib, undefined, "MiB"),
       timed("peak until it has resumed", halted.laterMiB, undefined, "MiB"),
     ],
-    control: { fault: "a halted chain", figure: finalFigure(halted.final) },
   };
 }
 
 export const MEMORY_BENCHMARK: Benchmark = {
   name: "net.memory",
-  aliases: ["net.backlog"],
   target: "under 500 MB after 1,000 blocks",
   what: "resident memory of the largest of four daemons",
   measure,
-  small: (say) => measure(say, 0.005),
 };

@@ -1,25 +1,24 @@
 // What every benchmark on a cluster starts from: the cluster of npm start or one of its own, the operator of this
 // checkout on it, and an empty namespace that is removed at the end.
 
-import { type ClusterRequest, ensureCluster } from "../tools/cluster/cluster.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
-import { ensureOperator, type InstalledProduct } from "../tools/network/operator-release.ts";
-import { nodeImage, operatorImage } from "../tools/network/product-images.ts";
-import { Progress } from "../tools/progress.ts";
+import { type ClusterRequest, ensureCluster } from "../../tools/cluster/cluster.ts";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import { ensureOperator, type InstalledProduct } from "../../tools/network/operator-release.ts";
+import { nodeImage, operatorImage } from "../../tools/network/product-images.ts";
+import { Progress } from "../../tools/programs/progress.ts";
 
-/** Kind clusters that only benchmarks use. The release checks delete them between two checks. */
+/** Kind clusters that only benchmarks and the tests of e2e/release use. */
 export const BENCHMARK_CLUSTERS = {
   alerts: "timecoin-alerts",
   mesh: "mesh",
   platform: "timecoin-platform",
   production: "timecoin-production",
   rehearsal: "rehearsal",
-  releaseChecks: "timecoin-checks",
-  starved: "timecoin-starved",
+  releaseTests: "timecoin-checks",
   workers: "timecoin-ops",
 } as const;
 
-/** The release checks set the first variable, because local nodes refuse an unknown one that begins with TIMECOIN_. */
+/** The tests of e2e/release set the first variable, because local nodes refuse an unknown one that begins with TIMECOIN_. */
 export const chosenClusterName = (): string | undefined =>
   process.env["BENCHMARK_CLUSTER_NAME"] ?? process.env["TIMECOIN_CLUSTER_NAME"];
 

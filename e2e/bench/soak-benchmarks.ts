@@ -1,25 +1,25 @@
 // net.soak: the peak resident memory of four pruning daemons over one day's work. An hour's work is 3,600 blocks, 36,000
 // payments, a backup of the first daemon and a crash of the last. The other three are never restarted. The benchmark
-// compresses the day: it does that work as fast as the machine allows. `npm run soak -- --hours 24` takes real hours.
+// compresses the day: it does that work as fast as the machine allows. `node e2e/bench/soak-benchmarks.ts --hours 24` takes real hours.
 
 import { opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { parseOptions, reportFailure, usageFailure } from "../tools/command-line.ts";
-import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import { INSPECT_FLAGS, plantLeak, retainedMiB } from "../tools/processes/inspected-heap.ts";
-import { type LocalNetwork, withNetwork } from "../tools/processes/local-network.ts";
-import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import { Subscribers } from "../tools/processes/subscribers.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
+import { createCommand, reportFailure } from "../../tools/programs/command-line.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { compiledDaemon } from "../harness/processes/compiled-daemon.ts";
+import { INSPECT_FLAGS, retainedMiB } from "../harness/processes/inspected-heap.ts";
+import { type LocalNetwork, withNetwork } from "../harness/processes/local-network.ts";
+import { ensureSeaweed, Seaweed } from "../harness/processes/seaweed.ts";
+import { Subscribers } from "../harness/processes/subscribers.ts";
 import type { Benchmark, Measurement, Say } from "./benchmark.ts";
 import { observerOf } from "./comparison/json-post.ts";
-import { type Offer, OfferedLoad } from "./comparison/offered-load.ts";
+import { countFinal, type Offer, OfferedLoad } from "./comparison/offered-load.ts";
 import { accountAt, wholeCoinPaymentMaker } from "./comparison/signed-payments.ts";
 import { paymentsOn } from "./comparison/timecoin-api.ts";
 import type { Transactions } from "./comparison/transactions.ts";
 import { atLeast, describeFigure, exactly, type Figure, figure, timed } from "./figure.ts";
-import { finalIn, largest, residentFigure } from "./memory-benchmarks.ts";
+import { largest, residentFigure } from "./memory-benchmarks.ts";
 
 /** The evidence age is short, so that headers are pruned too. */
 const PLAN = {
@@ -38,7 +38,6 @@ const WINDOW = 300;
 const BUCKET = "soak";
 const WAIT_MS = 600_000;
 const POLL_MS = 250;
-const USAGE = "npm run soak -- [--hours 1]";
 
 interface Work {
   readonly periods: number;
@@ -62,7 +61,7 @@ async function pay(network: LocalNetwork, payments: Transactions, work: Work): P
     : { mode: "even", txPerSec: TX_PER_SEC, inBatch: TX_PER_SEC, seconds: periodSeconds };
   const load = new OfferedLoad(network.rpcUrls.slice(0, CRASHING), payments.continued());
   load.prepare(TX_PER_SEC * periodSeconds);
-  return finalIn(await load.send({ ...offer, drainMs: WAIT_MS, pollMs: POLL_MS, turnMs: 50 }));
+  return countFinal(await load.send({ ...offer, drainMs: WAIT_MS, pollMs: POLL_MS, turnMs: 50 }));
 }
 
 /** Returns whether the backup was written and verified. */
@@ -102,8 +101,6 @@ async function start(network: LocalNetwork, { retainBlocks }: Work): Promise<Tra
   const paying = { genesisText, payerKeyText, node: () => observer };
   return await paymentsOn(paying, rpcUrls, COINS, wholeCoinPaymentMaker);
 }
-
-const peakFigure = (mib: number): Figure => residentFigure("peak resident memory", mib);
 
 async function soak(network: LocalNetwork, work: Work, say: Say): Promise<Figure[]> {
   const { periods, periodSeconds } = work;
@@ -146,7 +143,7 @@ async function soak(network: LocalNetwork, work: Work, say: Say): Promise<Figure
     figure("reconnections", links, atLeast(periods)),
     timed("blocks pruned", pruned, atLeast(1)),
     figure("events received", subscribers.blocks + subscribers.payments, atLeast(1)),
-    peakFigure(Math.max(peakMiB, largest(network, "peakResidentMiB"))),
+    residentFigure("peak resident memory", Math.max(peakMiB, largest(network, "peakResidentMiB"))),
     timed("growth of a heap in the second half", heapMiB - halfwayHeapMiB, undefined, "MiB"),
   ];
 }
@@ -160,27 +157,22 @@ const withDaemons = <T>(work: Work, use: (network: LocalNetwork) => Promise<T>):
 const measure = (work: Work, say: Say): Promise<Measurement> =>
   withDaemons(work, async (network) => ({ figures: await soak(network, work, say) }));
 
-const SMALL: Work = { periods: 2, periodSeconds: 30, retainBlocks: 300, isCompressed: true };
-
 export const SOAK_BENCHMARK: Benchmark = {
   name: "net.soak",
   target: "peak resident memory under 500 MB",
   what: "one day's work for four daemons, compressed in time: 86,400 blocks, 864,000 payments, 24 backups, pruning and reconnections",
   measure: (say, scale) => measure(workOf(24 * scale, true), say),
-  small: (say) =>
-    withDaemons(SMALL, async (network) => {
-      const figures = await soak(network, SMALL, say);
-      await plantLeak(network.node(0), 500);
-      const leaking = peakFigure(largest(network, "peakResidentMiB"));
-      return { figures, control: { fault: "a leak of 500 MiB", figure: leaking } };
-    }),
 };
 
 async function main(): Promise<number> {
-  const { values } = parseOptions({ options: { hours: { type: "string", default: "1" } } }, USAGE);
-  const hours = Number(values.hours);
-  if (!(hours > 0 && Number.isFinite(hours)))
-    throw usageFailure(`--hours takes a number above 0, not "${values.hours}"`, USAGE);
+  const command = createCommand("node e2e/bench/soak-benchmarks.ts").option(
+    "--hours <number>",
+    "how long it runs",
+    Number,
+    1,
+  );
+  const { hours } = command.parse().opts<{ hours: number }>();
+  if (!(hours > 0 && Number.isFinite(hours))) command.error("--hours takes a number above 0");
   const { figures } = await measure(workOf(hours, false), console.log);
   console.log(figures.map(describeFigure).join("; "));
   return 0;

@@ -1,15 +1,12 @@
 // start.cold: `npm start` in a fresh clone, with an empty cache and an engine of its own, and then once more. It first
-// runs `npm run down` in this checkout. start.warm and the small form use this machine's cache and cluster.
+// runs `npm run down` in this checkout.
 
-import { appendFileSync, mkdtempDisposableSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ensureCluster } from "../tools/cluster/cluster.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { QUICKSTART_NAMESPACE } from "../tools/network/start-network.ts";
-import { type RunOptions, run } from "../tools/run-command.ts";
-import type { Benchmark, Say, SmallRun } from "./benchmark.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { type RunOptions, run } from "../../tools/programs/run-command.ts";
+import type { Benchmark, Measurement, Say } from "./benchmark.ts";
 import { below, exactly, type Figure, figure, timed } from "./figure.ts";
 
 const LIMIT = { timeoutMs: 45 * 60_000 };
@@ -25,40 +22,27 @@ async function timeStart(options: RunOptions): Promise<number> {
 const paidStarts = (...seconds: readonly number[]): Figure =>
   figure("starts with a final payment", seconds.filter(Number.isFinite).length, exactly(2));
 
-async function startInClone(say: Say, isCold: boolean): Promise<SmallRun> {
+async function startInClone(say: Say): Promise<Measurement> {
   using scratch = mkdtempDisposableSync(join(tmpdir(), "timecoin-cold-"));
   const cwd = join(scratch.path, "clone");
-  const env = isCold ? { TIMECOIN_CACHE: join(scratch.path, "cache") } : {};
+  const env = { TIMECOIN_CACHE: join(scratch.path, "cache") };
   const options: RunOptions = { ...LIMIT, cwd, env, onLine: ({ text }) => say(`  | ${text}`) };
-  if (isCold) await run("npm", ["run", "down"], { ...options, cwd: fromRoot(), env: {} });
+  await run("npm", ["run", "down"], { ...options, cwd: fromRoot(), env: {} });
   await run("git", ["clone", "--quiet", fromRoot(), cwd], LIMIT);
   const [first, second] = [await timeStart(options), await timeStart(options)];
-  appendFileSync(join(cwd, "e2e/networks/quickstart.yaml"), "unknownField: true\n");
-  const broken = await timeStart({ ...options, onLine: undefined });
-  if (isCold) await run("npm", ["run", "down"], options);
+  await run("npm", ["run", "down"], options);
   return {
     figures: [
       paidStarts(first, second),
       timed("first start", first / 60, below(13), "min"),
       timed("second start", second, below(10), "s"),
     ],
-    control: { fault: "an invalid manifest", figure: paidStarts(first, broken) },
   };
 }
 
 export const START_BENCHMARK: Benchmark = {
   name: "start.cold",
-  aliases: ["start.warm"],
   target: "a final payment in under 13 minutes, and again in under 10 s",
   what: "npm start in a fresh clone with an empty cache, and then once more",
-  measure: (say, _scale, { name } = {}) => startInClone(say, name !== "start.warm"),
-  async small(say) {
-    const kube = new KubeAccess(await ensureCluster({ yes: true }), QUICKSTART_NAMESPACE);
-    await using cleanUp = new AsyncDisposableStack();
-    const remove = ["delete", "namespace", kube.namespace, "--ignore-not-found"];
-    // A network that the user has started stays.
-    if ((await kube.find("namespace", kube.namespace)) === undefined)
-      cleanUp.defer(async () => void (await kube.run(remove, LIMIT)));
-    return await startInClone(say, false);
-  },
+  measure: startInClone,
 };

@@ -1,17 +1,9 @@
-// stress.fifty: what `npm run stress` measures, with 50 validators, in three runs. `--validators 100`, or the name
-// stress.hundred, adds 50 full nodes and runs once. stress.hundred-validators: one run with 100 validators.
-// stress.beside-release: one run of stress.fifty, and the same run with version 0.2.0.
+// stress.fifty: what `npm run stress` measures, with 50 validators, in three runs. `--validators 100`
+// adds 50 full nodes and runs once. stress.hundred-validators: one run with 100 validators.
 
-import type { Benchmark, Say, SmallRun } from "./benchmark.ts";
-import { RELEASE_0_2 } from "./earlier-checkout.ts";
+import type { Benchmark, Say } from "./benchmark.ts";
 import { describeFigure, type Figure, worstOf } from "./figure.ts";
-import { besideRelease } from "./stress/beside-release.ts";
-import {
-  HIGHER_IS_BETTER,
-  type StressRequest,
-  stress,
-  stressRelease,
-} from "./stress/stress-run.ts";
+import { HIGHER_IS_BETTER, type StressRequest, stress } from "./stress/stress-run.ts";
 import { txPerSecOf } from "./stress/targets.ts";
 
 const VALIDATORS = 50;
@@ -32,13 +24,12 @@ async function worstOfRuns(request: StressRequest, runs: number, say: Say): Prom
 
 export const STRESS_BENCHMARK: Benchmark = {
   name: "stress.fifty",
-  aliases: ["stress.hundred"],
   target:
     "Quorate within 60 s; blocks of 2 s under 50 payments a second for 5 minutes; 16 killed at once are back within 90 s; no gap above 10 s, also after the kills",
   what: "50 validators on one cluster; each figure is the worst of three runs",
-  async measure(say, scale, { name, validators: sizes, repeats } = {}) {
+  async measure(say, scale, { validators: sizes, repeats } = {}) {
     const figures: Figure[] = [];
-    for (const members of sizes ?? [name === "stress.hundred" ? 100 : VALIDATORS]) {
+    for (const members of sizes ?? [VALIDATORS]) {
       const request = {
         validators: Math.max(4, Math.round(Math.min(members, VALIDATORS) * scale)),
         fullNodes: Math.round(Math.max(0, members - VALIDATORS) * scale),
@@ -52,7 +43,6 @@ export const STRESS_BENCHMARK: Benchmark = {
     }
     return { figures };
   },
-  small: (say) => stress({ validators: 4, fullNodes: 1, minutes: 0.2, txPerSec: 5 }, say),
 };
 
 export const LARGE_STRESS_BENCHMARK: Benchmark = {
@@ -69,30 +59,4 @@ export const LARGE_STRESS_BENCHMARK: Benchmark = {
     };
     return stress(request, say);
   },
-  small: (say) => stress({ validators: 4, fullNodes: 0, minutes: 0.2, txPerSec: 5 }, say),
-};
-
-/** This checkout goes first, so that a cold cluster counts against it. */
-async function pairOfRuns(request: StressRequest, say: Say): Promise<SmallRun> {
-  const ours = await stress(request, say);
-  say(`this checkout: ${ours.figures.map(describeFigure).join("; ")}; ${ours.detail}`);
-  const release = await stressRelease(RELEASE_0_2, request, say);
-  say(`version 0.2.0: ${release.figures.map(describeFigure).join("; ")}; ${release.detail}`);
-  return { ...ours, figures: besideRelease(ours.figures, release.figures, HIGHER_IS_BETTER) };
-}
-
-export const RELEASE_STRESS_BENCHMARK: Benchmark = {
-  name: "stress.beside-release",
-  target: "no figure of stress.fifty is worse than with version 0.2.0",
-  what: "50 validators on one cluster, once with this version and once with version 0.2.0, whose values are the targets",
-  measure(say, scale) {
-    const request = {
-      validators: Math.max(4, Math.round(VALIDATORS * scale)),
-      fullNodes: 0,
-      minutes: Math.max(1, Math.round(MINUTES * scale)),
-      txPerSec: txPerSecOf(VALIDATORS),
-    };
-    return pairOfRuns(request, say);
-  },
-  small: (say) => pairOfRuns({ validators: 4, fullNodes: 0, minutes: 0.2, txPerSec: 5 }, say),
 };

@@ -1,14 +1,13 @@
 // The charts install on the oldest supported API server, and a spec that cannot work is refused there with a message
 // that names the field: by the API server itself, or else by the operator. Nothing that the charts or the operator
-// write gets a warning. The long form, cluster.newest, has the newest supported version, and TIMECOIN_KUBERNETES names
-// any other.
+// write gets a warning. TIMECOIN_KUBERNETES names another version, or `newest` for the newest supported one.
 
-import { readFileSync } from "node:fs";
-import { describeKubeConformance } from "@timecoin/operator/conformance";
-import { memberOf } from "@timecoin/operator/internal/desired/names";
-import { boundToUid } from "@timecoin/operator/internal/desired/task/bound-pod";
-import { sampleObjectsOf } from "@timecoin/operator/internal/desired/validation/sample-objects";
-import { driftOf, FIELD_MANAGER } from "@timecoin/operator/internal/observe/drift/drift";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { STATEMENT } from "@timecoin/operator/api/backup-spec";
+import { memberOf } from "@timecoin/operator/desired/names";
+import { boundToUid } from "@timecoin/operator/desired/task/bound-pod";
+import { sampleObjectsOf } from "@timecoin/operator/desired/validation/sample-objects";
 import { systemClock } from "@timecoin/operator/kube/clock";
 import { kubeEndpoint } from "@timecoin/operator/kube/connection/endpoint";
 import type { CallerOptions } from "@timecoin/operator/kube/connection/http-caller";
@@ -16,29 +15,31 @@ import { loadKubeConfig } from "@timecoin/operator/kube/connection/kubeconfig";
 import { KubeHttp } from "@timecoin/operator/kube/http";
 import { KINDS } from "@timecoin/operator/kube/kinds";
 import { RIGHTS } from "@timecoin/operator/kube/rights";
+import { driftOf, FIELD_MANAGER } from "@timecoin/operator/observe/drift/drift";
 import { newAgeIdentity } from "@timecoin/operator/test/age-identity";
 import { networkOf } from "@timecoin/operator/test/facts-fixture";
-import { IS_LONG_FORM } from "@timecoin/protocol/test/long-form";
+import { describeKubeConformance } from "@timecoin/operator/test/kube-conformance";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { disposableFolder, logPath } from "../../tools/cluster/cache.ts";
+import { kubectl } from "../../tools/cluster/kubectl.ts";
+import { buildTimeoutMs } from "../../tools/cluster/packages/components.ts";
+import { versions } from "../../tools/cluster/versions.ts";
+import { followGuide } from "../../tools/network/guides.ts";
+import { type KubeJson } from "../../tools/network/kube-access.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { applyOrSetImage } from "../../tools/network/start-network.ts";
+import { programPath } from "../../tools/programs/program-path.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
 import { customResourcesOf, releases } from "../compatibility/fixtures.ts";
-import { logPath } from "../tools/cluster/cache.ts";
-import { kubectl } from "../tools/cluster/kubectl.ts";
-import { buildTimeoutMs } from "../tools/cluster/packages/components.ts";
-import { versions } from "../tools/cluster/versions.ts";
-import { followGuide } from "../tools/network/guides.ts";
-import { type KubeJson } from "../tools/network/kube-access.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { smallNetwork } from "../tools/network/small-network.ts";
-import { applyOrSetImage } from "../tools/network/start-network.ts";
-import { type ApiServer, kubeconfigOf, startApiServer } from "../tools/processes/api-server.ts";
-import { freePort } from "../tools/processes/free-port.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
+import { smallNetwork } from "../harness/network/small-network.ts";
+import { type ApiServer, kubeconfigOf, startApiServer } from "../harness/processes/api-server.ts";
+import { freePort } from "../harness/processes/free-port.ts";
 import { EVERY_PART, writtenObjects } from "./written-objects.ts";
 
-const KUBERNETES =
-  process.env["TIMECOIN_KUBERNETES"] ?? (IS_LONG_FORM ? versions.newest : versions.supported[0]);
+const CHOSEN = process.env["TIMECOIN_KUBERNETES"] ?? versions.supported[0];
+const KUBERNETES = CHOSEN === "newest" ? versions.newest : CHOSEN;
 /** No pod runs here, so the image need not exist. */
 const product = { repository: "timecoin/timed", tag: "0.1.0" };
 const DRY_RUN = ["apply", "--server-side", "--validate=strict", "--dry-run=server", "-f", "-"];
@@ -101,7 +102,7 @@ beforeAll(async () => {
 afterAll(() => server?.stop());
 
 // kube-conformance.test.ts runs it on kind.
-if (IS_LONG_FORM) {
+if (KUBERNETES === versions.newest) {
   describeKubeConformance(KUBERNETES, async () => {
     await kube.run(["create", "namespace", "conformance"]);
     const http = clientOf(server.kubeconfigPath);
@@ -245,6 +246,35 @@ it("guards a Mainnet from its genesis on, until an annotation confirms the delet
   await kube.run(["annotate", "tcn/main", CONFIRMED]);
   await kube.run(["delete", "tcn/main"]);
 });
+
+it.each(["client", "server"])(
+  "keeps a restore that the plugin has requested through an apply on the %s",
+  async (side) => {
+    const name = `lost-${side}`;
+    const manifest = (replicas: number) =>
+      JSON.stringify(
+        smallNetwork(name, product, {
+          operatorClass: "nobody",
+          expectedGenesisHash: "a".repeat(64),
+          backup: EVERY_PART.backup,
+          validators: { replicas },
+        }),
+      );
+    using folder = disposableFolder("restore");
+    const file = join(folder.path, "network.json");
+    writeFileSync(file, manifest(4));
+    const request = ["restore", name, "--manifest", file, "--statement", STATEMENT, "--no-wait"];
+    await run(process.execPath, [programPath("kubectl-timecoin"), ...request], {
+      timeoutMs: 120_000,
+      env: { KUBECTL: server.kubectlPath, KUBECONFIG: server.kubeconfigPath },
+    });
+    const apply = ["apply", `--server-side=${side === "server"}`, "-f", "-"];
+    await kube.run(apply, { input: manifest(5) });
+    const path = "jsonpath={.spec.validators.replicas} {.spec.restore.statement}";
+    expect((await kube.run(["get", "tcn", name, "-o", path])).stdout).toBe(`5 ${STATEMENT}`);
+    await kube.run(["delete", "tcn", name]);
+  },
+);
 
 it("has no drift in a StatefulSet with added parts, and drops them with the spec", async () => {
   const { spec: shaped } = parse(
@@ -677,7 +707,7 @@ describe.each(["server-side", "client-side"])("helm upgrade after a change by ha
     expect(await upgrade(5, "e")).toContain(isServerSide ? "8 e" : "was scaled to 8 validators");
     expect(await upgrade(8, "e")).toBe("8 e");
     if (!isServerSide) return;
-    // The chart recognizes Flux by this field manager. The benchmark cluster.gitops runs Flux itself.
+    // The chart recognizes Flux by this field manager. e2e/release/gitops.test.ts runs Flux itself.
     await kube.run(["label", "tcn", name, "team=a", "--field-manager=helm-controller"]);
     await kube.run(["patch", "tcn", name, "--type=merge", "-p", '{"spec":{"image":{"tag":"f"}}}']);
     await scale(9);

@@ -4,15 +4,15 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ChaosStatusSchema } from "@timecoin/operator/internal/api/chaos";
+import { ChaosStatusSchema } from "@timecoin/operator/api/chaos";
 import { execa } from "execa";
 import { afterAll, describe, expect, it } from "vitest";
-import { formatFailure } from "../tools/coded-error.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { withConsole } from "../tools/network/plugin-console.ts";
-import { killAllProcesses } from "../tools/network/pod-processes.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { programPath } from "../tools/program-path.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { formatFailure } from "../../tools/programs/coded-error.ts";
+import { programPath } from "../../tools/programs/program-path.ts";
+import { withConsole } from "../harness/network/plugin-console.ts";
+import { killAllProcesses } from "../harness/network/pod-processes.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 /** They only detect a hang: beside other test files, a member may get a twentieth of a core. */

@@ -12,12 +12,12 @@ import {
   FOUNDERS,
   NETWORK,
   POD,
-} from "../tools/network/consortium-tutorial.ts";
-import { blocksOf } from "../tools/network/guides.ts";
-import { KubeGateway } from "../tools/network/kube-gateway.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { killAllProcesses } from "../tools/network/pod-processes.ts";
-import { dialedBy } from "../tools/network/pod-sockets.ts";
+} from "../../tools/network/consortium-tutorial.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { KubeGateway } from "../harness/network/kube-gateway.ts";
+import { killAllProcesses } from "../harness/network/pod-processes.ts";
+import { dialedBy } from "../harness/network/pod-sockets.ts";
 import { DirectAccess } from "./direct-access.ts";
 import { outagesDuring } from "./pod-outages.ts";
 import { useCluster, WAIT_MS } from "./setup.ts";

@@ -5,8 +5,8 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { describe, expect, it } from "vitest";
-import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { blocksOf, followGuide, runCommands } from "../../tools/network/guides.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 /** Kubernetes collects the objects of every member alike, so one is enough. */

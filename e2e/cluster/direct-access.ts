@@ -6,7 +6,7 @@ import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { text } from "node:stream/consumers";
 import { parse } from "yaml";
-import { KubeAccess, type KubeJson } from "../tools/network/kube-access.ts";
+import { KubeAccess, type KubeJson } from "../../tools/network/kube-access.ts";
 
 const REQUEST_MS = 60_000;
 const CORE = "api/v1";

@@ -1,12 +1,10 @@
 // Edits and deletions of a network's parts by somebody with kubectl, on a network at rest and during a
 // rollout: in the end every part is as it was, or the API server has refused the edit, and the chain went on.
-// The long form, operator.drift, makes the edits one at a time, and gives the operator a minute for each.
 
-import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
 import { beforeAll, describe, expect, it } from "vitest";
-import type { KubeAccess, KubeJson } from "../tools/network/kube-access.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { waitFor, waitWhileProgressing } from "../tools/wait-for.ts";
+import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { waitFor, waitWhileProgressing } from "../../tools/programs/wait-for.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 const NETWORK_LABEL = "timecoin.dev/network";
@@ -137,33 +135,24 @@ const sorted = (_: string, value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
     : value;
 
-const REPAIR_MS = 60_000;
-/** This many edits are each repaired before the next. The rest are made at once. */
-const SINGLE_EDITS = longFormCount(0, EDITS.length);
-const LIMITS = IS_LONG_FORM ? { timeout: EDITS.length * WAIT_MS } : {};
-
 /**
- * An edit of a workload restarts its member. The rollout restarts the members anyway, so the short form makes only one
+ * An edit of a workload restarts its member. The rollout restarts the members anyway, so the test makes only one
  * such edit at rest.
  */
 const EDITS_AT_REST = EDITS.filter(
-  (args, index) => IS_LONG_FORM || index === 0 || !args.some((word) => /^(sts|pod)\//.test(word)),
+  (args, index) => index === 0 || !args.some((word) => /^(sts|pod)\//.test(word)),
 );
 
-/** A part without what a rollout changes. */
-const withoutRollout = (part = ""): string =>
-  part.replace(/"cpu":"\d+m"/, "").replace(/"timecoin.dev\/template":"[^"]*"/, "");
-
-describe("a network that somebody edits", LIMITS, () => {
+describe("a network that somebody edits", () => {
   const fixture = useCluster("drift");
   const network = () => new NetworkHandle(fixture().kube, "demo");
   let before: ReadonlyMap<string, string> = new Map();
 
   const parts = () => partsOf(fixture().kube);
 
-  const compareParts = async (view = (part = ""): string => part) => {
+  const compareParts = async () => {
     const now = await parts();
-    const changed = [...before].filter(([name, part]) => view(now.get(name)) !== view(part));
+    const changed = [...before].filter(([name, part]) => now.get(name) !== part);
     if (changed.length === 0) return { done: undefined };
     const blocked = await network().condition("DisruptionBlocked");
     const names = changed.map(([name]) => name).join(", ");
@@ -177,30 +166,8 @@ describe("a network that somebody edits", LIMITS, () => {
     await network().waitForCondition("DisruptionBlocked", "False", WAIT_MS);
   };
 
-  const isNotFalselyReady = async (): Promise<void> => {
-    const failing = (await network().pods()).filter(({ status }) => {
-      const conditions = (status?.["conditions"] ?? []) as readonly Record<string, string>[];
-      const ready = conditions.find(({ type }) => type === "Ready");
-      const sinceMs = Date.parse(ready?.["lastTransitionTime"] ?? "");
-      return ready?.["status"] === "False" && Date.now() - sinceMs > REPAIR_MS;
-    });
-    if (failing.length > 0) expect((await network().condition("Ready"))?.status).toBe("False");
-  };
-
-  const editAll = async (
-    edits: typeof EDITS,
-    beforeSingleEdit?: () => Promise<void>,
-  ): Promise<void> => {
-    const edit = (args: readonly string[]) => fixture().kube.run(args, { allowFailure: true });
-    for (const args of edits.slice(0, SINGLE_EDITS)) {
-      await beforeSingleEdit?.();
-      // A rollout may have taken the pod away just now.
-      const outcome = () => edit(args).then(({ exitCode, stderr }) => exitCode && stderr);
-      await expect.poll(async () => `${await outcome()}`).toMatch(/^0$|is invalid|denied request/);
-      await waitFor(`${args.join(" ")} is repaired`, REPAIR_MS, () => compareParts(withoutRollout));
-      await isNotFalselyReady();
-    }
-    for (const args of edits.slice(SINGLE_EDITS)) await edit(args);
+  const editAll = async (edits: typeof EDITS): Promise<void> => {
+    for (const args of edits) await fixture().kube.run(args, { allowFailure: true });
   };
 
   beforeAll(async () => {
@@ -267,16 +234,10 @@ describe("a network that somebody edits", LIMITS, () => {
       network().patch({
         template: { resources: { requests: { cpu: `${milliCpu}m`, memory: "96Mi" } } },
       });
-    let rollouts = 0;
-    const startRollout = async (): Promise<void> => {
-      await change(50 + ++rollouts);
-      await network().waitForCondition("Progressing", "True", WAIT_MS);
-    };
     const height = await network().waitForHeight(1, WAIT_MS);
-    await startRollout();
-    await editAll(EDITS, async () => {
-      if ((await network().condition("Progressing"))?.status !== "True") await startRollout();
-    });
+    await change(51);
+    await network().waitForCondition("Progressing", "True", WAIT_MS);
+    await editAll(EDITS);
     await change(50);
     await isAsBefore();
     await network().waitForHeight(height + 5, WAIT_MS);

@@ -1,13 +1,13 @@
 // Groups on a real cluster: their rules and regions, a validator that is replaced, full nodes that are scaled or start from a snapshot, and an
 // upgrade at a height. The commands are those of the guides.
 
-import { STOP_FLAG } from "@timecoin/operator/internal/desired/upgrade/member-image";
+import { STOP_FLAG } from "@timecoin/operator/desired/upgrade/member-image";
 import { beforeAll, describe, expect, it } from "vitest";
-import { Faucet } from "../tools/network/faucet.ts";
-import { followGuide } from "../tools/network/guides.ts";
-import { loadVariant } from "../tools/network/image-variants.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { waitWhileProgressing } from "../tools/wait-for.ts";
+import { Faucet } from "../../tools/network/faucet.ts";
+import { followGuide } from "../../tools/network/guides.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { waitWhileProgressing } from "../../tools/programs/wait-for.ts";
+import { loadVariant } from "../harness/network/image-variants.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 /** At a block a second, five members have more than the minute each that the guide asks for. */

@@ -1,16 +1,12 @@
 // Specs that cannot work. The API server must refuse each, or the condition Accepted must name what is wrong. Then no
-// object may exist for it, and a correction in place must be accepted. The long form, operator.specs, tries all forty,
-// holds the operator to its deadlines, and starts each corrected network.
+// object may exist for it, and a correction in place must be accepted.
 
-import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
 import { beforeAll, describe, expect, it } from "vitest";
-import { Faucet } from "../tools/network/faucet.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { Faucet } from "../../tools/network/faucet.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const WAIT_MS = 180_000;
-const REPORTED_MS = IS_LONG_FORM ? 10_000 : WAIT_MS;
-const QUORATE_MS = 60_000;
 const MADE = "secrets,configmaps,persistentvolumeclaims,statefulsets,services,timecoinnodes,pods";
 
 /** What the namespace allows: capacity for one small network. */
@@ -148,22 +144,20 @@ describe("a spec that cannot work", () => {
 
   beforeAll(() => fixture().kube.apply({ apiVersion: "v1", kind: "List", items: NAMESPACE_RULES }));
 
-  // The operator reports the first, and the API server refuses the second.
-  it.each(SPECS.slice(0, longFormCount(2, SPECS.length)))("has %s", async (_, changes, text) => {
+  it.each(SPECS)("has %s", async (_, changes, text) => {
     const { kube, product } = fixture();
     const network = new NetworkHandle(kube, `spec-${count++}`);
     const selector = `timecoin.dev/network=${network.name}`;
     const input = JSON.stringify(smallNetwork(network.name, product, changes));
     const apply = ["apply", "--server-side", "--validate=strict", "-f", "-"];
-    const options = { input, allowFailure: true, timeoutMs: REPORTED_MS };
+    const options = { input, allowFailure: true, timeoutMs: WAIT_MS };
     const { exitCode, stderr } = await kube.run(apply, options);
     if (exitCode !== 0) return expect(stderr).toContain(text);
     try {
-      const { message } = await network.waitForCondition("Accepted", "False", REPORTED_MS);
+      const { message } = await network.waitForCondition("Accepted", "False", WAIT_MS);
       expect(message).toContain(text);
       expect(await kube.list(MADE, selector)).toEqual([]);
-      await kube.apply(smallNetwork(network.name, product, { suspend: !IS_LONG_FORM }));
-      if (IS_LONG_FORM) await network.waitForCondition("Quorate", "True", QUORATE_MS);
+      await kube.apply(smallNetwork(network.name, product, { suspend: true }));
       await network.waitForCondition("Accepted", "True", WAIT_MS);
     } finally {
       // The quota has capacity for one network.

@@ -1,11 +1,11 @@
 // The operator's own runtime against a real API server: the suite that its fake passes, too.
 
-import { describeKubeConformance } from "@timecoin/operator/conformance";
 import { systemClock } from "@timecoin/operator/kube/clock";
 import { kubeEndpoint } from "@timecoin/operator/kube/connection/endpoint";
 import { loadKubeConfig } from "@timecoin/operator/kube/connection/kubeconfig";
 import { KubeHttp } from "@timecoin/operator/kube/http";
-import { ensureCluster } from "../tools/cluster/cluster.ts";
+import { describeKubeConformance } from "@timecoin/operator/test/kube-conformance";
+import { ensureCluster } from "../../tools/cluster/cluster.ts";
 import { emptyNamespace } from "./setup.ts";
 
 const NAMESPACE = "conformance";

@@ -4,15 +4,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ObjectReader, waitForNetwork } from "@timecoin/operator/internal/client/client";
+import { type ObjectReader, waitForNetwork } from "@timecoin/operator/client/client";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
-import { FAUCET_PORT } from "@timecoin/sdk/node/faucet-settings";
+import { FAUCET_PORT } from "@timecoin/runtime/daemon/faucet-settings";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { plainRules, runbookPageOf } from "../tools/monitoring/shipped.ts";
-import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
-import type { KubeAccess } from "../tools/network/kube-access.ts";
-import { NetworkHandle, OPS_PORT, RPC_PORT } from "../tools/network/network-handle.ts";
-import { killPodProcesses } from "../tools/network/pod-processes.ts";
+import { blocksOf, followGuide, runCommands } from "../../tools/network/guides.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import { NetworkHandle, OPS_PORT, RPC_PORT } from "../../tools/network/network-handle.ts";
+import { plainRules, runbookPageOf } from "../harness/monitoring/shipped.ts";
+import { killPodProcesses } from "../harness/network/pod-processes.ts";
 import { emptyNamespace, releaseNamespace, useCluster, WAIT_MS } from "./setup.ts";
 
 const NAMESPACE = "life";
@@ -78,7 +78,7 @@ describe("the network of a pipeline", () => {
     expect(await follow("troubleshooting", "The chain is halted")).toContain("val-3");
   });
 
-  // The benchmark ops.alerts runs each runbook's commands while its alert fires.
+  // e2e/release/alerts.test.ts runs each runbook's commands while its alert fires.
   it("responds to the commands of all runbooks", async () => {
     const blocks = plainRules().flatMap((rule) => blocksOf(runbookPageOf(rule), "Diagnosis"));
     const commands = new Set(blocks.flatMap((block) => block.split(/(?<=\n)(?! |done)/)));

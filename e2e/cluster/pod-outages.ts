@@ -4,9 +4,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { endWithThisProcess } from "../tools/child-processes.ts";
-import type { KubectlTarget } from "../tools/cluster/kubectl.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import type { KubectlTarget } from "../../tools/cluster/kubectl.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { endWithThisProcess } from "../harness/child-processes.ts";
 
 const FIELDS = [
   "{.type}",

@@ -1,16 +1,16 @@
 // Prepares the cluster of `npm test`, in the step that the argument names. A test file that runs without these steps
 // creates and loads what it lacks.
 
-import { withCacheLock } from "../tools/cluster/cache-lock.ts";
-import { ensureCluster, fetchClusterParts } from "../tools/cluster/cluster.ts";
-import { ensureEngine } from "../tools/cluster/engine.ts";
-import { formatFailure } from "../tools/coded-error.ts";
-import { variantSpec } from "../tools/network/image-variants.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
-import { ensureOperator } from "../tools/network/operator-release.ts";
-import { PreparedVolumes } from "../tools/network/prepared-volumes.ts";
-import { nodeImage, operatorImage } from "../tools/network/product-images.ts";
-import { Progress } from "../tools/progress.ts";
+import { withCacheLock } from "../../tools/cluster/cache-lock.ts";
+import { ensureCluster, fetchClusterParts } from "../../tools/cluster/cluster.ts";
+import { ensureEngine } from "../../tools/cluster/engine.ts";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import { ensureOperator } from "../../tools/network/operator-release.ts";
+import { nodeImage, operatorImage } from "../../tools/network/product-images.ts";
+import { formatFailure } from "../../tools/programs/coded-error.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { variantSpec } from "../harness/network/image-variants.ts";
+import { PreparedVolumes } from "../harness/network/prepared-volumes.ts";
 
 /** More than the claims of 1 GiB in all tests. The provisioner would start a pod for each. */
 const VOLUMES = 60;

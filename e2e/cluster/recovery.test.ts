@@ -6,9 +6,9 @@ import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { holdsKeys } from "../tools/cluster/kind/kind-cluster.ts";
-import { followGuide } from "../tools/network/guides.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { holdsKeys } from "../../tools/cluster/kind/kind-cluster.ts";
+import { followGuide } from "../../tools/network/guides.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 const NAMESPACE = "recovery";
@@ -170,7 +170,7 @@ describe("a network that loses parts of itself", () => {
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
-  // operator.drain runs both on several workers, the second with one that is switched off.
+  // e2e/release/drain.test.ts runs both on several workers, the second with one that is switched off.
   it.each([
     ["incidents/workers.md", "Finish a drain that does not end"],
     ["incidents/workers.md", "With local disks"],

@@ -1,9 +1,9 @@
 // The commands of docs/incidents/restore.md#restore-a-lost-network-from-files, and of the guides that prepare for it.
 
 import { expect, it } from "vitest";
-import { Faucet } from "../tools/network/faucet.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { RestoreGuide } from "../tools/network/restore-guide.ts";
+import { Faucet } from "../../tools/network/faucet.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { RestoreGuide } from "../harness/network/restore-guide.ts";
 import { emptyNamespace, smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 const NAMESPACE = "restore";

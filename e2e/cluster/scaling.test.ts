@@ -2,10 +2,10 @@
 // touched. The commands are those of the guide.
 
 import { describe, expect, it } from "vitest";
-import { ToolingError } from "../tools/coded-error.ts";
-import { Faucet, type FinalPayment } from "../tools/network/faucet.ts";
-import { followGuide } from "../tools/network/guides.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { Faucet, type FinalPayment } from "../../tools/network/faucet.ts";
+import { followGuide } from "../../tools/network/guides.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { ToolingError } from "../../tools/programs/coded-error.ts";
 import { ApiError } from "./direct-access.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 

@@ -1,14 +1,14 @@
 // What every cluster test starts from: the cluster, the operator on it, and an empty namespace of its own.
 
 import { afterAll, beforeAll } from "vitest";
-import { withCacheLock } from "../tools/cluster/cache-lock.ts";
-import { type Cluster, ensureCluster } from "../tools/cluster/cluster.ts";
-import type { KubeAccess } from "../tools/network/kube-access.ts";
-import { ensureOperator, type InstalledProduct } from "../tools/network/operator-release.ts";
-import { Progress } from "../tools/progress.ts";
+import { withCacheLock } from "../../tools/cluster/cache-lock.ts";
+import { type Cluster, ensureCluster } from "../../tools/cluster/cluster.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import { ensureOperator, type InstalledProduct } from "../../tools/network/operator-release.ts";
+import { Progress } from "../../tools/programs/progress.ts";
 import { DirectAccess } from "./direct-access.ts";
 
-export { smallNetwork } from "../tools/network/small-network.ts";
+export { smallNetwork } from "../harness/network/small-network.ts";
 
 /** The longest time without progress in a test's namespace. A step that only waits for blocks shows none. */
 export const WAIT_MS = 180_000;

@@ -2,8 +2,8 @@
 
 import type { GenesisFile } from "@timecoin/protocol/genesis";
 import { beforeAll, describe, expect, it } from "vitest";
-import { followGuide } from "../tools/network/guides.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { followGuide } from "../../tools/network/guides.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 describe("tasks on a network of four", () => {

@@ -1,11 +1,11 @@
 // The commands of the guides to upgrades and to daily work, run as printed on a real network.
 
 import { beforeAll, describe, expect, it } from "vitest";
-import { followGuide } from "../tools/network/guides.ts";
-import { loadVariant } from "../tools/network/image-variants.ts";
-import { isDebug, memberLogs, runLogLevel, sinceReturn } from "../tools/network/log-levels.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { withConsole } from "../tools/network/plugin-console.ts";
+import { followGuide } from "../../tools/network/guides.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { loadVariant } from "../harness/network/image-variants.ts";
+import { isDebug, memberLogs, runLogLevel, sinceReturn } from "../harness/network/log-levels.ts";
+import { withConsole } from "../harness/network/plugin-console.ts";
 import { smallNetwork, useCluster, WAIT_MS } from "./setup.ts";
 
 /** Whole blocks are counted. In 3 s, one block fewer would be enough to call a good canary slow. */

@@ -1,13 +1,13 @@
 // An upgrade of the operator's chart warns if it leaves networks without an operator. It needs only an API server.
 
 import { expect, it, onTestFinished } from "vitest";
-import { kubectl } from "../tools/cluster/kubectl.ts";
-import { versions } from "../tools/cluster/versions.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { smallNetwork } from "../tools/network/small-network.ts";
-import { startApiServer } from "../tools/processes/api-server.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
+import { kubectl } from "../../tools/cluster/kubectl.ts";
+import { versions } from "../../tools/cluster/versions.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { smallNetwork } from "../harness/network/small-network.ts";
+import { startApiServer } from "../harness/processes/api-server.ts";
 
 const LIMIT = { timeoutMs: 120_000 };
 const ADVICE = "--set 'watchNamespace=*'";

@@ -2,9 +2,9 @@
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { disposableFolder } from "../tools/cluster/cache.ts";
-import type { Seaweed } from "../tools/processes/seaweed.ts";
-import { run } from "../tools/run-command.ts";
+import { disposableFolder } from "../../tools/cluster/cache.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import type { Seaweed } from "../harness/processes/seaweed.ts";
 
 const LIMIT = { timeoutMs: 60_000 };
 

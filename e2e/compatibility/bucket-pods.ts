@@ -3,18 +3,13 @@
 
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { JsonObject, KubeObject } from "@timecoin/operator/internal/api/manifest";
-import { BUCKET_LABEL } from "@timecoin/operator/internal/desired/labels";
-import {
-  listIn,
-  nodeContainerIn,
-  objectIn,
-  textIn,
-} from "@timecoin/operator/internal/observe/object-facts";
+import type { JsonObject, KubeObject } from "@timecoin/operator/api/manifest";
+import { BUCKET_LABEL } from "@timecoin/operator/desired/labels";
+import { listIn, nodeContainerIn, objectIn, textIn } from "@timecoin/operator/observe/object-facts";
 import { argsOf } from "@timecoin/operator/test/fake-bucket";
 import type { OperatorBench } from "@timecoin/operator/test/operator-bench";
-import { TIMED } from "../tools/processes/local-network.ts";
-import { run } from "../tools/run-command.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { TIMED } from "../harness/processes/local-network.ts";
 
 type Files = Readonly<Record<string, string | Buffer>>;
 

@@ -3,9 +3,9 @@
 import { join } from "node:path";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { planNodes, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { DaemonProcess } from "../tools/processes/daemon-process.ts";
-import { LocalNode } from "../tools/processes/local-network.ts";
-import { run } from "../tools/run-command.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { DaemonProcess } from "../harness/processes/daemon-process.ts";
+import { LocalNode } from "../harness/processes/local-network.ts";
 import type { ChainFacts } from "./fixtures.ts";
 
 export const WAIT_MS = 120_000;

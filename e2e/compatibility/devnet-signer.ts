@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { readKeyFile } from "@timecoin/runtime/local-files";
-import { DaemonProcess } from "../tools/processes/daemon-process.ts";
+import { DaemonProcess } from "../harness/processes/daemon-process.ts";
 
 /** Relative to the devnet's directory. */
 export const SIGNER_FILES = {

@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
-import type { KubeJson } from "../tools/network/kube-access.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
+import type { KubeJson } from "../../tools/network/kube-access.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
 
 /** What the programs that made a devnet reported of it. */
 export interface ChainFacts {

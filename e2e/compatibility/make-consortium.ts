@@ -1,11 +1,11 @@
 // Follows the consortium tutorial of a checkout, and records the namespace of one of its four parties.
 
-import { disposableFolder } from "../tools/cluster/cache.ts";
-import type * as Tutorial from "../tools/network/consortium-tutorial.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { disposableFolder } from "../../tools/cluster/cache.ts";
+import type * as Tutorial from "../../tools/network/consortium-tutorial.ts";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { fixturePaths } from "./fixtures.ts";
-import { importFrom } from "./other-checkout.ts";
+import { importTool } from "./other-checkout.ts";
 import { type InstalledRelease, untilAtRest, writeRecording } from "./recording.ts";
 
 export async function makeConsortium({
@@ -13,9 +13,9 @@ export async function makeConsortium({
   checkout,
   cluster,
 }: InstalledRelease): Promise<void> {
-  const { ConsortiumTutorial, FOUNDERS, NETWORK } = await importFrom<typeof Tutorial>(
+  const { ConsortiumTutorial, FOUNDERS, NETWORK } = await importTool<typeof Tutorial>(
     checkout,
-    "e2e/tools/network/consortium-tutorial.ts",
+    "network/consortium-tutorial.ts",
   );
   using folder = disposableFolder("consortium-fixture");
   const tutorial = new ConsortiumTutorial(cluster, folder.path);

@@ -7,8 +7,8 @@ import { basename, join } from "node:path";
 import { adminUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import type * as Sdk from "@timecoin/sdk";
 import { parse, stringify } from "yaml";
-import type { LocalNode } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import type { LocalNode } from "../harness/processes/local-network.ts";
 import { CheckoutDevnet, WAIT_MS } from "./checkout-devnet.ts";
 import { DevnetSigner, SIGNER_FILES } from "./devnet-signer.ts";
 import {
@@ -77,10 +77,7 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
     }
   }
 
-  /**
-   * The first node gets a next key and a wallet. The third gets keys and a configuration like the second's, but stores
-   * two certificates for a block.
-   */
+  /** The first node gets a next key and a wallet. The third gets keys and a configuration like the second's. */
   async #prepare(): Promise<void> {
     const path = (file: string) => join(this.directory, file);
     const configOf = (name: string) =>
@@ -98,7 +95,6 @@ class Maker extends CheckoutDevnet<[LocalNode, LocalNode, LocalNode]> {
     third.rpc = { ...third.rpc, host };
     third.ops = { ...third.ops, host };
     third.keys["validatorKeyFile"] = basename(SIGNER_FILES.reference);
-    third.store = { ...third.store, singleCertificate: false };
     delete third.admin;
     writeFileSync(path("node-3/config.yaml"), stringify(third));
   }

@@ -3,21 +3,19 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { ensureCluster } from "../tools/cluster/cluster.ts";
-import { formatFailure } from "../tools/coded-error.ts";
-import { parseOptions, usageFailure } from "../tools/command-line.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
-import { FIRST_RELEASE, fixturePaths } from "./fixtures.ts";
+import { ensureCluster } from "../../tools/cluster/cluster.ts";
+import { formatFailure } from "../../tools/programs/coded-error.ts";
+import { createCommand } from "../../tools/programs/command-line.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { fixturePaths } from "./fixtures.ts";
 import { makeConsortium } from "./make-consortium.ts";
 import { makeDevnet } from "./make-devnet.ts";
-import { makeFirstDevnet } from "./make-first-devnet.ts";
 import { makeResources } from "./make-resources.ts";
 import { makeShipping } from "./make-shipping.ts";
 import { makeSigners } from "./make-signers.ts";
 import { installOperatorOf } from "./other-checkout.ts";
 
-const USAGE = "node e2e/compatibility/make-fixtures.ts RELEASE CHECKOUT [PART…]";
 const RECORDINGS = [
   { part: "resources", make: makeResources },
   { part: "signers", make: makeSigners },
@@ -35,8 +33,7 @@ async function writeDevnet(release: string, checkout: string): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), "timecoin-fixture-"));
   const directory = join(scratch, "devnet");
   mkdirSync(directory);
-  const make = release === FIRST_RELEASE ? makeFirstDevnet : makeDevnet;
-  const facts = await make(checkout, directory);
+  const facts = await makeDevnet(checkout, directory);
   // Logs name paths and processes of this machine, and `reserve` only holds disk space. LevelDB's NNN.log files are data.
   const omitted = ["node.log", "LOG", "LOG.old", "reserve"].map((name) => `--exclude=${name}`);
   const args = ["-czf", paths.devnet, ...omitted, "-C", directory, ...readdirSync(directory)];
@@ -65,23 +62,25 @@ async function writeRecordings(
   );
 }
 
+const command = createCommand("node e2e/compatibility/make-fixtures.ts")
+  .argument("<release>", "the name of the release")
+  .argument("<checkout>", "its checkout")
+  .argument("[parts...]", `some of: ${PARTS.join(", ")}`);
+
 try {
-  const { positionals } = parseOptions({ allowPositionals: true }, USAGE);
-  const [release, given, ...named] = positionals;
-  if (release === undefined || given === undefined)
-    throw usageFailure("it takes the name of a release and its checkout", USAGE);
+  const [release = "", given = "", ...named] = command.parse().args;
   if (!named.every((part) => PARTS.includes(part)))
-    throw usageFailure(`a part is one of ${PARTS.join(", ")}`, USAGE);
+    command.error(`a part is one of ${PARTS.join(", ")}`);
   const parts = named.length > 0 ? named : PARTS;
   const [checkout, paths] = [resolve(given), fixturePaths(release)];
   if (!existsSync(join(checkout, "node_modules")))
-    throw usageFailure(`${checkout} is no checkout in which \`npm run setup\` has run`, USAGE);
+    command.error(`${checkout} is no checkout in which \`npm run setup\` has run`);
   mkdirSync(paths.folder, { recursive: true });
   // A fixture is never replaced, because it represents the data that users have.
   if (parts.includes("devnet") && !existsSync(paths.facts)) await writeDevnet(release, checkout);
   if (parts.includes("shipping") && !existsSync(paths.shipping))
     await makeShipping(release, checkout);
-  if (release !== FIRST_RELEASE) await writeRecordings(release, checkout, parts);
+  await writeRecordings(release, checkout, parts);
 } catch (error) {
   reportFailure(error);
 }

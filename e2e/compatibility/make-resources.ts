@@ -1,9 +1,9 @@
 // Records three networks with custom resources of every kind: among them a vote, an experiment and tasks.
 
-import { Faucet } from "../tools/network/faucet.ts";
-import type { KubeAccess } from "../tools/network/kube-access.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import type { InstalledProduct } from "../tools/network/operator-release.ts";
+import { Faucet } from "../../tools/network/faucet.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { fixturePaths } from "./fixtures.ts";
 import {
   API_VERSION,

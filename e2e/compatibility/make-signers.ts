@@ -2,13 +2,13 @@
 // SeaweedFS. The second validator joins after the genesis, so only the backup's note tells a restore about it.
 
 import { writeFileSync } from "node:fs";
-import { bridgeAddress } from "../tools/cluster/kind/bridge-address.ts";
-import { Faucet } from "../tools/network/faucet.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { SMALL_TEMPLATE, smallNetwork } from "../tools/network/small-network.ts";
-import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import { Progress } from "../tools/progress.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { bridgeAddress } from "../../tools/cluster/kind/bridge-address.ts";
+import { Faucet } from "../../tools/network/faucet.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { SMALL_TEMPLATE, smallNetwork } from "../harness/network/small-network.ts";
+import { ensureSeaweed, Seaweed } from "../harness/processes/seaweed.ts";
 import { packBucket } from "./bucket-archive.ts";
 import { type BucketFacts, fixturePaths } from "./fixtures.ts";
 import {

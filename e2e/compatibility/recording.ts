@@ -3,10 +3,10 @@
 
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import type { Cluster } from "../tools/cluster/cluster.ts";
-import { KubeAccess, type KubeJson } from "../tools/network/kube-access.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import type { InstalledProduct } from "../tools/network/operator-release.ts";
+import type { Cluster } from "../../tools/cluster/cluster.ts";
+import { KubeAccess, type KubeJson } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 
 export const WAIT_MS = 480_000;
 export const API_VERSION = "timecoin.dev/v1alpha1";

@@ -8,9 +8,9 @@ import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports"
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { readKeyFile } from "@timecoin/runtime/local-files";
-import { LocalNode, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
-import { run } from "../tools/run-command.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { LocalNode, TIME_CLI, TIMED } from "../harness/processes/local-network.ts";
 import { type ChainFacts, fixturePaths } from "./fixtures.ts";
 
 const WAIT_MS = 120_000;

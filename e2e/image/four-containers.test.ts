@@ -6,9 +6,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deflateSync, inflateSync } from "node:zlib";
+import { SharedWork } from "@timecoin/node/adapters/verify-threads/shared-work";
 import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths } from "@timecoin/node/devnet/devnet-plan";
-import { SharedWork } from "@timecoin/node/internal/adapters/verify-threads/shared-work";
 import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import {
@@ -19,10 +19,10 @@ import {
   Wait,
 } from "testcontainers";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ensureImageBuilder } from "../tools/cluster/cluster.ts";
-import { docker } from "../tools/cluster/docker.ts";
-import { fromRoot, nodeImage } from "../tools/network/product-images.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { ensureImageBuilder } from "../../tools/cluster/cluster.ts";
+import { docker } from "../../tools/cluster/docker.ts";
+import { fromRoot, nodeImage } from "../../tools/network/product-images.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
 
 const PORTS = { p2p: 24100, rpc: 24101, ops: 24103 };
 const NODES = 4;

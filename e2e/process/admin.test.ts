@@ -8,9 +8,9 @@ import { opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { callAdmin } from "@timecoin/sdk/admin-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { freePort } from "../tools/processes/free-port.ts";
-import { LocalNetwork, LocalNode, TIME_CLI } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { freePort } from "../harness/processes/free-port.ts";
+import { LocalNetwork, LocalNode, TIME_CLI } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 60_000;
 
@@ -52,13 +52,6 @@ describe("a node and its administrator", () => {
     return JSON.parse(stdout);
   }
 
-  const untilLogged = (text: string): Promise<void> =>
-    waitFor(`"${text}" in the log`, WAIT_MS, () =>
-      Promise.resolve(
-        network.node(0).log().includes(text) ? { done: undefined } : { waiting: "not there" },
-      ),
-    );
-
   it("proves its node id before the client sends the token", async () => {
     const nodeId = (await network.node(0).answer()).self.nodeId;
     expect(await adminCommand("log-level", "--node-id", nodeId)).toMatchObject({ level: "info" });
@@ -68,7 +61,7 @@ describe("a node and its administrator", () => {
 
   it("changes its log level", async () => {
     expect(await adminCommand("log-level", "debug")).toMatchObject({ level: "debug" });
-    await untilLogged('"level":"debug"');
+    await network.node(0).waitForLog('"level":"debug"', WAIT_MS);
   });
 
   it("is not ready while it drains, but keeps making blocks", async () => {
@@ -110,7 +103,7 @@ describe("a node and its administrator", () => {
     });
     change((config) => Object.assign(config, { prc: 1 }));
     network.node(0).signal("SIGHUP");
-    await untilLogged("CONFIG_INVALID");
+    await network.node(0).waitForLog("CONFIG_INVALID", WAIT_MS);
     expect(await adminCommand("log-level")).toMatchObject({ level: "warn" });
     const { status, stderr } = await cli("reload", ...admin);
     expect([status, stderr.includes("CONFIG_INVALID")]).toEqual([5, true]);

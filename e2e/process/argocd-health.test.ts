@@ -1,14 +1,14 @@
 // The shipped health check runs in Argo CD's Lua VM, on statuses that the operator's own code makes.
 import { readFileSync } from "node:fs";
-import { UNOBSERVED } from "@timecoin/operator/internal/api/kstatus";
-import type { NetworkSpecInput } from "@timecoin/operator/internal/api/network-spec";
-import { rfc3339 } from "@timecoin/operator/internal/api/rfc3339";
-import * as runs from "@timecoin/operator/internal/controllers/chaos/states";
-import * as tasks from "@timecoin/operator/internal/controllers/task/states";
-import type { Facts, MemberFacts } from "@timecoin/operator/internal/plan/facts";
-import { plan } from "@timecoin/operator/internal/plan/plan";
-import { assess } from "@timecoin/operator/internal/status/conditions";
-import { networkStatus } from "@timecoin/operator/internal/status/network-status";
+import { UNOBSERVED } from "@timecoin/operator/api/kstatus";
+import type { NetworkSpecInput } from "@timecoin/operator/api/network-spec";
+import { rfc3339 } from "@timecoin/operator/api/rfc3339";
+import * as runs from "@timecoin/operator/controllers/chaos/states";
+import * as tasks from "@timecoin/operator/controllers/task/states";
+import type { Facts, MemberFacts } from "@timecoin/operator/plan/facts";
+import { plan } from "@timecoin/operator/plan/plan";
+import { assess } from "@timecoin/operator/status/conditions";
+import { networkStatus } from "@timecoin/operator/status/network-status";
 import {
   healthyFacts,
   NOW_MS,
@@ -18,10 +18,10 @@ import {
 } from "@timecoin/operator/test/facts-fixture";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { cachePath } from "../tools/cluster/cache.ts";
-import { runGo } from "../tools/cluster/packages/go-toolchain.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { run } from "../tools/run-command.ts";
+import { cachePath } from "../../tools/cluster/cache.ts";
+import { runGo } from "../../tools/cluster/packages/go-toolchain.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { run } from "../../tools/programs/run-command.ts";
 
 const NOW = rfc3339(NOW_MS);
 const HEALTHY = networkStatus(healthyFacts(), assess(plan(healthyFacts())));
@@ -120,7 +120,7 @@ it("gives each state of a network, a task and an experiment its health and its r
     object,
   }));
   const program = cachePath("programs", "argocd-health");
-  const cwd = fromRoot("e2e/tools/argocd/health");
+  const cwd = fromRoot("e2e/harness/argocd/health");
   await runGo({ cwd, args: ["build", "-o", program], timeoutMs: 280_000, log: "argocd-health" });
   const { stdout } = await run(program, [], { input: JSON.stringify(checks), timeoutMs: 60_000 });
   const results = JSON.parse(stdout) as { status: string; message: string }[];

@@ -4,45 +4,42 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
-import { finished } from "@timecoin/node/internal/daemon/open-chain";
+import { openLevelStore } from "@timecoin/node/adapters/level-store/open";
+import { finished } from "@timecoin/node/daemon/open-chain";
 import { type ServedChain, serveChain } from "@timecoin/node/test/served-chain";
-import type { KubeObject } from "@timecoin/operator/internal/api/manifest";
-import type { TimeCoinTask } from "@timecoin/operator/internal/api/task";
-import { bucketWorkerPod } from "@timecoin/operator/internal/controllers/task/restore/bucket-pod";
-import {
-  backupPod,
-  restoreCommandPod,
-} from "@timecoin/operator/internal/desired/backup/bucket-pods";
-import { KEYS_FILE, keysPod } from "@timecoin/operator/internal/desired/backup/keys-pod";
-import { parseSavedMembers } from "@timecoin/operator/internal/desired/backup/saved-members";
-import { searchPod } from "@timecoin/operator/internal/desired/backup/search-pod";
-import { shippingPod } from "@timecoin/operator/internal/desired/backup/shipping";
-import { type StateSource, statePod } from "@timecoin/operator/internal/desired/copy/state-pod";
-import { MEMBERS_ANNOTATION } from "@timecoin/operator/internal/desired/labels";
-import { bucketPodFactsOf } from "@timecoin/operator/internal/observe/backup/bucket-pods";
-import { statePodFactsOf, whyNoGenesis } from "@timecoin/operator/internal/observe/copy/copy-facts";
+import type { KubeObject } from "@timecoin/operator/api/manifest";
+import type { TimeCoinTask } from "@timecoin/operator/api/task";
+import { bucketWorkerPod } from "@timecoin/operator/controllers/task/restore/bucket-pod";
+import { backupPod, restoreCommandPod } from "@timecoin/operator/desired/backup/bucket-pods";
+import { KEYS_FILE, keysPod } from "@timecoin/operator/desired/backup/keys-pod";
+import { parseSavedMembers } from "@timecoin/operator/desired/backup/saved-members";
+import { searchPod } from "@timecoin/operator/desired/backup/search-pod";
+import { shippingPod } from "@timecoin/operator/desired/backup/shipping";
+import { type StateSource, statePod } from "@timecoin/operator/desired/copy/state-pod";
+import { MEMBERS_ANNOTATION } from "@timecoin/operator/desired/labels";
+import { bucketPodFactsOf } from "@timecoin/operator/observe/backup/bucket-pods";
+import { statePodFactsOf, whyNoGenesis } from "@timecoin/operator/observe/copy/copy-facts";
 import {
   continuingAfter,
   genesisCommand,
   type MarkScope,
   markCommand,
-} from "@timecoin/operator/internal/plan/backup/restore";
+} from "@timecoin/operator/plan/backup/restore";
 import { genesisOf, healthyFacts } from "@timecoin/operator/test/facts-fixture";
 import { argsOf, envOf } from "@timecoin/operator/test/fake-bucket";
 import { readArgsOf } from "@timecoin/operator/test/fake-state-pods";
-import { StateSummarySchema } from "@timecoin/protocol/internal/genesis/inherited-state";
+import { StateSummarySchema } from "@timecoin/protocol/genesis/inherited-state";
+import { KeysFetched } from "@timecoin/runtime/daemon/stored-keys";
 import { parseJson } from "@timecoin/sdk/http";
-import { KeysFetched } from "@timecoin/sdk/internal/node/stored-keys";
 import { BackupGenesis, ShippingStatus } from "@timecoin/sdk/node/backup";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { freePort } from "../tools/processes/free-port.ts";
-import { TIMED } from "../tools/processes/local-network.ts";
-import { LoggedProgram } from "../tools/processes/logged-program.ts";
-import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { freePort } from "../harness/processes/free-port.ts";
+import { TIMED } from "../harness/processes/local-network.ts";
+import { LoggedProgram } from "../harness/processes/logged-program.ts";
+import { ensureSeaweed, Seaweed } from "../harness/processes/seaweed.ts";
 
 const RETAINED = 3;
 const KEYS = JSON.parse(readFileSync("fixtures/stored-keys-1.json", "utf8")) as { base64: string };

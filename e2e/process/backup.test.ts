@@ -3,9 +3,9 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { systemDisk } from "@timecoin/node/internal/adapters/disk";
-import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
-import { openDatabase, readBlock } from "@timecoin/node/internal/adapters/level-store/reads";
+import { systemDisk } from "@timecoin/node/adapters/disk";
+import { openLevelStore } from "@timecoin/node/adapters/level-store/open";
+import { openDatabase, readBlock } from "@timecoin/node/adapters/level-store/reads";
 import {
   BALANCE_RANGE,
   HeightRecord,
@@ -13,19 +13,16 @@ import {
   LocationRecord,
   seal,
   unseal,
-} from "@timecoin/node/internal/adapters/level-store/records";
-import { put } from "@timecoin/node/internal/adapters/level-store/writes";
-import {
-  readSignState,
-  signStatePath,
-} from "@timecoin/node/internal/adapters/signer/sign-state-file";
-import { finished } from "@timecoin/node/internal/daemon/open-chain";
+} from "@timecoin/node/adapters/level-store/records";
+import { put } from "@timecoin/node/adapters/level-store/writes";
+import { readSignState, signStatePath } from "@timecoin/node/adapters/signer/sign-state-file";
+import { finished } from "@timecoin/node/daemon/open-chain";
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { ChainSaved } from "@timecoin/sdk/node/backup";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { LocalNetwork, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { LocalNetwork, TIME_CLI, TIMED } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 60_000;
 
@@ -58,10 +55,7 @@ async function signsAgain(): Promise<void> {
   const node = network.node(3);
   const before = (await network.node(0).answer()).height;
   node.start();
-  await waitFor("node-4 signs again", WAIT_MS, async () => {
-    const signed = (await node.status())?.self.lastSignedHeight ?? 0;
-    return signed > before ? { done: undefined } : { waiting: `signed ${signed} last` };
-  });
+  await node.waitForSignature(before, WAIT_MS);
   await node.end("SIGTERM");
 }
 

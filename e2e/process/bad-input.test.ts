@@ -8,9 +8,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { LocalNetwork, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
-import { unwritableOutput } from "../tools/processes/unwritable-output.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { LocalNetwork, TIME_CLI, TIMED } from "../harness/processes/local-network.ts";
+import { unwritableOutput } from "../harness/processes/unwritable-output.ts";
 
 const WAIT_MS = 60_000;
 

@@ -16,27 +16,21 @@ import { dirname, join, relative } from "node:path";
 import { Readable } from "node:stream";
 import { inspect } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { openLevelStore } from "@timecoin/node/adapters/level-store/open";
+import { Bucket, type BucketOptions } from "@timecoin/node/adapters/s3/bucket";
+import { type BucketFlags, openRepository } from "@timecoin/node/backup/bucket-options";
+import { type CreateOptions, createBackup } from "@timecoin/node/backup/create";
+import { PART_BYTES, sha256Of } from "@timecoin/node/backup/layout";
+import { takeMark } from "@timecoin/node/backup/mark";
+import { Repository } from "@timecoin/node/backup/repository";
+import { checkInBucket, restoreFromBucket } from "@timecoin/node/backup/restore";
+import { prune } from "@timecoin/node/backup/retention";
+import { encodeFrame, type Frame, framesOf } from "@timecoin/node/daemon/backup/chain-stream";
+import { finished } from "@timecoin/node/daemon/open-chain";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
-import { openDatabase } from "@timecoin/node/internal/adapters/level-store/reads";
-import { hasSingleFormat } from "@timecoin/node/internal/adapters/level-store/rebuild";
-import { Bucket, type BucketOptions } from "@timecoin/node/internal/adapters/s3/bucket";
-import { type BucketFlags, openRepository } from "@timecoin/node/internal/backup/bucket-options";
-import { type CreateOptions, createBackup } from "@timecoin/node/internal/backup/create";
-import { PART_BYTES, sha256Of } from "@timecoin/node/internal/backup/layout";
-import { takeMark } from "@timecoin/node/internal/backup/mark";
-import { Repository } from "@timecoin/node/internal/backup/repository";
-import { checkInBucket, restoreFromBucket } from "@timecoin/node/internal/backup/restore";
-import { prune } from "@timecoin/node/internal/backup/retention";
-import {
-  encodeFrame,
-  type Frame,
-  framesOf,
-} from "@timecoin/node/internal/daemon/backup/chain-stream";
-import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
 import { type ServedChain, serveChain } from "@timecoin/node/test/served-chain";
-import { bucketArgs } from "@timecoin/operator/internal/desired/backup/bucket";
+import { bucketArgs } from "@timecoin/operator/desired/backup/bucket";
 import { decodeCertifiedBlock, encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { readKeyFile } from "@timecoin/runtime/local-files";
@@ -49,19 +43,19 @@ import {
 } from "@timecoin/sdk/node/backup";
 import { execa } from "execa";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { disposableFolder } from "../tools/cluster/cache.ts";
-import { blocksOf } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { ForwardProxy } from "../tools/processes/forward-proxy.ts";
-import { freePort } from "../tools/processes/free-port.ts";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
-import { Payments } from "../tools/processes/payments.ts";
-import { Reader } from "../tools/processes/reader.ts";
-import { type S3Handler, S3Proxy, type S3Request, s3Error } from "../tools/processes/s3-proxy.ts";
-import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import { ROLE_ARN, TokenIssuer } from "../tools/processes/token-issuer.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
+import { disposableFolder } from "../../tools/cluster/cache.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { ForwardProxy } from "../harness/processes/forward-proxy.ts";
+import { freePort } from "../harness/processes/free-port.ts";
+import { LocalNetwork, TIMED } from "../harness/processes/local-network.ts";
+import { Payments } from "../harness/processes/payments.ts";
+import { Reader } from "../harness/processes/reader.ts";
+import { type S3Handler, S3Proxy, type S3Request, s3Error } from "../harness/processes/s3-proxy.ts";
+import { ensureSeaweed, Seaweed } from "../harness/processes/seaweed.ts";
+import { ROLE_ARN, TokenIssuer } from "../harness/processes/token-issuer.ts";
 
 const WAIT_MS = 120_000;
 const NAME = "backups";
@@ -145,12 +139,6 @@ async function headIn(directory: string) {
   const found = { head: opened.head(), base: opened.base(), outputs: opened.utxoCount() };
   await finished((done) => opened.close(done));
   return found;
-}
-async function isSingleIn(directory: string): Promise<boolean> {
-  const db = await openDatabase(join(directory, "chain"));
-  const isSingle = hasSingleFormat(db);
-  await db.close();
-  return isSingle;
 }
 const headOf = ({ store: own }: ServedChain) => ({
   head: own.head(),
@@ -304,9 +292,6 @@ describe("a backup", () => {
       expect(restored).toEqual({ backup, provenBy: "Genesis" });
       expect(await headIn(dataDir)).toEqual(headOf(source));
       expect(readFileSync(genesisFile)).toEqual(readFileSync(source.genesisFile));
-      expect(await isSingleIn(dataDir)).toBe(false);
-      await restoreFromBucket(repositoryOf(source), { dataDir, singleCertificate: true });
-      expect(await isSingleIn(dataDir)).toBe(true);
     },
   );
 

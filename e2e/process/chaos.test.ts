@@ -19,11 +19,11 @@ import { join } from "node:path";
 import { readSection } from "@timecoin/protocol/test/manual";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { startPrometheus } from "../tools/monitoring/prometheus.ts";
-import { blocksOf } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
-import { run as runCommand } from "../tools/run-command.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { run as runCommand } from "../../tools/programs/run-command.ts";
+import { startPrometheus } from "../harness/monitoring/prometheus.ts";
+import { TIME_CLI, TIMED } from "../harness/processes/local-network.ts";
 
 const EXPERIMENT = `
 baseline: 1s

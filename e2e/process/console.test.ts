@@ -10,17 +10,17 @@ import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import { ChaosTwin } from "@timecoin/chaos/test/chaos-twin";
 import { reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import { READ_METHODS } from "@timecoin/console/server/relay";
-import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
+import { RPC_METHODS } from "@timecoin/node/rpc/method-table";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { connect, generateKey, type Receipt, satoshiOf } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../tools/browser.ts";
-import { ConsolePage } from "../tools/console-page.ts";
-import { pidOfNode } from "../tools/processes/devnet-pids.ts";
-import { programPath } from "../tools/program-path.ts";
+import { launchBrowser } from "../../tools/programs/browser.ts";
+import { programPath } from "../../tools/programs/program-path.ts";
+import { ConsolePage } from "../harness/console-page.ts";
+import { pidOfNode } from "../harness/processes/devnet-pids.ts";
 
 const NODES = ["node-1", "node-2", "node-3", "node-4"];
 const AMOUNT = /\d TIME/;
@@ -150,7 +150,7 @@ it("finds a payment, its block and its address, and verifies them in the browser
   await ui.shows("genesis coins", ui.panel("History"));
 });
 
-it("works with a member that is older, or has forgotten a block's validators", async () => {
+it("works with a member that lacks a coin's amount, or has forgotten a block's validators", async () => {
   await falsify("gettransaction", (found: { vin: object[] }) => ({
     ...found,
     fee: undefined,
@@ -170,8 +170,7 @@ it("works with a member that is older, or has forgotten a block's validators", a
   await expect.poll(signerNames).toEqual(NODES);
   await falsify("getblock", (block: object) => ({
     ...block,
-    signed: undefined,
-    validatorsHash: undefined,
+    validatorsHash: "0".repeat(64),
   }));
   await ui.page.reload();
   await ui.shows("no longer knows the validators", ui.panel("Signers"));

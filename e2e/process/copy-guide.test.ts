@@ -2,22 +2,22 @@
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readSeedFile } from "@timecoin/node/adapters/signer/seed-file";
+import { createState } from "@timecoin/node/backup/state/create-state";
+import { checkBackup, saveChain } from "@timecoin/node/daemon/backup/chain-copy";
+import { readGenesis } from "@timecoin/node/daemon/genesis-file";
+import { openState } from "@timecoin/node/daemon/state/state-directory";
 import { opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file";
-import { createState } from "@timecoin/node/internal/backup/state/create-state";
-import { checkBackup, saveChain } from "@timecoin/node/internal/daemon/backup/chain-copy";
-import { readGenesis } from "@timecoin/node/internal/daemon/genesis-file";
-import { openState } from "@timecoin/node/internal/daemon/state/state-directory";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { genesisValidatorOf } from "@timecoin/protocol/genesis";
 import { connect, parseKey } from "@timecoin/sdk";
 import { RunningDevnetSchema } from "@timecoin/sdk/node/devnet-schema";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
-import { Reader } from "../tools/processes/reader.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { LocalNetwork } from "../harness/processes/local-network.ts";
+import { Reader } from "../harness/processes/reader.ts";
 
 const WAIT_MS = 60_000;
 const signal = new AbortController().signal;

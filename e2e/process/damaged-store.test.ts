@@ -5,8 +5,8 @@
 import { closeSync, cpSync, openSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { LocalNetwork, type LocalNode } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 60_000;
 const POSITIONS = [0.1, 0.25, 0.4, 0.55, 0.7, 0.85];

@@ -7,14 +7,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { lockDataDir } from "@timecoin/node/adapters/data-dir-lock";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths, opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { lockDataDir } from "@timecoin/node/internal/adapters/data-dir-lock";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { programPath } from "../tools/program-path.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { programPath } from "../../tools/programs/program-path.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
 
 // From the sources, as the npm scripts run them.
 const TIMED = fromRoot("node/src/timed.ts");

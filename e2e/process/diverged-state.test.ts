@@ -6,8 +6,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { alterState } from "@timecoin/node/test/alter-state";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { LocalNetwork, TIMED } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 60_000;
 const HALTED = 71;
@@ -42,10 +41,7 @@ it("halts at the next block, and comes back with the chain of its peers", async 
   expect(readdirSync(data).some((name) => name.startsWith("chain.diverged-"))).toBe(true);
   const before = (await network.node(0).status())?.height ?? 0;
   victim.start();
-  await waitFor("node-4 signs again", WAIT_MS, async () => {
-    const signed = (await victim.status())?.self.lastSignedHeight ?? 0;
-    return signed > before ? { done: undefined } : { waiting: `signed ${signed} last` };
-  });
+  await victim.waitForSignature(before, WAIT_MS);
   const hashes = await Promise.all(
     [0, 3].map((index) => network.node(index).rpc<string>("getblockhash", [before])),
   );

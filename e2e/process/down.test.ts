@@ -12,7 +12,7 @@ afterAll(() => {
 });
 
 const down = (...args: string[]) =>
-  spawnSync(process.execPath, ["e2e/tools/down.ts", ...args], {
+  spawnSync(process.execPath, ["tools/down.ts", ...args], {
     env: { ...process.env, TIMECOIN_CACHE: cache, DOCKER_HOST: `unix://${cache}/none.sock` },
     encoding: "utf8",
   });
@@ -40,5 +40,5 @@ it("leaves the other clusters alone if one is named", () => {
   expect(other.stderr).toContain("this cache has no cluster two");
   expect(other.status).toBe(0);
   expect(down("--name", "one").stderr).toContain("CLUSTER_ENGINE_MISSING");
-  expect(down("--name", "two", "--cache").stderr).toContain("takes no --name");
+  expect(down("--name", "two", "--cache").stderr).toContain("cannot be used with");
 });

@@ -1,25 +1,25 @@
 // Payments through a proxy with seeded and scripted faults, by clients that are aborted, killed and run again
-// (e2e/tools/payments/README.md). The benchmark sdk.exactly-once is the long form.
+// (e2e/harness/payments/README.md). e2e/release/exactly-once.test.ts makes many more.
 
 import * as sdk from "@timecoin/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { launchBrowser } from "../tools/browser.ts";
-import { FAULTS, FaultProxy } from "../tools/payments/fault-proxy.ts";
+import { launchBrowser } from "../../tools/programs/browser.ts";
+import { FAULTS, FaultProxy } from "../harness/payments/fault-proxy.ts";
 import {
   browserClient,
   type Client,
   cliClient,
   inProcessClient,
-} from "../tools/payments/payment-clients.ts";
+} from "../harness/payments/payment-clients.ts";
 import {
   describeFailure,
   eventCounts,
   runTrials,
   type TrialRange,
-} from "../tools/payments/payment-trial.ts";
-import { bundleSdk, clientWithBug, PLANTED_BUGS } from "../tools/payments/planted-bugs.ts";
-import { LOST_SEND, runScript, type Script } from "../tools/payments/scripted-trial.ts";
-import { startTrialNetwork, type TrialNetwork } from "../tools/payments/trial-network.ts";
+} from "../harness/payments/payment-trial.ts";
+import { bundleSdk, clientWithBug, PLANTED_BUGS } from "../harness/payments/planted-bugs.ts";
+import { LOST_SEND, runScript, type Script } from "../harness/payments/scripted-trial.ts";
+import { startTrialNetwork, type TrialNetwork } from "../harness/payments/trial-network.ts";
 
 /** Every client runs these, because a few seeds may reach none of these results. */
 const BASIC_SCRIPTS: readonly (Script & { readonly results: readonly string[] })[] = [

@@ -1,8 +1,8 @@
 // The exit code of a daemon whose shutdown fails. It runs from the sources, because a bundle cannot be patched.
 
 import { expect, it, onTestFinished } from "vitest";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { LocalNetwork } from "../harness/processes/local-network.ts";
 
 const THREADS = new URL(
   "../../node/src/adapters/verify-threads/verify-threads.ts",

@@ -12,8 +12,8 @@ import { requestFunds } from "@timecoin/sdk/faucet-client";
 import type { Fetch } from "@timecoin/sdk/http";
 import { type RunningDevnet, RunningDevnetSchema } from "@timecoin/sdk/node/devnet-schema";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { blocksOf, installPrograms } from "../tools/network/guides.ts";
-import { run } from "../tools/run-command.ts";
+import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
+import { run } from "../../tools/programs/run-command.ts";
 
 const GUIDE = "guides/applications/faucet.md";
 const PAGE = "http://localhost:5173";

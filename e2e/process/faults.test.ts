@@ -5,8 +5,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { LocalNetwork, TIME_CLI } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { LocalNetwork, TIME_CLI } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 60_000;
 const VICTIM = 3;

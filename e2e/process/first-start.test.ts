@@ -4,14 +4,14 @@
 import { execFile } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { promisify } from "node:util";
+import { readSeedFile } from "@timecoin/node/adapters/signer/seed-file";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file";
-import { httpProbe } from "@timecoin/operator/internal/observe/health/collector";
-import { firstStartToken } from "@timecoin/sdk/node/first-start";
+import { httpProbe } from "@timecoin/operator/observe/health/collector";
+import { firstStartToken } from "@timecoin/runtime/daemon/first-start";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { LocalNetwork, TIMED } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 60_000;
 const run = promisify(execFile);

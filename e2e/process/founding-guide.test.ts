@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { readPartyEntry } from "@timecoin/runtime/founding-commands";
 import { readStatus } from "@timecoin/sdk/ops-client";
 import { expect, it } from "vitest";
-import { blocksOf, installPrograms } from "../tools/network/guides.ts";
-import { DaemonProcess } from "../tools/processes/daemon-process.ts";
-import { freePort } from "../tools/processes/free-port.ts";
-import { run } from "../tools/run-command.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { DaemonProcess } from "../harness/processes/daemon-process.ts";
+import { freePort } from "../harness/processes/free-port.ts";
 
 const WAIT_MS = 60_000;
 const [makeEntry = "", init = "", start = ""] = blocksOf(

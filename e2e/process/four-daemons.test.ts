@@ -6,10 +6,9 @@ import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalNetwork, TIME_CLI } from "../tools/processes/local-network.ts";
-import { SpreadCoins } from "../tools/processes/spread-coins.ts";
-import { unwritableOutput } from "../tools/processes/unwritable-output.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { LocalNetwork, TIME_CLI } from "../harness/processes/local-network.ts";
+import { SpreadCoins } from "../harness/processes/spread-coins.ts";
+import { unwritableOutput } from "../harness/processes/unwritable-output.ts";
 
 const WAIT_MS = 60_000;
 
@@ -31,17 +30,10 @@ describe("four daemons", () => {
       ...(await Promise.all(network.nodes.map(async (node) => (await node.status())?.height ?? 0))),
     );
 
-  const waitUntilSigning = async (index: number, above: number): Promise<void> => {
-    await waitFor(`node ${index} signs above ${above}`, WAIT_MS, async () => {
-      const signed = (await network.node(index).status())?.self.lastSignedHeight ?? 0;
-      return signed > above ? { done: undefined } : { waiting: `last signed ${signed}` };
-    });
-  };
-
   it("commit with three of four, and the late one catches up and signs", async () => {
     await network.node(0).waitForHeight(10, WAIT_MS);
     network.node(3).start();
-    await waitUntilSigning(3, 10);
+    await network.node(3).waitForSignature(10, WAIT_MS);
   });
 
   it("agree on every block", async () => {
@@ -70,7 +62,9 @@ describe("four daemons", () => {
     const before = await topHeight();
     await Promise.all([1, 2].map((index) => network.node(index).end("SIGTERM")));
     network.startAll();
-    await Promise.all([0, 1, 2, 3].map((index) => waitUntilSigning(index, before + 1)));
+    await Promise.all(
+      [0, 1, 2, 3].map((index) => network.node(index).waitForSignature(before + 1, WAIT_MS)),
+    );
     for (const tx of second) await final(tx);
   });
 
@@ -100,7 +94,7 @@ describe("four daemons", () => {
       await network.node(victim).end("SIGKILL");
       await network.node((victim + 1) % 4).waitForHeight(before + 5, WAIT_MS);
       network.node(victim).start();
-      await waitUntilSigning(victim, before + 5);
+      await network.node(victim).waitForSignature(before + 5, WAIT_MS);
     },
   );
 
@@ -116,7 +110,7 @@ describe("four daemons", () => {
     const before = await topHeight();
     rmSync(`${network.paths.nodeDirectory("node-3")}/data`, { recursive: true });
     network.node(2).start();
-    await waitUntilSigning(2, before + 10);
+    await network.node(2).waitForSignature(before + 10, WAIT_MS);
   });
 
   it("exit with code 0 on SIGTERM, and nobody refused a signature", async () => {

@@ -9,8 +9,8 @@ import { readKeyFile } from "@timecoin/runtime/local-files";
 import { connect, type ListedPayment } from "@timecoin/sdk";
 import type { Payment } from "@timecoin/sdk/node/payment-schema";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
-import { Reader } from "../tools/processes/reader.ts";
+import { LocalNetwork, type LocalNode } from "../harness/processes/local-network.ts";
+import { Reader } from "../harness/processes/reader.ts";
 
 const WAIT_MS = 90_000;
 const PAGE = "http://localhost:5173";

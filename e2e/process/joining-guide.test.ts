@@ -5,11 +5,10 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
-import { Reader } from "../tools/processes/reader.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { LocalNetwork } from "../harness/processes/local-network.ts";
+import { Reader } from "../harness/processes/reader.ts";
 
 const WAIT_MS = 60_000;
 const yaml = readFileSync(fromRoot("docs/examples/node.yaml"), "utf8");
@@ -84,11 +83,7 @@ it("proves a payment without running a node", async () => {
 });
 
 it("lets a node without blocks join by snapshot", async () => {
-  await waitFor("a snapshot", WAIT_MS, async () =>
-    network.node(0).log().includes("snapshot for joining nodes")
-      ? { done: undefined }
-      : { waiting: "none yet" },
-  );
+  await network.node(0).waitForLog("snapshot for joining nodes", WAIT_MS);
   rmSync(join(reader.directory, "data"), { recursive: true });
   await reader.start(section("node-problems", "Joining by snapshot"));
   expect(reader.log()).toContain("joined by snapshot");

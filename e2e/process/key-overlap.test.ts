@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalNetwork, TIME_CLI } from "../tools/processes/local-network.ts";
+import { LocalNetwork, TIME_CLI } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 120_000;
 

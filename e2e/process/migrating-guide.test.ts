@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
+import { run } from "../../tools/programs/run-command.ts";
 import { FIRST_RELEASE } from "../compatibility/fixtures.ts";
 import { StoredDevnet } from "../compatibility/stored-devnet.ts";
-import { blocksOf, installPrograms } from "../tools/network/guides.ts";
-import { DaemonProcess } from "../tools/processes/daemon-process.ts";
-import { TIMED } from "../tools/processes/local-network.ts";
-import { run } from "../tools/run-command.ts";
+import { DaemonProcess } from "../harness/processes/daemon-process.ts";
+import { TIMED } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 120_000;
 const FINAL = '"final":true';

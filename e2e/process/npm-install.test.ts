@@ -19,9 +19,9 @@ import { FakeApiServer } from "@timecoin/operator/test/fake-apiserver/server";
 import { readSection } from "@timecoin/protocol/test/manual";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { freePort } from "../tools/processes/free-port.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { freePort } from "../harness/processes/free-port.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "timecoin-npm-"));
 const clone = join(scratch, "a clone");
@@ -114,7 +114,7 @@ async function commitWorkingTree(): Promise<void> {
 
 /**
  * Gives the clone this checkout's dependencies, because installing them takes longer than the build.
- * scripts/packaging/npm-hook.test.ts checks that `npm pack` installs missing ones.
+ * tools/packaging/npm-hook.test.ts checks that `npm pack` installs missing ones.
  */
 function shareDependencies(folder = "node_modules"): void {
   mkdirSync(join(clone, folder));
@@ -138,6 +138,15 @@ function linkOrCopy(from: string, to: string): void {
     cpSync(from, to);
   }
 }
+
+const PUBLISHED_PATHS = [
+  "@timecoin/sdk",
+  "@timecoin/sdk/testing",
+  "@timecoin/sdk/file-store",
+  "@timecoin/sdk/node/backup",
+  "@timecoin/node/chaos-builder",
+  "@timecoin/chaos/plan/builder",
+];
 
 const fromGit = newProject("from git");
 const fromTarballs = newProject("from tarballs");
@@ -171,7 +180,7 @@ describe("the tarballs of a clone", () => {
     const changes = async () => (await shell(clone)`git status --porcelain`).stdout;
     expect(await changes()).toBe("");
     await expect(
-      shell(clone)`npm pack --workspace packages/runtime --pack-destination missing`,
+      shell(clone)`npm pack --workspace packages/chaos --pack-destination missing`,
     ).rejects.toThrow("ENOENT");
     await shell(clone)`npm run setup`;
     expect(await changes()).toBe("");
@@ -182,7 +191,7 @@ describe("the tarballs of a clone", () => {
       recursive: true,
       encoding: "utf8",
     });
-    expect(files).toContain("sdk/lib/src/rpc-client.d.ts");
+    expect(files).toContain("sdk/lib/timecoin-sdk.js");
     expect(files.filter((file) => /(?<!\.d)\.ts$/.test(file))).toEqual([]);
   });
 
@@ -252,14 +261,32 @@ describe("the tarballs of a clone", () => {
     expect(JSON.parse(readFileSync(report, "utf8"))).toMatchObject({ steps: [{ name: "slow" }] });
   });
 
-  it.each([
-    "@timecoin/sdk",
-    "@timecoin/sdk/testing",
-    "@timecoin/sdk/file-store",
-    "@timecoin/sdk/node/backup",
-    "@timecoin/node/chaos-builder",
-    "@timecoin/chaos/plan/builder",
-  ])("export from %s what its sources export", async (path) => {
+  it("let a program import and type-check the paths of the manual, and no other path", async () => {
+    const internal = ["sdk/rpc-client", "node/ports", "chaos/plan/experiment", "operator/main"];
+    const imports = (paths: readonly string[]): string =>
+      paths.map((path, index) => `export * as module${index} from "${path}";\n`).join("");
+    writeFileSync(join(project, "published.ts"), imports(PUBLISHED_PATHS));
+    writeFileSync(join(project, "internal.ts"), imports(internal.map((to) => `@timecoin/${to}`)));
+    // Without --skipLibCheck, so that the packages' declarations are checked too.
+    const { stdout } = await inProject({ reject: false })(fromRoot("node_modules/.bin/tsc"), [
+      ..."--noEmit --strict --module nodenext --lib esnext,dom".split(" "),
+      "published.ts",
+      "internal.ts",
+    ]);
+    expect(stdout.split("\n")).toEqual(
+      internal.map((to) => expect.stringMatching(`^internal.ts.*find module '@timecoin/${to}'`)),
+    );
+    await inProject`node published.ts`;
+    await expect(inProject`node internal.ts`).rejects.toThrow("ERR_PACKAGE_PATH_NOT_EXPORTED");
+  });
+
+  it.each(["random.ts", "everything.ts"])("run a copy of the scenario %s", async (file) => {
+    cpSync(fromRoot("e2e/scenarios", file), join(project, file));
+    const { stdout } = await inProject`node_modules/.bin/time-cli chaos validate ${file}`;
+    expect(stdout).toContain("step-1");
+  });
+
+  it.each(PUBLISHED_PATHS)("export from %s what its sources export", async (path) => {
     const script = `console.log(Object.keys(await import("${path}")).join())`;
     const { stdout } = await inProject`node --input-type=module --eval ${script}`;
     const names = Object.keys((await import(path)) as object);

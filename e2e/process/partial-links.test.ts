@@ -1,9 +1,9 @@
 // Four real daemons in a ring, of which one is killed. Two of the rest have no link, so the third forwards for them.
 
 import { expect, it } from "vitest";
-import { linkNeighboursOnly } from "../tools/processes/faults/link-faults.ts";
-import { killedPermanently } from "../tools/processes/faults/node-faults.ts";
-import { runTrial, type Trial, type TrialPlan } from "../tools/processes/faults/trial.ts";
+import { linkNeighboursOnly } from "../harness/processes/faults/link-faults.ts";
+import { killedPermanently } from "../harness/processes/faults/node-faults.ts";
+import { runTrial, type Trial, type TrialPlan } from "../harness/processes/faults/trial.ts";
 
 it("continues if one of four is killed and two of the others have no link", async () => {
   const links: number[] = [];

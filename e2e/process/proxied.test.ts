@@ -1,17 +1,16 @@
-// A node with small limits and a faucet, both behind the real Traefik (docs/guides/kubernetes/public-rpc.md). The benchmark
-// rpc.proxied has the default limits, 500 clients and the HTTPRoute.
+// A node with small limits and a faucet, both behind the real Traefik (docs/guides/kubernetes/public-rpc.md).
 
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { connect, generateKey, type Network, parseKey } from "@timecoin/sdk";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { freePort } from "../tools/processes/free-port.ts";
-import { LocalNetwork, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
-import { LoggedProgram } from "../tools/processes/logged-program.ts";
-import { LoopbackClient, outcomeOf } from "../tools/processes/loopback-client.ts";
-import { startTraefik, TRAEFIK_ADDRESS, type Traefik } from "../tools/processes/traefik.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { freePort } from "../harness/processes/free-port.ts";
+import { LocalNetwork, TIME_CLI, TIMED } from "../harness/processes/local-network.ts";
+import { LoggedProgram } from "../harness/processes/logged-program.ts";
+import { LoopbackClient, outcomeOf } from "../harness/processes/loopback-client.ts";
+import { startTraefik, TRAEFIK_ADDRESS, type Traefik } from "../harness/processes/traefik.ts";
 
 const LIMITS = { maxConnections: 12, maxPerAddress: 4, maxSubscribers: 3 };
 const LONG_MS = 300_000;

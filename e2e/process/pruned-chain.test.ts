@@ -4,13 +4,12 @@
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { BlockProver } from "@timecoin/operator/internal/observe/health/block-prover";
 import { systemClock } from "@timecoin/operator/kube/clock";
+import { BlockProver } from "@timecoin/operator/observe/health/block-prover";
 import { connect, generateKey, parseKey } from "@timecoin/sdk";
 import { createRpcClient } from "@timecoin/sdk/rpc-client";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { LocalNetwork, type LocalNode } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 90_000;
 const EVERY_BLOCKS = 10;
@@ -36,12 +35,6 @@ async function fundPayer(amount: string): Promise<number> {
 const late = (): LocalNode => network.node(3);
 
 /** Waits for a text in the part of the log that follows `before`. */
-const untilLogged = (node: LocalNode, text: string, before = ""): Promise<void> =>
-  waitFor(`${node.plan.name} logs "${text}"`, WAIT_MS, async () =>
-    node.log().slice(before.length).includes(text)
-      ? { done: undefined }
-      : { waiting: node.log().slice(-300) },
-  );
 const baseOf = async (node: LocalNode): Promise<number> =>
   (await node.rpc<{ baseHeight: number }>("getblockchaininfo")).baseHeight;
 
@@ -75,7 +68,7 @@ it("continues after a restart of all its nodes, without the blocks that they dro
   const logs = servers.map((server) => server.log());
   for (const server of servers) server.start(...FEW_BLOCKS);
   for (const [i, server] of servers.entries()) {
-    await untilLogged(server, "snapshot for joining nodes is ready", logs[i]);
+    await server.waitForLog("snapshot for joining nodes is ready", WAIT_MS, logs[i]);
     const base = await baseOf(server);
     expect(base).toBeGreaterThan(1);
     await expect(server.rpc("getblockhash", [base - 1])).rejects.toThrow("keeps blocks from");
@@ -115,7 +108,7 @@ it("lets a light client go on from a trusted block that is pruned", async () => 
 it("lets a node that was down for long report that no peer has its next block, and join by snapshot", async () => {
   const node = late();
   node.start(...FEW_BLOCKS);
-  await untilLogged(node, "SYNC_PRUNED");
+  await node.waitForLog("SYNC_PRUNED", WAIT_MS);
   expect((await node.answer()).sync.lowestPeerBlock).toBeGreaterThan(3);
   await node.end("SIGTERM");
   const data = join(network.paths.nodeDirectory(node.plan.name), "data");
@@ -123,7 +116,7 @@ it("lets a node that was down for long report that no peer has its next block, a
   const height = await network.node(0).rpc<number>("getblockcount");
   const hash = await network.node(0).rpc<string>("getblockhash", [height]);
   node.start("--trust", `${height}:${hash}`, ...FEW_BLOCKS);
-  await untilLogged(node, "joined by snapshot");
+  await node.waitForLog("joined by snapshot", WAIT_MS);
   await node.waitForHeight(height + 1, WAIT_MS);
   expect(await baseOf(node)).toBeGreaterThan(1);
   expect(await provenThrough(node, height + 1, `${height}:${hash}`)).toBe(
@@ -143,10 +136,10 @@ it("lets a node join while the chain is halted, from a peer that has restarted s
   rmSync(join(node.dataDirectory, "chain"), { recursive: true });
   const [serverLog, log] = [server.log(), node.log()];
   server.start(...FEW_BLOCKS);
-  await untilLogged(server, "snapshot for joining nodes is ready", serverLog);
+  await server.waitForLog("snapshot for joining nodes is ready", WAIT_MS, serverLog);
   const { height, blockHash } = await server.answer();
   node.start("--trust", `${height}:${blockHash}`, ...FEW_BLOCKS);
-  await untilLogged(node, "joined by snapshot", log);
+  await node.waitForLog("joined by snapshot", WAIT_MS, log);
   // Three of four are a quorum, so the next block needs the signature of the node that has joined.
   network.node(1).start(...FEW_BLOCKS);
   await node.waitForSignature(height + 1, WAIT_MS);

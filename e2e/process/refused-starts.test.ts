@@ -5,9 +5,9 @@ import { execFile } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { haltMarkerOf, writeHaltMarker } from "@timecoin/node/halt-marker";
+import { haltMarkerOf, writeHaltMarker } from "@timecoin/node/adapters/halt-marker";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { LocalNetwork, TIMED } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 60_000;
 const run = promisify(execFile);

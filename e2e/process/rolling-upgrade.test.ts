@@ -1,5 +1,6 @@
 // Four daemons of the previous release are replaced by this checkout's, one at a time, while the SDKs of both releases
-// pay. The previous release comes from the git history of this checkout.
+// pay. Halfway, every quorum needs both releases: then one daemon of each is killed, one is rolled back, and the chain
+// has its first vote on the rules. The previous release comes from the git history of this checkout.
 
 import { mkdtempDisposableSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,18 +8,25 @@ import { join } from "node:path";
 import * as currentSdk from "@timecoin/sdk";
 import { expect, it } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
-import { OldClients, WAIT_MS } from "../bench/chain/previous-release.ts";
+import { Faucet } from "../../tools/network/faucet.ts";
+import { waitFor, waitWhileProgressing } from "../../tools/programs/wait-for.ts";
+import { OldClients, timeCli, WAIT_MS } from "../bench/chain/previous-release.ts";
 import { checkOut, linkDependencies, PREVIOUS_RELEASE } from "../bench/earlier-checkout.ts";
 import { importFrom } from "../compatibility/other-checkout.ts";
-import { Faucet } from "../tools/network/faucet.ts";
-import { allReach, LocalNetwork, LocalNode, topHeight } from "../tools/processes/local-network.ts";
-import { waitWhileProgressing } from "../tools/wait-for.ts";
+import {
+  allReach,
+  LocalNetwork,
+  LocalNode,
+  TIME_CLI,
+  topHeight,
+} from "../harness/processes/local-network.ts";
 
 type Sdk = typeof currentSdk;
 
-/** `OldClients` uses the first three accounts. */
+/** The first account pays for the vote, and `OldClients` uses the next two. */
 const PAYERS = ["account-4", "account-5", "account-6", "account-7", "account-8", "account-9"];
 const PAYMENTS_PER_STAGE = 3;
+const NEWEST_RULES_OF_BOTH = 3;
 
 /** Pays 1 TIME after another through any node. No payment may fail. */
 class Payer {
@@ -77,18 +85,42 @@ async function startOldNodes(network: LocalNetwork, checkout: string, held: Asyn
   return nodes;
 }
 
+/** Three validators approve the newest rules. Waits until every node follows them. */
+async function voteForNewestRules(network: LocalNetwork): Promise<void> {
+  const { paths, nodes } = network;
+  const propose = ["governance", "propose", "--rules-version", `${NEWEST_RULES_OF_BOTH}`];
+  for (const { plan } of nodes.slice(0, 3)) {
+    const keys = [
+      "--validator-key",
+      paths.validatorKey(plan.name),
+      "--key",
+      paths.accountKey("account-1"),
+    ];
+    await timeCli(network, TIME_CLI, [...propose, ...keys]);
+  }
+  await waitFor("the new rules", WAIT_MS, async () => {
+    const versions = await Promise.all(
+      nodes.map(async (node) => (await node.answer()).rules?.version),
+    );
+    return versions.every((version) => version === NEWEST_RULES_OF_BOTH)
+      ? { done: undefined }
+      : { waiting: `the nodes follow the versions ${versions.join(", ")}` };
+  });
+}
+
 it("upgrades a network of the previous release under load, and its clients still pay", async () => {
   await using held = new AsyncDisposableStack();
   const checkout = held.use(mkdtempDisposableSync(join(tmpdir(), "timecoin-older-"))).path;
   await checkOut(checkout, PREVIOUS_RELEASE);
   linkDependencies(checkout);
   const oldSdk = await importFrom<Sdk>(checkout, "packages/sdk/src/index.ts");
-  const parameters = { rulesVersion: 3, emptyBlockIntervalMs: 500, minBlockMs: 200 } as const;
+  // Until such a chain has voted, validators of 0.3.0 send frames that this checkout only ignores.
+  const parameters = { rulesVersion: 1, emptyBlockIntervalMs: 500, minBlockMs: 200 } as const;
   const network = await LocalNetwork.create(4, parameters, { accounts: 9 });
   held.defer(() => network.remove());
   const oldNodes = await startOldNodes(network, checkout, held);
   const oldClients = new OldClients(network, checkout);
-  await oldClients.prepare("key.json");
+  await oldClients.prepare();
 
   const shop = Faucet.newAddress();
   const payers = PAYERS.map(
@@ -100,12 +132,24 @@ it("upgrades a network of the previous release under load, and its clients still
   held.defer(stopPayers);
   const versions = await waitForProgress(network, payers);
   expect(versions).not.toContain(manifest.version);
-  for (const [index, old] of oldNodes.entries()) {
-    await old.end("SIGTERM");
-    network.node(index).start();
-    versions[index] = manifest.version;
+  const oldVersions = [...versions];
+  const restart = async (index: number, release: "old" | "new", signal: NodeJS.Signals) => {
+    const [old, current] = [oldNodes[index], network.node(index)];
+    await (versions[index] === manifest.version ? current : old)?.end(signal);
+    (release === "new" ? current : old)?.start();
+    versions[index] = release === "new" ? manifest.version : (oldVersions[index] ?? "");
     expect(await waitForProgress(network, payers)).toEqual(versions);
-  }
+  };
+  for (const index of [0, 1]) await restart(index, "new", "SIGTERM");
+  expect(await network.node(0).metrics()).toMatch(
+    /p2p_messages_total\{direction="in",type="ruleSupport"\} [1-9]/,
+  );
+  await restart(3, "old", "SIGKILL");
+  // The previous release opens the database and the log that this checkout left in a crash.
+  await restart(1, "old", "SIGKILL");
+  await restart(1, "new", "SIGTERM");
+  await voteForNewestRules(network);
+  for (const index of [2, 3]) await restart(index, "new", "SIGTERM");
   await stopPayers();
 
   // The first payment of each payer is in a block that only old daemons signed.

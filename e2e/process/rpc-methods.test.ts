@@ -5,23 +5,23 @@ import { cpSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { methodNamed, RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
-import { OpenRpcDocument } from "@timecoin/node/internal/rpc/open-rpc";
+import { methodNamed, RPC_METHODS } from "@timecoin/node/rpc/method-table";
+import { OpenRpcDocument } from "@timecoin/node/rpc/open-rpc";
 import { documentFaults, valueFaults } from "@timecoin/node/test/open-rpc-checks";
 import { readSection } from "@timecoin/protocol/test/manual";
 import { ERRORS } from "@timecoin/protocol/types/errors";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { run } from "../../tools/programs/run-command.ts";
 import {
   type Endpoint,
   FEE,
   type HeldChain,
   holdChain,
   type Params,
-} from "../tools/processes/held-chain.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
-import { ensureOpenRpcGenerator } from "../tools/processes/openrpc-generator.ts";
-import { run } from "../tools/run-command.ts";
+} from "../harness/processes/held-chain.ts";
+import { LocalNetwork } from "../harness/processes/local-network.ts";
+import { ensureOpenRpcGenerator } from "../harness/processes/openrpc-generator.ts";
 
 const GUIDE = "guides/applications/own-client.md";
 const inDocs = (path: string): URL => new URL(`../../docs/${path}`, import.meta.url);

@@ -16,9 +16,9 @@ import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import type { Rules } from "@timecoin/sdk/rules";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
-import { Reader } from "../tools/processes/reader.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { LocalNetwork } from "../harness/processes/local-network.ts";
+import { Reader } from "../harness/processes/reader.ts";
 
 const WAIT_MS = 60_000;
 const [propose = "", approve = ""] = blocksOf("guides/production/rules.md", "Vote", 2);
@@ -75,10 +75,6 @@ it("leads to version 3, under which a new user's first payment costs the minimum
   await json(`send ${testnetAddress} 1000 --key payer.json`);
   const pay = `send ${network.plan.accounts[0]?.address} 1 --key new.json`;
   expect(await reader.type(`time-cli ${pay} 2>&1 || true`)).toContain("FEE_TOO_HIGH");
-  await expect.poll(async () => (await rules()).missingSupport).toBe(0);
-  expect(await reader.type(section("rules", "Before the first vote"))).toContain(
-    "rules version 1 since",
-  );
 
   const printed = await as(1, `{ ${propose}} 2>&1`);
   const [, id = ""] = /proposal (\w+): rules version 3, slotReward 50 TIME/.exec(printed) ?? [];

@@ -10,10 +10,10 @@ import { formatKey, generateKey } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../tools/browser.ts";
-import { blocksOf, installPrograms } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { UnreliableProxy } from "../tools/processes/unreliable-proxy.ts";
+import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { launchBrowser } from "../../tools/programs/browser.ts";
+import { UnreliableProxy } from "../harness/processes/unreliable-proxy.ts";
 
 const TUTORIAL = "guides/applications/tutorial.md";
 const scratch = mkdtempSync(join(tmpdir(), "timecoin-sdk-"));
@@ -57,7 +57,7 @@ beforeAll(async () => {
   await once(web.listen(0, "127.0.0.1"), "listening");
   port = (web.address() as AddressInfo).port;
   await execa(process.execPath, [
-    fromRoot("scripts/packaging/pack.ts"),
+    fromRoot("tools/packaging/pack.ts"),
     "sdk",
     "--out",
     env.TARBALLS,

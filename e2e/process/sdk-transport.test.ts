@@ -14,9 +14,9 @@ import {
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
-import { type Refusal, UnreliableProxy } from "../tools/processes/unreliable-proxy.ts";
-import { programPath } from "../tools/program-path.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { programPath } from "../../tools/programs/program-path.ts";
+import { type Refusal, UnreliableProxy } from "../harness/processes/unreliable-proxy.ts";
 
 const SECRET = "s3cret-of-the-proxy";
 const LOGIN = { authorization: `Bearer ${SECRET}` };
@@ -53,16 +53,6 @@ const needLogin = (request: IncomingMessage): Refusal | undefined =>
   request.headers.authorization === LOGIN.authorization || request.url === `/?key=${SECRET}`
     ? undefined
     : echo(401, request);
-
-/** Nodes before version 0.2.0 do not name their network on a WebSocket. */
-const ofOlderNode: ConnectOptions["webSocket"] = (url) => {
-  const socket = new WebSocket(url);
-  socket.addEventListener("message", (event) => {
-    const value = String(event.data).replace(/,"genesisHash":"\w+"/, "");
-    Object.defineProperty(event, "data", { value });
-  });
-  return socket;
-};
 
 beforeAll(async () => {
   const start = () => startDevnet({ timed: [process.execPath, programPath("timed")] });
@@ -201,14 +191,6 @@ describe("behind a URL that changes its node", () => {
     await expect(network.balance(newAddress())).rejects.toMatchObject(mismatch);
     await expect(network.call("getblockhash", { height: 1e9 })).rejects.toMatchObject(mismatch);
     await expect(network.blocks({ fromHeight: 1 }).next()).rejects.toMatchObject(mismatch);
-
-    const older = await connect(proxy.url, { webSocket: ofOlderNode });
-    await expect(older.blocks({ fromHeight: 1 }).next()).rejects.toMatchObject(mismatch);
-    proxy.socketTarget = urlOf(devnet);
-    const blocks = older.blocks({ fromHeight: 1 });
-    expect((await blocks.next()).value).toMatchObject({ previousblockhash: older.genesisHash });
-    expect((await blocks.next()).value).toMatchObject({ height: 2 });
-    await blocks.return();
   });
 
   it("refuses a cursor of another network, and continues from its own in both forms", async () => {

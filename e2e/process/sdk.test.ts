@@ -26,8 +26,8 @@ import {
 } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
-import { type ProxyFault, UnreliableProxy } from "../tools/processes/unreliable-proxy.ts";
-import { programPath } from "../tools/program-path.ts";
+import { programPath } from "../../tools/programs/program-path.ts";
+import { type ProxyFault, UnreliableProxy } from "../harness/processes/unreliable-proxy.ts";
 
 let devnet: TestDevnet;
 let proxies: UnreliableProxy[];

@@ -3,29 +3,25 @@
 
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { openLevelStore } from "@timecoin/node/adapters/level-store/open";
+import { Bucket } from "@timecoin/node/adapters/s3/bucket";
+import { createBackup } from "@timecoin/node/backup/create";
+import { takeMark } from "@timecoin/node/backup/mark";
+import { Repository } from "@timecoin/node/backup/repository";
+import { checkInBucket, restoreFromBucket } from "@timecoin/node/backup/restore";
+import { prune } from "@timecoin/node/backup/retention";
+import { restorePointOf } from "@timecoin/node/backup/shipped/restore-point";
+import { encodeObject, nameOf, rangeOf } from "@timecoin/node/backup/shipped/shipped-object";
+import { Shipper } from "@timecoin/node/backup/shipped/shipper";
+import { finished } from "@timecoin/node/daemon/open-chain";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
-import { Bucket } from "@timecoin/node/internal/adapters/s3/bucket";
-import { createBackup } from "@timecoin/node/internal/backup/create";
-import { takeMark } from "@timecoin/node/internal/backup/mark";
-import { Repository } from "@timecoin/node/internal/backup/repository";
-import { checkInBucket, restoreFromBucket } from "@timecoin/node/internal/backup/restore";
-import { prune } from "@timecoin/node/internal/backup/retention";
-import { restorePointOf } from "@timecoin/node/internal/backup/shipped/restore-point";
-import {
-  encodeObject,
-  nameOf,
-  rangeOf,
-} from "@timecoin/node/internal/backup/shipped/shipped-object";
-import { Shipper } from "@timecoin/node/internal/backup/shipped/shipper";
-import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import {
   type GrowingChain,
   type ServedChain,
   serveChain,
   serveGrowing,
 } from "@timecoin/node/test/served-chain";
-import { intactHeightIn } from "@timecoin/operator/internal/plan/backup/facts";
+import { intactHeightIn } from "@timecoin/operator/plan/backup/facts";
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
@@ -42,16 +38,16 @@ import {
   it,
   onTestFinished,
 } from "vitest";
+import { disposableFolder } from "../../tools/cluster/cache.ts";
+import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
 import { unpackBucket } from "../compatibility/bucket-archive.ts";
-import { disposableFolder } from "../tools/cluster/cache.ts";
-import { blocksOf, installPrograms } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { freePort } from "../tools/processes/free-port.ts";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
-import { S3Proxy, s3Error } from "../tools/processes/s3-proxy.ts";
-import { ensureSeaweed, Seaweed } from "../tools/processes/seaweed.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
+import { freePort } from "../harness/processes/free-port.ts";
+import { LocalNetwork, TIMED } from "../harness/processes/local-network.ts";
+import { S3Proxy, s3Error } from "../harness/processes/s3-proxy.ts";
+import { ensureSeaweed, Seaweed } from "../harness/processes/seaweed.ts";
 
 const WAIT_MS = 120_000;
 const NAME = "backups";
@@ -280,7 +276,9 @@ describe("shipping", () => {
       failure: { code: "BUCKET_UNREACHABLE" },
     });
     proxy.handler = (request, pass) =>
-      request.method === "GET" ? { status: 200, body: "other" } : pass();
+      request.method === "GET" && !request.url.includes("list-type")
+        ? { status: 200, body: "other" }
+        : pass();
     await shipAt(shipper, [6]);
     expect([shipper.status().failure?.code, await lastHeights()]).toEqual(["BACKUP_DAMAGED", [3]]);
     proxy.handler = (_request, pass) => pass();

@@ -5,14 +5,14 @@ import { cpSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { expect, it, onTestFinished } from "vitest";
-import { blocksOf, installPrograms } from "../tools/network/guides.ts";
-import { DaemonProcess } from "../tools/processes/daemon-process.ts";
-import { freePort } from "../tools/processes/free-port.ts";
-import { type LocalNode, topHeight, withNetwork } from "../tools/processes/local-network.ts";
-import { ensureVault, LocalVault } from "../tools/processes/vault.ts";
-import { Progress } from "../tools/progress.ts";
-import { run } from "../tools/run-command.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
+import { Progress } from "../../tools/programs/progress.ts";
+import { run } from "../../tools/programs/run-command.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { DaemonProcess } from "../harness/processes/daemon-process.ts";
+import { freePort } from "../harness/processes/free-port.ts";
+import { type LocalNode, topHeight, withNetwork } from "../harness/processes/local-network.ts";
+import { ensureVault, LocalVault } from "../harness/processes/vault.ts";
 
 const WAIT_MS = 120_000;
 const [makeKeys = "", withFile = "", refer = ""] = blocksOf(

@@ -6,11 +6,11 @@ import { execFileSync } from "node:child_process";
 import { mkdtempDisposableSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openState, stateDirectoryIn } from "@timecoin/node/internal/daemon/state/state-directory";
+import { openState, stateDirectoryIn } from "@timecoin/node/daemon/state/state-directory";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { LocalNetwork, type LocalNode } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 90_000;
 const EVERY = ["--store-snapshot-every-blocks", "40"];
@@ -47,11 +47,8 @@ beforeAll(async () => {
   network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 150 }, { state });
   rmSync(stateDirectoryIn(dataOf(3)), { recursive: true });
   for (const node of network.nodes.slice(0, 3)) node.start(...EVERY);
-  await waitFor("snapshots", WAIT_MS, async () => {
-    const servers = network.nodes.slice(0, 3);
-    const ready = servers.filter((node) => node.log().includes("snapshot for joining nodes"));
-    return ready.length === 3 ? { done: undefined } : { waiting: `${ready.length} of 3` };
-  });
+  for (const node of network.nodes.slice(0, 3))
+    await node.waitForLog("snapshot for joining nodes", WAIT_MS);
   await network.node(0).waitForHeight(45, WAIT_MS);
 });
 afterAll(() => network.remove());

@@ -4,15 +4,17 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { openDatabase, readRecord } from "@timecoin/node/adapters/level-store/reads";
+import { KEYS, VersionRecord } from "@timecoin/node/adapters/level-store/records";
+import { openWholeState } from "@timecoin/node/daemon/state/state-directory";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
-import { openDatabase, readRecord } from "@timecoin/node/internal/adapters/level-store/reads";
-import { KEYS, VersionRecord } from "@timecoin/node/internal/adapters/level-store/records";
-import { openWholeState } from "@timecoin/node/internal/daemon/state/state-directory";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { connect } from "@timecoin/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { run } from "../../tools/programs/run-command.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
 import { DevnetSigner, SIGNER_FILES } from "../compatibility/devnet-signer.ts";
 import {
   type DevnetFacts,
@@ -22,10 +24,8 @@ import {
   WALLET,
 } from "../compatibility/fixtures.ts";
 import { addressFlags, clockAt, YEAR_MS } from "../compatibility/stored-devnet.ts";
-import { freePort } from "../tools/processes/free-port.ts";
-import { LocalNode, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
-import { run } from "../tools/run-command.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { freePort } from "../harness/processes/free-port.ts";
+import { LocalNode, TIME_CLI, TIMED } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 120_000;
 

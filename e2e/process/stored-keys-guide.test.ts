@@ -7,9 +7,9 @@ import { BackupBench, CREDENTIALS, HOURLY } from "@timecoin/operator/test/backup
 import { BenchKubectl } from "@timecoin/operator/test/bench-kubectl";
 import { OWNED } from "@timecoin/operator/test/operator-bench";
 import { expect, it, onTestFinished } from "vitest";
-import { isOnPath, unpackedPackage } from "../tools/cluster/packages/unpacked-package.ts";
-import { blocksOf } from "../tools/network/guides.ts";
-import { run } from "../tools/run-command.ts";
+import { isOnPath, unpackedPackage } from "../../tools/cluster/packages/unpacked-package.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { run } from "../../tools/programs/run-command.ts";
 
 it("stores keys that age opens, and restores a lost namespace with the identity", async () => {
   const programs = isOnPath("age") ? [] : [join(await unpackedPackage("age", "age"), "usr/bin")];

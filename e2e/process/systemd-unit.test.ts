@@ -3,12 +3,12 @@
 
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
+import { DAEMON_EXITS } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
-import { Reader } from "../tools/processes/reader.ts";
-import { systemdAnalyze } from "../tools/processes/systemd-analyze.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { LocalNetwork } from "../harness/processes/local-network.ts";
+import { Reader } from "../harness/processes/reader.ts";
+import { systemdAnalyze } from "../harness/processes/systemd-analyze.ts";
 
 const WAIT_MS = 60_000;
 

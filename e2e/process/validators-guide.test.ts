@@ -6,11 +6,11 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
-import { Reader } from "../tools/processes/reader.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { waitFor } from "../../tools/programs/wait-for.ts";
+import { LocalNetwork } from "../harness/processes/local-network.ts";
+import { Reader } from "../harness/processes/reader.ts";
 
 const WAIT_MS = 120_000;
 const RUN = "timed run --config node.yaml";

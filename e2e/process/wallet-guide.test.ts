@@ -8,9 +8,9 @@ import { adminPortOf, adminUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { generateKey } from "@timecoin/sdk/keys";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { blocksOf } from "../tools/network/guides.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
-import { Reader } from "../tools/processes/reader.ts";
+import { blocksOf } from "../../tools/network/guides.ts";
+import { LocalNetwork } from "../harness/processes/local-network.ts";
+import { Reader } from "../harness/processes/reader.ts";
 
 const PAGE = "guides/applications/wallet.md";
 const [create = "", assumed = ""] = blocksOf(PAGE, "Create a wallet", 2);

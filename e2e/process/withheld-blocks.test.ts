@@ -3,14 +3,14 @@
 
 import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { waitFor } from "../../tools/programs/wait-for.ts";
 import {
   type AttackerLink,
   link,
   newIdentity,
   type Target,
-} from "../tools/processes/attacks/untrusted-peer.ts";
-import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
-import { waitFor } from "../tools/wait-for.ts";
+} from "../harness/processes/attacks/untrusted-peer.ts";
+import { LocalNetwork, type LocalNode } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 90_000;
 const EVERY = ["--store-snapshot-every-blocks", "10"];
@@ -76,10 +76,6 @@ it("joins again if no peer sends the blocks after the first", async () => {
   for (const server of servers) server.signal("SIGSTOP");
   const joiner = network.node(3);
   joiner.start("--trust", trust, ...EVERY);
-  const untilLogged = (text: string) =>
-    waitFor(`the log has "${text}"`, WAIT_MS, async () =>
-      joiner.log().includes(text) ? { done: undefined } : { waiting: joiner.log().slice(-300) },
-    );
   let isSent = false;
   const withholder = await untrustedPeer(joiner, (request) => {
     if (request.type === "getSnapshot")
@@ -90,10 +86,10 @@ it("joins again if no peer sends the blocks after the first", async () => {
   });
   const status = { height: 1_000, baseHeight: 1, blockHash: new Uint8Array(32) };
   withholder.ws.send(encodeFrame({ type: "status", status }));
-  await untilLogged("following from block 1");
-  await untilLogged("restarting to join again");
+  await joiner.waitForLog("following from block 1", WAIT_MS);
+  await joiner.waitForLog("restarting to join again", WAIT_MS);
   for (const server of servers) server.signal("SIGCONT");
-  await untilLogged("joined by snapshot");
+  await joiner.waitForLog("joined by snapshot", WAIT_MS);
   await joiner.waitForHeight(21, WAIT_MS);
   expect(isSent).toBe(true);
 });

@@ -1,8 +1,8 @@
 // Everything at once, drawn by the seed. In each step all members are far apart and have bad links, one has a slow disk
 // and one little CPU time, and as many as may fail do fail. A quorum is always left, so blocks must go on.
 
-import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
-import { newRng } from "@timecoin/node/sim/world/rng";
+import { hash } from "node:crypto";
+import type { ExperimentInput } from "@timecoin/node/chaos-builder";
 
 type StepInput = ExperimentInput["steps"][number];
 
@@ -19,26 +19,32 @@ const FAILURES: readonly Omit<StepInput["faults"][number], "target">[] = [
   { byzantine: { behaviour: "Delay" } },
 ];
 
+/** Draws whole numbers below a limit. The same seed gives the same numbers. */
+function seededRandom(seed: number): (limit: number) => number {
+  let draws = 0;
+  return (limit) => hash("sha256", `${seed} ${draws++}`, "buffer").readUInt32BE() % limit;
+}
+
 export function experiment(seed: number): ExperimentInput {
-  const rng = newRng(seed, "everything");
+  const below = seededRandom(seed);
   const steps = Array.from(
     { length: STEPS },
     (_, index): StepInput => ({
       name: `step-${index + 1}`,
-      for: `${15 + rng.int(10)}s`,
+      for: `${15 + below(10)}s`,
       faults: [
-        { target: { size: "MaxTolerated" }, ...rng.pick(FAILURES) },
+        { target: { size: "MaxTolerated" }, ...FAILURES[below(FAILURES.length)] },
         { target: { all: true }, latency: { preset: "aws-13" } },
         {
           target: { all: true },
           network: {
-            lossPermille: 1 + rng.int(10),
-            duplicatePermille: 50 + rng.int(50),
-            reorderPermille: 50 + rng.int(50),
+            lossPermille: 1 + below(10),
+            duplicatePermille: 50 + below(50),
+            reorderPermille: 50 + below(50),
           },
         },
-        { target: { count: 1 }, disk: { action: "Slow", delay: `${5 + rng.int(30)}ms` } },
-        { target: { count: 1 }, stress: { cpuPercent: 10 + rng.int(30) } },
+        { target: { count: 1 }, disk: { action: "Slow", delay: `${5 + below(30)}ms` } },
+        { target: { count: 1 }, stress: { cpuPercent: 10 + below(30) } },
       ],
     }),
   );

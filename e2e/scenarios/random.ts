@@ -1,9 +1,13 @@
 // Ten steps of anything, drawn by the seed: never more than the network tolerates at once, so blocks must always go
 // on. Run it with `time-cli chaos run e2e/scenarios/random.ts --devnet --seed 7`; each seed is another experiment.
 
-import { ExperimentBuilder, type FaultInput, on } from "@timecoin/chaos/plan/builder";
-import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
-import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
+import { hash } from "node:crypto";
+import {
+  ExperimentBuilder,
+  type ExperimentInput,
+  type FaultInput,
+  on,
+} from "@timecoin/node/chaos-builder";
 
 const STEPS = 10;
 const MAX_SECONDS = 12;
@@ -14,7 +18,7 @@ const few = on({ size: "MaxTolerated" });
 const everybody = on({ all: true });
 
 /** Each takes at most as many members as may fail, or slows all a little. */
-const DRAWS: readonly ((rng: Rng) => readonly FaultInput[])[] = [
+const DRAWS: readonly ((below: (limit: number) => number) => readonly FaultInput[])[] = [
   () => [on({ leader: "Current" }).process("Kill")],
   () => [few.process("Kill")],
   () => [few.process("Pause")],
@@ -22,20 +26,26 @@ const DRAWS: readonly ((rng: Rng) => readonly FaultInput[])[] = [
   () => [few.disk({ action: "Full" })],
   () => [everybody.latency({ preset: "aws-13" })],
   () => [few.partition()],
-  (rng) => [everybody.network({ delay: `${20 + rng.int(280)}ms` })],
-  (rng) => [
-    everybody.network({ delay: `${20 + rng.int(80)}ms`, lossPermille: 1 + rng.int(20) }),
+  (below) => [everybody.network({ delay: `${20 + below(280)}ms` })],
+  (below) => [
+    everybody.network({ delay: `${20 + below(80)}ms`, lossPermille: 1 + below(20) }),
     few.process("Kill"),
   ],
 ];
 
+/** Draws whole numbers below a limit. The same seed gives the same numbers. */
+function seededRandom(seed: number): (limit: number) => number {
+  let draws = 0;
+  return (limit) => hash("sha256", `${seed} ${draws++}`, "buffer").readUInt32BE() % limit;
+}
+
 export function experiment(seed: number): ExperimentInput {
-  const rng = newRng(seed, "experiment");
+  const below = seededRandom(seed);
   const load = { ratePerSecond: 20, conflictingPermille: 50, invalidPermille: 50 };
   const builder = new ExperimentBuilder({ seed, baseline: "3s", load });
   for (let step = 1; step <= STEPS; step++) {
-    const seconds = 3 + rng.int(MAX_SECONDS - 2);
-    const faults = rng.pick(DRAWS)(rng);
+    const seconds = 3 + below(MAX_SECONDS - 2);
+    const faults = DRAWS[below(DRAWS.length)]?.(below) ?? [];
     const isSlow = faults.some(({ network }) => network !== undefined);
     builder.step(`step-${step}`, `${seconds + (isSlow ? ADAPT_SECONDS : 0)}s`, faults);
   }

@@ -8,22 +8,22 @@ import { sha256 } from "@timecoin/protocol/crypto/hash";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { leaderOrder } from "@timecoin/protocol/ledger/proposer";
 import { metricSamples, metricSum } from "@timecoin/runtime/pure/prometheus-text";
+import { lastLines } from "../../../tools/programs/run-command.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
 import {
   type LocalNetwork,
   LocalNode,
   topHeight,
   withNetwork,
-} from "../../tools/processes/local-network.ts";
-import { lastLines } from "../../tools/run-command.ts";
-import { waitFor } from "../../tools/wait-for.ts";
+} from "../../harness/processes/local-network.ts";
 import { BLOCK_MS } from "../comparison/capacities.ts";
 import { observerOf } from "../comparison/json-post.ts";
-import { OfferedLoad, refusedIn } from "../comparison/offered-load.ts";
+import { countFinal, OfferedLoad, refusedIn } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
 import { isCandidateAt, pairedObserver, whyNotDivisible } from "./pairs.ts";
 
-/** The newest rules that version 0.2.0 reads. */
+/** Part of the method, so that both builds do the same work whichever rules are their newest. */
 const RULES_VERSION = 2;
 const WAIT_MS = 300_000;
 /** A load ends when its payments are used up. This only ends one that is stuck. */
@@ -38,9 +38,6 @@ export interface Build {
   readonly entry: string;
   /** Its `verifyThreads`. */
   readonly workers?: number | undefined;
-  /** Options of `timed run`. */
-  readonly flags?: readonly string[];
-  readonly nodeFlags?: readonly string[];
 }
 
 export interface Work {
@@ -65,10 +62,7 @@ interface Builds {
   readonly baseline: Build;
 }
 
-export interface SideBySideOptions extends Work, Builds {
-  /** Called with the candidate's nodes when the measured load begins. What it returns is called at its end. */
-  readonly watch?: (nodes: readonly LocalNode[]) => Promise<() => Promise<void>>;
-}
+export type SideBySideOptions = Work & Builds;
 
 /** What one node took for a payment. */
 export interface Cost {
@@ -109,10 +103,10 @@ function nodesOf(network: LocalNetwork, options: Builds): readonly LocalNode[] {
   );
 }
 
-function start(node: LocalNode, { workers, flags = [] }: Build): void {
+function start(node: LocalNode, { workers }: Build): void {
   // Each build begins its sign state itself, in the format that it knows.
   rmSync(node.dataDirectory, { recursive: true });
-  node.start("--init", ...(workers === undefined ? [] : [`--verify-threads=${workers}`]), ...flags);
+  node.start("--init", ...(workers === undefined ? [] : [`--verify-threads=${workers}`]));
 }
 
 const workersOf = async (node: LocalNode): Promise<number> =>
@@ -157,7 +151,7 @@ async function measure(
   nodes: readonly LocalNode[],
   options: SideBySideOptions,
 ): Promise<SideBySide> {
-  const { window, warmUp, payments, watch } = options;
+  const { window, warmUp, payments } = options;
   const urls = nodes.map(({ plan }) => rpcUrlOf(plan));
   const rpc = pairedObserver(urls.map(observerOf));
   const paying = { genesisText, payerKeyText, node: () => ({ rpc }) };
@@ -165,7 +159,7 @@ async function measure(
   const send = async (count: number) => {
     const offer = { size: window, seconds: LOAD_SECONDS, drainMs: WAIT_MS };
     const outcome = await load.send({ mode: "window", ...offer });
-    const final = outcome.sent.filter(({ finalHeight }) => finalHeight !== undefined).length;
+    const final = countFinal(outcome);
     if (final < count) throw new Error(`${final} of ${count} payments became final`);
     const seconds = (performance.now() - outcome.startMs) / 1_000;
     const blocks = outcome.blocks.filter((block) => block.count > 0).length;
@@ -178,12 +172,10 @@ async function measure(
   }
   load.prepare(payments);
   await untilRest(nodes);
-  const unwatch = await watch?.(nodes.filter((_, position) => isCandidateAt(position)));
   const meters = await Promise.all(nodes.map(meterOf));
   const sent = await send(payments);
   await untilRest(nodes);
   const costs = await Promise.all(meters.map((costOf) => costOf(sent.final)));
-  await unwatch?.();
   return {
     ...sent,
     candidate: costs.filter((_, position) => isCandidateAt(position)),

@@ -1,12 +1,12 @@
 // Gives the first nodes of a stopped network a generated chain, and starts them on it.
 
-import { allReach, type LocalNetwork } from "../../tools/processes/local-network.ts";
-import { resultOf } from "../../tools/run-command.ts";
+import { resultOf } from "../../../tools/programs/run-command.ts";
+import { allReach, type LocalNetwork } from "../../harness/processes/local-network.ts";
 import type { Say } from "../benchmark.ts";
 
 const WAIT_MS = 1_800_000;
 
-/** parts/made-chain.ts describes these options. */
+/** made-chain.ts describes these options. */
 export interface MadeChain {
   readonly blocks: number;
   readonly nodes: number;
@@ -23,7 +23,7 @@ export async function startOnMadeChain(
 ): Promise<void> {
   const flags = Object.entries(chain).map(([name, value]) => `--${name}=${value}`);
   say(`generating a chain: ${flags.join(" ")}`);
-  await resultOf(["e2e/bench/parts/made-chain.ts", network.directory, ...flags], say);
+  await resultOf(["e2e/bench/chain/made-chain.ts", network.directory, ...flags], say);
   const nodes = network.nodes.slice(0, chain.nodes);
   // Their keys are in the certificates, of which their sign states know nothing.
   for (const node of nodes) node.start("--keys-sign-above-height", `${chain.blocks}`, ...options);

@@ -1,9 +1,9 @@
 // chaos.experiments: five series of experiments on a cluster. Each experiment must pass, and each series has figures of
-// its own. An alias such as chaos.load, or `--part K/5`, runs one series.
+// its own. `--part K/5` runs one series.
 
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { experiment as randomExperiment } from "../../scenarios/random.ts";
-import type { Benchmark, Selection, SmallRun } from "../benchmark.ts";
+import { type Benchmark, selectPart } from "../benchmark.ts";
 import { atLeast, atMost, exactly, type Figure, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { chaosNetworks, type Result, type Run, type WithNetwork } from "./networks.ts";
@@ -184,13 +184,7 @@ function provenExperiments(results: readonly Result[]): Figure {
   return figure("experiments whose faults took effect", proven.length, exactly(results.length));
 }
 
-function seriesOf({ name, part: { number, count } = { number: 1, count: 1 } }: Selection = {}) {
-  const named = SERIES.filter(([series]) => name === `chaos.${series}`);
-  const ofPart = SERIES.filter((_, i) => Math.floor((i * count) / SERIES.length) === number - 1);
-  return named.length > 0 ? named : ofPart;
-}
-
-async function measure(withNetwork: WithNetwork, scale: number, chosen = SERIES) {
+async function measure(withNetwork: WithNetwork, scale: number, chosen: typeof SERIES) {
   const all: Result[] = [];
   const noting: WithNetwork = (validators, use, network) =>
     withNetwork(
@@ -220,22 +214,12 @@ async function measure(withNetwork: WithNetwork, scale: number, chosen = SERIES)
   };
 }
 
-/** One network serves all series. */
-async function small(run: Run): Promise<SmallRun> {
-  const killAll = crash({ for: "5s", faults: [{ target: { all: true }, ...KILL }] });
-  const refused = provenExperiments([await run("refused", killAll)]);
-  const control = { fault: "an experiment that the operator refuses", figure: refused };
-  return { ...(await measure((_, use) => use(run), 0.01)), control };
-}
-
 export const CHAOS_EXPERIMENTS_BENCHMARK: Benchmark = {
   name: "chaos.experiments",
-  aliases: SERIES.map(([name]) => `chaos.${name}`),
   target: "each experiment has Passed, and meets the limits of its series",
   what: "up to 50 validators under latency, crashes, load, random faults and Byzantine validators",
   measure: (say, scale, selection) =>
     onCluster(NAMESPACE, (kube, product) =>
-      measure(chaosNetworks(kube, product, say), scale, seriesOf(selection)),
+      measure(chaosNetworks(kube, product, say), scale, selectPart(SERIES, selection?.part)),
     ),
-  small: (say) => onCluster(NAMESPACE, (...on) => chaosNetworks(...on, say)(4, small)),
 };

@@ -3,10 +3,10 @@
 import { gunzipSync } from "node:zlib";
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import type { Report } from "@timecoin/chaos/verdict/report";
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
-import type { InstalledProduct } from "../../tools/network/operator-release.ts";
-import { PREPARED_CLASS, PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
-import { smallNetwork } from "../../tools/network/small-network.ts";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
+import type { InstalledProduct } from "../../../tools/network/operator-release.ts";
+import { PREPARED_CLASS, PreparedVolumes } from "../../harness/network/prepared-volumes.ts";
+import { smallNetwork } from "../../harness/network/small-network.ts";
 import type { Say } from "../benchmark.ts";
 import { capacityOf, requireCapacity } from "../stress/preflight.ts";
 

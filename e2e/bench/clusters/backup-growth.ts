@@ -4,10 +4,10 @@
 import { join } from "node:path";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { BackupChecked } from "@timecoin/sdk/node/backup";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { withNetwork } from "../../tools/processes/local-network.ts";
-import { Seaweed } from "../../tools/processes/seaweed.ts";
-import { run } from "../../tools/run-command.ts";
+import { run } from "../../../tools/programs/run-command.ts";
+import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
+import { withNetwork } from "../../harness/processes/local-network.ts";
+import { Seaweed } from "../../harness/processes/seaweed.ts";
 import type { Say } from "../benchmark.ts";
 import { startOnMadeChain } from "../chain/write-chain.ts";
 import { atLeast, atMost, type Figure, figure, timed } from "../figure.ts";

@@ -1,22 +1,21 @@
 // ops.backup: a network on kind writes a backup each minute to a real SeaweedFS while it receives payments. It then
 // loses its namespace, and comes back by docs/incidents/restore.md#restore-a-lost-network-from-a-bucket. backup-growth.ts measures ten times the data.
 
-import { NetworkStatusSchema } from "@timecoin/operator/internal/api/network-status";
-import { bridgeAddress } from "../../tools/cluster/kind/bridge-address.ts";
-import { Faucet } from "../../tools/network/faucet.ts";
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
-import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import type { InstalledProduct } from "../../tools/network/operator-release.ts";
-import { RestoreGuide } from "../../tools/network/restore-guide.ts";
-import { smallNetwork } from "../../tools/network/small-network.ts";
-import { ensureSeaweed, Seaweed } from "../../tools/processes/seaweed.ts";
-import { Progress } from "../../tools/progress.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
-import { atLeast, atMost, check, exactly, type Figure, figure, timed } from "../figure.ts";
+import { NetworkStatusSchema } from "@timecoin/operator/api/network-status";
+import { bridgeAddress } from "../../../tools/cluster/kind/bridge-address.ts";
+import { Faucet } from "../../../tools/network/faucet.ts";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../../tools/network/operator-release.ts";
+import { Progress } from "../../../tools/programs/progress.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { RestoreGuide } from "../../harness/network/restore-guide.ts";
+import { smallNetwork } from "../../harness/network/small-network.ts";
+import { ensureSeaweed, Seaweed } from "../../harness/processes/seaweed.ts";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { atLeast, atMost, check, exactly, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { changeUnderLoad } from "../operator/under-load.ts";
-import { gapFigure } from "../operator/workers.ts";
 import { Payer } from "../stress/stress-network.ts";
 import { type GrowthSize, measureGrowth } from "./backup-growth.ts";
 import { demandKind, untilAllHave, WAIT_MS } from "./steps.ts";
@@ -93,18 +92,15 @@ async function underLoad(trial: Trial, payer: Payer, { backups, txPerSec }: Size
   const figures = [
     figure("scheduled backups under load", counts.verified, atLeast(backups)),
     figure("backups that remain", counts.remaining, exactly(KEEP)),
-    gapFigure(3, load.longestIntervalMs / 1_000),
+    timed("longest gap between blocks", load.longestIntervalMs / 1_000, atMost(3), "s"),
     figure("lost payments", load.lost, exactly(0)),
     figure("members restarted", restarted, exactly(0)),
   ];
   return { backup, figures };
 }
 
-const balanceFigure = (restored: number, expected: number): Figure =>
-  check("the balance is that of the backup's last block", restored === expected);
-
 /** One payment is in the last backup. The schedule ends before a second one, which is therefore lost. */
-async function loseAndRestore(trial: Trial, manifest: object): Promise<SmallRun> {
+async function loseAndRestore(trial: Trial, manifest: object): Promise<Measurement> {
   const { network, guide, store, faucet, receiver } = trial;
   await network.patch({ backup: { schedule: "Never" } });
   await pay(trial);
@@ -119,7 +115,6 @@ async function loseAndRestore(trial: Trial, manifest: object): Promise<SmallRun>
   const checkKeys = () => guide.saveKeys().then(() => guide.checkKeysAgainstBackup());
   const [listed] = await Promise.all([guide.listBackups(), checkKeys(), pay(trial)]);
   if (!listed.includes("Verified")) throw new Error(`no verified backup is listed: ${listed}`);
-  const atLoss = await balanceOf(trial);
   const pinned = await guide.pinGenesis(manifest);
   await network.kube.run(["delete", "namespace", network.kube.namespace], { timeoutMs: WAIT_MS });
   await network.kube.ensureNamespace();
@@ -134,16 +129,12 @@ async function loseAndRestore(trial: Trial, manifest: object): Promise<SmallRun>
   return {
     figures: [
       timed("from keys and bucket to a final payment", tookS, atMost(300), "s"),
-      balanceFigure(restored, inBackup),
+      check("the balance is that of the backup's last block", restored === inBackup),
       check(
         "the restored network keeps the backups that it came from",
         origins.every((id) => kept.includes(id)),
       ),
     ],
-    control: {
-      fault: "the balance after the last backup",
-      figure: balanceFigure(restored, atLoss),
-    },
   };
 }
 
@@ -152,7 +143,7 @@ async function onKind(
   product: InstalledProduct,
   parts: Pick<Trial, "store" | "say">,
   size: Size,
-): Promise<SmallRun> {
+): Promise<Measurement> {
   using guide = new RestoreGuide(kube);
   const [network, payer] = [new NetworkHandle(kube, NAME), new Payer()];
   const [faucet, receiver] = [await Faucet.ensure(kube, NAME), Faucet.newAddress()];
@@ -172,7 +163,7 @@ async function onKind(
   return { ...restore, figures: [...figures, ...restore.figures] };
 }
 
-async function measure(say: Say, size: Size): Promise<SmallRun> {
+async function measure(say: Say, size: Size): Promise<Measurement> {
   demandKind("ops.backup serves its bucket on the bridge of a kind cluster");
   const weed = await ensureSeaweed(new Progress());
   const run = await onCluster("backed-up", async (kube, product) => {
@@ -190,5 +181,4 @@ export const BACKUP_BENCHMARK: Benchmark = {
   what: "a backup each minute to SeaweedFS at 50 payments per second, a lost namespace, and chains of 50,000 and 500,000 payments",
   measure: (say) =>
     measure(say, { backups: 5, txPerSec: 50, growth: { blocks: 1_000, payments: 50 } }),
-  small: (say) => measure(say, { backups: 3, txPerSec: 10, growth: { blocks: 10, payments: 5 } }),
 };

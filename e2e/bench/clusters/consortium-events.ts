@@ -6,13 +6,12 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { Methods } from "@timecoin/sdk";
-import { deleteCluster } from "../../tools/cluster/cluster.ts";
-import { POD } from "../../tools/network/consortium-tutorial.ts";
-import { blocksOf } from "../../tools/network/guides.ts";
-import type { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import { dialedBy } from "../../tools/network/pod-sockets.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import type { Control } from "../benchmark.ts";
+import { deleteCluster } from "../../../tools/cluster/cluster.ts";
+import { POD } from "../../../tools/network/consortium-tutorial.ts";
+import { blocksOf } from "../../../tools/network/guides.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import type { KubeGateway } from "../../harness/network/kube-gateway.ts";
+import { dialedBy } from "../../harness/network/pod-sockets.ts";
 import { atLeast, atMost, check, exactly, type Figure, figure, timed } from "../figure.ts";
 import { gapDuring } from "./consortium-load.ts";
 import type { Party } from "./consortium-party.ts";
@@ -23,7 +22,6 @@ const MOVED_PORT = "30050";
 const NEWCOMER_PORT = "30060";
 /** A Bronze bond, and fees. */
 const NEWCOMER_FUNDS = "1100";
-const FROZEN_GAP = "gap while frozen";
 
 /** A request that the chain allows is in a block long before this many have passed. */
 const TRIAL_BLOCKS = 20;
@@ -124,19 +122,9 @@ export class ConsortiumEvents {
     await west.network.waitForCondition("Ready", "True", WAIT_MS);
     return [
       timed("blocks missed while frozen", missed, atLeast(10)),
-      gapFigure(FROZEN_GAP, gap),
+      gapFigure("gap while frozen", gap),
       timed("thawed, until it signs", caughtUp, undefined, "s"),
     ];
-  }
-
-  /** The control of the small form: two clusters of four are more than the chain can spare. */
-  async freezeTwo(): Promise<Control> {
-    const { south, west } = this.#parties;
-    const gap = await gapDuring(this.#gateway, () =>
-      south.frozenDuring(() => west.frozenDuring(() => sleep(7_000))),
-    );
-    for (const { network } of [south, west]) await network.waitForSigning(POD, WAIT_MS);
-    return { fault: "two frozen clusters", figure: gapFigure(FROZEN_GAP, gap) };
   }
 
   /** The fifth party tries with north's approval alone, and joins once the others have approved too. */

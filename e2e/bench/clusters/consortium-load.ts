@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import { NETWORK } from "../../tools/network/consortium-tutorial.ts";
-import type { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import { OfferedLoad } from "../comparison/offered-load.ts";
+import { NETWORK } from "../../../tools/network/consortium-tutorial.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import type { KubeGateway } from "../../harness/network/kube-gateway.ts";
+import { countFinal, countLost, OfferedLoad } from "../comparison/offered-load.ts";
 import { accountOf, fundedPayments } from "../comparison/signed-payments.ts";
 import { timecoinApi } from "../comparison/timecoin-api.ts";
 import { atLeast, exactly, type Figure, figure, timed } from "../figure.ts";
@@ -53,15 +53,14 @@ export async function underLoad(
   const working = work().finally(() => load.stop());
   // If one fails, the other still ends before the clusters are deleted.
   await Promise.allSettled([working, sending]);
-  const [figures, { sent, startMs, endMs }] = [await working, await sending];
+  const [figures, outcome] = [await working, await sending];
+  const { sent, startMs, endMs } = outcome;
   if (sent.length >= TX_PER_SEC * SECONDS) throw new Error("the work has outlasted the load");
-  const open = sent.filter(({ finalHeight }) => finalHeight === undefined);
-  const lost = open.filter(({ admittedHeight }) => admittedHeight !== undefined).length;
-  const rate = (sent.length - open.length) / ((endMs - startMs) / 1_000);
+  const rate = countFinal(outcome) / ((endMs - startMs) / 1_000);
   return [
     ...figures,
     timed("final payments a second", rate, atLeast(TX_PER_SEC - 1)),
-    figure("lost payments", lost, exactly(0)),
+    figure("lost payments", countLost(outcome), exactly(0)),
   ];
 }
 

@@ -2,16 +2,16 @@
 
 import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import type { Cluster } from "../../tools/cluster/cluster.ts";
-import { docker } from "../../tools/cluster/docker.ts";
+import type { Cluster } from "../../../tools/cluster/cluster.ts";
+import { docker } from "../../../tools/cluster/docker.ts";
 import {
   ConsortiumTutorial,
   NETWORK,
   type PublishedValidator,
   type Variables,
-} from "../../tools/network/consortium-tutorial.ts";
-import { KubeAccess } from "../../tools/network/kube-access.ts";
-import { NetworkHandle } from "../../tools/network/network-handle.ts";
+} from "../../../tools/network/consortium-tutorial.ts";
+import { KubeAccess } from "../../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../../tools/network/network-handle.ts";
 
 const DOCKER = { timeoutMs: 60_000 };
 const REPORT_MS = 30_000;

@@ -2,15 +2,15 @@
 // cluster, and consortium-events.ts then happens to it under load. Links go from pod to node port over kind's Docker
 // network. The clusters are deleted at the end, unless KEEP_CLUSTERS is set.
 
-import { disposableFolder } from "../../tools/cluster/cache.ts";
-import { deleteCluster, ensureCluster } from "../../tools/cluster/cluster.ts";
-import { FOUNDERS } from "../../tools/network/consortium-tutorial.ts";
-import { variantSpec } from "../../tools/network/image-variants.ts";
-import { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import { installWithoutOperator } from "../../tools/network/operator-release.ts";
-import { nodeImage, operatorImage } from "../../tools/network/product-images.ts";
-import { Progress } from "../../tools/progress.ts";
-import type { Benchmark, Say } from "../benchmark.ts";
+import { disposableFolder } from "../../../tools/cluster/cache.ts";
+import { deleteCluster, ensureCluster } from "../../../tools/cluster/cluster.ts";
+import { FOUNDERS } from "../../../tools/network/consortium-tutorial.ts";
+import { installWithoutOperator } from "../../../tools/network/operator-release.ts";
+import { nodeImage, operatorImage } from "../../../tools/network/product-images.ts";
+import { Progress } from "../../../tools/programs/progress.ts";
+import { variantSpec } from "../../harness/network/image-variants.ts";
+import { KubeGateway } from "../../harness/network/kube-gateway.ts";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { describeFigure, type Figure } from "../figure.ts";
 import { ConsortiumEvents, type Parties } from "./consortium-events.ts";
 import { TX_PER_SEC, underLoad } from "./consortium-load.ts";
@@ -82,12 +82,7 @@ async function found(folder: string, progress: Progress, reports: Reports) {
   return { parties, tag: next.image.slice(next.image.lastIndexOf(":") + 1) };
 }
 
-/** `first` runs on the new chain, before the load. */
-async function measure<T>(
-  say: Say,
-  frozenMs: number,
-  first: (events: ConsortiumEvents) => Promise<T>,
-): Promise<{ readonly figures: readonly Figure[]; readonly control: T }> {
+async function measure(say: Say): Promise<Measurement> {
   demandKind("this benchmark creates, freezes and deletes kind clusters");
   const progress = new Progress();
   using folder = disposableFolder("consortium");
@@ -102,11 +97,10 @@ async function measure<T>(
     const { north, east, south } = parties;
     const entries = [await open(north), await open(east), await open(south)] as const;
     const events = new ConsortiumEvents(parties, entries[0]);
-    const control = await first(events);
     const steps = {
       "all four upgrade": () => events.upgrade(tag),
       "west moves its address": () => events.move(),
-      "west is frozen": () => events.freeze(frozenMs),
+      "west is frozen": () => events.freeze(FROZEN_MS),
       "a fifth party joins by vote": () => events.join(),
       "west is deleted, and the others vote it out": () => events.loseCluster(),
       "the fifth party is voted out against its will": () => events.evict(),
@@ -121,7 +115,7 @@ async function measure<T>(
       }
       return all;
     });
-    return { figures, control };
+    return { figures };
   });
 }
 
@@ -130,6 +124,5 @@ export const CLUSTER_CONSORTIUM: Benchmark = {
   target:
     "no gap over 5 s, no payment lost, no restart for a new address, and only a quorum admits or removes a validator",
   what: `four parties on four kind clusters, at ${TX_PER_SEC} payments a second: all upgrade at once, an address moves, a cluster is frozen for 2 minutes, a fifth party joins by vote, a cluster is deleted and its validator voted out, and a running validator is voted out against its will`,
-  measure: (say) => measure(say, FROZEN_MS, () => Promise.resolve()),
-  small: (say) => measure(say, 10_000, (events) => events.freezeTwo()),
+  measure,
 };

@@ -4,24 +4,24 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { STATEMENT } from "@timecoin/operator/internal/api/backup-spec";
-import { NetworkStatusSchema } from "@timecoin/operator/internal/api/network-status";
+import { STATEMENT } from "@timecoin/operator/api/backup-spec";
+import { NetworkStatusSchema } from "@timecoin/operator/api/network-status";
 import { newAgeIdentity } from "@timecoin/operator/test/age-identity";
-import { disposableFolder } from "../../tools/cluster/cache.ts";
-import { docker } from "../../tools/cluster/docker.ts";
-import { bridgeAddress } from "../../tools/cluster/kind/bridge-address.ts";
-import { Faucet } from "../../tools/network/faucet.ts";
-import { runCommands } from "../../tools/network/guides.ts";
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
-import { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import type { InstalledProduct } from "../../tools/network/operator-release.ts";
-import { killAllProcesses } from "../../tools/network/pod-processes.ts";
-import { smallNetwork } from "../../tools/network/small-network.ts";
-import { ensureSeaweed, Seaweed } from "../../tools/processes/seaweed.ts";
-import { Progress } from "../../tools/progress.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { disposableFolder } from "../../../tools/cluster/cache.ts";
+import { docker } from "../../../tools/cluster/docker.ts";
+import { bridgeAddress } from "../../../tools/cluster/kind/bridge-address.ts";
+import { Faucet } from "../../../tools/network/faucet.ts";
+import { runCommands } from "../../../tools/network/guides.ts";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../../tools/network/operator-release.ts";
+import { Progress } from "../../../tools/programs/progress.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { KubeGateway } from "../../harness/network/kube-gateway.ts";
+import { killAllProcesses } from "../../harness/network/pod-processes.ts";
+import { smallNetwork } from "../../harness/network/small-network.ts";
+import { ensureSeaweed, Seaweed } from "../../harness/processes/seaweed.ts";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { atLeast, atMost, below, exactly, type Figure, figure, timed } from "../figure.ts";
@@ -193,32 +193,27 @@ async function restore(trial: Trial, manifest: object, identity: string): Promis
   return timed("from the restore command to a final payment", tookS, atMost(180), "s");
 }
 
-async function checkPayments(trial: Trial, killedAtMs: number): Promise<SmallRun> {
+async function checkPayments(trial: Trial, killedAtMs: number): Promise<Measurement> {
   const { network, gateway, jobs } = trial;
   const { height = 0 } = (await statusOf(network)).restore?.backup ?? {};
   const { timeMs } = await gateway.rpc<BlockFacts>("getblock", [height]);
-  const wrongBalances = async (): Promise<Figure> => {
-    await untilAllHave(network, VALIDATORS, await network.height());
-    const wrong = await jobs.countWrongBalances(gateway.rpcUrl);
-    return figure("receivers that are not paid exactly once", wrong, exactly(0));
-  };
   await jobs.runAgain(gateway.rpcUrl);
+  await untilAllHave(network, VALIDATORS, await network.height());
+  const wrongBalances = await jobs.countWrongBalances(gateway.rpcUrl);
   const figures = [
     timed("blocks lost", (killedAtMs - timeMs) / 1_000, atMost(10), "s"),
     figure("keyed jobs", jobs.count, atLeast(10)),
     timed("final jobs that the restore has undone", jobs.countAbove(height), atLeast(1)),
-    await wrongBalances(),
+    figure("receivers that are not paid exactly once", wrongBalances, exactly(0)),
   ];
-  await jobs.repeatFirstWithoutKey(gateway.rpcUrl);
-  const fault = "a job that runs again without its key";
-  return { figures, control: { fault, figure: await wrongBalances() } };
+  return { figures };
 }
 
 async function onKind(
   kube: KubeAccess,
   product: InstalledProduct,
   parts: Size & Pick<Trial, "store" | "gate" | "say">,
-): Promise<SmallRun> {
+): Promise<Measurement> {
   using jobs = new KeyedJobs();
   const [network, payer] = [new NetworkHandle(kube, NAME), new Payer()];
   const [faucet, { identity, recipient }] = [
@@ -254,7 +249,7 @@ async function onKind(
   }
 }
 
-async function measure(say: Say, size: Size): Promise<SmallRun> {
+async function measure(say: Say, size: Size): Promise<Measurement> {
   demandKind("ops.continuous-backup stops the kubelets of a kind cluster");
   const weed = await ensureSeaweed(new Progress());
   return await onCluster("shipping", async (kube, product) => {
@@ -271,5 +266,4 @@ export const CONTINUOUS_BACKUP: Benchmark = {
     "one command leads to a final payment within 3 minutes; at most 10 s of blocks are lost; every receiver is paid exactly once; shipping changes the block interval by under 5 %",
   what: "shipping to SeaweedFS at 50 payments per second, an outage of the bucket for a minute, killed pods and a deleted namespace, and a restore from the bucket, the genesis hash and an age identity",
   measure: (say) => measure(say, { txPerSec: 50, windowMs: 90_000, outageMs: 60_000 }),
-  small: (say) => measure(say, { txPerSec: 10, windowMs: 10_000, outageMs: 10_000 }),
 };

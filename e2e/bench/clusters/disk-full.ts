@@ -1,14 +1,13 @@
 // ops.disk-full: the disks of four validators fill, twice. The runbook's own commands bring the chain back, first by
 // moving the members to larger claims and then by pruning. The volumes are tmpfs mounts, of a class that cannot expand.
 
-import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
-import { docker } from "../../tools/cluster/docker.ts";
-import { blocksOf, runCommands } from "../../tools/network/guides.ts";
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
-import { PREPARED_CLASS, PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { docker } from "../../../tools/cluster/docker.ts";
+import { blocksOf, runCommands } from "../../../tools/network/guides.ts";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { PREPARED_CLASS, PreparedVolumes } from "../../harness/network/prepared-volumes.ts";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { atLeast, check, exactly, type Figure, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { PayingNetwork, READY_MS } from "./paying-network.ts";
@@ -20,10 +19,9 @@ const VOLUMES = 3 * MEMBERS.length;
 const VOLUME_SIZE = "256m";
 /** Some 20 MB of old payments. Pruning must free more than the database's logs take. */
 const BULK = { seconds: 80, txPerSec: 500 };
+const RETAIN_BLOCKS = 3_000;
 const PAY_SECONDS = 10;
 const RUNBOOK_MS = 900_000;
-/** How long the chain gets to come back without the runbook. */
-const IDLE_MS = 10_000;
 
 /** Runs a script on the worker of each volume, with the volume's folder in `$1`. `isInUse`: only the members' volumes. */
 async function onVolumes(kube: KubeAccess, script: string, isInUse = false): Promise<void> {
@@ -102,8 +100,6 @@ async function fillAndRecover(network: PayingNetwork, remedy: Remedy, say: Say) 
   const top = Math.max(...before.map(({ height }) => height));
   const condition = await handle.waitForCondition("DiskFull", "True", READY_MS);
   say(`at height ${top}: ${condition.message}`);
-  await sleep(IDLE_MS);
-  const without = signingFigure(await statuses(), top, name);
   const startMs = performance.now();
   const [output, hash] = await Promise.all([
     runCommands(handle.kube, commands, { member: "", variables, timeoutMs: RUNBOOK_MS }),
@@ -116,15 +112,14 @@ async function fillAndRecover(network: PayingNetwork, remedy: Remedy, say: Say) 
   say(output);
   const newest = before.find(({ height }) => height === top);
   for (const member of MEMBERS) await handle.waitForSigning(`demo-${member}-0`, READY_MS);
-  const figures = [
+  return [
     timed(`until Ready by ${name}`, seconds, undefined, "s"),
     signingFigure(await statuses(), top, name),
     check(`the last block seen is in the chain after ${name}`, hash === newest?.blockHash),
   ];
-  return { figures, without };
 }
 
-async function run(network: PayingNetwork, retainBlocks: number, say: Say): Promise<SmallRun> {
+async function run(network: PayingNetwork, say: Say): Promise<Measurement> {
   const [move = "", ...prune] = blocksOf(PAGE, "Mitigation", 3);
   const before = await network.pay(BULK.seconds, BULK.txPerSec);
   const paidUpTo = await network.handle.height();
@@ -132,8 +127,8 @@ async function run(network: PayingNetwork, retainBlocks: number, say: Say): Prom
   const moved = await fillAndRecover(network, moving, say);
   const first = await network.gateway.status("demo-val-0-0");
   const between = await network.pay(PAY_SECONDS);
-  await network.handle.waitForHeight(paidUpTo + retainBlocks, RUNBOOK_MS);
-  const variables = { BLOCKS: `${retainBlocks}` };
+  await network.handle.waitForHeight(paidUpTo + RETAIN_BLOCKS, RUNBOOK_MS);
+  const variables = { BLOCKS: `${RETAIN_BLOCKS}` };
   const pruned = await fillAndRecover(
     network,
     { name: "pruning", commands: prune.join(""), variables },
@@ -143,26 +138,28 @@ async function run(network: PayingNetwork, retainBlocks: number, say: Say): Prom
   return {
     figures: [
       figure("final payments before", before.final, atLeast(1)),
-      ...moved.figures,
+      ...moved,
       check("the move kept every block", first?.store?.baseHeight === 1),
-      ...pruned.figures,
+      ...pruned,
       // Each spends the output of a payment from before the disks filled.
       figure("final payments afterwards", after.final, atLeast(1)),
       figure("lost payments", before.lost + between.lost + after.lost, exactly(0)),
     ],
-    control: { fault: "the runbook is not followed", figure: moved.without },
   };
 }
 
-function measure(say: Say, retainBlocks: number): Promise<SmallRun> {
+function measure(say: Say): Promise<Measurement> {
   return onCluster("disk-full", async (kube, product) => {
     await onVolumes(kube, UNMOUNT);
     const volumes = await PreparedVolumes.make(kube, VOLUMES);
     try {
       await onVolumes(kube, `mount -t tmpfs -o size=${VOLUME_SIZE},mode=0777 tmpfs "$1"`);
       const storage = { size: "512Mi", className: PREPARED_CLASS };
-      using network = await PayingNetwork.start(kube, product, { retainBlocks, storage });
-      return await run(network, retainBlocks, say);
+      using network = await PayingNetwork.start(kube, product, {
+        retainBlocks: RETAIN_BLOCKS,
+        storage,
+      });
+      return await run(network, say);
     } finally {
       await kube.run(["delete", "timecointasks", "--all"], { timeoutMs: READY_MS });
       await onVolumes(kube, UNMOUNT);
@@ -175,6 +172,5 @@ export const DISK_FULL_BENCHMARK: Benchmark = {
   name: "ops.disk-full",
   target: "all four disks fill; the runbook alone brings the chain back, with nothing lost",
   what: "four validators on small volumes that cannot expand, moved to larger claims and then pruned",
-  measure: (say) => measure(say, 3_000),
-  small: (say) => measure(say, 300),
+  measure,
 };

@@ -5,9 +5,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { connect, generateKey, type KeyPair, type Network, satoshiOf } from "@timecoin/sdk";
 import { fileStore } from "@timecoin/sdk/file-store";
-import { disposableFolder } from "../../tools/cluster/cache.ts";
-import { Faucet } from "../../tools/network/faucet.ts";
-import { waitFor } from "../../tools/wait-for.ts";
+import { disposableFolder } from "../../../tools/cluster/cache.ts";
+import { Faucet } from "../../../tools/network/faucet.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
 import { WAIT_MS } from "./steps.ts";
 
 const WORKERS = 2;
@@ -70,11 +70,6 @@ export class KeyedJobs implements Disposable {
         await repeated(`${job.to} is paid`, () => pay(network, job));
     };
     await Promise.all(this.#keys.map(work));
-  }
-
-  async repeatFirstWithoutKey(rpcUrl: string): Promise<void> {
-    const network = await this.#connect(rpcUrl);
-    for (const { from, to } of this.#jobs.slice(0, 1)) await network.send({ from, to, ...ORDER });
   }
 
   /** The receivers that do not have exactly one payment. Every member must have the last payment. */

@@ -4,14 +4,15 @@
 import { mkdtempDisposableSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ensureCluster } from "../../../tools/cluster/cluster.ts";
+import { KubeAccess } from "../../../tools/network/kube-access.ts";
+import { type InstalledProduct, installOperator } from "../../../tools/network/operator-release.ts";
+import { fromRoot } from "../../../tools/network/product-images.ts";
+import { Progress } from "../../../tools/programs/progress.ts";
+import { run } from "../../../tools/programs/run-command.ts";
 import { installOperatorOf } from "../../compatibility/other-checkout.ts";
-import { ensureCluster } from "../../tools/cluster/cluster.ts";
-import { KubeAccess } from "../../tools/network/kube-access.ts";
-import { type InstalledProduct, installOperator } from "../../tools/network/operator-release.ts";
-import { fromRoot } from "../../tools/network/product-images.ts";
-import { Progress } from "../../tools/progress.ts";
-import { run } from "../../tools/run-command.ts";
 import { chosenClusterName } from "../on-cluster.ts";
+import { operatorRolledOut, type SpreadNetwork, waitUntil } from "../operator/workers.ts";
 
 const LIMIT = { timeoutMs: 600_000 };
 
@@ -43,4 +44,22 @@ export async function onRelease<T>(
   } finally {
     await kube.run(["delete", "namespace", namespace, "--ignore-not-found"], LIMIT);
   }
+}
+
+/**
+ * Installs the operator of a checkout, and waits until it has seen the network and has nothing left to do.
+ * @returns that checkout's node image.
+ */
+export async function switchOperator(
+  network: SpreadNetwork,
+  checkout: string,
+): Promise<InstalledProduct> {
+  const product = await installOperatorOf(checkout, network.kube.cluster, new Progress());
+  await operatorRolledOut(network.kube);
+  const installedMs = Date.now();
+  await waitUntil("the operator has seen the network", async () => {
+    return Date.parse(String((await network.object())?.status?.["observedAt"])) > installedMs;
+  });
+  await network.waitUntilHealthy();
+  return product;
 }

@@ -1,11 +1,11 @@
 // What the two benchmarks of disks share: a network with fast blocks, payments on it, and a retention that takes effect.
 
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
-import { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import type { InstalledProduct } from "../../tools/network/operator-release.ts";
-import { SMALL_TEMPLATE, smallNetwork } from "../../tools/network/small-network.ts";
-import { OfferedLoad } from "../comparison/offered-load.ts";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../../tools/network/operator-release.ts";
+import { KubeGateway } from "../../harness/network/kube-gateway.ts";
+import { SMALL_TEMPLATE, smallNetwork } from "../../harness/network/small-network.ts";
+import { countFinal, countLost, OfferedLoad } from "../comparison/offered-load.ts";
 import type { PaymentMaker } from "../comparison/signed-payments.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { Payer, payingNetwork } from "../stress/stress-network.ts";
@@ -78,10 +78,8 @@ export class PayingNetwork implements Disposable {
     this.#load.skipBlocks();
     const inBatch = Math.ceil(txPerSec / TX_PER_SEC);
     const offer = { mode: "even", txPerSec, seconds, inBatch } as const;
-    const { sent } = await this.#load.send({ ...offer, drainMs: 60_000, pollMs: 500 });
-    const open = sent.filter(({ finalHeight }) => finalHeight === undefined);
-    const lost = open.filter(({ admittedHeight }) => admittedHeight !== undefined).length;
-    return { final: sent.length - open.length, lost };
+    const outcome = await this.#load.send({ ...offer, drainMs: 60_000, pollMs: 500 });
+    return { final: countFinal(outcome), lost: countLost(outcome) };
   }
 
   /** Pays until `work` has ended, for at most this long. Nothing can be paid afterwards. */

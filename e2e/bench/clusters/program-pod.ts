@@ -3,11 +3,11 @@
 
 import { linkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { disposableFolder } from "../../tools/cluster/cache.ts";
-import type { Cluster } from "../../tools/cluster/cluster.ts";
-import { loadIntoNodes } from "../../tools/cluster/images/load-image.ts";
-import { baseImageNames } from "../../tools/cluster/versions.ts";
-import { Progress } from "../../tools/progress.ts";
+import { disposableFolder } from "../../../tools/cluster/cache.ts";
+import type { Cluster } from "../../../tools/cluster/cluster.ts";
+import { loadIntoNodes } from "../../../tools/cluster/images/load-image.ts";
+import { baseImageNames } from "../../../tools/cluster/versions.ts";
+import { Progress } from "../../../tools/programs/progress.ts";
 
 export interface ProgramImage {
   readonly image: string;

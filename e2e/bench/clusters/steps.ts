@@ -1,11 +1,15 @@
 // Steps that several benchmarks on a cluster share.
 
 import { isDeepStrictEqual } from "node:util";
-import { type ClusterRequest, deleteCluster, givenCluster } from "../../tools/cluster/cluster.ts";
-import { ToolingError } from "../../tools/coded-error.ts";
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
-import type { NetworkHandle } from "../../tools/network/network-handle.ts";
-import { waitFor } from "../../tools/wait-for.ts";
+import {
+  type ClusterRequest,
+  deleteCluster,
+  givenCluster,
+} from "../../../tools/cluster/cluster.ts";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
+import type { NetworkHandle } from "../../../tools/network/network-handle.ts";
+import { ToolingError } from "../../../tools/programs/coded-error.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
 import { until } from "../chaos/networks.ts";
 import { onCluster } from "../on-cluster.ts";
 
@@ -15,8 +19,7 @@ export const WAIT_MS = 600_000;
 export function demandKind(reason: string): void {
   if (givenCluster(process.env) === undefined) return;
   const setting = { thing: "KUBE_CONTEXT", place: "the environment", reason };
-  const action = "Unset KUBE_CONTEXT, then run the same command again.";
-  throw new ToolingError({ code: "BENCHMARK_USAGE", ...setting, action });
+  throw new ToolingError({ code: "BENCHMARK_USAGE", ...setting });
 }
 
 /** Runs `measure` on a new kind cluster, which is removed at the end. */

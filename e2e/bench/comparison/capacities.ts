@@ -1,7 +1,7 @@
 // The most that each network sustains. A sweep of windows finds it, once for all trials that need it. The later windows
 // of a sweep meet a larger database, and its fastest point is partly luck, so a peak is measured again on a new network.
 
-import { reasonOf } from "../../tools/coded-error.ts";
+import { reasonOf } from "../../../tools/programs/coded-error.ts";
 import { type Contender, chainsFor, mostPaymentsPerSec } from "./chain.ts";
 import { fastestOf, nextWindow, pointsWith } from "./curve.ts";
 import { median } from "./median.ts";
@@ -53,8 +53,6 @@ export interface CapacityRun {
   readonly contender: Contender;
   readonly validators: number;
   readonly seconds: number;
-  /** The most payments that can be pending at once, instead of enough for any load. */
-  readonly coins: number | undefined;
 }
 
 export interface CapacitiesOptions {
@@ -108,7 +106,7 @@ export class Capacities {
     const range = {
       firstWindow: SETTINGS[setting].firstWindow(validators),
       longestWaitSeconds,
-      coins: run.coins ?? windowCoinsFor(validators, longestWaitSeconds),
+      coins: windowCoinsFor(validators, longestWaitSeconds),
     };
     const seconds = run.seconds * sweepShareOf(validators);
     const next = (): number | undefined => nextWindow(swept(), range);
@@ -137,7 +135,7 @@ export class Capacities {
     const best = fastestOf(pointsWith(this.pointsOf(contender, validators), settings));
     if (best === undefined) throw new Error("no point of the sweep counts");
     const { setting, window } = best;
-    const coins = run.coins ?? peakCoinsFor(validators, window);
+    const coins = peakCoinsFor(validators, window);
     const found = await this.#onNewNetwork(run, { setting, coins }, (network) =>
       network.measure({ window, seconds, windows: WINDOWS.peak }),
     );

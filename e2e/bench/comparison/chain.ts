@@ -1,14 +1,12 @@
 // What the trials may know of a network, ours or CometBFT's, so that both are measured by the same code.
 
 import { availableParallelism } from "node:os";
-import { waitFor } from "../../tools/wait-for.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
 import type { Transactions } from "./transactions.ts";
 
 export interface DecidedBlock {
   /** The block's own time, in Unix ms. */
   readonly timeMs: number;
-  /** The round that decided it. */
-  readonly round: number;
 }
 
 /** A node, which is a process of its own. */
@@ -23,8 +21,6 @@ export interface ChainNode {
   peakResidentMiB(): number;
   /** In the text format of Prometheus. */
   metrics(): Promise<string>;
-  /** Does a certificate of a height above this one hold its signature? */
-  hasSigned(above: number): Promise<boolean>;
 }
 
 export interface Chain {
@@ -43,19 +39,15 @@ export interface Chain {
 
 export interface Conditions {
   readonly validators: number;
-  /** From one empty block to the next; 0 is as fast as they come. Each program's default if absent. */
-  readonly blockMs?: number;
+  /** From one empty block to the next. */
+  readonly blockMs: number;
   /** CometBFT only: its pause after each block, instead of the one that makes `blockMs` the whole interval. */
   readonly pauseMs?: number;
-  /** Both programs wait for a leader as long as ours does by default. */
-  readonly areTimeoutsAlike?: boolean;
   /** The height from which the network counts as started, instead of 10. */
   readonly settledHeight?: number;
   /** Ours only: `history.enabled` and `consensus.blockBudgetMs`, instead of their defaults. */
   readonly hasHistory?: boolean;
   readonly budgetMs?: number;
-  /** Ours only: further flags for Node.js. */
-  readonly nodeFlags?: readonly string[];
 }
 
 /** What CometBFT runs: its own kvstore, or our ledger in Go, which does the work of our node for a payment. */
@@ -80,22 +72,14 @@ export const mostPaymentsPerSec = (validators: number): number =>
 const POLL_MS = 10;
 const ASKED_AT_ONCE = 8;
 
-/** Polls often enough to time what it waits for. A node that starts does not respond yet, so errors are retried. */
-export const until = (
-  what: string,
-  timeoutMs: number,
-  holds: () => Promise<boolean>,
-): Promise<true> =>
+/** Waits until the first node has this block. A node that starts does not respond yet, so errors are retried. */
+export const reach = (chain: Chain, height: number, timeoutMs: number): Promise<true> =>
   waitFor(
-    what,
+    `height ${height}`,
     timeoutMs,
-    async () => ((await holds()) ? { done: true } : { waiting: "not yet" }),
+    async () => ((await chain.height()) >= height ? { done: true } : { waiting: "not yet" }),
     POLL_MS,
   );
-
-/** Waits until the first node has this block. */
-export const reach = (chain: Chain, height: number, timeoutMs: number): Promise<true> =>
-  until(`height ${height}`, timeoutMs, async () => (await chain.height()) >= height);
 
 /** The blocks from one height to another, both included. */
 export async function blocksOf(

@@ -3,7 +3,7 @@
 import type { Rpc } from "./json-post.ts";
 import type { ChainApi, Refusal } from "./transactions.ts";
 
-/** The end of a transaction in base64 names it: it is part of a signature, or a number for the kvstore. */
+/** The end of a transaction in base64 names it: it is part of a signature. */
 const KEY_DIGITS = 24;
 
 interface Response {

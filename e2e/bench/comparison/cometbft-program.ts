@@ -3,10 +3,10 @@
 
 import { cpSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { cachedFolder, scratchFolder } from "../../tools/cluster/cache.ts";
-import { contentKey, keyOfFiles } from "../../tools/cluster/content-key.ts";
-import { runGo } from "../../tools/cluster/packages/go-toolchain.ts";
-import type { Progress } from "../../tools/progress.ts";
+import { cachedFolder, scratchFolder } from "../../../tools/cluster/cache.ts";
+import { contentKey, keyOfFiles } from "../../../tools/cluster/content-key.ts";
+import { runGo } from "../../../tools/cluster/packages/go-toolchain.ts";
+import type { Progress } from "../../../tools/programs/progress.ts";
 import type { Application } from "./chain.ts";
 import { ledgerVectors } from "./ledger-vectors.ts";
 

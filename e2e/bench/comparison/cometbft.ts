@@ -8,16 +8,14 @@ import {
   CometbftNetwork,
   type CometbftNode,
   type CometbftPlan,
-} from "../../tools/processes/cometbft/cometbft-network.ts";
+} from "../../harness/processes/cometbft/cometbft-network.ts";
 import {
   CALM,
-  FASTEST,
   LEDGER,
   onDemand,
   paced,
   type Settings,
-  SHORT_TIMEOUTS,
-} from "../../tools/processes/cometbft/settings.ts";
+} from "../../harness/processes/cometbft/settings.ts";
 import {
   type Application,
   blocksOf,
@@ -34,12 +32,8 @@ import { observerOf } from "./json-post.ts";
 import { ledgerGenesis } from "./ledger-vectors.ts";
 import { fundedPayments } from "./signed-payments.ts";
 import { total } from "./total.ts";
-import { type Encoded, Transactions } from "./transactions.ts";
 
 const START_MS = 300_000;
-/** As large as our payment with one input and two outputs. */
-const TRANSACTION_BYTES = 210;
-const KEY_DIGITS = 9;
 /** Its timeouts start again at each height, so one slow block that funds the load has no effect on the run. */
 const SPLIT_BLOCKS = 1;
 
@@ -48,39 +42,10 @@ async function heightOf(node: CometbftNode): Promise<number> {
   return Number((await node.ask<Reply>("status")).sync_info.latest_block_height);
 }
 
-interface CommitResult {
-  readonly signed_header: {
-    readonly header: { readonly time: string };
-    readonly commit: {
-      readonly round: number;
-      readonly signatures: readonly { readonly validator_address: string }[];
-    };
-  };
-}
-
-const certificateOf = async (node: CometbftNode, height: number) =>
-  (await node.ask<CommitResult>(`commit?height=${height}`)).signed_header;
-
 async function blockOf(node: CometbftNode, height: number): Promise<DecidedBlock> {
-  const { header, commit } = await certificateOf(node, height);
-  return { timeMs: Date.parse(header.time), round: commit.round };
-}
-
-/** The newest certificate is the quorum seen first; the one before it has the late signatures, too. */
-async function hasSigned(first: CometbftNode, address: string, above: number): Promise<boolean> {
-  const height = await heightOf(first);
-  const heights = [height, height - 1].filter((one) => one > above);
-  const certificates = await Promise.all(heights.map((one) => certificateOf(first, one)));
-  return certificates.some(({ commit }) =>
-    commit.signatures.some(({ validator_address }) => validator_address === address),
-  );
-}
-
-/** Sets a key of its own in the kvstore: its number. The value ends with the number too. */
-function keyToSet(index: number): Encoded {
-  const key = `${index}`.padStart(KEY_DIGITS, "0");
-  const value = key.padStart(TRANSACTION_BYTES - KEY_DIGITS - 1, "x");
-  return { bytes: Buffer.from(`${key}=${value}`), txid: new Uint8Array() };
+  type Reply = { readonly signed_header: { readonly header: { readonly time: string } } };
+  const { header } = (await node.ask<Reply>(`commit?height=${height}`)).signed_header;
+  return { timeMs: Date.parse(header.time) };
 }
 
 interface Program {
@@ -103,19 +68,15 @@ async function chainOf({ path, application }: Program, plan: CometbftPlan): Prom
   const sentBy = async (node: CometbftNode): Promise<number> =>
     metricSum(await node.metrics(), "cometbft_p2p_peer_send_bytes_total");
   return {
-    nodes: network.nodes.map((node) => {
-      const { address } = node;
-      return Object.assign(node, {
-        hasSigned: (above: number) => hasSigned(first, address, above),
-      });
-    }),
+    nodes: network.nodes,
     rpcUrls,
     height: () => heightOf(first),
     block: (height) => blockOf(first, height),
-    transactions: async (chains) =>
-      genesis === undefined
-        ? new Transactions(api, chains, keyToSet)
-        : await fundedPayments({ ...genesis, api, rpcUrls }, chains, { splitBlocks: SPLIT_BLOCKS }),
+    async transactions(chains) {
+      if (genesis === undefined) throw new Error("the kvstore takes no payments");
+      const funds = { ...genesis, api, rpcUrls };
+      return await fundedPayments(funds, chains, { splitBlocks: SPLIT_BLOCKS });
+    },
     sentBytes: async () => total(await Promise.all(network.nodes.map(sentBy))),
     remove: () => network.remove(),
   };
@@ -127,16 +88,13 @@ const CALIBRATED = { from: 3, to: 10 };
 /** From this number of nodes on, few links for each are cheaper and faster. */
 const SPARSE_VALIDATORS = 10;
 const DIALLED = 3;
-/** Fewer than these still gain from the shortest waits. */
-const CALM_VALIDATORS = 30;
 
 /** The links and waits with which it is cheapest and fastest. */
 function tuned(validators: number, settings: Settings): CometbftPlan {
   if (validators < SPARSE_VALIDATORS) return { validators, settings };
-  const waits = settings === FASTEST && validators < CALM_VALIDATORS ? {} : CALM;
   return {
     validators,
-    settings: { ...settings, ...waits, "p2p.pex": false },
+    settings: { ...settings, ...CALM, "p2p.pex": false },
     dialled: DIALLED,
   };
 }
@@ -156,18 +114,12 @@ async function pauseFor(program: Program, validators: number, blockMs: number): 
   }
 }
 
-/** Each validator handles each of the kvstore's transactions, in more than 30 µs. */
-const mostKeysPerSec = (validators: number): number =>
-  Math.ceil(2.5 * mostPaymentsPerSec(validators));
-
 /** @param path of the program that has this application. */
 export function cometbft(path: string, application: Application): Contender {
   const program = { path, application };
   /** By validators and interval: measured once. */
   const pauses = new Map<string, Promise<number>>();
   const planOf = async ({ validators, blockMs, pauseMs }: Conditions): Promise<CometbftPlan> => {
-    if (blockMs === undefined) return { validators, settings: {} };
-    if (blockMs === 0) return tuned(validators, FASTEST);
     if (pauseMs !== undefined) {
       return tuned(validators, pauseMs < blockMs ? onDemand(pauseMs, blockMs) : paced(pauseMs));
     }
@@ -178,11 +130,7 @@ export function cometbft(path: string, application: Application): Contender {
   };
   return {
     name: "cometbft",
-    mostTxPerSec: application === "ledger" ? mostPaymentsPerSec : mostKeysPerSec,
-    async create(conditions: Conditions): Promise<Chain> {
-      const plan = await planOf(conditions);
-      const timeouts = conditions.areTimeoutsAlike === true ? SHORT_TIMEOUTS : {};
-      return await chainOf(program, { ...plan, settings: { ...plan.settings, ...timeouts } });
-    },
+    mostTxPerSec: mostPaymentsPerSec,
+    create: async (conditions) => await chainOf(program, await planOf(conditions)),
   };
 }

@@ -1,4 +1,4 @@
-// The trials without transactions: what a block a second costs, and how fast blocks can come.
+// The trial without transactions: what a block a second costs.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { atMost } from "../figure.ts";
@@ -52,12 +52,6 @@ async function measureIdle(run: TrialRun): Promise<Values> {
   };
 }
 
-async function measureFastest(run: TrialRun): Promise<Values> {
-  const { blocks } = await watched(run, 0);
-  const late = blocks.filter(({ round }) => round > 0).length;
-  return { interval: intervalMsOf(blocks), late: (100 * late) / blocks.length };
-}
-
 export const IDLE_TRIAL: Trial = {
   name: "idle",
   validators: [4, 16, 50],
@@ -75,14 +69,4 @@ export const IDLE_TRIAL: Trial = {
     },
   },
   measure: measureIdle,
-};
-
-export const FASTEST_TRIAL: Trial = {
-  name: "fastest",
-  validators: [4, 16],
-  quantities: {
-    interval: { what: "shortest block interval", unit: "ms" },
-    late: { what: "blocks after round 0", unit: "%", target: atMost(1) },
-  },
-  measure: measureFastest,
 };

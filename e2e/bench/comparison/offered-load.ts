@@ -38,10 +38,6 @@ export type Offer = Pace & {
   readonly continuesWhile?: (blocks: readonly FinalBlock[], nowMs: number) => boolean;
   /** Calls in a request at a rate; by default, those that are due. */
   readonly inBatch?: number;
-  /** Requests in flight to one node, instead of the mode's own number. */
-  readonly connections?: number;
-  /** Opens a connection for each request. */
-  readonly reconnects?: boolean;
   /** The pause when nothing is due. */
   readonly turnMs?: number;
   /** How long to wait afterwards for accepted transactions to become final; by default, not at all. */
@@ -129,7 +125,7 @@ export class OfferedLoad {
     const run: Run = {
       offer,
       startMs: performance.now(),
-      agent: new Agent({ keepAlive: offer.reconnects !== true }),
+      agent: new Agent({ keepAlive: true }),
       sent: [],
       refusals: new Map(),
       requests: new Set(),
@@ -194,7 +190,7 @@ export class OfferedLoad {
   }
 
   #freeEntry({ offer }: Run): Entry | undefined {
-    const most = offer.connections ?? MAX_REQUESTS[offer.mode];
+    const most = MAX_REQUESTS[offer.mode];
     for (let tried = 0; tried < this.#entries.length; tried++, this.#turn++) {
       const entry = this.#entries[this.#turn % this.#entries.length];
       if (entry !== undefined && entry.requests < most) return entry;
@@ -253,6 +249,13 @@ function dueCalls(offer: AtRate, elapsedMs: number, done: number): number {
   const size = inBatch ?? Math.max(1, overdue, (txPerSec * turnMs) / 1_000);
   return Math.min(MAX_BATCH, Math.round(size));
 }
+
+export const countFinal = ({ sent }: Pick<Outcome, "sent">): number =>
+  sent.filter(({ finalHeight }) => finalHeight !== undefined).length;
+
+/** The transactions that a node accepted and that no block contains. */
+export const countLost = ({ sent }: Pick<Outcome, "sent">): number =>
+  sent.filter((one) => one.admittedHeight !== undefined && one.finalHeight === undefined).length;
 
 /** Refused calls, whatever their code. */
 export const refusedIn = ({ refusals }: Pick<Outcome, "refusals">): number =>

@@ -28,15 +28,10 @@ async function measureThroughput(run: TrialRun): Promise<Values> {
   };
 }
 
-async function measureKvstore(run: TrialRun): Promise<Values> {
-  const setting = run.contender.name === "ours" ? "defaults" : "long-pause";
-  const { txPerSec, window } = await run.capacities.peak(run, [setting]);
-  return { throughput: txPerSec, throughputWindow: window };
-}
-
 /** It lasts twice as long as the other trials, and has no ramp: the start of a flood is part of it. */
 async function measureOverload(run: TrialRun): Promise<Values> {
-  const { contender, validators, coins = chainsFor(validators) } = run;
+  const { contender, validators } = run;
+  const coins = chainsFor(validators);
   const capacity = await run.capacities.ours(run);
   const seconds = 2 * run.seconds;
   return await withChain(contender, { validators, blockMs: BLOCK_MS }, 0, async (chain) => {
@@ -61,7 +56,7 @@ function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<M
   return withChain(contender, { validators, blockMs: BLOCK_MS, pauseMs }, 0, async (chain) => {
     const rampSeconds = rampSecondsOf(validators);
     const count = txPerSec * (rampSeconds + seconds);
-    const chains = Math.min(count, run.coins ?? chainsFor(validators));
+    const chains = Math.min(count, chainsFor(validators));
     const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(chains));
     load.prepare(count);
     return await measureLoad(chain, load, { mode: "even", txPerSec, seconds, rampSeconds });
@@ -116,14 +111,6 @@ export const THROUGHPUT_TRIAL: Trial = {
     },
   },
   measure: measureThroughput,
-};
-
-export const KVSTORE_TRIAL: Trial = {
-  name: "throughput-kvstore",
-  validators: SIZES,
-  peer: "kvstore",
-  quantities: { throughput: { what: "final transactions a second" } },
-  measure: measureKvstore,
 };
 
 export const OVERLOAD_TRIAL: Trial = {

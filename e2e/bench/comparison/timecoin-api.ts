@@ -4,7 +4,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import type { PayingNetwork } from "../../tools/processes/spread-coins.ts";
+import type { PayingNetwork } from "../../harness/processes/spread-coins.ts";
 import type { Rpc } from "./json-post.ts";
 import { accountOf, fundedPayments, type PaymentMaker } from "./signed-payments.ts";
 import type { ChainApi, Refusal, Transactions } from "./transactions.ts";

@@ -2,9 +2,9 @@
 // slower for a while is slower for both. A run that fails is counted, and the others go on. Each program is built when
 // it is first needed.
 
-import { reasonOf } from "../../tools/coded-error.ts";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { Progress } from "../../tools/progress.ts";
+import { reasonOf } from "../../../tools/programs/coded-error.ts";
+import { Progress } from "../../../tools/programs/progress.ts";
+import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
 import type { Measurement, Samples } from "../benchmark.ts";
 import { Capacities } from "./capacities.ts";
 import { type Application, type Contender } from "./chain.ts";
@@ -40,8 +40,6 @@ export interface Extent {
   readonly repeats?: number | undefined;
   /** Instead of the trial's own rate. */
   readonly txPerSec?: number | undefined;
-  /** The most payments that can be pending at once, instead of enough for any load. */
-  readonly coins?: number;
 }
 
 export interface TrialRunnerOptions {
@@ -51,8 +49,6 @@ export interface TrialRunnerOptions {
   readonly earlier?: Samples;
   /** Their sweeps, which are not repeated. */
   readonly earlierPoints?: readonly Point[];
-  /** Plants a fault in our network. */
-  readonly withFault?: (ours: Contender) => Contender;
 }
 
 /** One trial at one size. */
@@ -95,16 +91,14 @@ export class TrialRunner {
   readonly #capacities: Capacities;
 
   constructor(options: TrialRunnerOptions = {}) {
-    const { earlier = {}, earlierPoints = [], withFault = (ours: Contender) => ours } = options;
+    const { earlier = {}, earlierPoints = [] } = options;
     this.#options = options;
-    this.#ours = withFault(timecoin(compiledDaemon()));
+    this.#ours = timecoin(compiledDaemon());
     this.#capacities = new Capacities({
       ours: this.#ours,
       known: {
         points: (contender) =>
-          contender === this.#peers.get("kvstore")
-            ? []
-            : earlierPoints.filter(({ setting }) => SETTINGS[setting].program === contender.name),
+          earlierPoints.filter(({ setting }) => SETTINGS[setting].program === contender.name),
         txPerSec: (validators) => earlier[sampleKey("capacity", validators, "ours")] ?? [],
       },
       log: (line) => this.#progress.log("bench", line),
@@ -139,9 +133,9 @@ export class TrialRunner {
   }
 
   async #rowsOf(trial: Trial, extent: Extent, needed: number): Promise<readonly Row[]> {
-    const { seconds, txPerSec, coins, repeats = needed } = extent;
+    const { seconds, txPerSec, repeats = needed } = extent;
     const contenders = await this.#contendersOf(trial);
-    const shared = { trial, contenders, seconds, txPerSec, coins, repeats };
+    const shared = { trial, contenders, seconds, txPerSec, repeats };
     return (extent.validators ?? trial.validators).map((validators) => {
       const minutes = extent.repeats === undefined ? (trial.minutes?.[validators] ?? 0) : 0;
       return { ...shared, validators, allowedMs: 60_000 * minutes, capacities: this.#capacities };

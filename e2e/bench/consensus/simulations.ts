@@ -3,7 +3,7 @@
 
 import { availableParallelism } from "node:os";
 import type { Counter } from "@timecoin/node/sim/checks/coverage";
-import { type RunResult, runProgram } from "../../tools/run-command.ts";
+import { type RunResult, runProgram } from "../../../tools/programs/run-command.ts";
 import type { Say } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
 import { inParallel } from "../in-parallel.ts";
@@ -31,10 +31,6 @@ export interface SimulationSummary {
   readonly unsafe: number;
   readonly stuck: number;
   readonly unfair: number;
-  /** With f + 1 faulty: the chain forked, the nodes detected it, and they named the right validators. */
-  readonly forked: number;
-  readonly virtualMs: number;
-  readonly heights: number;
   /** Heights outside outages: their number, the longest time, and the highest ratio of time to bound. */
   readonly timedHeights: number;
   readonly longestHeightMs: number;
@@ -88,7 +84,7 @@ export async function simulationSummaries(
     const seeds = ["--seed", `${firstSeed}`, "--runs", `${runs}`];
     const { stdout } = await runSimulator([...size, ...kind, ...seeds, ...flags, "--json"], say);
     if (++done % 10 === 0) say(`${done} of ${jobs.length} jobs`);
-    return summaryOf(stdout);
+    return parseSummary(stdout);
   });
 }
 
@@ -105,15 +101,8 @@ export async function runSimulations(
   return (count) => total(counts.map((ofJob) => ofJob[count] ?? Number.NaN));
 }
 
-export const runSimulator = (args: readonly string[], say: Say): Promise<RunResult> =>
+const runSimulator = (args: readonly string[], say: Say): Promise<RunResult> =>
   runProgram(["node/sim/main.ts", ...args], say);
 
-export const summaryOf = (output: string): SimulationSummary =>
+const parseSummary = (output: string): SimulationSummary =>
   JSON.parse(output.trim().split("\n").at(-1) ?? "") as SimulationSummary;
-
-/** Node's flag that plants a bug in a program other than the simulator's command line. */
-export function plantFlag(bug: string): string {
-  const from = import.meta.resolve("@timecoin/node/sim/planted/plant");
-  const code = `import { plantNamed } from "${from}"; plantNamed(${JSON.stringify(bug)});`;
-  return `--import=data:text/javascript,${encodeURIComponent(code)}`;
-}

@@ -5,7 +5,7 @@ import { availableParallelism } from "node:os";
 import { ROUND_ZERO_SIZES, type RoundZeroCell } from "@timecoin/node/sim/timed/round-zero";
 import { type Cell, VIEW_CHANGE_SIZES } from "@timecoin/node/sim/timed/view-change";
 import { quantile } from "@timecoin/runtime/pure/quantile";
-import { resultOf } from "../../tools/run-command.ts";
+import { resultOf } from "../../../tools/programs/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
 import { atLeast, atMost, below, type Figure, figure } from "../figure.ts";
@@ -36,9 +36,9 @@ const RUNS = [
   ...VIEW_CHANGE_SIZES.toReversed().map((nodes) => viewChangeRun(nodes, `2,50,${MAX_DELAY_MS}`)),
 ];
 
-async function tablesOf(say: Say, scale: number, runs: typeof RUNS): Promise<Tables> {
+async function tablesOf(say: Say, scale: number): Promise<Tables> {
   const args = ["node/sim/main.ts", "--mode", "timed", "--scale", `${scale}`, "--json"];
-  const parts = await inParallel(runs, availableParallelism(), (flags) =>
+  const parts = await inParallel(RUNS, availableParallelism(), (flags) =>
     resultOf<Partial<Tables>>([...args, ...flags], say),
   );
   const rowOf = ({ adversary }: Cell): number => ADVERSARIES.findIndex((one) => one === adversary);
@@ -76,15 +76,8 @@ function measurementOf({ viewChange, roundZero }: Tables): Measurement {
 
 export const VIEW_CHANGE_BENCHMARK: Benchmark = {
   name: "sim.view-change",
-  aliases: ["sim.round-zero"],
   target:
     "a silent, equivocating or withholding leader is replaced within 1 s of its last progress; without faults, 99.9 % of heights need no view change",
   what: "view changes of 4, 7, 15, 31 and 50 simulated validators, with one-way delays up to 100 ms",
-  measure: async (say, scale) => measurementOf(await tablesOf(say, scale, RUNS)),
-  async small(say) {
-    const runs = [viewChangeRun(4, "50,500"), [...roundZeroRun(4), "--delays=50"]];
-    const tables = await tablesOf(say, 0.002, runs);
-    const slow = longestFigure(tables.viewChange, "silent", 500);
-    return { ...measurementOf(tables), control: { fault: "links of 500 ms", figure: slow } };
-  },
+  measure: async (say, scale) => measurementOf(await tablesOf(say, scale)),
 };

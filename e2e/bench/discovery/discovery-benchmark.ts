@@ -2,17 +2,17 @@
 // change the machine's routes or firewall.
 
 import { join } from "node:path";
-import { cachePath } from "../../tools/cluster/cache.ts";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { run } from "../../tools/run-command.ts";
-import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { cachePath } from "../../../tools/cluster/cache.ts";
+import { run } from "../../../tools/programs/run-command.ts";
+import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 
 const UNSHARE = ["--user", "--map-root-user", "--net"];
 const TRIAL = join(import.meta.dirname, "discovery-trial.ts");
 /** Longer than the waits of one step together. */
 const STEP_MS = 900_000;
 
-async function discover(say: Say, flags: readonly string[]): Promise<SmallRun> {
+async function discover(say: Say): Promise<Measurement> {
   const env = {
     // Only root has these folders on its PATH, and may write the default lock file of iptables.
     PATH: `${process.env["PATH"]}:/usr/sbin:/sbin`,
@@ -21,12 +21,12 @@ async function discover(say: Say, flags: readonly string[]): Promise<SmallRun> {
   const probe = `unshare ${UNSHARE.join(" ")} sh -c 'nsenter -V && ip link set lo up && iptables -t nat -S'`;
   const options = { env, timeoutMs: STEP_MS };
   await run("sh", ["-c", probe], { ...options, failure: { code: "BENCHMARK_NAMESPACES" } });
-  const program = [process.execPath, TRIAL, `--entry=${compiledDaemon()}`, ...flags];
+  const program = [process.execPath, TRIAL, `--entry=${compiledDaemon()}`];
   const { stdout } = await run("unshare", [...UNSHARE, ...program], {
     ...options,
     onLine: ({ text, stream }) => (stream === "stderr" ? say(text) : undefined),
   });
-  return JSON.parse(stdout) as SmallRun;
+  return JSON.parse(stdout) as Measurement;
 }
 
 export const DISCOVERY_BENCHMARK: Benchmark = {
@@ -34,7 +34,5 @@ export const DISCOVERY_BENCHMARK: Benchmark = {
   target:
     "all are linked and sign within 60 s of the start, the loss of the bootstrap node, a crash and a partition; no fork",
   what: "five validators in three network namespaces with different subnets, one behind NAT, that know one bootstrap address",
-  measure: (say) => discover(say, ["--silent"]),
-  // Its partition resets the links, which saves the wait for their timeout.
-  small: (say) => discover(say, []),
+  measure: discover,
 };

@@ -3,17 +3,17 @@
 // behind NAT. That validator advertises its private address, which no peer can reach.
 
 import { parseArgs } from "node:util";
-import { reportFailure } from "../../tools/command-line.ts";
+import { reportFailure } from "../../../tools/programs/command-line.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
 import {
   allReach,
   type LocalNetwork,
   type LocalNode,
   topHeight,
   withNetwork,
-} from "../../tools/processes/local-network.ts";
-import { Payments } from "../../tools/processes/payments.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import type { SmallRun } from "../benchmark.ts";
+} from "../../harness/processes/local-network.ts";
+import { Payments } from "../../harness/processes/payments.ts";
+import type { Measurement } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
 import { atLeast, atMost, exactly, type Figure, figure, timed } from "../figure.ts";
 import { addressIn, type Subnet, Subnets } from "./subnets.ts";
@@ -81,14 +81,8 @@ async function paymentFigure(network: LocalNetwork, node: LocalNode): Promise<Fi
   return figure("final payments from behind NAT", payments.final, atLeast(1));
 }
 
-async function trial(
-  network: LocalNetwork,
-  subnets: Subnets,
-  isSilent: boolean,
-): Promise<SmallRun> {
+async function trial(network: LocalNetwork, subnets: Subnets): Promise<Measurement> {
   const [rest, behindNat] = [network.nodes.slice(1), network.node(SUBNETS.indexOf("private"))];
-  const linksFigure = async () =>
-    figure("links at the end", await linksOf(rest), exactly(pairsOf(rest)));
   await placeNodes(network, subnets);
   await subnets.setNatAddress(NAT_ADDRESSES[0]);
   network.startAll();
@@ -103,36 +97,36 @@ async function trial(
   figures.push(await recovery("a crash behind NAT", rest));
 
   console.error("partitioned: waiting until the links between the subnets have closed");
-  await subnets.partition(isSilent);
+  await subnets.partition();
   const cutMs = performance.now();
   // The two validators in the west keep their link.
   await untilLinks(rest, 1);
   figures.push(
     timed("length of the partition", (performance.now() - cutMs) / 1_000, undefined, "s"),
   );
-  const control = { fault: "a partition", figure: await linksFigure() };
   await subnets.setNatAddress(NAT_ADDRESSES[1]);
   await subnets.heal();
   figures.push(await recovery("the partition", rest));
   figures.push(await natFigure("links through the new NAT address", rest, NAT_ADDRESSES[1]));
 
-  figures.push(await paymentFigure(network, behindNat), await linksFigure());
+  figures.push(
+    await paymentFigure(network, behindNat),
+    figure("links at the end", await linksOf(rest), exactly(pairsOf(rest))),
+  );
   const top = await topHeight(rest);
   await allReach(rest, top, WAIT_MS);
   figures.push(figure("forks", (await network.forks(top, rest)).length, exactly(0)));
-  return { figures, control };
+  return { figures };
 }
 
 async function main(): Promise<number> {
-  const options = { entry: { type: "string" }, silent: { type: "boolean" } } as const;
-  const { entry, silent = false } = parseArgs({ options }).values;
+  const options = { entry: { type: "string" } } as const;
+  const { entry } = parseArgs({ options }).values;
   using subnets = new Subnets();
   await subnets.create();
   const hosts = SUBNETS.map((subnet, index) => addressIn(subnet, 10 + index));
   const plan = { validators: hosts.length, hosts, entry };
-  console.log(
-    JSON.stringify(await withNetwork(plan, (network) => trial(network, subnets, silent))),
-  );
+  console.log(JSON.stringify(await withNetwork(plan, (network) => trial(network, subnets))));
   return 0;
 }
 

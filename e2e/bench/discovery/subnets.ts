@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { run } from "../../tools/run-command.ts";
+import { run } from "../../../tools/programs/run-command.ts";
 
 /** The first three bytes of each /24. The public ones are reserved for documentation. */
 const PREFIXES = { east: "192.0.2", west: "198.51.100", private: "10.0.0" } as const;
@@ -59,10 +59,9 @@ export class Subnets implements Disposable {
     await execute(`iptables -t nat -A POSTROUTING ${rule} --random`);
   }
 
-  /** Separates all subnets. The router drops their packets silently, or resets their connections. */
-  async partition(isSilent: boolean): Promise<void> {
-    const action = isSilent ? "-j DROP" : "-p tcp -j REJECT --reject-with tcp-reset";
-    await execute(`iptables -I FORWARD 1 ${action}`);
+  /** Separates all subnets. The router drops their packets silently. */
+  async partition(): Promise<void> {
+    await execute("iptables -I FORWARD 1 -j DROP");
   }
 
   async heal(): Promise<void> {

@@ -3,18 +3,18 @@
 // and payments continue. At last a thousand peers compete for the links of a validator that has just restarted.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { startAttack } from "../../tools/processes/attacks/attackers.ts";
-import { ATTACKS, SYBIL_ATTACK } from "../../tools/processes/attacks/attacks.ts";
-import { fillBlocks } from "../../tools/processes/attacks/full-blocks.ts";
-import type { Attack } from "../../tools/processes/attacks/linked-attackers.ts";
+import { startAttack } from "../../harness/processes/attacks/attackers.ts";
+import { ATTACKS, SYBIL_ATTACK } from "../../harness/processes/attacks/attacks.ts";
+import { fillBlocks } from "../../harness/processes/attacks/full-blocks.ts";
+import type { Attack } from "../../harness/processes/attacks/linked-attackers.ts";
 import {
   type AttackReport,
   underAttack,
   victimOf,
-} from "../../tools/processes/attacks/under-attack.ts";
-import { withRunningDaemons } from "../../tools/processes/compiled-daemon.ts";
-import type { LocalNetwork } from "../../tools/processes/local-network.ts";
-import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+} from "../../harness/processes/attacks/under-attack.ts";
+import { withRunningDaemons } from "../../harness/processes/compiled-daemon.ts";
+import type { LocalNetwork } from "../../harness/processes/local-network.ts";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
 import { atLeast, below, exactly, figure, timed } from "../figure.ts";
 
@@ -70,7 +70,7 @@ async function attack(network: LocalNetwork, say: Say, { rounds, ...size }: Size
   return reports;
 }
 
-async function measure(say: Say, size: Size): Promise<SmallRun> {
+async function measure(say: Say, size: Size): Promise<Measurement> {
   const [idle, ...reports] = await withFour((network) => attack(network, say, size));
   const failed = [
     ...reports.flatMap(({ attack: name, bans }) =>
@@ -82,10 +82,9 @@ async function measure(say: Say, size: Size): Promise<SmallRun> {
   const worst = (
     of: "intervalP99Ms" | "signedAgainMs" | "slowestProbeMs" | "residentMiB",
   ): number => Math.max(...reports.map((report) => report[of]));
-  const bansFigure = (bans: number) => figure("bans of attackers", bans, atLeast(1));
   return {
     figures: [
-      bansFigure(total(reports.map(({ bans }) => bans))),
+      figure("bans of attackers", total(reports.map(({ bans }) => bans)), atLeast(1)),
       figure("failed checks", failed.length, exactly(0)),
       timed(
         "p99 block interval, against no attack",
@@ -98,13 +97,11 @@ async function measure(say: Say, size: Size): Promise<SmallRun> {
       timed("peak resident memory", worst("residentMiB"), below(300), "MiB"),
     ],
     detail: failed.join("; "),
-    control: { fault: "no attack", figure: bansFigure(idle?.bans ?? NaN) },
   };
 }
 
 export const ATTACK_BENCHMARK: Benchmark = {
   name: "net.strangers",
-  aliases: ["net.eclipse"],
   target:
     "blocks, restarts, probes and memory within bounds; provable misbehaviour is banned, and no validator is banned or eclipsed",
   what: "twelve attacks by untrusted peers on four daemons, 60 s each, and 1,000 sybils",
@@ -114,9 +111,4 @@ export const ATTACK_BENCHMARK: Benchmark = {
       forMs: 60_000 * scale,
       priority: 19,
     }),
-  small(say) {
-    // All at once, the attacks compete for the links of one /16, and none is certain to be banned.
-    const provable = ATTACKS.filter(({ name }) => name === "forged certificates");
-    return measure(say, { rounds: [provable, ATTACKS], forMs: 10_000, priority: 0 });
-  },
 };

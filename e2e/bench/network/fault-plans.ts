@@ -1,10 +1,10 @@
-// The table of net.faults: which faults each size of network gets. A row has the name that selects it.
+// The table of net.faults: which faults each size of network gets.
 
 import { type ViewChange, viewChangesOf } from "@timecoin/chaos/verdict/view-changes";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
-import { groups, oneWay, ring, silentAndClosed } from "../../tools/processes/faults/cuts.ts";
-import { doubleSpends } from "../../tools/processes/faults/double-spends.ts";
-import { cutAndHealed, linkNeighboursOnly } from "../../tools/processes/faults/link-faults.ts";
+import { groups, oneWay, ring, silentAndClosed } from "../../harness/processes/faults/cuts.ts";
+import { doubleSpends } from "../../harness/processes/faults/double-spends.ts";
+import { cutAndHealed, linkNeighboursOnly } from "../../harness/processes/faults/link-faults.ts";
 import {
   ALL_KILLED,
   DISK_FAULTS,
@@ -15,15 +15,14 @@ import {
   killedPermanently,
   PROCESS_FAULTS,
   WIPED_AND_HELD,
-} from "../../tools/processes/faults/node-faults.ts";
-import type { Fault, Timing, Trial, TrialPlan } from "../../tools/processes/faults/trial.ts";
-import { roundEntriesOf } from "../../tools/processes/round-log.ts";
+} from "../../harness/processes/faults/node-faults.ts";
+import type { Fault, Timing, Trial, TrialPlan } from "../../harness/processes/faults/trial.ts";
+import { roundEntriesOf } from "../../harness/processes/round-log.ts";
 
 export interface FaultRow {
   readonly name: string;
   /** At a scale of 1 or less. */
   readonly plans: (scale: number) => readonly TrialPlan[];
-  readonly small: TrialPlan;
   /** What its faults must time. */
   readonly timings?: readonly Timing[];
   /** Its networks run four at a time beside two busy loops, and from the sources, so that they start slowly. */
@@ -131,7 +130,6 @@ export const PROCESSES_ROW: FaultRow = {
       CIRCLE,
       kills(31, 3_000, 10_000),
     ].slice(0, Math.ceil(5 * scale)),
-  small: { ...kills(4, 500, 200), settledHeight: 3 },
 };
 
 export const FAULT_ROWS: readonly FaultRow[] = [
@@ -140,18 +138,12 @@ export const FAULT_ROWS: readonly FaultRow[] = [
     name: "chain.first-minute",
     isCrowded: true,
     plans: (scale) => Array.from({ length: Math.ceil(200 * scale) }, (_, i) => firstMinute(i + 1)),
-    small: firstMinute(1),
   },
   {
     name: "net.convergence",
     plans: (scale) => [3, 7, 15].map((n) => random(n, n < 15 ? 300 : 1_000, 400_000 * scale)),
-    small: {
-      ...random(4, 100, 0),
-      maxQuietMs: 0,
-      faults: (trial) => [...randomFaults(trial, 0), ...PROCESS_FAULTS, ...DISK_FAULTS],
-    },
   },
-  { name: "net.rejoin", plans: (scale) => [wipes(Math.ceil(12 * scale))], small: wipes(1) },
+  { name: "net.rejoin", plans: (scale) => [wipes(Math.ceil(12 * scale))] },
   {
     name: "net.partition",
     timings: ["progressShare", "linksMs"],
@@ -161,14 +153,9 @@ export const FAULT_ROWS: readonly FaultRow[] = [
         ...halves(7).map((shape) => cutAndHealed(shape, 3_000 * scale, 6)),
       ]),
     ],
-    small: cuts(
-      4,
-      halves(4).map((shape, i) => cutAndHealed(shape, 2_000, i + 1)),
-    ),
   },
   {
     name: "net.double-spend",
     plans: (scale) => [cuts(4, [doubleSpends(Math.ceil(10_000 * scale), shapes(4))])],
-    small: cuts(4, [doubleSpends(20, halves(4).slice(1))]),
   },
 ];

@@ -1,25 +1,21 @@
-// net.faults: the fault trial on local daemons (tools/processes/faults/trial.ts), for each row of fault-plans.ts. The
-// whole takes over an hour. The name of a row runs only that row, and `--validators` only the networks of those sizes.
+// net.faults: the fault trial on local daemons (e2e/harness/processes/faults/trial.ts), for each row of fault-plans.ts. The
+// whole takes over an hour. `--validators` runs only the networks of those sizes.
 
 import { spawn } from "node:child_process";
-import { rmSync } from "node:fs";
 import { quantile } from "@timecoin/runtime/pure/quantile";
-import { endWithThisProcess } from "../../tools/child-processes.ts";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
+import { endWithThisProcess } from "../../harness/child-processes.ts";
+import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
 import {
   runTrial,
   type Timing,
-  type Trial,
   type TrialPlan,
   type TrialReport,
-  WAIT_MS,
-} from "../../tools/processes/faults/trial.ts";
-import { waitFor } from "../../tools/wait-for.ts";
+} from "../../harness/processes/faults/trial.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
 import { atLeast, atMost, below, exactly, type Figure, figure, timed } from "../figure.ts";
 import { inParallel } from "../in-parallel.ts";
-import { FAULT_ROWS, type FaultRow, PROCESSES_ROW } from "./fault-plans.ts";
+import { FAULT_ROWS, type FaultRow } from "./fault-plans.ts";
 
 const CROWDED_NETWORKS = 4;
 
@@ -30,8 +26,6 @@ const TIMINGS: Readonly<Record<Timing, (worst: number) => Figure>> = {
     timed("slowest block after a partition", 2 * share, atMost(2), "round timeouts"),
   linksMs: (ms) => timed("slowest return of all links", ms / 1_000, below(30), "s"),
 };
-
-const lostFigure = (lost: number): Figure => figure("final payments lost", lost, exactly(0));
 
 async function runRow({ isCrowded = false }: FaultRow, plans: readonly TrialPlan[], say: Say) {
   const entry = isCrowded ? undefined : compiledDaemon();
@@ -72,7 +66,7 @@ export async function runRows(
     figures: [
       figure("faults", total(reports.map(({ faults }) => faults)), atLeast(1)),
       figure("forks", total(reports.map(({ forks }) => forks)), exactly(0)),
-      lostFigure(total(reports.map(({ lost }) => lost))),
+      figure("final payments lost", total(reports.map(({ lost }) => lost)), exactly(0)),
       figure("failed checks", failed.length, exactly(0)),
       ...rows.flatMap((row) => row.timings ?? []).map((name) => TIMINGS[name](worst(name))),
     ],
@@ -81,37 +75,15 @@ export async function runRows(
   };
 }
 
-/** The only validator loses its disk after a final payment, and begins the chain again. */
-async function loseEverything(trial: Trial): Promise<void> {
-  const node = trial.network.node(0);
-  await waitFor("a final payment", WAIT_MS, async () =>
-    trial.payments?.final === 0 ? { waiting: "none" } : { done: undefined },
-  );
-  await trial.payments?.stop();
-  await node.end("SIGKILL");
-  rmSync(node.dataDirectory, { recursive: true });
-  trial.start(node, "--init");
-  await node.waitForHeight(1, WAIT_MS);
-}
-
 export const FAULTS_BENCHMARK: Benchmark = {
   name: "net.faults",
-  aliases: FAULT_ROWS.filter((row) => row !== PROCESSES_ROW).map(({ name }) => name),
   target:
     "no fork, lost payment, early signature, ejection, halt or double spend; restarts, view changes and links in time",
   what: "3 to 31 daemons that are killed, frozen, wiped, damaged, partitioned and sent double spends",
-  measure(say, scale, { name, validators } = {}) {
-    const named = FAULT_ROWS.filter((row) => row.name === name);
+  measure(say, scale, { validators } = {}) {
     const isChosen = ({ network }: TrialPlan) => validators?.includes(network.validators) ?? true;
     const plansOf = (row: FaultRow) => row.plans(scale).filter(isChosen);
-    const rows = (named.length > 0 ? named : FAULT_ROWS).filter((row) => plansOf(row).length > 0);
+    const rows = FAULT_ROWS.filter((row) => plansOf(row).length > 0);
     return runRows(rows, plansOf, say);
-  },
-  async small(say) {
-    const fault = { name: "the only copy of the chain deleted", inject: loseEverything };
-    const network = { validators: 1, entry: compiledDaemon() };
-    const plan = { network, settledHeight: 1, paymentPauseMs: 100, faults: () => [fault] };
-    const control = { fault: fault.name, figure: lostFigure((await runTrial(plan, say)).lost) };
-    return { ...(await runRows(FAULT_ROWS, (row) => [row.small], say)), control };
   },
 };

@@ -2,10 +2,10 @@
 // come at an even rate. The daemons count them by type of message, and what TLS and WebSocket add is included.
 
 import { metricSumsBy } from "@timecoin/runtime/pure/prometheus-text";
-import { withRunningDaemons } from "../../tools/processes/compiled-daemon.ts";
-import type { LocalNode } from "../../tools/processes/local-network.ts";
+import { withRunningDaemons } from "../../harness/processes/compiled-daemon.ts";
+import type { LocalNode } from "../../harness/processes/local-network.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
-import { OfferedLoad } from "../comparison/offered-load.ts";
+import { countFinal, OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
 import { atLeast, below, figure, timed } from "../figure.ts";
@@ -42,10 +42,10 @@ const measureLoad = ({ validators, txPerSec }: (typeof LOADS)[number], seconds: 
     );
     const before = (await Promise.all(nodes.map(trafficOf))).flat();
     const startedAtMs = performance.now();
-    const { sent } = await load.send({ ...OFFER, txPerSec, seconds });
+    const outcome = await load.send({ ...OFFER, txPerSec, seconds });
     const elapsedSec = (performance.now() - startedAtMs) / 1_000;
     const after = (await Promise.all(nodes.map(trafficOf))).flat();
-    const final = sent.filter(({ finalHeight }) => finalHeight !== undefined).length;
+    const final = countFinal(outcome);
     if (final < count) throw new Error(`only ${final} of ${count} payments became final`);
     const bytesPerSec = (matches: (entry: (typeof after)[number]) => boolean): number => {
       const sum = (all: typeof after) => total(all.filter(matches).map(({ bytes }) => bytes));
@@ -77,7 +77,7 @@ async function measureLoads(say: Say, loads: typeof LOADS, seconds: number) {
     Math.min(...rows.map(({ types }) => types.length)),
     atLeast(1),
   );
-  const figures = [counted, ...rows.map(({ busiest }) => busiest)] as const;
+  const figures = [counted, ...rows.map(({ busiest }) => busiest)];
   return { figures, tables: { types: rows.flatMap(({ types }) => types) } };
 }
 
@@ -88,10 +88,5 @@ export const OVERHEAD_BENCHMARK: Benchmark = {
   measure(say, scale, { validators } = {}) {
     const loads = LOADS.filter((load) => validators?.includes(load.validators) ?? true);
     return measureLoads(say, loads, Math.ceil(SECONDS * scale));
-  },
-  async small(say) {
-    const [alone] = (await measureLoads(say, [{ validators: 1, txPerSec: 10 }], 3)).figures;
-    const measured = await measureLoads(say, [{ validators: 4, txPerSec: 10 }], 3);
-    return { ...measured, control: { fault: "a node without links", figure: alone } };
   },
 };

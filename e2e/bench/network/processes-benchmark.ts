@@ -6,16 +6,16 @@ import { readFileSync } from "node:fs";
 import { adminUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { callAdmin } from "@timecoin/sdk/admin-client";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
 import {
   type Fault,
   runTrial,
   type Trial,
   type TrialPlan,
   WAIT_MS,
-} from "../../tools/processes/faults/trial.ts";
-import type { LocalNode } from "../../tools/processes/local-network.ts";
-import { waitFor } from "../../tools/wait-for.ts";
+} from "../../harness/processes/faults/trial.ts";
+import type { LocalNode } from "../../harness/processes/local-network.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
 import { atLeast, below, exactly, type Figure, figure, timed } from "../figure.ts";
 import { PROCESSES_ROW, SETTLED_HEIGHT, viewChangesIn } from "./fault-plans.ts";
@@ -30,8 +30,6 @@ interface LeaderFaults {
   readonly settledHeight: number;
   /** The view changes to time, for each kind of fault. */
   readonly count: number;
-  /** For a control: another node gets the fault instead. */
-  readonly sparesLeader?: boolean;
 }
 
 interface ConsensusInfo {
@@ -88,10 +86,10 @@ async function begin(kind: Kind, { network }: Trial, node: LocalNode): Promise<(
 
 /** Returns the height if its first round failed. The leader may have finished that round before the fault began. */
 async function failTurn(kind: Kind, trial: Trial, faults: LeaderFaults) {
-  const { validators, sparesLeader = false } = faults;
+  const { validators } = faults;
   const { height, leader } = await nextTurn(trial);
   const after = (offset: number): LocalNode => trial.network.node((leader + offset) % validators);
-  const [victim, witness] = [after(sparesLeader ? 2 : 0), after(1)];
+  const [victim, witness] = [after(0), after(1)];
   await trial.without([victim], async () => {
     const end = await begin(kind, trial, victim);
     await witness.waitForHeight(height, WAIT_MS);
@@ -190,14 +188,5 @@ export const PROCESSES_BENCHMARK: Benchmark = {
     const sizes: Replacements[] = [];
     for (const size of chosen) sizes.push(await replaceLeaders({ ...size, ...length }, say));
     return { ...row, figures: [...row.figures, ...figuresOf(sizes)] };
-  },
-  async small(say) {
-    const four = { validators: 4, intervalMs: 500, settledHeight: 3, count: 2 };
-    const row = await runRows([PROCESSES_ROW], ({ small }) => [small], say);
-    const spared = await replaceLeaders({ ...four, sparesLeader: true }, say);
-    return {
-      figures: [...row.figures, ...figuresOf([await replaceLeaders(four, say)])],
-      control: { fault: "faulty nodes that do not lead", figure: replacedFigure(spared) },
-    };
   },
 };

@@ -5,9 +5,9 @@
 
 import { cpSync, rmSync } from "node:fs";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { type LocalNetwork, withNetwork } from "../../tools/processes/local-network.ts";
-import { waitFor } from "../../tools/wait-for.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
+import { type LocalNetwork, withNetwork } from "../../harness/processes/local-network.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
 import { startOnMadeChain } from "../chain/write-chain.ts";
 import { median } from "../comparison/median.ts";
@@ -92,10 +92,8 @@ async function measureBlocks(say: Say, scale: number, repeats: number) {
     timed("the same, against verifying their signatures", ratio, atMost(2.5), "times"),
     timed("speed-up of full blocks by one thread", msWith(0) / msWith(1), undefined, "times"),
   ];
-  return { figures, tables: { runs }, control: { fault: "empty blocks", figure: empty.count } };
+  return { figures, tables: { runs } };
 }
-
-const skippedFigure = (blocks: number) => figure("blocks skipped", blocks, atLeast(1));
 
 async function joinBySnapshot(network: LocalNetwork, say: Say, blocks: number) {
   const chain = { blocks: blocks - OWN_BLOCKS, outputs: blocks, nodes: SERVERS };
@@ -110,7 +108,7 @@ async function joinBySnapshot(network: LocalNetwork, say: Say, blocks: number) {
   const trusted = `${height}:${await server.rpc<string>("getblockhash", [height])}`;
   const { ms, skipped, isEqual } = await catchUp(network, height, ["--trust", trusted]);
   return [
-    skippedFigure(skipped),
+    figure("blocks skipped", skipped, atLeast(1)),
     timed("time to the head", ms / 1_000, below(15), "s"),
     check("equal state root", isEqual),
   ];
@@ -119,13 +117,11 @@ async function joinBySnapshot(network: LocalNetwork, say: Say, blocks: number) {
 export const SYNC_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sync.thousand",
-    aliases: ["perf.cores"],
     target:
       "under 5 minutes, and at most 2.5 times what one core takes to verify the payments' signatures",
     what: "a new node fetches 1,000 blocks, process start included",
     measure: (say, scale, { repeats = Math.ceil(3 * scale) } = {}) =>
       measureBlocks(say, scale, repeats),
-    small: (say) => measureBlocks(say, 0.01, 1),
   },
   {
     name: "sync.snapshot",
@@ -135,11 +131,5 @@ export const SYNC_BENCHMARKS: readonly Benchmark[] = [
       withFour(async (network) => ({
         figures: await joinBySnapshot(network, say, Math.max(100, Math.round(100_000 * scale))),
       })),
-    small: (say) =>
-      withFour(async (network) => {
-        const figures = await joinBySnapshot(network, say, 100);
-        const { skipped } = await catchUp(network, 100);
-        return { figures, control: { fault: "no trusted block", figure: skippedFigure(skipped) } };
-      }),
   },
 ];

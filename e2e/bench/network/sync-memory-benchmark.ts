@@ -1,16 +1,15 @@
 // sync.memory: a new node fetches a generated chain from one server, and their link is cut ten times on the way. Both
 // processes run from start to end, so whatever a block or an interruption leaks adds up. No garbage collection is forced.
 
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { groups } from "../../tools/processes/faults/cuts.ts";
-import { CuttableLinks } from "../../tools/processes/faults/cuttable-links.ts";
-import { INSPECT_FLAGS, plantLeak } from "../../tools/processes/inspected-heap.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
+import { groups } from "../../harness/processes/faults/cuts.ts";
+import { CuttableLinks } from "../../harness/processes/faults/cuttable-links.ts";
 import {
   type LocalNetwork,
   type LocalNode,
   withNetwork,
-} from "../../tools/processes/local-network.ts";
-import { waitFor } from "../../tools/wait-for.ts";
+} from "../../harness/processes/local-network.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
 import { startOnMadeChain } from "../chain/write-chain.ts";
 import { below, check, exactly, type Figure, figure, timed } from "../figure.ts";
@@ -25,14 +24,10 @@ interface Size {
   /** In each block. */
   readonly payments: number;
   readonly interruptions: number;
-  /** Of the syncing node. */
-  readonly options?: readonly string[];
 }
 
 /** The first half is long enough to fill the cache of 131,072 outputs. */
 const WHOLE: Size = { blocks: 4_000, payments: 100, interruptions: 10 };
-/** One block at a time, or so short a sync would end before its interruption. */
-const SMALL: Size = { blocks: 900, payments: 2, interruptions: 2, options: ["--sync-window=1"] };
 
 const growthFigure = (role: string, node: LocalNode, halfwayMiB: number): Figure =>
   timed(
@@ -58,13 +53,13 @@ async function interrupt(links: CuttableLinks, node: LocalNode, atHeight: number
 }
 
 async function sync(network: LocalNetwork, size: Size, say: Say): Promise<Figure[]> {
-  const { blocks, payments, interruptions, options = [] } = size;
+  const { blocks, payments, interruptions } = size;
   await using cleanUp = new AsyncDisposableStack();
   const links = cleanUp.adopt(await CuttableLinks.open(network), (open) => open.close());
   await startOnMadeChain(network, { blocks, payments, nodes: VALIDATORS - 1 }, say);
   await Promise.all(network.nodes.slice(1).map((node) => node.end("SIGTERM")));
   const [serving, syncing] = [network.node(0), network.node(VALIDATORS - 1)];
-  syncing.start(...options);
+  syncing.start();
   const cutHeights = new Set<number>();
   let halfwayMiB = { syncing: Number.NaN, serving: Number.NaN };
   for (let cut = 1; cut <= interruptions; cut++) {
@@ -89,7 +84,7 @@ async function sync(network: LocalNetwork, size: Size, say: Say): Promise<Figure
 }
 
 const withDaemons = <T>(use: (network: LocalNetwork) => Promise<T>): Promise<T> =>
-  withNetwork({ validators: VALIDATORS, entry: compiledDaemon(), nodeFlags: INSPECT_FLAGS }, use);
+  withNetwork({ validators: VALIDATORS, entry: compiledDaemon() }, use);
 
 export const SYNC_MEMORY_BENCHMARK: Benchmark = {
   name: "sync.memory",
@@ -99,13 +94,4 @@ export const SYNC_MEMORY_BENCHMARK: Benchmark = {
     withDaemons(async (network) => ({
       figures: await sync(network, { ...WHOLE, payments: Math.ceil(WHOLE.payments * scale) }, say),
     })),
-  small: (say) =>
-    withDaemons(async (network) => {
-      const figures = await sync(network, SMALL, say);
-      const serving = network.node(0);
-      const beforeMiB = serving.peakResidentMiB();
-      await plantLeak(serving, 100);
-      const leaking = growthFigure("serving", serving, beforeMiB);
-      return { figures, control: { fault: "a leak of 100 MiB", figure: leaking } };
-    }),
 };

@@ -4,15 +4,13 @@ import {
   type MetricLabels,
   metricSamples,
   metricSum,
-  metricSumsBy,
 } from "@timecoin/runtime/pure/prometheus-text";
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
 import type { Say } from "../benchmark.ts";
 import { operatorOf } from "./workers.ts";
 
 const FETCH = `fetch("http://127.0.0.1:8080/metrics").then((r) => r.text()).then((t) => console.log(t))`;
 const REQUESTS = "timecoin_operator_api_request_duration_seconds_count";
-const RECONCILES = "timecoin_operator_reconcile_duration_seconds_bucket";
 
 /** The text of its /metrics. */
 export async function operatorMetrics(kube: KubeAccess): Promise<string> {
@@ -41,18 +39,6 @@ export function sentBetween(
     sent[verb === "get" || verb === "list" ? "reads" : "writes"] += count;
   }
   return sent;
-}
-
-/** The reconciles of networks, and the lowest bound of the histogram that 99 % of them meet; Infinity if there is none. */
-export function reconcilesBetween(
-  before: string,
-  after: string,
-): { readonly reconciles: number; readonly p99Ms: number } {
-  const within = (le: string) => growth(before, after, RECONCILES, { controller: "network", le });
-  const reconciles = within("+Inf");
-  const bounds = [...metricSumsBy(after, RECONCILES, "le").keys()];
-  const bound = bounds.find((le) => within(le) >= Math.max(1, 0.99 * reconciles)) ?? "+Inf";
-  return { reconciles, p99Ms: bound === "+Inf" ? Infinity : 1_000 * Number(bound) };
 }
 
 /** In millions of bytes; NaN if it is not reported. */

@@ -1,10 +1,10 @@
 // A network on the cluster that receives payments at a constant rate while the operator changes it. A payment counts
 // as lost if a node accepted it and no block contains it.
 
-import { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import type { NetworkHandle } from "../../tools/network/network-handle.ts";
+import type { NetworkHandle } from "../../../tools/network/network-handle.ts";
+import { KubeGateway } from "../../harness/network/kube-gateway.ts";
 import { seconds } from "../benchmark.ts";
-import { OfferedLoad, refusedIn } from "../comparison/offered-load.ts";
+import { countLost, OfferedLoad, refusedIn } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { type BlockFacts, blockFigures } from "../stress/blocks.ts";
 import { type Payer, payingNetwork } from "../stress/stress-network.ts";
@@ -23,8 +23,6 @@ export interface LoadFigures {
   readonly refused: number;
   readonly lost: number;
   readonly longestIntervalMs: number;
-  /** From when a payment was due to the time of the block after its own, by when it was final. */
-  readonly slowestMs: number;
 }
 
 /** `payer` owns the first allocation of the network's genesis. */
@@ -67,16 +65,10 @@ async function during(
     throw new Error(`the change took ${seconds(tookMs)}, longer than the load`);
   const outcome = await sending;
   const blocks = await gateway.blocksFrom<BlockFacts>(from + 1);
-  let [slowestMs, lost] = [0, 0];
-  for (const { dueMs, admittedHeight, finalHeight, finalMs = dueMs } of outcome.sent) {
-    if (finalHeight === undefined) {
-      if (admittedHeight !== undefined) lost++;
-      continue;
-    }
-    // The newest block has none after it, so the time when the client saw it counts.
-    const nextMs = blocks[finalHeight - from]?.timeMs ?? performance.timeOrigin + finalMs;
-    slowestMs = Math.max(slowestMs, nextMs - performance.timeOrigin - dueMs);
-  }
-  const counts = { sent: outcome.sent.length, refused: refusedIn(outcome), lost };
-  return { ...counts, slowestMs, longestIntervalMs: blockFigures(blocks).longestMs };
+  const counts = {
+    sent: outcome.sent.length,
+    refused: refusedIn(outcome),
+    lost: countLost(outcome),
+  };
+  return { ...counts, longestIntervalMs: blockFigures(blocks).longestMs };
 }

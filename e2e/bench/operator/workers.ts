@@ -1,13 +1,15 @@
-// A separate cluster for the operator's benchmarks, which drain nodes, stop the operator and delete the CRDs. Four
+// A separate cluster for the tests that drain nodes, stop the operator and delete the CRDs. Four
 // validators run on its three workers, each with its data on its own node. `npm run down` removes it.
 
-import { KubeAccess, type KubeJson } from "../../tools/network/kube-access.ts";
-import { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
-import { SMALL_TEMPLATE, smallNetwork } from "../../tools/network/small-network.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import { atMost, check, type Figure, timed } from "../figure.ts";
+import { KubeAccess, type KubeJson } from "../../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../../tools/network/network-handle.ts";
+import {
+  type InstalledProduct,
+  OPERATOR_NAMESPACE,
+} from "../../../tools/network/operator-release.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { KubeGateway } from "../../harness/network/kube-gateway.ts";
+import { SMALL_TEMPLATE, smallNetwork } from "../../harness/network/small-network.ts";
 import { BENCHMARK_CLUSTERS, onCluster } from "../on-cluster.ts";
 import { type BlockFacts, blockFigures } from "../stress/blocks.ts";
 
@@ -18,15 +20,6 @@ export const waitUntil = (what: string, holds: () => Promise<boolean>): Promise<
   waitFor(what, SETTLED_MS, async () =>
     (await holds()) ? { done: undefined } : { waiting: "no" },
   );
-
-export async function secondsFor(act: () => Promise<unknown>): Promise<number> {
-  const startedMs = performance.now();
-  await act();
-  return (performance.now() - startedMs) / 1_000;
-}
-
-export const gapFigure = (limitS: number, ...gapsS: readonly number[]): Figure =>
-  timed("longest gap between blocks", Math.max(...gapsS), atMost(limitS), "s");
 
 /** Starts the network `demo` in a namespace of its own on that cluster, and runs `measure`. */
 export function onSpreadNetwork<T>(
@@ -107,8 +100,8 @@ export class SpreadNetwork extends NetworkHandle {
     });
   }
 
-  /** Remembers what cannot be recreated: keys, genesis and the claims' volumes. The result compares them with that. */
-  async rememberData(): Promise<() => Promise<Figure>> {
+  /** Remembers what cannot be recreated: keys, genesis and the claims' volumes. The result says whether they are unchanged. */
+  async rememberData(): Promise<() => Promise<boolean>> {
     const read = async () => {
       const objects = await this.kube.list("secret,configmap,pvc");
       const kept = objects.filter(({ metadata }) => /-(keys|genesis|data)$/.test(metadata.name));
@@ -118,8 +111,7 @@ export class SpreadNetwork extends NetworkHandle {
     return async () => {
       // A member that was added meanwhile leaves objects of its own.
       const after = await read();
-      const isKept = before.length > 0 && before.every((one) => after.includes(one));
-      return check("keys, claims and genesis are unchanged", isKept);
+      return before.length > 0 && before.every((one) => after.includes(one));
     };
   }
 

@@ -4,8 +4,7 @@ import { execFileSync } from "node:child_process";
 import { availableParallelism, cpus, totalmem } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import manifest from "../../../package.json" with { type: "json" };
-import { contentKey } from "../../tools/cluster/content-key.ts";
-import { fromRoot } from "../../tools/network/product-images.ts";
+import { fromRoot } from "../../../tools/network/product-images.ts";
 
 export interface Conditions {
   readonly version: string;
@@ -52,10 +51,6 @@ export function currentCommit(cwd: string = fromRoot()): string {
   const plus = uncommittedIn(cwd) === "" ? "" : "+";
   return `${gitOnCode(cwd, "log", "-1", "--format=%H").slice(0, 8)}${plus}`;
 }
-
-/** Equal for two commits with the same code. A checkout with uncommitted code has the key of no commit. */
-export const codeKey = (cwd: string): string =>
-  contentKey({ files: gitOnCode(cwd, "ls-files", "--stage"), uncommitted: uncommittedIn(cwd) });
 
 /** Call it before the benchmark starts, so that only other programs make the hardware "busy". */
 export async function currentConditions(): Promise<Conditions> {

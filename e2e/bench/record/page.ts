@@ -68,7 +68,6 @@ export function figuresPage(benchmarks: readonly Listed[], runs: readonly Record
     ]);
   const rest = [
     "## Not measured as a whole",
-    "The [release checks](../development/releasing.md#release-checks) run these benchmarks.",
     table(["benchmark", "subject", "target"], unmeasured),
   ];
   const count = `${sorted.length - unmeasured.length} of ${sorted.length} benchmarks have a whole run on record. The figures were measured on ${versionsOf(runs)}. Each table names its version, and a later version may behave differently.`;

@@ -1,10 +1,10 @@
-// Holds what the README and docs/benchmarks publish to the record. scripts/generate.test.ts checks the generated page.
+// Holds what the README and docs/benchmarks publish to the record. tools/generate.test.ts checks the generated page.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { fromRoot } from "../../tools/network/product-images.ts";
+import { fromRoot } from "../../../tools/network/product-images.ts";
 import { ALL_BENCHMARKS } from "../all-benchmarks.ts";
-import { resolveName } from "../names.ts";
+import { NAMED_TESTS } from "../named-tests.ts";
 import { readRecord } from "./record.ts";
 import { definitionOf, versionsOf } from "./runs.ts";
 
@@ -45,8 +45,8 @@ const HEADLINES = {
     "**Throughput:** with the default settings, the most payments that four validators finalize in a second is {4 validators: best point with the defaults}",
   "stress.hundred-validators":
     "**Network size:** {validators} validators on one cluster are Ready after {apply to Ready}, and make a block every {mean time between blocks}",
-  "stress.beside-release":
-    "**Recovery from crashes:** if {validators killed at once} of {validators} validators are killed at once, the chain pauses for at most {longest gap after the kills}, and all sign again after {until all of them sign again}",
+  "stress.fifty":
+    "**Recovery from crashes:** if {validators killed at once} of {validators} validators are killed at once, the chain pauses for at most {longest gap after the kills}, and all sign again after {until all of them sign again}, although [one further run was much slower](docs/benchmarks/missed-targets.md)",
   "ops.backup":
     "**Recovery from a backup:** a small chain that has lost its namespace makes a payment final {from keys and bucket to a final payment} after the restore begins",
   safety:
@@ -101,6 +101,10 @@ describe("docs/benchmarks", () => {
 
   it("names only benchmarks that exist", () => {
     const names = handWritten.flatMap((text) => text.match(/(?<=`)[a-z]+\.[a-z-]+(?=`)/g) ?? []);
-    expect(names.filter((name) => resolveName(name).length === 0)).toEqual([]);
+    expect(
+      names.filter(
+        (name) => !ALL_BENCHMARKS.some((one) => one.name === name) && !NAMED_TESTS.has(name),
+      ),
+    ).toEqual([]);
   });
 });

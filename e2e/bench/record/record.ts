@@ -4,10 +4,10 @@
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readText } from "@timecoin/runtime/local-files";
-import { withCacheLock } from "../../tools/cluster/cache-lock.ts";
-import { ToolingError } from "../../tools/coded-error.ts";
-import { fromRoot } from "../../tools/network/product-images.ts";
-import { Progress } from "../../tools/progress.ts";
+import { withCacheLock } from "../../../tools/cluster/cache-lock.ts";
+import { fromRoot } from "../../../tools/network/product-images.ts";
+import { ToolingError } from "../../../tools/programs/coded-error.ts";
+import { Progress } from "../../../tools/programs/progress.ts";
 import { ALL_BENCHMARKS } from "../all-benchmarks.ts";
 import type { Benchmark, Measurement } from "../benchmark.ts";
 import { comparisonChart } from "./chart.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { fromRoot } from "../../tools/network/product-images.ts";
+import { fromRoot } from "../../../tools/network/product-images.ts";
 import { ALL_BENCHMARKS } from "../all-benchmarks.ts";
 import { atMost, check, type Figure, timed } from "../figure.ts";
 import { readRecord } from "./record.ts";

@@ -3,12 +3,12 @@
 // of the first capacity with local keys. A figure is the median over pairs of adjacent runs.
 
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { type LocalNetwork, withNetwork } from "../../tools/processes/local-network.ts";
-import { ensureVault, LocalVault } from "../../tools/processes/vault.ts";
-import { foundInVault } from "../../tools/processes/vault-signers.ts";
-import { Progress } from "../../tools/progress.ts";
-import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { Progress } from "../../../tools/programs/progress.ts";
+import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
+import { type LocalNetwork, withNetwork } from "../../harness/processes/local-network.ts";
+import { ensureVault, LocalVault } from "../../harness/processes/vault.ts";
+import { foundInVault } from "../../harness/processes/vault-signers.ts";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { BLOCK_MS, rampSecondsOf } from "../comparison/capacities.ts";
 import { mostPaymentsPerSec } from "../comparison/chain.ts";
 import { observerOf } from "../comparison/json-post.ts";
@@ -112,14 +112,9 @@ async function runPairs(say: Say, scale: number): Promise<readonly Pair[]> {
   return pairs;
 }
 
-async function measure(say: Say, scale: number): Promise<SmallRun> {
+async function measure(say: Say, scale: number): Promise<Measurement> {
   const pairs = await runPairs(say, scale);
-  const remoteFigure = (keys: keyof Pair) =>
-    figure(
-      "validators that sign in Vault",
-      Math.min(...pairs.map((pair) => pair[keys].remote)),
-      exactly(VALIDATORS),
-    );
+  const signingInVault = Math.min(...pairs.map(({ vault }) => vault.remote));
   const capacity = median(pairs.map(({ local }) => local.capacity));
   const share = median(pairs.map(({ local, vault }) => vault.capacity / local.capacity));
   const finalityMs = median(pairs.map(({ local }) => local.finalityMs));
@@ -130,7 +125,7 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
   const lost = total(pairs.map(({ local, vault }) => local.lost + vault.lost));
   return {
     figures: [
-      remoteFigure("vault"),
+      figure("validators that sign in Vault", signingInVault, exactly(VALIDATORS)),
       timed("payments a second with local keys", capacity),
       timed("capacity with Vault", 100 * share, atLeast(90), "%"),
       timed("median finality with local keys", finalityMs, undefined, "ms"),
@@ -139,7 +134,6 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
       figure("lost payments", lost, exactly(0)),
     ],
     tables: { pairs },
-    control: { fault: "local keys", figure: remoteFigure("local") },
   };
 }
 
@@ -148,5 +142,4 @@ export const SIGNER_COST_BENCHMARK: Benchmark = {
   target: "at least 90 % of the capacity; a median finality at most 15 ms longer",
   what: "4 validators with signers and Vault on loopback, in turn with 4 that have local keys",
   measure,
-  small: (say) => measure(say, 0.02),
 };

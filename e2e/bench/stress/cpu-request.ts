@@ -1,8 +1,8 @@
 // The CPU request of a stress network's members. A busy machine divides its time by the pods' requests. Fifty members
 // with 5m each would together get only as much as the API server, which is busiest just after validators have crashed.
 
-import { quantityValue } from "@timecoin/operator/internal/api/quantity";
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import { quantityValue } from "@timecoin/operator/api/quantity";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
 import { total } from "../comparison/total.ts";
 
 /** A validator of 50 uses about this much under load. */

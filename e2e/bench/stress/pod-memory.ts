@@ -1,7 +1,7 @@
 // The working set of pods, as `kubectl top` would show it: read from the kubelets, because most clusters on one machine
 // have no metrics server.
 
-import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
+import type { KubeAccess, KubeJson } from "../../../tools/network/kube-access.ts";
 
 interface Summary {
   readonly pods: readonly {

@@ -1,9 +1,9 @@
 // Checks before the start that a cluster has the capacity for the members. Without it, pods would hang minutes later,
 // with no clear reason. Pure, except for `capacityOf`.
 
-import { docker } from "../../tools/cluster/docker.ts";
-import { ToolingError } from "../../tools/coded-error.ts";
-import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
+import { docker } from "../../../tools/cluster/docker.ts";
+import type { KubeAccess, KubeJson } from "../../../tools/network/kube-access.ts";
+import { ToolingError } from "../../../tools/programs/coded-error.ts";
 import { FULL_PACE_VALIDATORS, type Members } from "./targets.ts";
 
 export interface Capacity {

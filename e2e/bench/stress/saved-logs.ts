@@ -3,8 +3,8 @@
 
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { cachePath } from "../../tools/cluster/cache.ts";
-import type { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { cachePath } from "../../../tools/cluster/cache.ts";
+import type { NetworkHandle } from "../../../tools/network/network-handle.ts";
 import type { Gap } from "./blocks.ts";
 import { isAround, type LogLine, linesOf, summaryOf } from "./gap-summary.ts";
 

@@ -7,12 +7,12 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { generateKeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { parse } from "yaml";
-import type { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import type { NetworkHandle } from "../../tools/network/network-handle.ts";
-import type { InstalledProduct } from "../../tools/network/operator-release.ts";
-import { PREPARED_CLASS } from "../../tools/network/prepared-volumes.ts";
-import { fromRoot } from "../../tools/network/product-images.ts";
-import type { PayingNetwork } from "../../tools/processes/spread-coins.ts";
+import type { NetworkHandle } from "../../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../../tools/network/operator-release.ts";
+import { fromRoot } from "../../../tools/network/product-images.ts";
+import type { KubeGateway } from "../../harness/network/kube-gateway.ts";
+import { PREPARED_CLASS } from "../../harness/network/prepared-volumes.ts";
+import type { PayingNetwork } from "../../harness/processes/spread-coins.ts";
 import { FULL_PACE_VALIDATORS, type Members } from "./targets.ts";
 
 export const NAME = "stress";

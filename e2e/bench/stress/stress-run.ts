@@ -4,16 +4,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { parseGenesis } from "@timecoin/protocol/genesis";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import type { KubeAccess } from "../../tools/network/kube-access.ts";
-import { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import { type InstalledProduct, installOperator } from "../../tools/network/operator-release.ts";
-import { killAllProcesses } from "../../tools/network/pod-processes.ts";
-import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
-import { Progress } from "../../tools/progress.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import { type Say, type SmallRun, seconds } from "../benchmark.ts";
-import { onRelease } from "../clusters/on-release.ts";
+import type { KubeAccess } from "../../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../../tools/network/operator-release.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { KubeGateway } from "../../harness/network/kube-gateway.ts";
+import { killAllProcesses } from "../../harness/network/pod-processes.ts";
+import { PreparedVolumes } from "../../harness/network/prepared-volumes.ts";
+import { type Measurement, type Say, seconds } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
@@ -55,26 +53,14 @@ interface Trial {
 }
 
 /** Runs in a namespace of its own, which is removed at the end. */
-export const stress = (request: StressRequest, say: Say): Promise<SmallRun> =>
+export const stress = (request: StressRequest, say: Say): Promise<Measurement> =>
   onCluster(NAME, (kube, product) => stressOn(kube, product, { request, say }));
-
-/** The same network and load, with the operator and the node image of an earlier release. */
-export const stressRelease = (
-  commit: string,
-  request: StressRequest,
-  say: Say,
-): Promise<SmallRun> =>
-  onRelease(commit, NAME, async (kube, old) => {
-    const result = await stressOn(kube, old, { request, say });
-    await installOperator(kube.cluster, new Progress());
-    return result;
-  });
 
 async function stressOn(
   kube: KubeAccess,
   product: InstalledProduct,
   { request, say }: Pick<Trial, "request" | "say">,
-): Promise<SmallRun> {
+): Promise<Measurement> {
   const capacity = await capacityOf(kube);
   requireCapacity(capacity, request);
   const warning = warningOf(capacity, request);
@@ -93,7 +79,7 @@ async function measure(
   kube: KubeAccess,
   pods: { readonly product: InstalledProduct; readonly cpu: string },
   { request, say }: Pick<Trial, "request" | "say">,
-): Promise<SmallRun> {
+): Promise<Measurement> {
   const { validators, fullNodes, minutes, txPerSec } = request;
   const payer = new Payer();
   const network = new NetworkHandle(kube, NAME);
@@ -129,7 +115,6 @@ async function measure(
     return {
       figures: [...ofStart, ...ofLoad, ...ofKill],
       detail: `${validators} validators, ${fullNodes} full nodes; ${blocks.count} blocks in ${minutes} minutes with ${txPerSec} payments a second; interval p99 ${seconds(blocks.p99Ms)}`,
-      control: { fault: "killed validators", figure: await restarts(network) },
     };
   } catch (error) {
     await reportLogs([]);

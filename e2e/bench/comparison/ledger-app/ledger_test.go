@@ -1,4 +1,4 @@
-// Compares the ledger with TimeCoin's. The vectors are made by ../ledger-vectors.ts, and `npm run bench` runs these
+// Compares the ledger with TimeCoin's. The vectors are made by ../ledger-vectors.ts, and `node e2e/bench/comparison.ts` runs these
 // tests before it builds the program.
 
 package main

@@ -1,4 +1,4 @@
-// CometBFT with TimeCoin's payment ledger in its process: the like-for-like peer of `npm run bench`.
+// CometBFT with TimeCoin's payment ledger in its process: the like-for-like peer of `node e2e/bench/comparison.ts`.
 // It has CometBFT's own `testnet` and `start` commands.
 package main
 

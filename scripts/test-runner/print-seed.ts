@@ -1,7 +1,0 @@
-// Vitest's global setup: prints the seed once for each run.
-
-import { seedNotice, testSeed } from "./seed.ts";
-
-export function setup(): void {
-  console.error(seedNotice(testSeed()));
-}
