@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
-import { launchBrowser } from "../e2e/tools/browser.ts";
+import { launchBrowser } from "../tools/programs/browser.ts";
 import { HTML } from "./paths.ts";
 import { serveSite } from "./serve.ts";
 

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createMarkdownRenderer } from "vitepress";
-import { entryList } from "../scripts/generators/markdown.ts";
+import { entryList } from "../tools/generators/markdown.ts";
 import { brokenLinks } from "./links.ts";
 import { MARKDOWN } from "./markdown.ts";
 import { PAGES } from "./paths.ts";
