@@ -1,9 +1,10 @@
 // The sections of docs/reference/rpc.md on building transactions: the encoding, the signed bytes, addresses and
 // examples. The node's code produces the examples, and tools/checks/transaction-example.test.ts reproduces them independently.
 
-import { encodeTransaction, encodeTransactionBody } from "@timecoin/protocol/codec/chain";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { encodeTransactionBody } from "@timecoin/protocol/codec/transaction-schemas";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";

@@ -12,6 +12,7 @@ import { type GenesisState, genesisState, ledgerParamsOf } from "../src/genesis/
 import type { Genesis } from "../src/genesis/types.ts";
 import { validatorSetOf } from "../src/genesis/validator-set.ts";
 import type { LedgerParams } from "../src/ledger/params.ts";
+import { listSigners } from "../src/ledger/payment-terms.ts";
 import { outPointKey, outputsOf, type UtxoView } from "../src/ledger/utxo-view.ts";
 import {
   type CheckedTransaction,
@@ -143,14 +144,15 @@ export function transfer(
   body: Partial<Transaction["body"]> = {},
 ): Transaction {
   const whole: Transaction["body"] = {
-    version: 1,
+    version: body.terms === undefined ? 1 : 2,
     inputs: inputs.map(({ outPoint }) => outPoint),
     outputs,
     payload: new Uint8Array(0),
     ...body,
   };
   const signBytes = txSignBytes(GENESIS_HASH, txidOf(whole));
-  const witnesses = inputs.map(({ address }) => {
+  const owners = inputs.map(({ address }) => address);
+  const witnesses = listSigners(whole, owners).map((address) => {
     const { key } = ownerOf(address);
     return { publicKey: key.publicKey, signature: key.sign(signBytes) };
   });

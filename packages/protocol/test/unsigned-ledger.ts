@@ -61,7 +61,10 @@ export class Ledger {
     const proposer = this.state.validators[0]?.publicKey ?? new Uint8Array();
     const state = new BlockState(view, height);
     const fee = this.head.feePot - paid.feePot;
-    state.apply({ tx: transfer([], []), txid: keyOf(""), inputKeys: [], fee }, []);
+    state.apply(
+      { tx: transfer([], []), txid: keyOf(""), inputKeys: [], marker: undefined, fee },
+      [],
+    );
     const block = { head: paid, lastCommit, timestampMs, proposer };
     const { created, spent, fees: _, ...rest } = effectsOf(block, { state, members }, params);
     for (const { outPoint } of spent) this.outputs.delete(outPointKey(outPoint));

@@ -23,16 +23,10 @@
 
 import { crc32 } from "node:zlib";
 import { ByteListType, ByteVectorType, ContainerType } from "@chainsafe/ssz";
+import { bytes20, bytes32, uint32, uint64, uint64Big } from "@timecoin/protocol/codec/basic-types";
 import { concatBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import {
-  bytes20,
-  bytes32,
-  uint32,
-  uint64,
-  uint64Big,
-  ValidatorStateSchema,
-} from "@timecoin/protocol/codec/schemas";
+import { ValidatorStateSchema } from "@timecoin/protocol/codec/schemas";
 import { LTHASH_BYTES } from "@timecoin/protocol/crypto/lthash";
 import type { Encoder } from "@timecoin/protocol/crypto/pooled-bytes";
 import type { OutPoint } from "@timecoin/protocol/types/chain";

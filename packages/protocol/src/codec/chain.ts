@@ -12,7 +12,6 @@ import type {
   CertifiedBlock,
   LatePrecommit,
   Transaction,
-  TransactionBody,
   ValidatorSet,
 } from "../types/chain.ts";
 import { CodedError } from "../types/errors.ts";
@@ -26,10 +25,9 @@ import {
   CertificateSchema,
   CertifiedBlockSchema,
   ParsedTransactionSchema,
-  TransactionBodySchema,
-  TransactionSchema,
   ValidatorSetSchema,
 } from "./schemas.ts";
+import { TransactionSchema, type TransactionWire } from "./transaction-schemas.ts";
 
 export type BlockWire = ValueOf<typeof BlockSchema> & {
   latePrecommits?: LatePrecommit[] | undefined;
@@ -63,11 +61,6 @@ export function blockFromWire(wire: BlockWire): Block {
 
 export const encodeHeader = (header: BlockHeader): Uint8Array =>
   BlockHeaderSchema.serialize(header);
-
-export const encodeTransactionBody = (body: TransactionBody): Uint8Array =>
-  TransactionBodySchema.serialize(body as ValueOf<typeof TransactionBodySchema>);
-
-type TransactionWire = ValueOf<typeof ParsedTransactionSchema>;
 
 /** Encodes the fields, also of a decoded transaction. */
 export const encodeTransaction = (tx: Transaction): Uint8Array =>

@@ -14,20 +14,13 @@ import type { Transaction } from "../types/chain.ts";
 import type { ProposalMessage } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import { MAX_BLOCK_TXS } from "../types/limits.ts";
+import { bytes32, uint16, uint32, uint64 } from "./basic-types.ts";
 import { certificateFromWire, certificateToWire } from "./certificate.ts";
 import { blockFromWire, blockToWire } from "./chain.ts";
 import { safeInteger } from "./decode.ts";
 import { ExtendedContainerType } from "./extended-container.ts";
 import { type FrameCodecs, frameCodec, LARGE_BYTES, SMALL_BYTES } from "./frame-codec.ts";
-import {
-  bytes32,
-  copyOf,
-  ProposalMessageSchema,
-  TransactionListType,
-  uint16,
-  uint32,
-  uint64,
-} from "./schemas.ts";
+import { copyOf, ProposalMessageSchema, TransactionListType } from "./schemas.ts";
 
 /** A request for the transactions at `indices`, ascending, of a block that was proposed. */
 export interface BlockTxsRequest {

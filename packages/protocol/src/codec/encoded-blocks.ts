@@ -3,8 +3,9 @@
 
 import { ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import { MAX_FRAME_BYTES, MAX_SYNC_BLOCKS } from "../types/limits.ts";
+import { uint32 } from "./basic-types.ts";
 import { concatBytes } from "./bytes.ts";
-import { CertificateSchema, uint32 } from "./schemas.ts";
+import { CertificateSchema } from "./schemas.ts";
 
 const BLOCKS_BYTE = 0x22;
 const EncodedBlocksSchema = new ContainerType({

@@ -8,6 +8,7 @@ import type { RoundCertificate, Vote } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import type { Evidence } from "../types/evidence.ts";
 import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "../types/limits.ts";
+import { bytes32, uint16, uint32, uint64 } from "./basic-types.ts";
 import { concatBytes } from "./bytes.ts";
 import { certificateFromWire, certificateToWire, voteFromWire } from "./certificate.ts";
 import { certifiedBlockFromWire, certifiedBlockToWire } from "./chain.ts";
@@ -24,7 +25,6 @@ import {
 import { NEIGHBOUR_CODECS, type NeighbourMessage } from "./peer-frames.ts";
 import { roundCertificateFromWire, roundCertificateToWire } from "./round-certificate.ts";
 import {
-  bytes32,
   CertificateSchema,
   CertifiedBlockSchema,
   EvidenceSchema,
@@ -33,9 +33,6 @@ import {
   RoundCertificateSchema,
   StatusSchema,
   TransactionListType,
-  uint16,
-  uint32,
-  uint64,
   VoteSchema,
 } from "./schemas.ts";
 import { SNAPSHOT_CODECS, type SnapshotFrames } from "./snapshot-frames.ts";

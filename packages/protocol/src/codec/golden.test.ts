@@ -41,7 +41,6 @@ import {
   encodeCertificate,
   encodeHeader,
   encodeTransaction,
-  encodeTransactionBody,
   encodeValidatorSet,
 } from "./chain.ts";
 import { DOMAINS } from "./domains.ts";
@@ -62,6 +61,7 @@ import {
   voteSignBytes,
   withdrawSignBytes,
 } from "./sign-bytes.ts";
+import { encodeTransactionBody } from "./transaction-schemas.ts";
 import { encodeValidatorState } from "./validator-state.ts";
 
 type Golden = Readonly<Record<string, string>>;

@@ -6,19 +6,12 @@ import { CodedError } from "../types/errors.ts";
 import { MAX_TX_PAYLOAD_BYTES } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
 import { TIERS, type Tier } from "../types/tiers.ts";
+import { bytes20, bytes32, bytes64, uint32 } from "./basic-types.ts";
 import { concatBytes } from "./bytes.ts";
 import { decodeSsz, safeInteger } from "./decode.ts";
 import { memberChangeFromWire, memberChangeToWire } from "./member-votes.ts";
 import { changeFromWire, changeToWire } from "./rules.ts";
-import {
-  BlockHeaderSchema,
-  bytes20,
-  bytes32,
-  bytes64,
-  MemberChangeSchema,
-  RuleSettingsSchema,
-  uint32,
-} from "./schemas.ts";
+import { BlockHeaderSchema, MemberChangeSchema, RuleSettingsSchema } from "./schemas.ts";
 
 /** The kind byte also encodes the tier. */
 const REGISTER_KINDS: Readonly<Record<Tier, number>> = { Bronze: 1, Silver: 5, Gold: 6 };

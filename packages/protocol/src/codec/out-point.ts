@@ -1,7 +1,13 @@
-// An outpoint as a map key, and as text for messages.
+// An outpoint as a map key and as text for messages, and which outpoints are no coins.
 
 import type { OutPoint } from "../types/chain.ts";
 import { toHex } from "./hex.ts";
+
+/** Outpoints from this index on hold the rows of markers (ledger/markers.ts). */
+export const MARKER_INDEX = 2 ** 31;
+
+/** Such a row is no coin: nobody can spend it, and its `address` is no owner. */
+export const isMarkerRow = ({ index }: Pick<OutPoint, "index">): boolean => index >= MARKER_INDEX;
 
 const pair = (bytes: Uint8Array, at: number): number =>
   (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8);

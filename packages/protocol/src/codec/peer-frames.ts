@@ -4,9 +4,10 @@ import { BooleanType, ByteListType, ContainerType, ListCompositeType } from "@ch
 import type { HeightReport } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import { MAX_PEER_ADDRESS_BYTES, MAX_PEER_ADDRESSES, MAX_VALIDATORS } from "../types/limits.ts";
+import { bytes32, bytes64 } from "./basic-types.ts";
 import { safeInteger } from "./decode.ts";
 import { type FrameCodecs, frameCodec, SMALL_BYTES } from "./frame-codec.ts";
-import { bytes32, bytes64, HeightReportBodySchema } from "./schemas.ts";
+import { HeightReportBodySchema } from "./schemas.ts";
 
 /** The public keys of the validators that the sender does not hear from directly (docs/design/peers.md#forwarding). */
 interface ReachMessage {

@@ -4,16 +4,11 @@
 
 import {
   BitListType,
-  ByteListType,
-  ByteVectorType,
   type ByteViews,
   ContainerType,
   ListBasicType,
   ListCompositeType,
   OptionalType,
-  UintBigintType,
-  UintNumberType,
-  type ValueOf,
 } from "@chainsafe/ssz";
 import type { Transaction } from "../types/chain.ts";
 import {
@@ -24,47 +19,25 @@ import {
   MAX_MEMBER_APPROVALS,
   MAX_MEMBERS,
   MAX_SIGNER_COUNTS,
-  MAX_TX_INPUTS,
-  MAX_TX_OUTPUTS,
-  MAX_TX_PAYLOAD_BYTES,
   MAX_VALIDATORS,
   RECENT_BLOCKS,
 } from "../types/limits.ts";
+import {
+  bytes20,
+  bytes32,
+  bytes64,
+  uint8,
+  uint16,
+  uint32,
+  uint64,
+  uint64Big,
+} from "./basic-types.ts";
 import { ExtendedContainerType } from "./extended-container.ts";
 import { detached, ParsedTransaction } from "./transaction.ts";
-
-export const uint8 = new UintNumberType(1);
-export const uint16 = new UintNumberType(2);
-export const uint32 = new UintNumberType(4);
-/** Decoders check with safeInteger() that the value is exact. */
-export const uint64 = new UintNumberType(8);
-export const uint64Big = new UintBigintType(8);
-export const bytes20 = new ByteVectorType(20);
-export const bytes32 = new ByteVectorType(32);
-export const bytes64 = new ByteVectorType(64);
-
-export const OutPointSchema = new ContainerType({ txid: bytes32, index: uint32 });
-
-export const TxOutputSchema = new ContainerType({ value: uint64Big, address: bytes20 });
-
-export const WitnessSchema = new ContainerType({ publicKey: bytes32, signature: bytes64 });
-
-export const TransactionBodySchema = new ContainerType({
-  version: uint16,
-  inputs: new ListCompositeType(OutPointSchema, MAX_TX_INPUTS),
-  outputs: new ListCompositeType(TxOutputSchema, MAX_TX_OUTPUTS),
-  payload: new ByteListType(MAX_TX_PAYLOAD_BYTES),
-});
-
-export const TransactionSchema = new ContainerType({
-  body: TransactionBodySchema,
-  witnesses: new ListCompositeType(WitnessSchema, MAX_TX_INPUTS),
-});
-
-type TransactionWire = ValueOf<typeof TransactionSchema>;
+import { OutPointSchema, TransactionType, type TransactionWire } from "./transaction-schemas.ts";
 
 /** TransactionSchema with the parser of transaction.ts. A parsed transaction is written by copying its bytes. */
-class ParsedTransactionType extends ContainerType<typeof TransactionSchema.fields> {
+class ParsedTransactionType extends TransactionType {
   override value_serializedSize(tx: TransactionWire): number {
     return tx instanceof ParsedTransaction ? tx.sizeBytes : super.value_serializedSize(tx);
   }
@@ -89,7 +62,7 @@ class ParsedTransactionType extends ContainerType<typeof TransactionSchema.field
   }
 }
 
-export const ParsedTransactionSchema = new ParsedTransactionType(TransactionSchema.fields);
+export const ParsedTransactionSchema = new ParsedTransactionType();
 
 /**
  * Transactions that each get a copy of their bytes ("separate"), or that share one copy of the list ("shared").

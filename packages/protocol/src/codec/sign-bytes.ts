@@ -12,12 +12,8 @@ import { concatBytes } from "./bytes.ts";
 import { DOMAINS } from "./domains.ts";
 import { encodeMemberChange } from "./member-votes.ts";
 import { encodeRuleChange } from "./rules.ts";
-import {
-  HeightReportBodySchema,
-  OutPointSchema,
-  ProposalBodySchema,
-  VoteBodySchema,
-} from "./schemas.ts";
+import { HeightReportBodySchema, ProposalBodySchema, VoteBodySchema } from "./schemas.ts";
+import { OutPointSchema } from "./transaction-schemas.ts";
 
 /** Bytes that a validator signs for a vote: domain ‖ genesis hash ‖ SSZ{type, height, round, hash}. */
 export function voteSignBytes(

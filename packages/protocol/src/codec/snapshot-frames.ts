@@ -14,17 +14,12 @@ import {
   OUTPUT_RECORD_BYTES,
 } from "../types/limits.ts";
 import type { ChunkList, SnapshotManifest } from "../types/snapshot.ts";
+import { bytes32, uint32, uint64, uint64Big } from "./basic-types.ts";
 import { decodeSsz, safeInteger } from "./decode.ts";
 import { ExtendedContainerType } from "./extended-container.ts";
 import { type FrameCodecs, frameCodec, LARGE_BYTES, SMALL_BYTES } from "./frame-codec.ts";
-import {
-  bytes32,
-  OutPointSchema,
-  uint32,
-  uint64,
-  uint64Big,
-  ValidatorStateSchema,
-} from "./schemas.ts";
+import { ValidatorStateSchema } from "./schemas.ts";
+import { OutPointSchema } from "./transaction-schemas.ts";
 import { validatorStateFromWire, validatorStateToWire } from "./validator-state.ts";
 
 /** Asks for the manifest of the newest snapshot at or below a height. */

@@ -4,7 +4,7 @@ import { ListCompositeType, type ValueOf } from "@chainsafe/ssz";
 import type { Transaction } from "../types/chain.ts";
 import { MAX_BLOCK_BYTES, STATE_CHUNK_TXS } from "../types/limits.ts";
 import { decodeSsz } from "./decode.ts";
-import { TransactionSchema } from "./schemas.ts";
+import { TransactionSchema } from "./transaction-schemas.ts";
 
 const ChunkSchema = new ListCompositeType(TransactionSchema, STATE_CHUNK_TXS);
 

@@ -8,8 +8,9 @@ import { concatBytes } from "./bytes.ts";
 import { decodeTransaction, encodeTransaction } from "./chain.ts";
 import { toHex } from "./hex.ts";
 import { outPointKey, outPointText } from "./out-point.ts";
-import { ParsedTransactionSchema, TransactionListType, TransactionSchema } from "./schemas.ts";
+import { ParsedTransactionSchema, TransactionListType } from "./schemas.ts";
 import { countsOf, detached } from "./transaction.ts";
+import { TransactionSchema } from "./transaction-schemas.ts";
 
 type Wire = ValueOf<typeof TransactionSchema>;
 

@@ -4,28 +4,48 @@
 //
 //   transaction  offset of the body (8) ‖ offset of the witnesses ‖ body ‖ witnesses
 //   body         version ‖ offset of the inputs (14) ‖ offset of the outputs ‖ offset of the payload ‖ those three
+//   with terms   version ‖ offset of the inputs (78) ‖ offset of the outputs ‖ offset of the payload ‖ offset of the
+//                references ‖ payer ‖ payment id ‖ expiry ‖ fee ‖ order hash ‖ those four; each witness begins with its kind
 //
 // Numbers are little-endian. An offset has 4 bytes, and counts from the start of the transaction or of the body.
 
 import type {
   OutPoint,
+  OutputReference,
+  PaymentTerms,
   Transaction,
   TransactionBody,
   TransactionIds,
   TxOutput,
   Witness,
 } from "../types/chain.ts";
-import { MAX_TX_INPUTS, MAX_TX_OUTPUTS, MAX_TX_PAYLOAD_BYTES } from "../types/limits.ts";
+import {
+  MAX_TX_INPUTS,
+  MAX_TX_OUTPUTS,
+  MAX_TX_PAYLOAD_BYTES,
+  ORDER_HASH_BYTES,
+  PAYMENT_ID_BYTES,
+  REFERENCE_BYTES,
+} from "../types/limits.ts";
 
 /** The body follows the transaction's two offsets. */
 const BODY_BEGIN = 8;
 /** The version and the body's three offsets. */
 const BODY_FIXED_BYTES = 14;
-const INPUTS_BEGIN = BODY_BEGIN + BODY_FIXED_BYTES;
+/** The terms follow the version and four offsets. */
+const PAYER_AT = BODY_BEGIN + 18;
+const PAYMENT_ID_AT = PAYER_AT + 20;
+const EXPIRY_AT = PAYMENT_ID_AT + PAYMENT_ID_BYTES;
+const FEE_AT = EXPIRY_AT + 8;
+const ORDER_HASH_AT = FEE_AT + 8;
+const BODY_FIXED_BYTES_WITH_TERMS = ORDER_HASH_AT + ORDER_HASH_BYTES - BODY_BEGIN;
 const INPUT_BYTES = 36;
 const OUTPUT_BYTES = 28;
 const WITNESS_BYTES = 96;
 const NO_PAYLOAD = new Uint8Array(0);
+
+/** The only kind of witness so far: a public key and its signature. */
+export const ED25519_WITNESS = 1;
 
 /** A larger transaction always keeps its parts, so that no loop builds them again and again. */
 const MAX_PACKED_BYTES = 1024;
@@ -98,8 +118,29 @@ export class ParsedTransaction implements Transaction {
 
   /** The inputs, without the rest of the body. */
   get inputs(): readonly OutPoint[] {
-    const outputsAt = outputsAtIn(this.#source, this.#start);
-    return readList(INPUTS, this.#source, this.#start + INPUTS_BEGIN, outputsAt);
+    const source = this.#source;
+    return readList(
+      INPUTS,
+      source,
+      inputsAtIn(source, this.#start),
+      outputsAtIn(source, this.#start),
+    );
+  }
+
+  /** The terms, without the rest of the body. */
+  get terms(): PaymentTerms | undefined {
+    const source = this.#source;
+    const start = this.#start;
+    if (!hasTermsAt(source, start, this.#end)) return undefined;
+    const referencesAt = payloadEndIn(source, start, this.#end);
+    return {
+      payer: viewOf(source, start + PAYER_AT, 20),
+      paymentId: viewOf(source, start + PAYMENT_ID_AT, PAYMENT_ID_BYTES),
+      expiresAtMs: expiryIn(source, start),
+      fee: source.getBigUint64(start + FEE_AT, true),
+      orderHash: viewOf(source, start + ORDER_HASH_AT, ORDER_HASH_BYTES),
+      references: readList(REFERENCES, source, referencesAt, witnessesAtIn(source, start)),
+    };
   }
 
   get counts(): TransactionCounts {
@@ -109,8 +150,9 @@ export class ParsedTransaction implements Transaction {
     const witnessesAt = witnessesAtIn(source, this.#start);
     return {
       outputs: (payloadAt - outputsAt) / OUTPUT_BYTES,
-      payloadBytes: witnessesAt - payloadAt,
-      witnesses: (this.#end - witnessesAt) / WITNESS_BYTES,
+      payloadBytes: payloadEndIn(source, this.#start, this.#end) - payloadAt,
+      witnesses:
+        (this.#end - witnessesAt) / witnessLayoutIn(source, this.#start, this.#end).itemBytes,
     };
   }
 
@@ -135,54 +177,85 @@ export class ParsedTransaction implements Transaction {
     const start = this.#start;
     const outputsAt = outputsAtIn(source, start);
     const payloadAt = payloadAtIn(source, start);
-    const payloadBytes = witnessesAtIn(source, start) - payloadAt;
-    return {
-      version: source.getUint16(start + BODY_BEGIN, true),
-      inputs: readList(INPUTS, source, start + INPUTS_BEGIN, outputsAt),
-      outputs: readList(OUTPUTS, source, outputsAt, payloadAt),
-      // The payload is a copy, because the keys of a validator's request outlive their block.
-      payload: payloadBytes === 0 ? NO_PAYLOAD : viewOf(source, payloadAt, payloadBytes).slice(),
-    };
+    const payloadBytes = payloadEndIn(source, start, this.#end) - payloadAt;
+    const version = source.getUint16(start + BODY_BEGIN, true);
+    const outputs = readList(OUTPUTS, source, outputsAt, payloadAt);
+    // The payload is a copy, because the keys of a validator's request outlive their block.
+    const payload =
+      payloadBytes === 0 ? NO_PAYLOAD : viewOf(source, payloadAt, payloadBytes).slice();
+    const { inputs, terms } = this;
+    return terms === undefined
+      ? { version, inputs, outputs, payload }
+      : { version, inputs, outputs, payload, terms };
   }
 
   #witnesses(): readonly Witness[] {
-    return readList(WITNESSES, this.#source, witnessesAtIn(this.#source, this.#start), this.#end);
+    const layout = witnessLayoutIn(this.#source, this.#start, this.#end);
+    return readList(layout, this.#source, witnessesAtIn(this.#source, this.#start), this.#end);
   }
 }
 
+const inputsAtIn = (source: DataView, start: number): number =>
+  start + BODY_BEGIN + source.getUint32(start + BODY_BEGIN + 2, true);
 const outputsAtIn = (source: DataView, start: number): number =>
   start + BODY_BEGIN + source.getUint32(start + BODY_BEGIN + 6, true);
 const payloadAtIn = (source: DataView, start: number): number =>
   start + BODY_BEGIN + source.getUint32(start + BODY_BEGIN + 10, true);
 const witnessesAtIn = (source: DataView, start: number): number =>
   start + source.getUint32(start + 4, true);
+const payloadEndIn = (source: DataView, start: number, end: number): number =>
+  hasTermsAt(source, start, end)
+    ? start + BODY_BEGIN + source.getUint32(start + BODY_BEGIN + 14, true)
+    : witnessesAtIn(source, start);
+const witnessLayoutIn = (source: DataView, start: number, end: number): ListLayout<Witness> =>
+  hasTermsAt(source, start, end) ? WITNESSES_WITH_KIND : WITNESSES;
+const expiryIn = (source: DataView, start: number): number =>
+  source.getUint32(start + EXPIRY_AT, true) +
+  2 ** 32 * source.getUint32(start + EXPIRY_AT + 4, true);
+
+/** Whether the encoded transaction has the layout with terms. */
+export const hasTermsAt = (source: DataView, start: number, end: number): boolean =>
+  end - start >= BODY_BEGIN + BODY_FIXED_BYTES_WITH_TERMS &&
+  source.getUint32(start + BODY_BEGIN + 2, true) === BODY_FIXED_BYTES_WITH_TERMS;
 
 /** @throws RangeError if these bytes are not the encoding of a transaction. Afterwards no read of them can fail. */
 function checkLayout(source: DataView, start: number, end: number): void {
-  const inputsAt = start + INPUTS_BEGIN;
-  if (end < inputsAt) throw new RangeError(`${end - start} bytes are too few for a transaction`);
+  if (end < start + BODY_BEGIN + BODY_FIXED_BYTES)
+    throw new RangeError(`${end - start} bytes are too few for a transaction`);
   if (end > source.byteLength) throw new RangeError("the transaction ends after its bytes");
+  const hasTerms = hasTermsAt(source, start, end);
+  const inputsAt = inputsAtIn(source, start);
   const isFixedPartExact =
     source.getUint32(start, true) === BODY_BEGIN &&
-    source.getUint32(start + BODY_BEGIN + 2, true) === BODY_FIXED_BYTES;
+    (hasTerms || inputsAt === start + BODY_BEGIN + BODY_FIXED_BYTES);
   if (!isFixedPartExact) throw new RangeError("a first offset is not the end of the fixed part");
   const outputsAt = outputsAtIn(source, start);
   const payloadAt = payloadAtIn(source, start);
   const witnessesAt = witnessesAtIn(source, start);
+  const payloadEnd = payloadEndIn(source, start, end);
   const isAscending =
     inputsAt <= outputsAt &&
     outputsAt <= payloadAt &&
-    payloadAt <= witnessesAt &&
+    payloadAt <= payloadEnd &&
+    payloadEnd <= witnessesAt &&
     witnessesAt <= end;
   if (!isAscending) throw new RangeError("an offset is out of order or out of bounds");
   checkList(INPUTS, outputsAt - inputsAt);
   checkList(OUTPUTS, payloadAt - outputsAt);
-  const payloadBytes = witnessesAt - payloadAt;
+  const payloadBytes = payloadEnd - payloadAt;
   if (payloadBytes > MAX_TX_PAYLOAD_BYTES)
     throw new RangeError(
       `${payloadBytes} bytes of payload, at most ${MAX_TX_PAYLOAD_BYTES} allowed`,
     );
-  checkList(WITNESSES, end - witnessesAt);
+  checkList(witnessLayoutIn(source, start, end), end - witnessesAt);
+  if (!hasTerms) return;
+  checkList(REFERENCES, witnessesAt - payloadEnd);
+  if (!Number.isSafeInteger(expiryIn(source, start)))
+    throw new RangeError("the expiry is above 2^53 - 1");
+  for (let at = witnessesAt; at < end; at += WITNESSES_WITH_KIND.itemBytes) {
+    const kind = source.getUint8(at);
+    if (kind !== ED25519_WITNESS) throw new RangeError(`a witness of kind ${kind}`);
+  }
 }
 
 /** For a loop over a block's transactions: it builds none of their parts. */
@@ -236,6 +309,23 @@ const WITNESSES: ListLayout<Witness> = {
   read: (source, at) => ({
     publicKey: viewOf(source, at, 32),
     signature: viewOf(source, at + 32, 64),
+  }),
+};
+
+const WITNESSES_WITH_KIND: ListLayout<Witness> = {
+  name: "witnesses",
+  itemBytes: 1 + WITNESS_BYTES,
+  maxItems: MAX_TX_INPUTS + 1,
+  read: (source, at) => WITNESSES.read(source, at + 1),
+};
+
+const REFERENCES: ListLayout<OutputReference> = {
+  name: "references",
+  itemBytes: 2 + REFERENCE_BYTES,
+  maxItems: MAX_TX_OUTPUTS,
+  read: (source, at) => ({
+    index: source.getUint16(at, true),
+    reference: viewOf(source, at + 2, REFERENCE_BYTES),
   }),
 };
 

@@ -1,18 +1,14 @@
 // Ids and hashes: each is SHA-256 over its own domain and SSZ, so values of different kinds never share an id.
 
 import type { ValueOf } from "@chainsafe/ssz";
-import {
-  encodeCertificate,
-  encodeHeader,
-  encodeTransactionBody,
-  encodeValidatorSet,
-} from "../codec/chain.ts";
+import { encodeCertificate, encodeHeader, encodeValidatorSet } from "../codec/chain.ts";
 import { DOMAINS } from "../codec/domains.ts";
 import { encodeEvidence } from "../codec/evidence.ts";
 import { outPointKey } from "../codec/out-point.ts";
 import { encodeRuleChange } from "../codec/rules.ts";
-import { LatePrecommitSchema, PayoutSchema, TransactionSchema } from "../codec/schemas.ts";
+import { LatePrecommitSchema, PayoutSchema } from "../codec/schemas.ts";
 import { bodyWithin, ParsedTransaction } from "../codec/transaction.ts";
+import { encodeTransactionBody, TransactionSchema } from "../codec/transaction-schemas.ts";
 import { encodeValidatorState } from "../codec/validator-state.ts";
 import type {
   BlockHeader,
@@ -31,6 +27,7 @@ import { oncePer } from "../types/once-per.ts";
 import type { RuleChange } from "../types/rules.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { sha256, sha256Hex, sharedDigestOf } from "./hash.ts";
+import { markerOutPointOf } from "./payment-id.ts";
 import { joinedOnce, pooledEncoding } from "./pooled-bytes.ts";
 
 const bytesOf = (tx: Transaction): Uint8Array =>
@@ -57,12 +54,14 @@ export const idsOf = (tx: Transaction): TransactionIds =>
 function computeIds(tx: Transaction, bytes: Uint8Array): TransactionIds {
   const txidHex = sha256Hex(joinedOnce(DOMAINS.transaction, bodyWithin(bytes)));
   const id = sha256Hex(joinedOnce(DOMAINS.witness, bytes));
+  const { inputs, terms } = tx instanceof ParsedTransaction ? tx : tx.body;
   return {
     txid: sharedDigestOf(txidHex),
     witnessId: sharedDigestOf(id),
     id,
     txidHex,
-    inputKeys: (tx instanceof ParsedTransaction ? tx : tx.body).inputs.map(outPointKey),
+    inputKeys: inputs.map(outPointKey),
+    marker: terms && markerOutPointOf(terms),
     sizeBytes: bytes.length,
   };
 }

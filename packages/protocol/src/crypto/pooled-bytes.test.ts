@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { OutPointSchema } from "../codec/schemas.ts";
+import { OutPointSchema } from "../codec/transaction-schemas.ts";
 import { pooledEncoding } from "./pooled-bytes.ts";
 
 it("encodes as the library does, behind zeros, and later encodings leave it alone", () => {

@@ -2,7 +2,6 @@
 // the identity of every network, and fails the golden vector.
 
 import { ByteListType, ContainerType, ListCompositeType, type ValueOf } from "@chainsafe/ssz";
-import { ZERO_HASH } from "../codec/bytes.ts";
 import {
   bytes20,
   bytes32,
@@ -12,7 +11,8 @@ import {
   uint32,
   uint64,
   uint64Big,
-} from "../codec/schemas.ts";
+} from "../codec/basic-types.ts";
+import { ZERO_HASH } from "../codec/bytes.ts";
 import { evidenceAgeMsOf } from "../ledger/horizons.ts";
 import {
   MAX_ALLOCATIONS,

@@ -5,7 +5,7 @@ import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
 import { blockHashOf } from "../crypto/ids.ts";
 import { merkleRoot } from "../crypto/merkle.ts";
-import type { Block, BlockHeader, HashHex, Satoshi, Validator } from "../types/chain.ts";
+import type { Block, BlockHeader, HashHex, Satoshi, UnixMs, Validator } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { BlockCommit, ChainHead } from "../types/ledger.ts";
 import { BlockMembers } from "./block-members.ts";
@@ -16,6 +16,7 @@ import { convict, evidenceRootOf } from "./evidence.ts";
 import { applyChunk } from "./inheritance.ts";
 import { refuseLatePrecommits } from "./late-precommits.ts";
 import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
+import { checkExpiry } from "./payment-terms.ts";
 import type { RewardedBlock } from "./rewards.ts";
 import type { UtxoView } from "./utxo-view.ts";
 import {
@@ -67,7 +68,7 @@ export function applyBlock(
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
   const applied =
     chunk === undefined
-      ? applyTransactions(identified.value, { state, members }, rules)
+      ? applyTransactions(identified.value, { state, members, timeMs: header.timestampMs }, rules)
       : applyChunk(identified.value, state);
   if (!applied.ok) return applied;
   const { timestampMs, proposer } = header;
@@ -122,7 +123,14 @@ export function effectsOf(
   params: LedgerParams,
 ): BlockEffects {
   const { validatorState, paid } = endBlock(block, { view: state, after: members.after() }, params);
+  state.markers.finish(block.timestampMs);
   return state.effects(block.head, validatorState, paid);
+}
+
+interface OpenBlock {
+  readonly state: BlockState;
+  readonly members: BlockMembers;
+  readonly timeMs: UnixMs;
 }
 
 /**
@@ -131,7 +139,7 @@ export function effectsOf(
  */
 function applyTransactions(
   identified: readonly IdentifiedTx[],
-  { state, members }: { readonly state: BlockState; readonly members: BlockMembers },
+  { state, members, timeMs }: OpenBlock,
   rules: TxRules,
 ): Result<undefined, BlockErrorCode> {
   rules.verifyAhead?.(identified.filter(({ id }) => rules.isVerified?.(id) !== true));
@@ -139,6 +147,9 @@ function applyTransactions(
   for (const [i, tx] of identified.entries()) {
     const priced = checkSpend(tx, state, rules.params);
     if (!priced.ok) return transactionFault(i, priced);
+    const { terms } = tx.tx.body;
+    const timely = terms && checkExpiry(terms, timeMs);
+    if (timely?.ok === false) return transactionFault(i, timely);
     const { request } = priced.value;
     const taken = request === undefined ? ok(undefined) : members.take(request);
     if (!taken.ok) return transactionFault(i, taken);

@@ -3,11 +3,13 @@
 // modified. applyBlock and buildBlock share this class, so they cannot disagree.
 
 import { LtHash } from "../crypto/lthash.ts";
+import { isNamed } from "../crypto/payment-id.ts";
 import type { Height, OutPoint, Satoshi } from "../types/chain.ts";
 import { invariant } from "../types/errors.ts";
 import type { BlockCommit, ChainHead, Utxo } from "../types/ledger.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { bondsOf, type MembersAfter } from "./block-members.ts";
+import { BlockMarkers, type MarkerRows, markerEndOf } from "./markers.ts";
 import { type MergedRewards, payoutsAt, type Rewards } from "./rewards.ts";
 import { accumulate, stateRootOf } from "./state-root.ts";
 import { outPointKey, outputsOf, type UtxoView } from "./utxo-view.ts";
@@ -25,18 +27,21 @@ export type PaidOut = Pick<MembersAfter, "marks" | "released" | "burned"> &
   Pick<Rewards, "payouts" | "minted" | "fromPot"> &
   Pick<MergedRewards, "merged">;
 
-export class BlockState implements UtxoView {
+export class BlockState implements MarkerRows {
+  readonly markers: BlockMarkers;
   readonly #view: UtxoView;
   readonly #height: Height;
   readonly #accumulate: typeof accumulate;
   readonly #created = new Map<string, Utxo>();
   readonly #spent = new Map<string, Utxo>();
   #fees: Satoshi = 0n;
+  #transactions = 0;
 
   constructor(view: UtxoView, height: Height, hash: typeof accumulate = accumulate) {
     this.#accumulate = hash;
     this.#view = view;
     this.#height = height;
+    this.markers = new BlockMarkers(this, height);
   }
 
   utxo(outPoint: OutPoint): Utxo | undefined {
@@ -46,22 +51,41 @@ export class BlockState implements UtxoView {
     return this.#spent.has(key) ? undefined : this.#view.utxo(outPoint);
   }
 
-  /** Applies a transaction whose `spent` was looked up in this state. */
+  put(row: Utxo): void {
+    this.#created.set(outPointKey(row.outPoint), row);
+  }
+
+  /** `row` was looked up in this state. */
+  delete(row: Utxo, key: string = outPointKey(row.outPoint)): void {
+    if (this.#created.delete(key)) return;
+    invariant(!this.#spent.has(key), "a checked transaction spends unspent outputs");
+    this.#spent.set(key, row);
+  }
+
+  /** Applies a transaction whose `spent` and marker were looked up in this state. */
   apply(
-    { tx, txid, inputKeys, fee }: Pick<PricedTx, "tx" | "txid" | "inputKeys" | "fee">,
+    {
+      tx,
+      txid,
+      inputKeys,
+      marker,
+      fee,
+    }: Pick<PricedTx, "tx" | "txid" | "inputKeys" | "marker" | "fee">,
     spent: readonly Utxo[],
   ): void {
     for (const [i, key] of inputKeys.entries()) {
       const utxo = spent[i];
       invariant(utxo !== undefined, "each input has been looked up");
-      if (this.#created.delete(key)) continue;
-      invariant(!this.#spent.has(key), "a checked transaction spends unspent outputs");
-      this.#spent.set(key, utxo);
+      this.delete(utxo, key);
     }
-    for (const utxo of outputsOf(tx, txid, this.#height)) {
-      this.#created.set(outPointKey(utxo.outPoint), utxo);
-    }
+    const height = this.#height;
+    for (const utxo of outputsOf(tx, txid, height)) this.put(utxo);
     this.#fees += fee;
+    const position = this.#transactions++;
+    const { terms } = tx.body;
+    if (marker === undefined || terms === undefined) return;
+    const named = isNamed(terms) ? { txid, orderHash: terms.orderHash } : undefined;
+    this.markers.add(marker, { height, position, named }, markerEndOf(terms));
   }
 
   /**
@@ -71,7 +95,7 @@ export class BlockState implements UtxoView {
   effects(parent: ChainHead, validatorState: ValidatorState, paid: PaidOut): BlockEffects {
     const { marks, released, payouts, burned, minted, fromPot } = paid;
     const own = [...marks, ...payoutsAt(this.#height, [...released, ...payouts])];
-    for (const utxo of own) this.#created.set(outPointKey(utxo.outPoint), utxo);
+    for (const utxo of own) this.put(utxo);
     const created = [...this.#created.values()];
     const spent = [...this.#spent.values(), ...paid.merged];
     const accumulator = LtHash.fromBytes(parent.utxoAccumulator);

@@ -1,5 +1,5 @@
 // Builds a proposer's block from the candidates that fit and whose inputs are unspent, in their order. The candidates
-// are already checked, so no rule is checked again. Property tests confirm that applyBlock accepts the result.
+// are already checked, so only what can have changed is checked again. Property tests confirm that applyBlock accepts the result.
 
 import { ZERO_HASH } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
@@ -24,9 +24,11 @@ import { convict, evidenceRootOf, selectEvidence } from "./evidence.ts";
 import { applyChunk } from "./inheritance.ts";
 import { selectLatePrecommits } from "./late-precommits.ts";
 import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
+import { checkExpiry } from "./payment-terms.ts";
 import type { UtxoView } from "./utxo-view.ts";
 import {
   type CheckedTransaction,
+  checkPaymentId,
   findSpent,
   identify,
   rulesAfter,
@@ -58,8 +60,8 @@ export interface BuiltBlock {
   readonly block: Block;
   readonly applied: AppliedBlock;
   /**
-   * Witness ids for the mempool to drop: candidates with a missing input, or with a request that this block cannot
-   * apply. Candidates that merely did not fit are not listed.
+   * Witness ids for the mempool to drop: candidates with a missing input, a used payment id, an expiry that this block
+   * does not allow, or a request that it cannot apply. Candidates that merely did not fit are not listed.
    */
   readonly refused: readonly Uint8Array[];
 }
@@ -120,7 +122,7 @@ function includeChunk({ stateChunk }: BlockDraft, state: BlockState) {
 
 /** Applies to `state` every candidate whose inputs are unspent and that fits the round's limits. */
 function include(
-  { candidates, round }: BlockDraft,
+  { candidates, round, timestampMs }: BlockDraft,
   { state, members }: { readonly state: BlockState; readonly members: BlockMembers },
   params: LedgerParams,
 ) {
@@ -139,7 +141,11 @@ function include(
       continue;
     }
     const spent = findSpent(tx, state);
-    if (!spent.ok || (request !== undefined && !members.take(request).ok)) {
+    const { terms } = tx.body;
+    const isPayable =
+      terms === undefined ||
+      (checkExpiry(terms, timestampMs).ok && checkPaymentId(candidate, state).ok);
+    if (!spent.ok || !isPayable || (request !== undefined && !members.take(request).ok)) {
       refused.push(candidate.witnessId);
       continue;
     }

@@ -43,9 +43,9 @@ export function applyChunk(
   state: BlockState,
 ): Result<undefined, "BLOCK_TRANSACTION"> {
   for (const [i, identified] of chunk.entries()) {
-    const { inputs, outputs, payload } = identified.tx.body;
+    const { inputs, outputs, payload, terms } = identified.tx.body;
     const spent = findSpent(identified.tx, state);
-    const isSplit = inputs.length === 1 && payload.length === 0;
+    const isSplit = inputs.length === 1 && payload.length === 0 && terms === undefined;
     if (!isSplit || !spent.ok || sumOf(spent.value) !== sumOf(outputs))
       return fail("BLOCK_TRANSACTION", `transaction ${i} does not split the inherited coins`);
     state.apply({ ...identified, fee: 0n }, spent.value);

@@ -11,6 +11,9 @@ import type { ValidatorState } from "../types/validator-state.ts";
 /** Defined here so that wallets can import it without a native module. */
 export const TX_VERSION = 1;
 
+/** A transaction of this version has terms. It is valid from rules version 4 on, and version 1 stays valid. */
+export const TX_VERSION_WITH_TERMS = 2;
+
 /** Those of the genesis, or of a later height: see paramsAfter(). */
 export interface LedgerParams {
   /** 1 if absent. */
@@ -105,7 +108,7 @@ const FEE_UNIT_BYTES = 1_000;
  * however many coins it spends.
  */
 function feeWeightOf({ inputs, outputs, payloadBytes = 0 }: Omit<TxShape, "outputsSum">): number {
-  // The encoded size: offsets and version, inputs with their witnesses, outputs.
+  // The encoded size in version 1: offsets and version, inputs with their witnesses, outputs. Version 2 costs the same.
   const sizeBytes = 22 + 132 * inputs + 28 * outputs + payloadBytes;
   return Math.max(FEE_UNIT_BYTES, sizeBytes + FEE_UNIT_BYTES * (outputs - inputs - 1));
 }

@@ -3,15 +3,11 @@
 // value. A state in which one of those fields differs is not hashed this way, so a snapshot cannot forge them.
 
 import { ContainerType, ListCompositeType } from "@chainsafe/ssz";
+import { uint64 } from "../codec/basic-types.ts";
 import { equalBytes } from "../codec/bytes.ts";
 import { DOMAINS } from "../codec/domains.ts";
 import { ruleStateToWire } from "../codec/rules.ts";
-import {
-  RuleStateSchema,
-  uint64,
-  ValidatorSchema,
-  ValidatorStateSchema,
-} from "../codec/schemas.ts";
+import { RuleStateSchema, ValidatorSchema, ValidatorStateSchema } from "../codec/schemas.ts";
 import { sha256 } from "../crypto/hash.ts";
 import { validatorsHashOf } from "../crypto/ids.ts";
 import { keyHashOf } from "../crypto/pure-keys.ts";

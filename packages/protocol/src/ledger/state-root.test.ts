@@ -1,9 +1,10 @@
 import { ContainerType } from "@chainsafe/ssz";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import { bytes20, uint64, uint64Big } from "../codec/basic-types.ts";
 import { concatBytes } from "../codec/bytes.ts";
 import { DOMAINS } from "../codec/domains.ts";
-import { bytes20, OutPointSchema, uint64, uint64Big } from "../codec/schemas.ts";
+import { OutPointSchema } from "../codec/transaction-schemas.ts";
 import { utxoElement } from "./state-root.ts";
 
 it("writes an output's element as the SSZ library does", () => {

@@ -2,8 +2,8 @@
 // The input is a domain and fixed-size SSZ, pinned by golden vectors.
 
 import { ContainerType } from "@chainsafe/ssz";
+import { bytes32, uint64Big } from "../codec/basic-types.ts";
 import { DOMAINS } from "../codec/domains.ts";
-import { bytes32, uint64Big } from "../codec/schemas.ts";
 import { sha256 } from "../crypto/hash.ts";
 import { validatorStateHashOf } from "../crypto/ids.ts";
 import type { LtHash } from "../crypto/lthash.ts";

@@ -1,10 +1,12 @@
 // Validates one transaction, cheapest rule first: structure, amounts, inputs, then signatures. The result depends only
-// on the transaction, the view and the parameters of the block (paramsAfter).
+// on the transaction, the view and the parameters of the block (paramsAfter). The caller knows the block's time, and
+// checks the expiry (checkExpiry).
 //
 // Each step has its own type: IdentifiedTx, PricedTx, CheckedTransaction. Only checkWitnesses creates the last, so code
 // that requires it cannot be given an unchecked transaction.
 
 import { formatTime, MAX_SATOSHI } from "../codec/amount.ts";
+import { isMarkerRow } from "../codec/out-point.ts";
 import { txSignBytes } from "../codec/sign-bytes.ts";
 import { countsOf } from "../codec/transaction.ts";
 import { sha256Text } from "../crypto/hash.ts";
@@ -17,9 +19,17 @@ import { fail, ok, type Result } from "../types/errors.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
+import { PAYMENT_ID_RULES } from "../types/rules.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import { isProved, requestIn } from "./member-proofs.ts";
-import { type LedgerParams, paramsAfter, requiredFee, TX_VERSION } from "./params.ts";
+import {
+  type LedgerParams,
+  paramsAfter,
+  requiredFee,
+  TX_VERSION,
+  TX_VERSION_WITH_TERMS,
+} from "./params.ts";
+import { areReferencesInOrder, type ExpiryErrorCode, listSigners } from "./payment-terms.ts";
 import type { accumulate } from "./state-root.ts";
 import { outPointText, type UtxoView } from "./utxo-view.ts";
 
@@ -35,6 +45,9 @@ export type TxErrorCode =
   | "TX_INPUT_MISSING"
   | "TX_INSUFFICIENT"
   | "TX_FEE_TOO_LOW"
+  | "TX_FEE_MISMATCH"
+  | "TX_PAYMENT_ID_USED"
+  | ExpiryErrorCode
   | "TX_WITNESS_COUNT"
   | "TX_WITNESS_KEY"
   | "TX_SIGNATURE";
@@ -58,9 +71,9 @@ declare const CHECKED: unique symbol;
 
 /**
  * A transaction that satisfies every rule. An outpoint commits to the transaction that created it, so the inputs'
- * amounts and owners, and with them the fee and signatures, are valid in every view. Only three things can change:
- * whether the inputs are unspent, whether a block may apply its request (block-members.ts), and the parameters
- * (isStillValid).
+ * amounts and owners, and with them the fee and signatures, are valid in every view. Only these things can change:
+ * whether the inputs are unspent, whether its payment id is unused, whether it has expired, whether a block may apply
+ * its request (block-members.ts), and the parameters (isStillValid).
  */
 export interface CheckedTransaction extends Omit<PricedTx, "spent"> {
   readonly [CHECKED]: true;
@@ -90,11 +103,11 @@ export function rulesAfter(head: Pick<ChainHead, "validatorState">, rules: TxRul
 }
 
 export function identify(tx: Transaction): IdentifiedTx {
-  const { txid, witnessId, id, txidHex, inputKeys, sizeBytes } = idsOf(tx);
-  return { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes };
+  const { txid, witnessId, id, txidHex, inputKeys, marker, sizeBytes } = idsOf(tx);
+  return { tx, txid, witnessId, id, txidHex, inputKeys, marker, sizeBytes };
 }
 
-/** Checks every rule except the signatures. The fee is the inputs minus the outputs and a new validator's bond. */
+/** Checks every rule except the expiry and the witnesses. The fee is the inputs minus the outputs and a new validator's bond. */
 export function checkSpend(
   identified: IdentifiedTx,
   view: UtxoView,
@@ -103,6 +116,8 @@ export function checkSpend(
   const shape = checkShape(identified, params);
   if (!shape.ok) return shape;
   const { outputsSum, request } = shape.value;
+  const unused = checkPaymentId(identified, view);
+  if (!unused.ok) return unused;
   const found = findSpent(identified.tx, view);
   if (!found.ok) return found;
   const spent = found.value;
@@ -115,11 +130,36 @@ export function checkSpend(
     const locks = bond === 0n ? "" : ` and the bond ${formatTime(bond)}`;
     return fail("TX_INSUFFICIENT", `the inputs hold ${has} TIME, the outputs ${needs}${locks}`);
   }
+  const stated = identified.tx.body.terms?.fee ?? fee;
+  if (stated !== fee)
+    return fail("TX_FEE_MISMATCH", `states a fee of ${stated} satoshi, and would pay ${fee}`);
   const leastFee = requiredFeeOf(identified.tx, outputsSum, params);
   if (fee < leastFee)
     return fail("TX_FEE_TOO_LOW", `pays ${fee} satoshi, at least ${leastFee} are due`);
-  const { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes } = identified;
-  return ok({ tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes, fee, request, spent });
+  const { tx, txid, witnessId, id, txidHex, inputKeys, marker, sizeBytes } = identified;
+  return ok({
+    tx,
+    txid,
+    witnessId,
+    id,
+    txidHex,
+    inputKeys,
+    marker,
+    sizeBytes,
+    fee,
+    request,
+    spent,
+  });
+}
+
+/** Fails if the view has a marker of the transaction's payment. */
+export function checkPaymentId(
+  { marker }: Pick<TransactionIds, "marker">,
+  view: UtxoView,
+): Result<undefined, "TX_PAYMENT_ID_USED"> {
+  return marker === undefined || view.utxo(marker) === undefined
+    ? ok(undefined)
+    : fail("TX_PAYMENT_ID_USED", "a final transaction of this payer has the same payment id");
 }
 
 const requiredFeeOf = (
@@ -151,7 +191,7 @@ export function findSpent(
   const spent: Utxo[] = Array(inputs.length);
   let i = 0;
   for (const outPoint of inputs) {
-    const utxo = view.utxo(outPoint);
+    const utxo = isMarkerRow(outPoint) ? undefined : view.utxo(outPoint);
     if (utxo === undefined) {
       const reason = `input ${i} spends ${outPointText(outPoint)}, which is not unspent`;
       return fail("TX_INPUT_MISSING", reason);
@@ -168,23 +208,31 @@ interface Shape extends Pick<PricedTx, "request"> {
 /** The checks that need no view. */
 function checkShape(
   { tx, inputKeys, sizeBytes }: IdentifiedTx,
-  { dust }: LedgerParams,
+  { dust, rulesVersion = 1 }: LedgerParams,
 ): Result<Shape, TxErrorCode> {
-  const { version, inputs, outputs, payload } = tx.body;
+  const { version, inputs, outputs, payload, terms } = tx.body;
   const { witnesses } = countsOf(tx);
-  if (version !== TX_VERSION) return fail("TX_VERSION", `version ${version}, not ${TX_VERSION}`);
+  const expected = terms === undefined ? TX_VERSION : TX_VERSION_WITH_TERMS;
+  if (version !== expected) return fail("TX_VERSION", `version ${version}, not ${expected}`);
+  if (terms !== undefined && rulesVersion < PAYMENT_ID_RULES) {
+    const reason = `version ${version} needs rules version ${PAYMENT_ID_RULES}, and the chain has ${rulesVersion}`;
+    return fail("TX_VERSION", reason);
+  }
   if (inputs.length === 0 || inputs.length > MAX_TX_INPUTS) {
     return fail("TX_STRUCTURE", `${inputs.length} inputs, not 1 to ${MAX_TX_INPUTS}`);
   }
   if (outputs.length === 0 || outputs.length > MAX_TX_OUTPUTS) {
     return fail("TX_STRUCTURE", `${outputs.length} outputs, not 1 to ${MAX_TX_OUTPUTS}`);
   }
+  if (terms !== undefined && !areReferencesInOrder(terms, outputs.length)) {
+    return fail("TX_STRUCTURE", "the references do not name outputs in ascending order");
+  }
   const request = payload.length === 0 ? ok(undefined) : requestIn(payload);
   if (!request.ok) return request;
   if (sizeBytes > MAX_TX_BYTES) {
     return fail("TX_TOO_LARGE", `${sizeBytes} bytes, at most ${MAX_TX_BYTES}`);
   }
-  if (witnesses !== inputs.length) {
+  if (terms === undefined && witnesses !== inputs.length) {
     return fail("TX_WITNESS_COUNT", `${witnesses} witnesses for ${inputs.length} inputs`);
   }
   if (inputs.length > 1 && new Set(inputKeys).size !== inputs.length) {
@@ -198,7 +246,7 @@ function checkShape(
     : ok({ outputsSum, request: request.value });
 }
 
-type WitnessErrorCode = "TX_WITNESS_KEY" | "TX_SIGNATURE" | "TX_PAYLOAD";
+type WitnessErrorCode = "TX_WITNESS_COUNT" | "TX_WITNESS_KEY" | "TX_SIGNATURE" | "TX_PAYLOAD";
 
 /** The transaction as a checked one, if verifyWitnesses accepts it. */
 export function checkWitnesses(
@@ -207,14 +255,14 @@ export function checkWitnesses(
 ): Result<CheckedTransaction, WitnessErrorCode> {
   const verified = verifyWitnesses(priced, rules);
   if (!verified.ok) return verified;
-  const { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes, fee, request } = priced;
-  const checked = { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes, fee, request };
+  const { tx, txid, witnessId, id, txidHex, inputKeys, marker, sizeBytes, fee, request } = priced;
+  const checked = { tx, txid, witnessId, id, txidHex, inputKeys, marker, sizeBytes, fee, request };
   return ok(checked as CheckedTransaction);
 }
 
 /**
- * Verifies that each witness signs this network's genesis hash and the txid with the key of the address that it spends
- * from, and that a request is signed by the keys that it names.
+ * Verifies that each address of listSigners has signed this network's genesis hash and the txid, and that a request is
+ * signed by the keys that it names.
  */
 export function verifyWitnesses(
   { tx, txid, id, spent, request }: PricedTx,
@@ -222,9 +270,19 @@ export function verifyWitnesses(
 ): Result<undefined, WitnessErrorCode> {
   const signBytes =
     isVerified?.(id) === true ? undefined : txSignBytes(params.genesisHash, txid, pooledConcat);
+  const { witnesses } = tx;
+  const signers = listSigners(
+    tx.body,
+    spent.map(({ address }) => address),
+  );
+  if (witnesses.length !== signers.length)
+    return fail(
+      "TX_WITNESS_COUNT",
+      `${witnesses.length} witnesses for ${signers.length} addresses`,
+    );
   let i = 0;
-  for (const { publicKey, signature } of tx.witnesses) {
-    const owner = spent[i]?.address;
+  for (const { publicKey, signature } of witnesses) {
+    const owner = signers[i];
     if (owner === undefined || !isKeyOf(owner, publicKey)) {
       return fail("TX_WITNESS_KEY", `witness ${i} has a key of another address`);
     }

@@ -40,11 +40,37 @@ export interface TransactionBody {
   readonly outputs: readonly TxOutput[];
   /** Empty for a transfer; otherwise one kind byte and its SSZ body (codec/member-request.ts). */
   readonly payload: Uint8Array;
+  /** Exactly the transactions of version 2 have terms. */
+  readonly terms?: PaymentTerms | undefined;
+}
+
+/** Which payment a transaction makes, and until when. Several transactions may name one payment; at most one is final. */
+export interface PaymentTerms {
+  /** 20 bytes: the address that the id belongs to. It must sign, but need not own an input. */
+  readonly payer: Uint8Array;
+  /** 16 bytes. */
+  readonly paymentId: Uint8Array;
+  /** No block with a later time may hold the transaction. */
+  readonly expiresAtMs: UnixMs;
+  /** The inputs minus the outputs and a bond. A signer thus knows the fee without trusting anyone for the inputs' values. */
+  readonly fee: Satoshi;
+  /** 8 bytes: see orderHashOf. Zeros unless the payment is named. */
+  readonly orderHash: Uint8Array;
+  /** Ascending by index. */
+  readonly references: readonly OutputReference[];
+}
+
+/** What a receiver has asked its payer to attach to an output, such as the number of an order. */
+export interface OutputReference {
+  /** Of the output. */
+  readonly index: number;
+  /** 16 bytes. */
+  readonly reference: Uint8Array;
 }
 
 export interface Transaction {
   readonly body: TransactionBody;
-  /** One for each input, in the inputs' order. */
+  /** One for each address of listSigners, in that order. */
   readonly witnesses: readonly Witness[];
 }
 
@@ -59,6 +85,8 @@ export interface TransactionIds {
   readonly txidHex: HashHex;
   /** The outPointKey of each input. */
   readonly inputKeys: readonly string[];
+  /** Where the state has the marker of its payment; undefined if it has no terms. */
+  readonly marker: OutPoint | undefined;
   readonly sizeBytes: number;
 }
 

@@ -39,7 +39,10 @@ export interface StoredBlock {
 
 /** All changes of one block: written in one atomic, synced batch, or not at all. */
 export interface BlockCommit extends StoredBlock {
-  /** The net change, in block order: an output made and spent within the block is in neither list. */
+  /**
+   * The net change, in block order: an output made and spent within the block is in neither list. Both lists also have
+   * the rows of markers (isMarkerRow). A row that changes is in both, so apply `spent` first.
+   */
   readonly created: readonly Utxo[];
   readonly spent: readonly Utxo[];
   readonly head: ChainHead;

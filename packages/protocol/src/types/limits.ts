@@ -32,6 +32,15 @@ export const MAX_TX_INPUTS = 512;
 export const MAX_TX_OUTPUTS = 512;
 export const MAX_TX_PAYLOAD_BYTES = 1024;
 export const MAX_TX_BYTES = 64 * 1024;
+export const PAYMENT_ID_BYTES = 16;
+export const ORDER_HASH_BYTES = 8;
+export const REFERENCE_BYTES = 16;
+/** A block holds no transaction that expires later than this after it. */
+export const MAX_TX_LIFETIME_MS = 7 * 86_400_000;
+/** How long the marker of a named payment outlasts its expiry: enough for a monthly job to be repeated. */
+export const NAMED_MARKER_MS = 35 * 86_400_000;
+/** The same for any other payment: enough for its payer to learn the result. */
+export const UNNAMED_MARKER_MS = 60_000;
 /** What does not fit waits for the next block. */
 export const MAX_BLOCK_EVIDENCE = 256;
 export const MAX_LATE_PRECOMMITS = 256;

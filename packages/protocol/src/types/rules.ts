@@ -6,7 +6,10 @@ import { MAX_BLOCK_BYTES, MAX_TX_BYTES, MAX_VALIDATORS, MIN_SILENT_BLOCKS } from
 import type { MemberApproval } from "./member-votes.ts";
 
 /** The newest version of the rules that this release can execute. It executes all earlier ones too. */
-export const NEWEST_RULES = 3;
+export const NEWEST_RULES = 4;
+
+/** The first version of the rules with payment ids, expiry and references. */
+export const PAYMENT_ID_RULES = 4;
 
 /** The admission key of a chain that began with rules version 0. It encodes no point, so it can sign nothing. */
 export const CLOSED_ADMISSION_KEY: Uint8Array = new Uint8Array(32).fill(0xff);

@@ -4,11 +4,11 @@
 // are the protocol version (recognizable whatever follows), and the rest is SSZ.
 
 import { ByteListType, ByteVectorType, ContainerType } from "@chainsafe/ssz";
+import { bytes32, bytes64, uint8, uint16 } from "@timecoin/protocol/codec/basic-types";
 import { concatBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeSsz } from "@timecoin/protocol/codec/decode";
 import { DOMAINS } from "@timecoin/protocol/codec/domains";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { bytes32, bytes64, uint8, uint16 } from "@timecoin/protocol/codec/schemas";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import { MAX_CHAIN_ID_BYTES, MAX_PEER_ADDRESS_BYTES } from "@timecoin/protocol/types/limits";

@@ -69,11 +69,11 @@ export const CHAIN_ERRORS = {
     "Write a decimal number with at most 8 digits after the point, e.g. 12.5.",
   ),
   TX_VERSION: entry(
-    "This binary does not know the transaction's version.",
-    "Build the transaction with version 1, or upgrade the node.",
+    "This binary or the chain's rules do not have the transaction's version.",
+    "Version 2 needs rules version 4. Vote for those rules, or build the transaction with version 1.",
   ),
   TX_STRUCTURE: entry(
-    "A transaction must have 1 to 512 inputs and 1 to 512 outputs.",
+    "A transaction must have 1 to 512 inputs and 1 to 512 outputs, and its references must name outputs in ascending order.",
     "Rebuild the transaction, and split it if it is too large.",
   ),
   TX_PAYLOAD: entry(
@@ -100,9 +100,25 @@ export const CHAIN_ERRORS = {
     "The fee is below the network's minimum.",
     "Pay the fee that the message names. getmempoolinfo shows the rule, and docs/reference/protocol.md#fees explains it.",
   ),
+  TX_FEE_MISMATCH: entry(
+    "The fee that the transaction states is not its inputs minus its outputs.",
+    "Check the values of the inputs, and add an output for the change.",
+  ),
+  TX_PAYMENT_ID_USED: entry(
+    "A final transaction of this payer has the same payment id. It may be this transaction.",
+    "Do not pay again with another id. getpayment returns the transaction that is final.",
+  ),
+  TX_EXPIRED: entry(
+    "The chain has passed the transaction's expiry, so no further block can hold it.",
+    "Ask getpayment whether the payment is final. If it is not, sign it again with the same payment id and a later expiry.",
+  ),
+  TX_EXPIRY_TOO_LATE: entry(
+    "The transaction expires more than 7 days after the newest block.",
+    "Check the payer's clock, and choose an earlier expiry.",
+  ),
   TX_WITNESS_COUNT: entry(
-    "A transaction needs exactly one witness for each input.",
-    "Sign every input.",
+    "A transaction of version 2 needs one witness for the payer, and one for each other address that it spends from. Version 1 needs one for each input.",
+    "Add the missing signatures, or remove those that are left over.",
   ),
   TX_WITNESS_KEY: entry(
     "A witness's key does not belong to the address it spends from.",
