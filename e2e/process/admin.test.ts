@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { callAdmin } from "@timecoin/sdk/admin-client";
+import { callAdmin } from "@timecoin/sdk/client/admin-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { waitFor } from "../../tools/programs/wait-for.ts";

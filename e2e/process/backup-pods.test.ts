@@ -30,7 +30,7 @@ import { argsOf, envOf } from "@timecoin/operator/test/fake-bucket";
 import { readArgsOf } from "@timecoin/operator/test/fake-state-pods";
 import { StateSummarySchema } from "@timecoin/protocol/genesis/inherited-state";
 import { KeysFetched } from "@timecoin/runtime/daemon/stored-keys";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { BackupGenesis, ShippingStatus } from "@timecoin/sdk/node/backup";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Progress } from "../../tools/programs/progress.ts";

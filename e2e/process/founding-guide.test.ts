@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readPartyEntry } from "@timecoin/runtime/founding-commands";
-import { readStatus } from "@timecoin/sdk/ops-client";
+import { readStatus } from "@timecoin/sdk/client/ops-client";
 import { expect, it } from "vitest";
 import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
 import { run } from "../../tools/programs/run-command.ts";

@@ -7,7 +7,7 @@ import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { systemClock } from "@timecoin/operator/kube/clock";
 import { BlockProver } from "@timecoin/operator/observe/health/block-prover";
 import { connect, generateKey, parseKey } from "@timecoin/sdk";
-import { createRpcClient } from "@timecoin/sdk/rpc-client";
+import { createRpcClient } from "@timecoin/sdk/client/rpc-client";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalNetwork, type LocalNode } from "../harness/processes/local-network.ts";
 

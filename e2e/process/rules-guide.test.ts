@@ -14,7 +14,7 @@ import { signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { readKeyFile } from "@timecoin/runtime/local-files";
-import type { Rules } from "@timecoin/sdk/rules";
+import type { Rules } from "@timecoin/sdk/validators/rules";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { blocksOf } from "../../tools/network/guides.ts";
 import { LocalNetwork } from "../harness/processes/local-network.ts";

@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { adminPortOf, adminUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { generateKey } from "@timecoin/sdk/keys";
+import { generateKey } from "@timecoin/sdk/keys/keys";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { blocksOf } from "../../tools/network/guides.ts";
 import { LocalNetwork } from "../harness/processes/local-network.ts";

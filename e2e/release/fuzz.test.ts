@@ -17,7 +17,7 @@ import { decodeFrame, encodeFrame } from "@timecoin/protocol/codec/frames";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { testSeed } from "@timecoin/protocol/test/seed";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { expect, it } from "vitest";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { withNetwork } from "../harness/processes/local-network.ts";

@@ -3,8 +3,8 @@
 
 import { randomBytes } from "node:crypto";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { readStatus } from "@timecoin/sdk/client/ops-client";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
-import { readStatus } from "@timecoin/sdk/ops-client";
 import { createLog } from "../src/adapters/log.ts";
 import { loadConfig } from "../src/config/load.ts";
 import { type Daemon, startDaemon } from "../src/daemon/daemon.ts";

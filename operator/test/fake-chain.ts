@@ -29,7 +29,7 @@ import { identify, type TxRules } from "@timecoin/protocol/ledger/validate-trans
 import { type Certificate, PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
-import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
 import { ListSchema } from "../src/observe/membership/validator-list.ts";
 import type { ReportedRules } from "../src/plan/facts.ts";
 

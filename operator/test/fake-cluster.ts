@@ -9,7 +9,7 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
 import { intentHash } from "../src/desired/intent-hash.ts";
 import {
   BUCKET_LABEL,

@@ -145,8 +145,8 @@ describe("pure modules", () => {
       "packages/runtime/src/signer/key-reference",
       "packages/runtime/src/signer/signer-protocol",
       "packages/sdk/src/node",
-      "packages/sdk/src/coin-ladder",
-      "packages/sdk/src/rules",
+      "packages/sdk/src/draft/coin-ladder",
+      "packages/sdk/src/validators/rules",
     ];
     const impure = productImports.filter(
       ({ from, name, to }) =>

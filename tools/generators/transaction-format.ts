@@ -9,7 +9,7 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
-import { signTransfer } from "@timecoin/sdk/sign-transfer";
+import { signTransfer } from "@timecoin/sdk/draft/sign-transfer";
 import { code, table } from "./markdown.ts";
 
 const FORMAT = `## Transactions

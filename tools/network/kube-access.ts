@@ -1,7 +1,7 @@
 // Access to one namespace through kubectl: apply, read, and call a node's HTTP ports through the
 // API server's proxy, which needs neither a port-forward nor a pod's address.
 
-import { requestOf, resultOf } from "@timecoin/sdk/rpc-client";
+import { requestOf, resultOf } from "@timecoin/sdk/client/rpc-client";
 import type { Cluster } from "../cluster/cluster.ts";
 import { clusterStages, STALL_MS } from "../cluster/cluster-stages.ts";
 import { type KubectlTarget, kubectl } from "../cluster/kubectl.ts";

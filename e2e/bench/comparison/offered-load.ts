@@ -4,7 +4,7 @@
 
 import { Agent } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import { MAX_BATCH } from "@timecoin/sdk/rpc-client";
+import { MAX_BATCH } from "@timecoin/sdk/client/rpc-client";
 import { Backlog, type Sent } from "./backlog.ts";
 import { BlockFollower, type SeenBlock } from "./block-follower.ts";
 import { post } from "./json-post.ts";

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { adminUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { quantile } from "@timecoin/runtime/pure/quantile";
-import { callAdmin } from "@timecoin/sdk/admin-client";
+import { callAdmin } from "@timecoin/sdk/client/admin-client";
 import { waitFor } from "../../../tools/programs/wait-for.ts";
 import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
 import {

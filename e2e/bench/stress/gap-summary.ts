@@ -1,6 +1,6 @@
 // What the nodes logged around a gap between two blocks, as a timeline of a few lines. Pure.
 
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { z } from "zod";
 import type { Gap } from "./blocks.ts";
 

@@ -3,8 +3,8 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import { callBatch, MAX_BATCH, rpcCall } from "@timecoin/sdk/client/rpc-client";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
-import { callBatch, MAX_BATCH, rpcCall } from "@timecoin/sdk/rpc-client";
 import type { NetworkHandle } from "../../../tools/network/network-handle.ts";
 import { ToolingError } from "../../../tools/programs/coded-error.ts";
 import { waitFor } from "../../../tools/programs/wait-for.ts";

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
-import { fetchWith, send } from "@timecoin/sdk/http";
+import { fetchWith, send } from "@timecoin/sdk/client/http";
 import type { TrialNetwork } from "./trial-network.ts";
 
 export const FAULTS = [

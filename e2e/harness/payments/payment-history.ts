@@ -4,7 +4,7 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { type OpenPayment, satoshiOf } from "@timecoin/sdk";
-import { decodePayment } from "@timecoin/sdk/signed-payment";
+import { decodePayment } from "@timecoin/sdk/pay/signed-payment";
 import { waitFor } from "../../../tools/programs/wait-for.ts";
 import type { Route } from "./fault-proxy.ts";
 import type { Call, Report } from "./payment-clients.ts";

@@ -6,7 +6,7 @@ import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { generateKeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import type { KeyPair } from "@timecoin/sdk";
-import { createRpcClient } from "@timecoin/sdk/rpc-client";
+import { createRpcClient } from "@timecoin/sdk/client/rpc-client";
 import { type FaultProxy, pick, type Route } from "./fault-proxy.ts";
 import type { Call, Client, Report } from "./payment-clients.ts";
 import {

@@ -15,7 +15,7 @@ import {
   parseKey,
   type Receipt,
 } from "@timecoin/sdk";
-import { codeOf } from "@timecoin/sdk/error-code";
+import { codeOf } from "@timecoin/sdk/client/error-code";
 import { fileStore } from "@timecoin/sdk/file-store";
 import { waitFor } from "../../../tools/programs/wait-for.ts";
 import { type LocalNetwork, withNetwork } from "../processes/local-network.ts";

@@ -13,7 +13,7 @@ import {
   type Network,
   parseKey,
 } from "@timecoin/sdk";
-import { fetchWith } from "@timecoin/sdk/http";
+import { fetchWith } from "@timecoin/sdk/client/http";
 import { waitFor } from "../../../tools/programs/wait-for.ts";
 import { DaemonProcess } from "../processes/daemon-process.ts";
 import { freePort } from "../processes/free-port.ts";

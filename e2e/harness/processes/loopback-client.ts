@@ -4,7 +4,7 @@
 import { once } from "node:events";
 import { Agent, request } from "node:http";
 import { text } from "node:stream/consumers";
-import { requestOf } from "@timecoin/sdk/rpc-client";
+import { requestOf } from "@timecoin/sdk/client/rpc-client";
 import { WebSocket } from "ws";
 
 const HANDSHAKE_MS = 60_000;

@@ -13,8 +13,8 @@ import { KEY_HASH_BYTES, type KeyPair, keyHashOf } from "@timecoin/protocol/cryp
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { readKeyFile } from "@timecoin/runtime/local-files";
-import { buildTransfer } from "@timecoin/sdk/build-transfer";
-import { signTransfer } from "@timecoin/sdk/sign-transfer";
+import { buildTransfer } from "@timecoin/sdk/draft/build-transfer";
+import { signTransfer } from "@timecoin/sdk/draft/sign-transfer";
 import type { LocalNetwork, LocalNode } from "./local-network.ts";
 
 const AMOUNT = 100_000_000n;

@@ -2,7 +2,7 @@
 // clock, so view changes can be measured with it (packages/chaos/src/verdict/view-changes.ts).
 
 import type { RoundEntry } from "@timecoin/chaos/verdict/view-changes";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { z } from "zod";
 
 const AtHeight = z.object({ time: z.string(), message: z.string(), height: z.int() });

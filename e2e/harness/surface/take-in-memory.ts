@@ -9,7 +9,7 @@ import { runInMemory } from "@timecoin/node/test/memory-cli";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { fail } from "@timecoin/protocol/types/errors";
-import { generatePhrase } from "@timecoin/sdk/phrase";
+import { generatePhrase } from "@timecoin/sdk/keys/phrase";
 import { type Entry, valueEntries } from "./shapes.ts";
 
 const COIN = 1_000_000_000n;

@@ -15,8 +15,8 @@ import { founder, Ledger, signature } from "@timecoin/protocol/test/unsigned-led
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { fail, orThrow } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
-import { keysOfPhrase } from "@timecoin/sdk/phrase";
-import { formatWallet, newSeal } from "@timecoin/sdk/wallet-file";
+import { keysOfPhrase } from "@timecoin/sdk/keys/phrase";
+import { formatWallet, newSeal } from "@timecoin/sdk/keys/wallet-file";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";

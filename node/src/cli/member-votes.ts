@@ -6,7 +6,7 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { printable } from "@timecoin/runtime/pure/print";
-import type { MemberChangeView, MemberProposalView } from "@timecoin/sdk/rules";
+import type { MemberChangeView, MemberProposalView } from "@timecoin/sdk/validators/rules";
 import * as z from "zod";
 
 const Key = z.string().regex(/^[0-9a-f]{64}$/);

@@ -21,7 +21,7 @@ import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { formatGenesis } from "@timecoin/protocol/genesis";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { type ErrorCode, fail } from "@timecoin/protocol/types/errors";
-import { signTransfer } from "@timecoin/sdk/sign-transfer";
+import { signTransfer } from "@timecoin/sdk/draft/sign-transfer";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";

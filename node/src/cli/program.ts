@@ -4,8 +4,8 @@
 import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
 import { EXIT_CODES, exitCodeOf } from "@timecoin/runtime/daemon/cli-exit-codes";
 import { printable } from "@timecoin/runtime/pure/print";
-import { HOW_TO_AVOID_BATCHES, HOW_TO_LOG_IN } from "@timecoin/sdk/http-status";
-import { RemoteError } from "@timecoin/sdk/rpc-client";
+import { HOW_TO_AVOID_BATCHES, HOW_TO_LOG_IN } from "@timecoin/sdk/client/http-status";
+import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import { Command, CommanderError } from "commander";
 import type { CliIo } from "./cli-io.ts";
 import { CommandEnd } from "./cli-io.ts";

@@ -5,8 +5,8 @@ import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
-import { MAX_RECEIVERS } from "@timecoin/sdk/build-transfer";
-import type { Receiver, Spending } from "@timecoin/sdk/draft-transfer";
+import { MAX_RECEIVERS } from "@timecoin/sdk/draft/build-transfer";
+import type { Receiver, Spending } from "@timecoin/sdk/draft/draft-transfer";
 import { amountOf } from "./commands/command-tools.ts";
 import { amountIn, formatOf, isNumber, type Mark, type NumberFormat } from "./csv-amounts.ts";
 import {

@@ -3,7 +3,7 @@
 
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { readSecretFile } from "@timecoin/runtime/local-files";
-import { checkedHeaders } from "@timecoin/sdk/endpoint";
+import { checkedHeaders } from "@timecoin/sdk/client/endpoint";
 import type { CliIo } from "./cli-io.ts";
 
 const MAX_HEADER_BYTES = 16 * 1024;

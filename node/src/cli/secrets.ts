@@ -6,7 +6,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readSecretFile, unreadableSecret } from "@timecoin/runtime/local-files";
 import { printable } from "@timecoin/runtime/pure/print";
-import { plainPhrase } from "@timecoin/sdk/phrase";
+import { plainPhrase } from "@timecoin/sdk/keys/phrase";
 import type { Command } from "commander";
 import type { CliIo } from "./cli-io.ts";
 

@@ -8,7 +8,7 @@ import { readText } from "@timecoin/runtime/local-files";
 import type { PeerAddress } from "@timecoin/runtime/peer-address";
 import { loadValidatorKey } from "@timecoin/runtime/signer/key-reference";
 import { SignerClient } from "@timecoin/runtime/signer/signer-client";
-import { keyInSigner, type ValidatorKey } from "@timecoin/sdk/validator-key";
+import { keyInSigner, type ValidatorKey } from "@timecoin/sdk/validators/validator-key";
 import { Option } from "commander";
 
 /** The value of --signer-identity. Its file is read once, so it may be a pipe. */

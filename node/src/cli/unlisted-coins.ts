@@ -4,9 +4,9 @@
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { keysOfPhrase } from "@timecoin/sdk/phrase";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
-import { MAX_ADDRESSES } from "@timecoin/sdk/wallet-file";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { keysOfPhrase } from "@timecoin/sdk/keys/phrase";
+import { MAX_ADDRESSES } from "@timecoin/sdk/keys/wallet-file";
 import { balanceOf, chainAt, requireHistory, SEARCH_GAP, searchUsed } from "./used-addresses.ts";
 
 interface ListedWallet {

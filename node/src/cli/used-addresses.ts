@@ -4,7 +4,7 @@ import type { AddressNetwork } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
 import * as z from "zod";
 
 const Chain = z.object({

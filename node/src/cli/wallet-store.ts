@@ -18,8 +18,7 @@ import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
 import { loadValidatorKey } from "@timecoin/runtime/signer/key-reference";
-import type { PayingKey } from "@timecoin/sdk/signer";
-import type { ValidatorKey } from "@timecoin/sdk/validator-key";
+import type { PayingKey } from "@timecoin/sdk/keys/signer";
 import {
   looksLikeWallet,
   type OpenWallet,
@@ -28,7 +27,8 @@ import {
   type Seal,
   sealOf,
   type WalletFile,
-} from "@timecoin/sdk/wallet-file";
+} from "@timecoin/sdk/keys/wallet-file";
+import type { ValidatorKey } from "@timecoin/sdk/validators/validator-key";
 import type { CliIo } from "./cli-io.ts";
 import { type PassphraseOptions, readPassphrase } from "./secrets.ts";
 import { type IdentityOptions, readStoredKey } from "./stored-key.ts";

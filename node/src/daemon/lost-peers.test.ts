@@ -3,8 +3,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createRpcClient } from "@timecoin/sdk/rpc-client";
-import { requireQuorumWithoutAll } from "@timecoin/sdk/validator-checks";
+import { createRpcClient } from "@timecoin/sdk/client/rpc-client";
+import { requireQuorumWithoutAll } from "@timecoin/sdk/validators/validator-checks";
 import { expect, it, onTestFinished } from "vitest";
 import { type TestDaemon, writeDaemons } from "../../test/daemon-network.ts";
 import { whyBehind } from "../backup/behind.ts";

@@ -7,7 +7,7 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { fail } from "@timecoin/protocol/types/errors";
-import { signTransfer } from "@timecoin/sdk/sign-transfer";
+import { signTransfer } from "@timecoin/sdk/draft/sign-transfer";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { NODE, RICH } from "../../test/fake-node.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";

@@ -16,18 +16,22 @@ import { keysOf } from "@timecoin/protocol/types/member-sets";
 import { bondOfTier } from "@timecoin/protocol/types/tiers";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import type { NodeConfig } from "@timecoin/runtime/daemon/config";
-import { admissionKindOf, requireApprovals } from "@timecoin/sdk/admission";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
-import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
-import { prepareTransfer, refundAmount, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
-import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
+import {
+  prepareTransfer,
+  refundAmount,
+  type ValidatorRequest,
+} from "@timecoin/sdk/draft/send-transfer";
+import { admissionKindOf, requireApprovals } from "@timecoin/sdk/validators/admission";
+import { CLOSED_ADMISSION } from "@timecoin/sdk/validators/rules";
+import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validators/validator-checks";
 import {
   askToExit,
   askToRegister,
   askToVote,
   isKeyOf,
   signerOf,
-} from "@timecoin/sdk/validator-requests";
+} from "@timecoin/sdk/validators/validator-requests";
 import { readKeyReference, readPublicKey, readSeedFile } from "../adapters/signer/seed-file.ts";
 import type { Log } from "../ports.ts";
 import { methodNamed } from "../rpc/method-table.ts";

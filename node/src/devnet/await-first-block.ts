@@ -3,7 +3,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { readStatus } from "@timecoin/sdk/ops-client";
+import { readStatus } from "@timecoin/sdk/client/ops-client";
 import { type NodePlan, opsUrlOf } from "./devnet-plan.ts";
 import { type StartHeld, startInTurn } from "./start-in-turn.ts";
 

@@ -24,7 +24,7 @@ import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
 import type { NodeConfigInput } from "@timecoin/runtime/daemon/config";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
-import { coinLadder } from "@timecoin/sdk/coin-ladder";
+import { coinLadder } from "@timecoin/sdk/draft/coin-ladder";
 import { stringify } from "yaml";
 import { initSignState } from "../adapters/signer/init-sign-state.ts";
 import { signStatePath } from "../adapters/signer/sign-state-file.ts";

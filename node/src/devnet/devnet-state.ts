@@ -4,7 +4,7 @@
 import { constants, cpSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { readStatus } from "@timecoin/sdk/ops-client";
+import { readStatus } from "@timecoin/sdk/client/ops-client";
 import { type StateDirectory, stateDirectoryIn } from "../daemon/state/state-directory.ts";
 import { type DevnetPlan, opsUrlOf } from "./devnet-plan.ts";
 

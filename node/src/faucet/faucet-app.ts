@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, type ErrorCode, faultsOf } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { corsHeaders, isOriginAllowed } from "@timecoin/runtime/pure/cors";
-import { parseJson } from "@timecoin/sdk/http-request";
+import { parseJson } from "@timecoin/sdk/client/http-request";
 import * as z from "zod";
 import { Clients } from "../clients/clients.ts";
 import { RETRY_MS } from "../clients/fair-slots.ts";

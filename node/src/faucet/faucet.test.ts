@@ -2,7 +2,7 @@
 
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { generateKey } from "@timecoin/sdk/keys";
+import { generateKey } from "@timecoin/sdk/keys/keys";
 import { expect, it, vi } from "vitest";
 import { limitsOf } from "./allowance.ts";
 import { Faucet, type FaucetParts, MAX_WAITING, MAX_WAITING_PER_CLIENT } from "./faucet.ts";

@@ -7,10 +7,14 @@ import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { FAUCET_PAYMENT_MS } from "@timecoin/runtime/daemon/faucet-settings";
-import type { Funding } from "@timecoin/sdk/faucet-client";
+import type { Funding } from "@timecoin/sdk/client/faucet-client";
+import { isOperatingError } from "@timecoin/sdk/client/node-pool";
 import type { Network } from "@timecoin/sdk/network";
-import { isOperatingError } from "@timecoin/sdk/node-pool";
-import { isPaymentConflict, isPaymentOpen, type OpenPayment } from "@timecoin/sdk/payment-errors";
+import {
+  isPaymentConflict,
+  isPaymentOpen,
+  type OpenPayment,
+} from "@timecoin/sdk/pay/payment-errors";
 import type { Client } from "../clients/clients.ts";
 import { FairSlots, RETRY_MS, type Scope } from "../clients/fair-slots.ts";
 import { Allowance, type FaucetLimits, type Grant } from "./allowance.ts";

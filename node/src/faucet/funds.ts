@@ -3,7 +3,7 @@
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
+import { usualFeeLimit } from "@timecoin/sdk/draft/build-transfer";
 
 export interface FundsOptions {
   /** The faucet's final balance in TIME. It must settle in a bounded time. */

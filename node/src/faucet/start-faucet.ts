@@ -2,9 +2,9 @@
 
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { FAUCET_IDLE_MS } from "@timecoin/runtime/daemon/faucet-settings";
+import { isPassing } from "@timecoin/sdk/client/node-pool";
+import { pause } from "@timecoin/sdk/client/pause";
 import { connect, type Network } from "@timecoin/sdk/network";
-import { isPassing } from "@timecoin/sdk/node-pool";
-import { pause } from "@timecoin/sdk/pause";
 import { listenHttp } from "../adapters/http/http-server.ts";
 import { type FaucetLimits, limitsOf } from "./allowance.ts";
 import { Faucet } from "./faucet.ts";

@@ -6,7 +6,7 @@ import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { DOUBLE_PRECOMMIT, VALIDATORS } from "@timecoin/protocol/test/sample-messages";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, InvariantError } from "@timecoin/protocol/types/errors";
-import { resultOf } from "@timecoin/sdk/rpc-client";
+import { resultOf } from "@timecoin/sdk/client/rpc-client";
 import * as fc from "fast-check";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { FakeNode, fakeHash, RICH } from "../../test/fake-node.ts";

@@ -8,7 +8,7 @@ import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { requiredFee } from "@timecoin/protocol/ledger/params";
 import type { Satoshi, Transaction, TxOutput } from "@timecoin/protocol/types/chain";
 import { fail } from "@timecoin/protocol/types/errors";
-import { SMALL_FEE, usualFeeLimit } from "@timecoin/sdk/build-transfer";
+import { SMALL_FEE, usualFeeLimit } from "@timecoin/sdk/draft/build-transfer";
 import { amountParam, satoshiIn } from "./amount-param.ts";
 import { feeOf, pendingInputValues } from "./input-values.ts";
 import { currentParams, type NodeApi } from "./node-api.ts";

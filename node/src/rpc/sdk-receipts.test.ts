@@ -4,7 +4,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatGenesis } from "@timecoin/protocol/genesis";
 import { type ConnectOptions, connect } from "@timecoin/sdk";
-import { decodePayment } from "@timecoin/sdk/signed-payment";
+import { decodePayment } from "@timecoin/sdk/pay/signed-payment";
 import { beforeEach, expect, it } from "vitest";
 import { NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";

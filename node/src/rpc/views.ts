@@ -27,7 +27,7 @@ import {
   MemberChangeViewSchema,
   memberChangeView,
   RulesSchema,
-} from "@timecoin/sdk/rules";
+} from "@timecoin/sdk/validators/rules";
 import * as z from "zod";
 import { ID_SLICE, mapInSlices } from "./call-scheduler.ts";
 import { amountFields, hash, height } from "./method.ts";

@@ -13,7 +13,7 @@ import {
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
-import { type MemberChangeView, memberChangeView } from "@timecoin/sdk/rules";
+import { type MemberChangeView, memberChangeView } from "@timecoin/sdk/validators/rules";
 import type { SignRequest, SignStep } from "../ports.ts";
 
 /** A vote or proposal. Hashes and keys are hex. */

@@ -31,8 +31,8 @@ import {
   provenValidator,
   signedRequest,
   type ValidatorKey,
-} from "@timecoin/sdk/validator-key";
-import { signerOf } from "@timecoin/sdk/validator-requests";
+} from "@timecoin/sdk/validators/validator-key";
+import { signerOf } from "@timecoin/sdk/validators/validator-requests";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { MemoryDisk } from "../../test/memory/memory-disk.ts";

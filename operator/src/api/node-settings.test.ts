@@ -1,5 +1,5 @@
 import { CONFIG_LEAVES } from "@timecoin/runtime/daemon/config-leaves";
-import { MAX_BATCH } from "@timecoin/sdk/rpc-client";
+import { MAX_BATCH } from "@timecoin/sdk/client/rpc-client";
 import { describe, expect, it } from "vitest";
 import { readSettings } from "./node-settings.ts";
 import { SETTING_OWNERS } from "./setting-owners.ts";

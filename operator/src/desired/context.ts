@@ -2,7 +2,7 @@
  * The input of the builders: the network, its current members and their public identities, the genesis if there is one,
  * and the operator's settings. It contains no secret.
  */
-import type { ChangeView } from "@timecoin/sdk/rules";
+import type { ChangeView } from "@timecoin/sdk/validators/rules";
 import type { Manifest, OwnerReference } from "../api/manifest.ts";
 import { ownerOf, type TimeCoinNetwork } from "../api/network.ts";
 

@@ -5,7 +5,7 @@
 
 import type { Turn } from "@timecoin/protocol/turns";
 import type { NodeStatus as ReportedStatus } from "@timecoin/sdk/node/status-schema";
-import type { Rules } from "@timecoin/sdk/rules";
+import type { Rules } from "@timecoin/sdk/validators/rules";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { NetworkHead, TimeCoinNetwork } from "../api/network.ts";

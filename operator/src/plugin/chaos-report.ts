@@ -13,7 +13,7 @@ import { filesOf, type ReportFiles } from "@timecoin/chaos/verdict/report-files"
 import { checkLines, Summary, summaryLines } from "@timecoin/chaos/verdict/summary";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { EXIT_CODES, exitCodeOf, VERDICT_CODES } from "@timecoin/runtime/daemon/cli-exit-codes";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { PluginError } from "./errors.ts";

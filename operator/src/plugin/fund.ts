@@ -4,7 +4,7 @@ import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { FAUCET_PORT, FAUCET_RESPONSE_MS } from "@timecoin/runtime/daemon/faucet-settings";
-import { requestFunds } from "@timecoin/sdk/faucet-client";
+import { requestFunds } from "@timecoin/sdk/client/faucet-client";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { FAUCET_LABEL } from "../desired/labels.ts";
 import { podFactsOf } from "../observe/object-facts.ts";

@@ -5,7 +5,7 @@
 import { LOG_LEVELS } from "@timecoin/protocol/types/log-level";
 import type { LevelChange } from "@timecoin/runtime/level-control";
 import { LEVEL_PATH, LEVEL_PORT } from "@timecoin/runtime/level-port";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import * as z from "zod";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { podName } from "../desired/names.ts";

@@ -3,7 +3,7 @@ import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import { readText } from "@timecoin/runtime/local-files";
 import { plainYaml } from "@timecoin/runtime/pure/plain-yaml";
 import { aliasFault } from "@timecoin/runtime/pure/user-yaml";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { parseAllDocuments } from "yaml";
 import { z } from "zod";
 import { NETWORK_KIND, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";

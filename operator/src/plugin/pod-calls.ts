@@ -6,7 +6,7 @@
  */
 import type { RequestOptions } from "node:http";
 import { request } from "@timecoin/runtime/node-http";
-import { boundedText, responseTo } from "@timecoin/sdk/http";
+import { boundedText, responseTo } from "@timecoin/sdk/client/http";
 import pLimit from "p-limit";
 import { PluginError } from "./errors.ts";
 import type { Kubectl } from "./kubectl.ts";

@@ -4,7 +4,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { addApplicationOptions, applicationCommandOf } from "@timecoin/runtime/application-options";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { RemoteError } from "@timecoin/sdk/rpc-client";
+import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import { Command, CommanderError, Option } from "commander";
 import manifest from "../../package.json" with { type: "json" };
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";

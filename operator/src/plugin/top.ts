@@ -1,7 +1,7 @@
 /** `top`: each member's resource usage and activity, from its own metrics. It needs no metrics server. */
 import { setTimeout as delay } from "node:timers/promises";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
-import { boundedText } from "@timecoin/sdk/rpc-client";
+import { boundedText } from "@timecoin/sdk/client/rpc-client";
 import pLimit from "p-limit";
 import { podName } from "../desired/names.ts";
 import { portsOf } from "../desired/ports.ts";

@@ -1,4 +1,4 @@
-import type { Rules } from "@timecoin/sdk/rules";
+import type { Rules } from "@timecoin/sdk/validators/rules";
 import { expect, it } from "vitest";
 import { assessed, CHAIN, healthyFacts, publicKeyOf } from "../../test/facts-fixture.ts";
 import { missingApprovalsText, rivalsText } from "../plan/consortium/parties.ts";

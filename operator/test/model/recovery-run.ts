@@ -6,7 +6,7 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { generateKeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { MemberChange } from "@timecoin/protocol/types/member-votes";
-import { RemoteError } from "@timecoin/sdk/rpc-client";
+import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import type { Condition } from "../../src/api/condition.ts";
 import type { NetworkStatus } from "../../src/api/network-status.ts";
 import type { KubeObject } from "../../src/kube/types.ts";

@@ -9,7 +9,7 @@ import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys"
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { firstStartToken } from "@timecoin/runtime/daemon/first-start";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
 import type { NodeProbe } from "../../src/observe/health/collector.ts";
 import type { NodeResponse, ProbeTarget } from "../../src/observe/health/node-probe.ts";
 import { type Block, quorumAfter, RestoreChain } from "./restore-chain.ts";

@@ -7,8 +7,8 @@ import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
-import { advised, withAdvice } from "./advice.ts";
-import type { PayingKey, Signer } from "./signer.ts";
+import type { PayingKey, Signer } from "./keys/signer.ts";
+import { advised, withAdvice } from "./pay/advice.ts";
 
 /** TIME as a decimal string, such as "1.5", or satoshi as a bigint. */
 export type Amount = (string & { readonly unit?: "TIME" }) | bigint;

@@ -4,9 +4,14 @@
 export type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 export { CodedError } from "@timecoin/protocol/types/errors";
 export { type Amount, satoshiOf, timeOf } from "./arguments.ts";
-export { browserStore } from "./browser-store.ts";
-export type { Funding } from "./faucet-client.ts";
-export { formatKey, generateKey, parseKey } from "./keys.ts";
+export type { Funding } from "./client/faucet-client.ts";
+export { isOperatingError as isTimeCoinError } from "./client/node-pool.ts";
+export { RemoteError } from "./client/rpc-client.ts";
+export type { PreparedTransfer } from "./draft/send-transfer.ts";
+export { formatKey, generateKey, parseKey } from "./keys/keys.ts";
+export { generatePhrase, keyFromPhrase } from "./keys/phrase.ts";
+export type { Signer, SigningRequest } from "./keys/signer.ts";
+export { keysFromWallet } from "./keys/wallet-keys.ts";
 export type { Methods } from "./methods.ts";
 export {
   type BlocksOptions,
@@ -19,14 +24,9 @@ export {
 } from "./network.ts";
 export type { ListedPayment, Payment } from "./node/payment-schema.ts";
 export type { EventOf } from "./node/subscription-schema.ts";
-export { isOperatingError as isTimeCoinError } from "./node-pool.ts";
-export type { Cancellation, Receipt } from "./payer.ts";
-export { isPaymentConflict, isPaymentOpen, type OpenPayment } from "./payment-errors.ts";
-export type { CancelOrder, MergeOrder, PaymentOrder, Wait } from "./payment-order.ts";
-export type { PaymentStore } from "./payment-store.ts";
-export { generatePhrase, keyFromPhrase } from "./phrase.ts";
-export type { FinalityProof, TrustedBlock } from "./prove-finality.ts";
-export { RemoteError } from "./rpc-client.ts";
-export type { PreparedTransfer } from "./send-transfer.ts";
-export type { Signer, SigningRequest } from "./signer.ts";
-export { keysFromWallet } from "./wallet-keys.ts";
+export type { Cancellation, Receipt } from "./pay/payer.ts";
+export { isPaymentConflict, isPaymentOpen, type OpenPayment } from "./pay/payment-errors.ts";
+export type { CancelOrder, MergeOrder, PaymentOrder, Wait } from "./pay/payment-order.ts";
+export type { FinalityProof, TrustedBlock } from "./prove/prove-finality.ts";
+export { browserStore } from "./records/browser-store.ts";
+export type { PaymentStore } from "./records/payment-store.ts";

@@ -12,9 +12,6 @@ import {
 } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
-import { AddressList } from "./address-list.ts";
-import { rethrowAdvised, withAdvice } from "./advice.ts";
-import { anchoredBlocks, anchoredPayments, headMarkOf, type Origin } from "./anchored-position.ts";
 import {
   type Amount,
   checked,
@@ -25,11 +22,29 @@ import {
   UrlArgument,
   WAIT_FIELDS,
 } from "./arguments.ts";
-import { checkMark } from "./check-block.ts";
-import { type Access, checkedHeaders } from "./endpoint.ts";
-import { codeOf } from "./error-code.ts";
-import { type Funding, requestFunds } from "./faucet-client.ts";
-import type { FinalTransfer } from "./follow-transfer.ts";
+import { type Access, checkedHeaders } from "./client/endpoint.ts";
+import { codeOf } from "./client/error-code.ts";
+import { type Funding, requestFunds } from "./client/faucet-client.ts";
+import { type Budget, type Chain, isOperatingError, NodePool } from "./client/node-pool.ts";
+import { retryFor } from "./client/retry-busy.ts";
+import type { PreparedTransfer } from "./draft/send-transfer.ts";
+import { AddressList } from "./follow/address-list.ts";
+import {
+  anchoredBlocks,
+  anchoredPayments,
+  headMarkOf,
+  type Origin,
+} from "./follow/anchored-position.ts";
+import {
+  blocksFrom,
+  interruptible,
+  type PaymentsStart,
+  type Position,
+  paymentsFrom,
+  ROUNDS,
+  subscribe,
+} from "./follow/subscribe.ts";
+import type { PayingKey } from "./keys/signer.ts";
 import type { Methods } from "./methods.ts";
 import {
   AddressCursor,
@@ -41,8 +56,9 @@ import {
   refuseOtherNetwork,
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
-import { type Budget, type Chain, isOperatingError, NodePool } from "./node-pool.ts";
-import { type Cancellation, Payer, type Receipt } from "./payer.ts";
+import { rethrowAdvised, withAdvice } from "./pay/advice.ts";
+import type { FinalTransfer } from "./pay/follow-transfer.ts";
+import { type Cancellation, Payer, type Receipt } from "./pay/payer.ts";
 import {
   type CancelOrder,
   checkCancel,
@@ -55,29 +71,18 @@ import {
   type SignedInput,
   type Wait,
   withOptions,
-} from "./payment-order.ts";
-import { PaymentProver } from "./payment-prover.ts";
-import { type PaymentStore, StoreArgument } from "./payment-store.ts";
+} from "./pay/payment-order.ts";
+import { listPayments, refuseAmbiguous } from "./pay/report-payment.ts";
+import { checkMark } from "./prove/check-block.ts";
+import { PaymentProver } from "./prove/payment-prover.ts";
 import {
   type Anchor,
   anchorOfGenesis,
   type FinalityProof,
   proveFinality,
   type TrustedBlock,
-} from "./prove-finality.ts";
-import { listPayments, refuseAmbiguous } from "./report-payment.ts";
-import { retryFor } from "./retry-busy.ts";
-import type { PreparedTransfer } from "./send-transfer.ts";
-import type { PayingKey } from "./signer.ts";
-import {
-  blocksFrom,
-  interruptible,
-  type PaymentsStart,
-  type Position,
-  paymentsFrom,
-  ROUNDS,
-  subscribe,
-} from "./subscribe.ts";
+} from "./prove/prove-finality.ts";
+import { type PaymentStore, StoreArgument } from "./records/payment-store.ts";
 
 export interface ConnectOptions extends Access {
   /** The URL of the network's faucet, for fund(). It gets neither `headers` nor `fetch`. */

@@ -8,7 +8,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { KEY_HASH_BYTES } from "@timecoin/protocol/crypto/pure-keys";
-import { RemoteError } from "@timecoin/sdk/rpc-client";
+import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import { waitFor } from "../../../../tools/programs/wait-for.ts";
 import type { LocalNetwork, LocalNode } from "../local-network.ts";
 import { type Part, SpreadCoins } from "../spread-coins.ts";

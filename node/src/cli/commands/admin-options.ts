@@ -1,8 +1,8 @@
 // The options that select a node's admin API and its token.
 
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
-import { type AdminCall, type AdminTarget, callAdmin } from "@timecoin/sdk/admin-client";
-import { type RpcClient, resultOf } from "@timecoin/sdk/rpc-client";
+import { type AdminCall, type AdminTarget, callAdmin } from "@timecoin/sdk/client/admin-client";
+import { type RpcClient, resultOf } from "@timecoin/sdk/client/rpc-client";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { show } from "./command-tools.ts";

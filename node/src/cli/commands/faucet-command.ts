@@ -4,7 +4,7 @@ import { formatTime } from "@timecoin/protocol/codec/amount";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { FAUCET_PORT, FAUCET_RESPONSE_MS } from "@timecoin/runtime/daemon/faucet-settings";
-import { requestFunds } from "@timecoin/sdk/faucet-client";
+import { requestFunds } from "@timecoin/sdk/client/faucet-client";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { amountOf, plainEndpoint, show, urlOption } from "./command-tools.ts";

@@ -24,8 +24,8 @@ import {
 } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
-import { provenValidator } from "@timecoin/sdk/validator-key";
+import { CLOSED_ADMISSION } from "@timecoin/sdk/validators/rules";
+import { provenValidator } from "@timecoin/sdk/validators/validator-key";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import {

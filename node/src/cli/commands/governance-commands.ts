@@ -20,8 +20,8 @@ import {
 } from "@timecoin/protocol/types/rules";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
-import { getRules } from "@timecoin/sdk/get-rules";
+import { usualFeeLimit } from "@timecoin/sdk/draft/build-transfer";
+import { getRules } from "@timecoin/sdk/validators/get-rules";
 import {
   type ChangeView,
   CLOSED_ADMISSION,
@@ -30,9 +30,9 @@ import {
   isAdmissionClosed,
   NO_ADMISSION_KEY,
   type Rules,
-} from "@timecoin/sdk/rules";
-import { signedRequest } from "@timecoin/sdk/validator-key";
-import { askToApprove } from "@timecoin/sdk/validator-requests";
+} from "@timecoin/sdk/validators/rules";
+import { signedRequest } from "@timecoin/sdk/validators/validator-key";
+import { askToApprove } from "@timecoin/sdk/validators/validator-requests";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { admissionKeyIn } from "../genesis-source.ts";

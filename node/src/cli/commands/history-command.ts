@@ -4,7 +4,7 @@
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { AddressCursor, type Payment } from "@timecoin/sdk/node/payment-schema";
-import { listPayments, type PaymentPage } from "@timecoin/sdk/report-payment";
+import { listPayments, type PaymentPage } from "@timecoin/sdk/pay/report-payment";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { clientOf, isJson, oneOf, show } from "./command-tools.ts";

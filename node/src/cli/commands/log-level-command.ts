@@ -9,8 +9,8 @@ import {
   levelArgument,
   levelDurationOption,
 } from "@timecoin/runtime/level-options";
-import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
-import { RemoteError } from "@timecoin/sdk/rpc-client";
+import { type AdminCall, callAdmin } from "@timecoin/sdk/client/admin-client";
+import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import type { Command } from "commander";
 import { adminUrlOf, devnetPaths, type NodePlan } from "../../devnet/devnet-plan.ts";
 import type { CliIo } from "../cli-io.ts";

@@ -10,13 +10,21 @@ import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import { MEMBER_VOTES_RULES, type MemberChange } from "@timecoin/protocol/types/member-votes";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
-import { getRules } from "@timecoin/sdk/get-rules";
-import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { type MemberChangeView, memberChangeView, type Rules } from "@timecoin/sdk/rules";
-import { requireQuorumWithoutAll } from "@timecoin/sdk/validator-checks";
-import { signedRequest, type ValidatorKey } from "@timecoin/sdk/validator-key";
-import { askToVoteOnMember, askToWithdraw, signerOf } from "@timecoin/sdk/validator-requests";
-import { looksLikeWallet } from "@timecoin/sdk/wallet-file";
+import { ask, type RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { looksLikeWallet } from "@timecoin/sdk/keys/wallet-file";
+import { getRules } from "@timecoin/sdk/validators/get-rules";
+import {
+  type MemberChangeView,
+  memberChangeView,
+  type Rules,
+} from "@timecoin/sdk/validators/rules";
+import { requireQuorumWithoutAll } from "@timecoin/sdk/validators/validator-checks";
+import { signedRequest, type ValidatorKey } from "@timecoin/sdk/validators/validator-key";
+import {
+  askToVoteOnMember,
+  askToWithdraw,
+  signerOf,
+} from "@timecoin/sdk/validators/validator-requests";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import {

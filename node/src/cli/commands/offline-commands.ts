@@ -12,7 +12,7 @@ import { decodeText, plainHex } from "@timecoin/protocol/types/user-text";
 import { readUpTo } from "@timecoin/runtime/bounded-read";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
-import { saltOf } from "@timecoin/sdk/draft-attempt";
+import { saltOf } from "@timecoin/sdk/draft/draft-attempt";
 import {
   formatDraft,
   MAX_DRAFT_BYTES,
@@ -20,16 +20,16 @@ import {
   paymentIn,
   type Review,
   reviewDraft,
-} from "@timecoin/sdk/draft-file";
+} from "@timecoin/sdk/draft/draft-file";
 import {
   type DraftTerms,
   draftTransfer,
   type ProvenBody,
   proveBody,
   type Receiver,
-} from "@timecoin/sdk/draft-transfer";
-import { signWithKeys } from "@timecoin/sdk/signer";
-import { looksLikeWallet } from "@timecoin/sdk/wallet-file";
+} from "@timecoin/sdk/draft/draft-transfer";
+import { signWithKeys } from "@timecoin/sdk/keys/signer";
+import { looksLikeWallet } from "@timecoin/sdk/keys/wallet-file";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFor } from "../genesis-source.ts";

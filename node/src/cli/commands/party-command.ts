@@ -25,7 +25,7 @@ import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
-import { provenValidator } from "@timecoin/sdk/validator-key";
+import { provenValidator } from "@timecoin/sdk/validators/validator-key";
 import { type Command, Option } from "commander";
 import { stringify } from "yaml";
 import type { CliIo } from "../cli-io.ts";

@@ -7,23 +7,23 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import { secondsOption } from "@timecoin/runtime/duration-option";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
+import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import {
   type AttemptTerms,
   draftAttempt,
   draftCancellation,
   signAttempt,
-} from "@timecoin/sdk/draft-attempt";
+} from "@timecoin/sdk/draft/draft-attempt";
 import {
   type AsyncValidatorRequest,
   draftTransfer,
   type Spending,
-} from "@timecoin/sdk/draft-transfer";
+} from "@timecoin/sdk/draft/draft-transfer";
+import { type PreparedTransfer, transferOf } from "@timecoin/sdk/draft/send-transfer";
 import { fileStore } from "@timecoin/sdk/file-store";
-import { memoryJournal } from "@timecoin/sdk/make-payment";
-import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/payment-store";
-import { RemoteError } from "@timecoin/sdk/rpc-client";
-import { type PreparedTransfer, transferOf } from "@timecoin/sdk/send-transfer";
-import type { SignedPayment } from "@timecoin/sdk/signed-payment";
+import { memoryJournal } from "@timecoin/sdk/pay/make-payment";
+import type { SignedPayment } from "@timecoin/sdk/pay/signed-payment";
+import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/records/payment-store";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";

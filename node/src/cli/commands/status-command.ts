@@ -1,7 +1,7 @@
 // `time-cli status`: a short summary of a node and its chain, as the node reports it.
 
 import { printable } from "@timecoin/runtime/pure/print";
-import { ask } from "@timecoin/sdk/rpc-client";
+import { ask } from "@timecoin/sdk/client/rpc-client";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";

@@ -1,7 +1,7 @@
 // `time-cli trusted-block`: the node's newest block, in the form that --trust takes. It proves nothing.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { ask } from "@timecoin/sdk/rpc-client";
+import { ask } from "@timecoin/sdk/client/rpc-client";
 import { type Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";

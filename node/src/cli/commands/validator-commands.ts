@@ -12,16 +12,21 @@ import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { printable } from "@timecoin/runtime/pure/print";
-import { admissionKindOf, requireApprovals } from "@timecoin/sdk/admission";
-import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
+import { ask, type RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { admissionKindOf, requireApprovals } from "@timecoin/sdk/validators/admission";
+import { CLOSED_ADMISSION } from "@timecoin/sdk/validators/rules";
 import {
   requireKeyMaySign,
   requireQuorumWithout,
   toleratesSilentJoiner,
-} from "@timecoin/sdk/validator-checks";
-import { signedRequest } from "@timecoin/sdk/validator-key";
-import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/validator-requests";
+} from "@timecoin/sdk/validators/validator-checks";
+import { signedRequest } from "@timecoin/sdk/validators/validator-key";
+import {
+  askToExit,
+  askToRegister,
+  askToVote,
+  isKeyOf,
+} from "@timecoin/sdk/validators/validator-requests";
 import { type Command, Option } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";

@@ -6,8 +6,12 @@ import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
-import { anchorOfGenesis, proveFinality, type TrustedBlock } from "@timecoin/sdk/prove-finality";
-import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { ask, type RpcClient } from "@timecoin/sdk/client/rpc-client";
+import {
+  anchorOfGenesis,
+  proveFinality,
+  type TrustedBlock,
+} from "@timecoin/sdk/prove/prove-finality";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";

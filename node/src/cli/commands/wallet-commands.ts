@@ -6,8 +6,8 @@ import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/addres
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { generatePhrase, keysOfPhrase } from "@timecoin/sdk/phrase";
-import { formatWallet, MAX_ADDRESSES, newSeal } from "@timecoin/sdk/wallet-file";
+import { generatePhrase, keysOfPhrase } from "@timecoin/sdk/keys/phrase";
+import { formatWallet, MAX_ADDRESSES, newSeal } from "@timecoin/sdk/keys/wallet-file";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import {

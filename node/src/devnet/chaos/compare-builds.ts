@@ -13,7 +13,7 @@ import type { RunName } from "@timecoin/chaos/verdict/report";
 import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
-import { RemoteError } from "@timecoin/sdk/rpc-client";
+import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import { timedProgramOf } from "../timed-program.ts";
 import { buildArgument, pathArgument, programIn } from "./replay.ts";
 import { type DevnetRunOptions, makeParents, removeDevnet, runOnDevnet } from "./run-on-devnet.ts";

@@ -3,7 +3,7 @@
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
-import { MAX_COINS } from "@timecoin/sdk/build-transfer";
+import { MAX_COINS } from "@timecoin/sdk/draft/build-transfer";
 import * as z from "zod";
 import { amountParam, satoshiIn } from "../amount-param.ts";
 import { addressParam, amountFields, defineMethod, hash, type RpcMethod } from "../method.ts";

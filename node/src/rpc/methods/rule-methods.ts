@@ -19,7 +19,7 @@ import {
   memberChangeView,
   type Rules,
   RulesSchema,
-} from "@timecoin/sdk/rules";
+} from "@timecoin/sdk/validators/rules";
 import { defineMethod, noParams } from "../method.ts";
 import { currentParams, type NodeApi } from "../node-api.ts";
 

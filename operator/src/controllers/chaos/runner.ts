@@ -11,7 +11,7 @@ import {
   RunnerAnswer,
   type RunnerRequest,
 } from "@timecoin/chaos/plan/runner-protocol";
-import { boundedText } from "@timecoin/sdk/rpc-client";
+import { boundedText } from "@timecoin/sdk/client/rpc-client";
 import type { TimeCoinChaos } from "../../api/chaos.ts";
 import type { Manifest } from "../../api/manifest.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";

@@ -7,7 +7,7 @@ import { MAX_FAULT_MS } from "@timecoin/chaos/plan/fault-spec";
 import { latencyRules } from "@timecoin/chaos/plan/regions";
 import { LATENCY_PREFIX, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import { reasonOf } from "@timecoin/protocol/types/errors";
-import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
+import { type AdminCall, callAdmin } from "@timecoin/sdk/client/admin-client";
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import { intentHash } from "../../desired/intent-hash.ts";
 import { hasFaultInjection } from "../../desired/keys/chaos-secret.ts";

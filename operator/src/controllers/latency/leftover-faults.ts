@@ -5,7 +5,7 @@
 
 import { isOfExperiment, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import { reasonOf } from "@timecoin/protocol/types/errors";
-import { callAdmin } from "@timecoin/sdk/admin-client";
+import { callAdmin } from "@timecoin/sdk/client/admin-client";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { chaosSecretName } from "../../desired/names.ts";
 import { adminPortOf } from "../../desired/ports.ts";

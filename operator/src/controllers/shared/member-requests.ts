@@ -11,18 +11,18 @@ import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE, type MemberChange } from "@timecoin/protocol/types/member-votes";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
 import type { Tier } from "@timecoin/protocol/types/tiers";
-import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
-import type { AsyncValidatorRequest } from "@timecoin/sdk/draft-transfer";
-import { getRules } from "@timecoin/sdk/get-rules";
-import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { usualFeeLimit } from "@timecoin/sdk/draft/build-transfer";
+import type { AsyncValidatorRequest } from "@timecoin/sdk/draft/draft-transfer";
+import { prepareTransfer, refundAmount } from "@timecoin/sdk/draft/send-transfer";
+import { getRules } from "@timecoin/sdk/validators/get-rules";
 import {
   CLOSED_ADMISSION,
   changeView,
   isAdmissionClosed,
   memberChangeView,
-} from "@timecoin/sdk/rules";
-import { prepareTransfer, refundAmount } from "@timecoin/sdk/send-transfer";
-import { signedRequest, type ValidatorKey } from "@timecoin/sdk/validator-key";
+} from "@timecoin/sdk/validators/rules";
+import { signedRequest, type ValidatorKey } from "@timecoin/sdk/validators/validator-key";
 import {
   askToApprove,
   askToExit,
@@ -31,7 +31,7 @@ import {
   askToVoteOnMember,
   askToWithdraw,
   signerOf,
-} from "@timecoin/sdk/validator-requests";
+} from "@timecoin/sdk/validators/validator-requests";
 import pLimit from "p-limit";
 import { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";

@@ -3,8 +3,8 @@
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { generateKeyPair, keyHashOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { payoutsAt } from "@timecoin/protocol/ledger/rewards";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
-import { signerOf } from "@timecoin/sdk/validator-requests";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { signerOf } from "@timecoin/sdk/validators/validator-requests";
 import { expect, it } from "vitest";
 import { FakeChain } from "../../../test/fake-chain.ts";
 import { entryOf, seedsOf } from "../../../test/key-holder.ts";

@@ -4,7 +4,7 @@
  * watches twice as many. So a waiting payment is seen until 500 larger coins have come in, however many the
  * treasury has.
  */
-import { ask, boundedArray, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { ask, boundedArray, type RpcClient } from "@timecoin/sdk/client/rpc-client";
 import { z } from "zod";
 
 /** A transaction holds fewer inputs than this. So smaller coins could not pay what these cannot. */

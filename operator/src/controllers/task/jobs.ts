@@ -1,6 +1,6 @@
 /** Runs the pods of a task: starts and releases them, reads their results, and removes them. */
 
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import type { z } from "zod";
 import type { TimeCoinTask } from "../../api/task.ts";
 import { traitsOf } from "../../api/task-traits.ts";

@@ -3,7 +3,7 @@ import { parseTime } from "@timecoin/protocol/codec/amount";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
-import { changeOf } from "@timecoin/sdk/rules";
+import { changeOf } from "@timecoin/sdk/validators/rules";
 import type { RulesSpec } from "../../api/rules-spec.ts";
 
 /** The spec's parameters with amounts in satoshi, as a genesis file has them. */

@@ -1,5 +1,5 @@
 /** Reads the pods that run `timed backup`, and the one line of JSON that each leaves as its termination message. */
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { Backup, BackupFailed, ChainsFound, LastBlock, Pruned } from "@timecoin/sdk/node/backup";
 import { z } from "zod";
 import type { StoredBackup } from "../../api/backup-spec.ts";

@@ -7,7 +7,7 @@ import {
   typeInJson,
   whyOtherVersion,
 } from "@timecoin/protocol/types/stored-formats";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import type { LastBlock, TimeCoinNetwork } from "../../api/network.ts";
 import {
   LAST_STATE_KEY,

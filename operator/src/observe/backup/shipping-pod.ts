@@ -1,7 +1,7 @@
 /** Reads the shipping pod of a network, and asks it for its status. */
-import { fetchWith, parseJson } from "@timecoin/sdk/http";
+import { fetchWith, parseJson } from "@timecoin/sdk/client/http";
+import { probe } from "@timecoin/sdk/client/ops-client";
 import { ShippingStatus } from "@timecoin/sdk/node/backup";
-import { probe } from "@timecoin/sdk/ops-client";
 import { SHIPPING_PORT } from "../../desired/backup/shipping.ts";
 import { BUCKET_LABEL, DESTINATION_ANNOTATION } from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";

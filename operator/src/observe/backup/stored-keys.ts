@@ -2,7 +2,7 @@
 
 import { hash } from "node:crypto";
 import { KeysStored } from "@timecoin/runtime/daemon/stored-keys";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import {
   type KeysUpload,

@@ -3,7 +3,7 @@
 import { checkGenesisPlan } from "@timecoin/protocol/genesis";
 import { type StateSummary, StateSummarySchema } from "@timecoin/protocol/genesis/inherited-state";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { z } from "zod";
 import { type CopyOf, inheritsState } from "../../api/copy-spec.ts";
 import type { LastClaims } from "../../desired/backup/last-state.ts";

@@ -4,8 +4,12 @@
  * is already trusted, or from the genesis, and only within the trust period. So a member cannot forge its result.
  */
 import { type Genesis, parseGenesisFor } from "@timecoin/protocol/genesis";
-import { anchorOfGenesis, proveFinality, type TrustedBlock } from "@timecoin/sdk/prove-finality";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
+import {
+  anchorOfGenesis,
+  proveFinality,
+  type TrustedBlock,
+} from "@timecoin/sdk/prove/prove-finality";
 import type { Clock } from "../../kube/clock.ts";
 import { resultOrNothing } from "../membership/validator-list.ts";
 

@@ -1,5 +1,5 @@
 import { listDigest } from "@timecoin/protocol/crypto/members-digest";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
 import { type Clock, systemClock } from "../../kube/clock.ts";

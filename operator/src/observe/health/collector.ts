@@ -6,7 +6,7 @@
  * is renewed. Bound: the members of the tracked networks.
  */
 import { Agent } from "node:http";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
 import pLimit from "p-limit";
 import { type Clock, sleep } from "../../kube/clock.ts";
 import { type FinalityFacts, SIGNING_WINDOW } from "../../plan/facts.ts";

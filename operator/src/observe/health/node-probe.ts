@@ -6,10 +6,10 @@
 import type { Agent } from "node:http";
 import { FIRST_START_PATH } from "@timecoin/runtime/daemon/first-start";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
-import { fetchWith, parseJson } from "@timecoin/sdk/http";
+import { fetchWith, parseJson } from "@timecoin/sdk/client/http";
+import { probe } from "@timecoin/sdk/client/ops-client";
+import { boundedArray, createRpcClient, type RpcClient } from "@timecoin/sdk/client/rpc-client";
 import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
-import { probe } from "@timecoin/sdk/ops-client";
-import { boundedArray, createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
 import type {
   FinalityFacts,

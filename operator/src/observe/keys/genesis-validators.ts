@@ -2,7 +2,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Genesis, GenesisFile } from "@timecoin/protocol/genesis";
-import { provenValidator, type ValidatorKey } from "@timecoin/sdk/validator-key";
+import { provenValidator, type ValidatorKey } from "@timecoin/sdk/validators/validator-key";
 import { type Member, withNextKey } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../../plan/facts.ts";
 import type { ObserveOptions } from "../observation.ts";

@@ -1,7 +1,7 @@
 /** A validator's keys behind the signing port, whether its Secret or Vault has the validator key. */
 
-import type { ValidatorKey } from "@timecoin/sdk/validator-key";
-import { signerOf } from "@timecoin/sdk/validator-requests";
+import type { ValidatorKey } from "@timecoin/sdk/validators/validator-key";
+import { signerOf } from "@timecoin/sdk/validators/validator-requests";
 import type { Member } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import type { Facts } from "../../plan/facts.ts";

@@ -8,9 +8,9 @@ import { listDigest, type MemberTimes } from "@timecoin/protocol/crypto/members-
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_MEMBERS } from "@timecoin/protocol/types/limits";
-import { getRules } from "@timecoin/sdk/get-rules";
-import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
-import type { Rules } from "@timecoin/sdk/rules";
+import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { getRules } from "@timecoin/sdk/validators/get-rules";
+import type { Rules } from "@timecoin/sdk/validators/rules";
 import { z } from "zod";
 import { SIGNING_WINDOW } from "../../plan/facts.ts";
 import { toleratedFaults } from "../../plan/health/quorum.ts";

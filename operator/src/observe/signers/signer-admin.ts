@@ -13,7 +13,7 @@ import {
   type SignerResult,
   type SignerValue,
 } from "@timecoin/runtime/signer/signer-protocol";
-import { keyInSigner, type ValidatorKey } from "@timecoin/sdk/validator-key";
+import { keyInSigner, type ValidatorKey } from "@timecoin/sdk/validators/validator-key";
 import type { KubeObject } from "../../api/manifest.ts";
 import { NODE_KEY_FILE } from "../../desired/keys/keys-secret.ts";
 import { signerAdminName, signerName } from "../../desired/names.ts";

@@ -4,7 +4,7 @@
  * activationHeight, which no old manifest has.
  */
 
-import { type ChangeView, NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
+import { type ChangeView, NO_ADMISSION_KEY } from "@timecoin/sdk/validators/rules";
 import { MAX_RULES_HISTORY, type RulesStatus } from "../../api/rules-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { Facts } from "../facts.ts";

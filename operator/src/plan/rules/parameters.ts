@@ -2,7 +2,7 @@
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { ADMISSION_BY_VOTE, isAdmissionByVote } from "@timecoin/protocol/types/member-votes";
 import { PARAMETER_NAMES, type ParameterName } from "@timecoin/protocol/types/rules";
-import { type ChangeView, changeView, NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
+import { type ChangeView, changeView, NO_ADMISSION_KEY } from "@timecoin/sdk/validators/rules";
 import { type NextStep, nextStep } from "../../api/next-steps.ts";
 import type { RulesSpec, RulesStatus, ShownParameters } from "../../api/rules-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";

@@ -14,7 +14,7 @@ import {
   changeView,
   NO_ADMISSION_KEY,
   type Rules,
-} from "@timecoin/sdk/rules";
+} from "@timecoin/sdk/validators/rules";
 import type { ConditionState } from "../../api/condition.ts";
 import type { RulesSpec, RulesStatus } from "../../api/rules-spec.ts";
 import { counted } from "../../api/wording.ts";

@@ -1,7 +1,7 @@
 /** The condition MembershipAtRisk. It is a warning: no other condition depends on it. */
 
 import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
-import { isAdmissionClosed } from "@timecoin/sdk/rules";
+import { isAdmissionClosed } from "@timecoin/sdk/validators/rules";
 import type { ConditionState } from "../../api/condition.ts";
 import type { RulesStatus } from "../../api/rules-spec.ts";
 import { named } from "../../api/wording.ts";

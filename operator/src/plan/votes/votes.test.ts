@@ -3,7 +3,7 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { publicKeyOf as keyOfSeed, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { MAX_MEMBER_APPROVALS } from "@timecoin/protocol/types/limits";
-import type { MemberProposalView, Rules } from "@timecoin/sdk/rules";
+import type { MemberProposalView, Rules } from "@timecoin/sdk/validators/rules";
 import { describe, expect, it } from "vitest";
 import { assessed, CHAIN, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
 import type { VotesSpec } from "../../api/votes-spec.ts";

@@ -1,7 +1,7 @@
 /** Runs a command of `timed backup` in a temporary pod, so that the user needs no access to the bucket. */
 import { randomBytes } from "node:crypto";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { BackupList, remarksOn, shownStateOf } from "@timecoin/sdk/node/backup";
 import type { z } from "zod";
 import type { BucketSpec } from "../../api/backup-spec.ts";

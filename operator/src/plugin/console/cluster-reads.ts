@@ -5,7 +5,7 @@
 import { connect } from "node:net";
 import { DialAgent, failureOf } from "@timecoin/console/server/dial-agent";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { KINDS } from "../../kube/kinds.ts";
 import { collectionPath, objectPath } from "../../kube/paths.ts";
 import type { KubeObject } from "../../kube/types.ts";

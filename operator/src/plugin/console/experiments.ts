@@ -6,7 +6,7 @@ import type { Timeline } from "@timecoin/chaos/verdict/report";
 import type { Experiment, Tone } from "@timecoin/console/api";
 import { DialAgent } from "@timecoin/console/server/dial-agent";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { parseChaos, type TimeCoinChaos } from "../../api/chaos.ts";
 import { RUNNER_LABEL } from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";

@@ -9,8 +9,8 @@ import { nodeIdIn, type PartyEntry } from "@timecoin/protocol/consortium/party-e
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { partyEntry, seedOf } from "@timecoin/protocol/test/parties";
 import { ADMISSION_BY_VOTE, type MemberChange } from "@timecoin/protocol/types/member-votes";
-import type { ValidatorRequest } from "@timecoin/sdk/send-transfer";
-import { askToApprove, askToVoteOnMember } from "@timecoin/sdk/validator-requests";
+import type { ValidatorRequest } from "@timecoin/sdk/draft/send-transfer";
+import { askToApprove, askToVoteOnMember } from "@timecoin/sdk/validators/validator-requests";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { Founder } from "../../../test/founder.ts";

@@ -8,7 +8,7 @@ import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { parseGenesisFor } from "@timecoin/protocol/genesis";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
 import type { KeysFetched } from "@timecoin/runtime/daemon/stored-keys";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { z } from "zod";
 import { nodeIdIn } from "../../api/consortium-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";

@@ -1,7 +1,7 @@
 // A run as a comparison sees it: a part of its report.json, which may be of any release. Pure.
 
 import { fail, faultsOf, ok, type Result } from "@timecoin/protocol/types/errors";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import * as z from "zod";
 import { Tested } from "../plan/tested.ts";
 import { Period } from "../verdict/period.ts";

@@ -12,7 +12,7 @@ import { BURNED_PART } from "@timecoin/protocol/ledger/block-members";
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { bondOfTier, tierOfBond } from "@timecoin/protocol/types/tiers";
-import { askAll, callBatch, listOf, MAX_BATCH, rpcCall } from "@timecoin/sdk/rpc-client";
+import { askAll, callBatch, listOf, MAX_BATCH, rpcCall } from "@timecoin/sdk/client/rpc-client";
 import * as z from "zod";
 import type { Member } from "../plan/member.ts";
 import type {

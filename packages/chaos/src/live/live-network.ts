@@ -3,9 +3,9 @@
 
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { quantile } from "@timecoin/runtime/pure/quantile";
+import { readStatus } from "@timecoin/sdk/client/ops-client";
+import { askAll, rpcCall } from "@timecoin/sdk/client/rpc-client";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
-import { readStatus } from "@timecoin/sdk/ops-client";
-import { askAll, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import { allOf } from "../all-of.ts";
 import type {

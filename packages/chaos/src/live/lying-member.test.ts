@@ -1,7 +1,7 @@
 // A member's answer must not exhaust the memory of whoever asks.
 
 import { sampleGenesis } from "@timecoin/protocol/test/ledger-fixtures";
-import { askAll } from "@timecoin/sdk/rpc-client";
+import { askAll } from "@timecoin/sdk/client/rpc-client";
 import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { afterEach, expect, it, vi } from "vitest";
 import * as z from "zod";

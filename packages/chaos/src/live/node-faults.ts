@@ -2,8 +2,8 @@
 
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { Reloading, readCompleteText } from "@timecoin/runtime/reloading";
-import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
-import { listOf } from "@timecoin/sdk/rpc-client";
+import { type AdminCall, callAdmin } from "@timecoin/sdk/client/admin-client";
+import { listOf } from "@timecoin/sdk/client/rpc-client";
 import * as z from "zod";
 import { DiskState, EnteredRounds, type Fault as NodeFault } from "../plan/fault-spec.ts";
 import type { Member } from "../plan/member.ts";

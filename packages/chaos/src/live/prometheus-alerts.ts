@@ -2,7 +2,7 @@
 // is bounded, follows no redirect, and no error repeats a response that is not Prometheus's.
 
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
-import { parseJson, send } from "@timecoin/sdk/http";
+import { parseJson, send } from "@timecoin/sdk/client/http";
 import * as z from "zod";
 import type { ActiveAlert, AlertRule, AlertSource } from "../alert-watch.ts";
 import {

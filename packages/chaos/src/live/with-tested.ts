@@ -3,7 +3,7 @@
 
 import { availableParallelism, cpus, totalmem } from "node:os";
 import type { Genesis } from "@timecoin/protocol/genesis";
-import { readStatus } from "@timecoin/sdk/ops-client";
+import { readStatus } from "@timecoin/sdk/client/ops-client";
 import type { Member } from "../plan/member.ts";
 import { type Build, flatSettings, type Machine, type Setup, type Tested } from "../plan/tested.ts";
 import type { Observations } from "../verdict/observations.ts";

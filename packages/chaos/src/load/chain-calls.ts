@@ -5,7 +5,7 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { nameOf, type Target } from "@timecoin/sdk/endpoint";
+import { nameOf, type Target } from "@timecoin/sdk/client/endpoint";
 import {
   ask,
   askAll,
@@ -14,7 +14,7 @@ import {
   RemoteError,
   type RpcCall,
   rpcCall,
-} from "@timecoin/sdk/rpc-client";
+} from "@timecoin/sdk/client/rpc-client";
 import * as z from "zod";
 import type { FeeRules } from "./accounts.ts";
 import type { Coin } from "./signed-payment.ts";

@@ -6,7 +6,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Transaction } from "@timecoin/protocol/types/chain";
-import type { Target } from "@timecoin/sdk/endpoint";
+import type { Target } from "@timecoin/sdk/client/endpoint";
 import { allOf } from "../all-of.ts";
 import type { Accounts, OwnedCoin } from "./accounts.ts";
 import { awaitFinal, submit } from "./chain-calls.ts";

@@ -3,7 +3,7 @@
 import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import type { Target } from "@timecoin/sdk/endpoint";
+import type { Target } from "@timecoin/sdk/client/endpoint";
 import type { RunClock } from "../chaos-network.ts";
 import type { Load } from "../plan/experiment.ts";
 import { Accounts } from "./accounts.ts";

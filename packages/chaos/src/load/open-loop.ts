@@ -3,8 +3,8 @@
 // because a member that dies loses the payments that only it had. A coin is spent again once its last payment is final,
 // so no payment depends on one that only another member holds. A busy member names the time to retry.
 
-import { busyDelayMs } from "@timecoin/sdk/retry-busy";
-import { MAX_BATCH } from "@timecoin/sdk/rpc-client";
+import { busyDelayMs } from "@timecoin/sdk/client/retry-busy";
+import { MAX_BATCH } from "@timecoin/sdk/client/rpc-client";
 import type { RunClock } from "../chaos-network.ts";
 import type { Load } from "../plan/experiment.ts";
 import type { LoadFacts, Payment, PaymentKind } from "../verdict/observations.ts";

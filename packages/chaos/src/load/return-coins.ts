@@ -4,8 +4,8 @@
 import { minimumFee } from "@timecoin/protocol/ledger/params";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { nameOf, type Target } from "@timecoin/sdk/endpoint";
-import { askAll, callBatch, rpcCall } from "@timecoin/sdk/rpc-client";
+import { nameOf, type Target } from "@timecoin/sdk/client/endpoint";
+import { askAll, callBatch, rpcCall } from "@timecoin/sdk/client/rpc-client";
 import * as z from "zod";
 import type { RunClock } from "../chaos-network.ts";
 import type { Accounts, OwnedCoin } from "./accounts.ts";

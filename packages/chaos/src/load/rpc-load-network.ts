@@ -1,9 +1,15 @@
 // LoadNetwork over the members' JSON-RPC, with keep-alive connections.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { Target } from "@timecoin/sdk/endpoint";
-import { RetryAfterMs } from "@timecoin/sdk/retry-busy";
-import { ADMISSION_WAIT_MS, askAll, callBatch, listOf, rpcCall } from "@timecoin/sdk/rpc-client";
+import type { Target } from "@timecoin/sdk/client/endpoint";
+import { RetryAfterMs } from "@timecoin/sdk/client/retry-busy";
+import {
+  ADMISSION_WAIT_MS,
+  askAll,
+  callBatch,
+  listOf,
+  rpcCall,
+} from "@timecoin/sdk/client/rpc-client";
 import * as z from "zod";
 import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
 

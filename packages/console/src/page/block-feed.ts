@@ -1,7 +1,7 @@
 // Keeps RecentBlocks up to date by a subscription, for as long as a network is open.
 
 import type { EventOf } from "@timecoin/sdk";
-import { pause } from "@timecoin/sdk/pause";
+import { pause } from "@timecoin/sdk/client/pause";
 import type { Chain } from "./chain.ts";
 import { type Failure, failureOf, type Load } from "./load.ts";
 import { KEPT_BLOCKS, RecentBlocks } from "./recent-blocks.ts";

@@ -1,7 +1,7 @@
 // Loads data for a view, and again after a while. After a failure it keeps the last data, and tries again by itself. A
 // hidden tab asks nothing.
 
-import { pause } from "@timecoin/sdk/pause";
+import { pause } from "@timecoin/sdk/client/pause";
 import { useEffect, useState } from "preact/hooks";
 import { type Path, urlOf } from "./location.ts";
 

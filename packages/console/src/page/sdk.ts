@@ -4,4 +4,4 @@ import "./without-eval.ts";
 
 export { toHex } from "@timecoin/protocol/codec/hex";
 export { connect } from "@timecoin/sdk";
-export { lightBlockAt } from "@timecoin/sdk/follow-chain";
+export { lightBlockAt } from "@timecoin/sdk/prove/follow-chain";

@@ -4,7 +4,7 @@
 import { Agent } from "node:http";
 import type { Duplex } from "node:stream";
 import { reasonOf } from "@timecoin/protocol/types/errors";
-import { fetchWith, type HttpOptions, type HttpResponse, send } from "@timecoin/sdk/http";
+import { fetchWith, type HttpOptions, type HttpResponse, send } from "@timecoin/sdk/client/http";
 
 const MAX_STREAMS = 6;
 /** Every node accepts this Host. */

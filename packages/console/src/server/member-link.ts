@@ -1,7 +1,7 @@
 // The console's connections to one member, and its last response to /status.
 
 import type { Duplex } from "node:stream";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { DialAgent, failureOf, TOO_SLOW } from "./dial-agent.ts";
 import type { Probe } from "./live-view.ts";

@@ -3,9 +3,9 @@
 import type { Duplex } from "node:stream";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { metricSamples } from "@timecoin/runtime/pure/prometheus-text";
-import { parseJson } from "@timecoin/sdk/http";
-import { pause } from "@timecoin/sdk/pause";
-import { listOf, requestOf } from "@timecoin/sdk/rpc-client";
+import { parseJson } from "@timecoin/sdk/client/http";
+import { pause } from "@timecoin/sdk/client/pause";
+import { listOf, requestOf } from "@timecoin/sdk/client/rpc-client";
 import pLimit from "p-limit";
 import * as z from "zod";
 import type { FinalityCounters, Link, LinkMatrix, NetworkFacts, NetworkView } from "../api.ts";

@@ -4,7 +4,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
-import { boundedText, parseJson } from "@timecoin/sdk/http";
+import { boundedText, parseJson } from "@timecoin/sdk/client/http";
 import * as z from "zod";
 import { failureOf } from "./dial-agent.ts";
 import type { NetworkWatch } from "./network-watch.ts";

@@ -1,7 +1,7 @@
 /** Retries the faucet's requests, and turns their failures into its status. */
 
 import { reasonOf } from "@timecoin/protocol/types/errors";
-import { isOperatingError } from "@timecoin/sdk/node-pool";
+import { isOperatingError } from "@timecoin/sdk/client/node-pool";
 import type { FaucetStatus } from "../../../api/faucet-spec.ts";
 import type { TimeCoinNetwork } from "../../../api/network.ts";
 import { KubeError } from "../../../kube/errors.ts";

@@ -3,7 +3,7 @@
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
-import { parseJson } from "@timecoin/sdk/http";
+import { parseJson } from "@timecoin/sdk/client/http";
 import type { BuildContext } from "../../../desired/context.ts";
 import { FAUCET_KEY_FILE, faucetSecret } from "../../../desired/faucet/faucet.ts";
 import { NETWORK_LABEL, REFILL_ANNOTATION } from "../../../desired/labels.ts";

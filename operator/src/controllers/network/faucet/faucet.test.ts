@@ -3,7 +3,7 @@
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { readSection } from "@timecoin/protocol/test/manual";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import { prepareSpending } from "@timecoin/sdk/send-transfer";
+import { prepareSpending } from "@timecoin/sdk/draft/send-transfer";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse } from "yaml";
 import { NAMESPACE } from "../../../../test/kube-harness.ts";

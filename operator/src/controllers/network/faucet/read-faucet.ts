@@ -1,8 +1,8 @@
 /** Reads the faucet's objects, and at intervals its key and its coins. */
 
-import { isNotShown } from "@timecoin/sdk/error-code";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
-import { ask } from "@timecoin/sdk/rpc-client";
+import { isNotShown } from "@timecoin/sdk/client/error-code";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { ask } from "@timecoin/sdk/client/rpc-client";
 import { z } from "zod";
 import type { KubeObject } from "../../../api/manifest.ts";
 import type { TimeCoinNetwork } from "../../../api/network.ts";

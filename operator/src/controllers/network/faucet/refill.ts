@@ -7,11 +7,11 @@
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { satoshiOf } from "@timecoin/sdk/arguments";
-import { coinLadder } from "@timecoin/sdk/coin-ladder";
-import { isUnclear } from "@timecoin/sdk/error-code";
-import { listCoins } from "@timecoin/sdk/list-coins";
-import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { type PreparedTransfer, prepareSpending } from "@timecoin/sdk/send-transfer";
+import { isUnclear } from "@timecoin/sdk/client/error-code";
+import { RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { coinLadder } from "@timecoin/sdk/draft/coin-ladder";
+import { listCoins } from "@timecoin/sdk/draft/list-coins";
+import { type PreparedTransfer, prepareSpending } from "@timecoin/sdk/draft/send-transfer";
 import type { BuildContext } from "../../../desired/context.ts";
 import { REFILL_ANNOTATION } from "../../../desired/labels.ts";
 import { faucetKeyName } from "../../../desired/names.ts";

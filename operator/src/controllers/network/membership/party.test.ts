@@ -3,7 +3,7 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import { lightBlockAt } from "@timecoin/sdk/follow-chain";
+import { lightBlockAt } from "@timecoin/sdk/prove/follow-chain";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
   approveAs,

@@ -1,6 +1,6 @@
 /** Sends the approval of spec.rules that the plan has chosen. The treasury pays. */
 
-import { changeView } from "@timecoin/sdk/rules";
+import { changeView } from "@timecoin/sdk/validators/rules";
 import { changeOfSpec } from "../../../desired/rules/rule-change.ts";
 import { signingKeysOf } from "../../../observe/keys/signing-keys.ts";
 import { differencesOf, differenceText } from "../../../plan/rules/parameters.ts";

@@ -1,6 +1,6 @@
 /** Whether the other members have the blocks that a Restore would take from its member. */
 
-import { ask } from "@timecoin/sdk/rpc-client";
+import { ask } from "@timecoin/sdk/client/rpc-client";
 import { z } from "zod";
 import type { TaskSpec } from "../../../api/task.ts";
 import { discardAdvice, discardsOldBlocks } from "../../../desired/storage/retention.ts";

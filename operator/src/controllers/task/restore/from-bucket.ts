@@ -3,7 +3,7 @@
  * Then the pods of all members of the plan run at once.
  */
 
-import { ask } from "@timecoin/sdk/rpc-client";
+import { ask } from "@timecoin/sdk/client/rpc-client";
 import { z } from "zod";
 import type { BucketSpec, StoredBackup } from "../../../api/backup-spec.ts";
 import type { Manifest } from "../../../api/manifest.ts";

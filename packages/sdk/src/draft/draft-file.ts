@@ -1,0 +1,190 @@
+// The file that takes a payment to a machine without a node (docs/reference/wallet-files.md), and what that machine
+// can verify. The file's author is not trusted: a transaction names its coins without their values, so an understated
+// value would hide a fee. The file states neither fee nor change; the signer works them out. Pure.
+
+import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { outPointText } from "@timecoin/protocol/codec/out-point";
+import { decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address";
+import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { TX_VERSION } from "@timecoin/protocol/ledger/params";
+import type { Satoshi, TransactionBody, TxOutput } from "@timecoin/protocol/types/chain";
+import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
+import { MAX_TX_BYTES, MAX_TX_INPUTS } from "@timecoin/protocol/types/limits";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
+import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
+import * as z from "zod";
+import { parseJson } from "../client/http-request.ts";
+import { boundedArray } from "../client/rpc-client.ts";
+import { MAX_COINS, usualFeeLimit } from "./build-transfer.ts";
+import type { Draft, DraftInput, ProvenBody, Receiver } from "./draft-transfer.ts";
+
+/** Each coin may come from another transaction of the largest size. */
+export const MAX_DRAFT_BYTES = 2 * MAX_TX_BYTES * (MAX_TX_INPUTS + 8);
+
+const transactionHex = z.string().max(2 * MAX_TX_BYTES);
+
+const DraftSchema = z.strictObject({
+  type: z.literal(STORED_FORMATS.draft),
+  genesisHash: z.string(),
+  network: z.enum(["testnet", "mainnet"]),
+  transaction: transactionHex,
+  coins: boundedArray(
+    z.strictObject({ address: z.string(), amount: z.string(), height: z.int().min(0) }),
+    MAX_COINS,
+  ),
+  proofs: boundedArray(transactionHex, MAX_COINS),
+});
+
+export function formatDraft({ genesisHash, network, body, inputs }: ProvenBody): string {
+  const file: z.input<typeof DraftSchema> = {
+    type: STORED_FORMATS.draft,
+    genesisHash: toHex(genesisHash),
+    network,
+    transaction: toHex(encodeTransaction({ body, witnesses: [] })),
+    coins: inputs.map(({ address, value, height = 0 }) => ({
+      address,
+      amount: formatTime(value),
+      height,
+    })),
+    proofs: [...new Set(inputs.flatMap(({ maker }) => maker ?? []))],
+  };
+  return `${JSON.stringify(file, undefined, 2)}\n`;
+}
+
+const invalid = (reason: string): CodedError => new CodedError("DRAFT_INVALID", reason);
+
+const bodyIn = (hex: string): TransactionBody => decodeTransaction(fromHex(hex)).body;
+
+/**
+ * The body of a transaction that only pays.
+ * @throws CodedError DRAFT_INVALID or CODEC_MALFORMED
+ */
+export function paymentIn(hex: string): TransactionBody {
+  const body = bodyIn(hex);
+  const { version, inputs, outputs, payload } = body;
+  if (version !== TX_VERSION || payload.length > 0)
+    throw invalid("the transaction is not a plain payment");
+  if (inputs.length === 0 || outputs.length === 0)
+    throw invalid("the transaction lacks inputs or outputs");
+  if (new Set(inputs.map(outPointText)).size < inputs.length)
+    throw invalid("the transaction spends a coin twice");
+  return body;
+}
+
+function draftIn(json: unknown): ProvenBody {
+  if (json === undefined) throw invalid("it is not JSON; time-cli draft-payment writes drafts");
+  const otherVersion = whyOtherVersion(STORED_FORMATS.draft, (json as { type?: unknown })?.type);
+  if (otherVersion !== undefined) throw invalid(otherVersion);
+  const parsed = DraftSchema.safeParse(json);
+  if (!parsed.success) throw invalid(faultsOf(parsed.error));
+  const { network, coins, proofs } = parsed.data;
+  const body = paymentIn(parsed.data.transaction);
+  const makers = new Map(proofs.map((hex) => [toHex(txidOf(bodyIn(hex))), hex]));
+  const inputs = body.inputs.map((outPoint, at): DraftInput => {
+    const coin = coins[at];
+    if (coin === undefined || coins.length > body.inputs.length)
+      throw invalid(`it lists ${coins.length} coins for ${body.inputs.length} inputs`);
+    const { address, amount, height } = coin;
+    orThrow(decodeAddress(address, network), `the address of coin ${at} `);
+    const value = orThrow(parseTime(amount), `the amount of coin ${at} `);
+    return { outPoint, address, value, height, maker: makers.get(toHex(outPoint.txid)) };
+  });
+  return { genesisHash: fromHex(parsed.data.genesisHash, 32), network, body, inputs };
+}
+
+/**
+ * Checks the form only. `path` is used in messages.
+ * @throws CodedError DRAFT_INVALID
+ */
+export function parseDraft(text: string, path: string): ProvenBody {
+  try {
+    return draftIn(parseJson(plainJson(text)));
+  } catch (cause) {
+    if (!(cause instanceof CodedError)) throw cause;
+    throw new CodedError("DRAFT_INVALID", `${path}: ${cause.message}`, { cause });
+  }
+}
+
+/** @throws CodedError DRAFT_INVALID if the proof contradicts the coin. */
+function isProven(coin: DraftInput, draft: ProvenBody, genesis: Genesis | undefined): boolean {
+  const { outPoint, value, height = 0, maker } = coin;
+  const address = orThrow(decodeAddress(coin.address, draft.network));
+  if (equalBytes(outPoint.txid, payoutIdOf({ height, value, address }))) return true;
+  let real: TxOutput | undefined;
+  if (maker !== undefined) {
+    const body = bodyIn(maker);
+    if (equalBytes(txidOf(body), outPoint.txid)) real = body.outputs[outPoint.index];
+  } else if (genesis !== undefined && equalBytes(outPoint.txid, draft.genesisHash)) {
+    const allocation = genesis.allocations[outPoint.index];
+    real = allocation && { address: allocation.address, value: allocation.amount };
+  } else return false;
+  if (real?.value === value && equalBytes(real.address, address)) return true;
+  throw invalid(`coin ${outPointText(outPoint)} has another value or owner than the draft states`);
+}
+
+export interface ReviewTerms {
+  /** The signer's addresses. What goes to them is change. */
+  readonly own: readonly string[];
+  /** Pins the network, and proves genesis coins. */
+  readonly genesis: Genesis | undefined;
+  readonly maxFee: Satoshi | undefined;
+  /** Accept the stated value of a coin that has no proof. */
+  readonly isTrusted: boolean;
+}
+
+export interface Review {
+  /** For signDraft. */
+  readonly draft: Draft;
+  readonly receivers: readonly Receiver[];
+  readonly change: readonly Receiver[];
+  /** The number of coins whose values are taken on trust. */
+  readonly unproven: number;
+}
+
+const sumOf = (all: readonly { readonly value: Satoshi }[]): Satoshi =>
+  all.reduce((sum, { value }) => sum + value, 0n);
+
+function requireChain({ genesisHash, network }: ProvenBody, genesis: Genesis): void {
+  const isSame = equalBytes(genesisHashOf(genesis), genesisHash);
+  if (isSame && addressNetworkOf(genesis.profile) === network) return;
+  const reason = `the draft is for a ${network} with genesis ${toHex(genesisHash)}, not for ${genesis.chainId}`;
+  throw new CodedError("CLI_CHAIN_MISMATCH", reason);
+}
+
+/** @throws CodedError DRAFT_INVALID, DRAFT_UNPROVEN, KEY_NOT_OWNER, FEE_TOO_HIGH or CLI_CHAIN_MISMATCH */
+export function reviewDraft(draft: ProvenBody, terms: ReviewTerms): Review {
+  const { body, inputs, network } = draft;
+  const own = new Set(terms.own);
+  if (terms.genesis !== undefined) requireChain(draft, terms.genesis);
+  const foreign = inputs.find(({ address }) => !own.has(address));
+  if (foreign !== undefined)
+    throw new CodedError("KEY_NOT_OWNER", `none of the keys owns the coins of ${foreign.address}`);
+  const unproven = inputs.filter((coin) => !isProven(coin, draft, terms.genesis));
+  if (unproven[0] !== undefined && !terms.isTrusted) {
+    const { outPoint } = unproven[0];
+    const kind = equalBytes(outPoint.txid, draft.genesisHash) ? "genesis coin" : "coin";
+    const reason = `nothing proves the value of ${kind} ${outPointText(outPoint)}`;
+    throw new CodedError("DRAFT_UNPROVEN", reason);
+  }
+  const fee = sumOf(inputs) - sumOf(body.outputs);
+  if (fee < 0n) throw invalid("the transaction pays more than its coins hold");
+  const outputs = body.outputs.map(({ address, value }) => ({
+    to: encodeAddress(address, network),
+    amount: value,
+  }));
+  const receivers = outputs.filter(({ to }) => !own.has(to));
+  const paid = receivers.length === 0 ? outputs : receivers;
+  const amount = paid.reduce((sum, one) => sum + one.amount, 0n);
+  const limit = terms.maxFee ?? usualFeeLimit({ amount, leastFee: 0n });
+  if (fee > limit) {
+    const reason = `the fee is ${formatTime(fee)} TIME for a payment of ${formatTime(amount)} TIME, above the limit of ${formatTime(limit)}`;
+    throw new CodedError("FEE_TOO_HIGH", reason);
+  }
+  const change = outputs.filter(({ to }) => own.has(to));
+  const signable = { ...draft, fee, change: 0n, locked: 0n };
+  return { draft: signable, receivers, change, unproven: unproven.length };
+}

@@ -1,0 +1,117 @@
+// Verifies the chain from a trusted block to a later one, without trusting the node. If too many validators changed in
+// between, it bisects. An earlier block is proven by following parent hashes from the trusted one.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeBlock } from "@timecoin/protocol/codec/chain";
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import { decodeLightBlock } from "@timecoin/protocol/codec/light-block";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import {
+  judgeLightBlock,
+  type LightRules,
+  type TrustedHeader,
+} from "@timecoin/protocol/ledger/light-client";
+import type { Block, BlockHeader, Height, LightBlock } from "@timecoin/protocol/types/chain";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import { ask, RemoteError, type RpcClient } from "../client/rpc-client.ts";
+
+const Encoded = z.object({ hex: z.string() });
+
+/**
+ * Decodes hex from an untrusted node.
+ * @throws CodedError RPC_BAD_ANSWER
+ */
+export function decodeShown<T>(
+  { url }: RpcClient,
+  hex: string,
+  decode: (bytes: Uint8Array) => T,
+): T {
+  try {
+    return decode(fromHex(hex));
+  } catch (cause) {
+    if (!(cause instanceof CodedError)) throw cause;
+    throw new CodedError("RPC_BAD_ANSWER", `${url}: ${cause.message}`, { cause });
+  }
+}
+
+/** The light block of `height` as the node shows it; nothing of it is proven yet. */
+export async function lightBlockAt(client: RpcClient, height: Height): Promise<LightBlock> {
+  const { hex } = await ask(client, "getlightblock", { height }, Encoded);
+  const block = decodeShown(client, hex, decodeLightBlock);
+  if (block.header.height === height) return block;
+  throw new CodedError("RPC_BAD_ANSWER", `${client.url} shows another block than ${height}`);
+}
+
+/** The block of `height` as the node shows it; nothing of it is proven yet. */
+export async function blockAt(client: RpcClient, height: Height): Promise<Block> {
+  const hex = await ask(client, "getblock", { block: height, verbosity: 0 }, z.string());
+  return decodeShown(client, hex, decodeBlock);
+}
+
+/** Concurrent requests while following parent hashes. */
+const WINDOW = 4;
+
+/**
+ * The header of `target`, at or below the trusted one. It needs no signature, so its age does not matter.
+ * @throws CodedError CHAIN_UNPROVEN.
+ */
+export async function followParents(
+  client: RpcClient,
+  trusted: BlockHeader,
+  target: Height,
+): Promise<BlockHeader> {
+  let proven = trusted;
+  while (proven.height > target) {
+    const { height } = proven;
+    const heights = Array.from(
+      { length: Math.min(WINDOW, height - target) },
+      (_, i) => height - 1 - i,
+    );
+    for (const { header } of await Promise.all(heights.map((below) => blockAt(client, below)))) {
+      if (!equalBytes(blockHashOf(header), proven.parentHash))
+        throw new CodedError(
+          "CHAIN_UNPROVEN",
+          `${client.url}: block ${proven.height - 1} is not the parent of block ${proven.height}`,
+        );
+      proven = header;
+    }
+  }
+  return proven;
+}
+
+export interface Followed {
+  readonly block: LightBlock;
+  /** Light blocks that were checked. */
+  readonly steps: number;
+}
+
+/** @throws CodedError CHAIN_UNPROVEN if the node's chain does not extend the trusted block. */
+export async function followChain(
+  client: RpcClient,
+  start: TrustedHeader,
+  target: Height,
+  rules: LightRules,
+): Promise<Followed> {
+  let trusted = start;
+  const last = await lightBlockAt(client, target).catch((cause: unknown) => {
+    if (!(cause instanceof RemoteError)) throw cause;
+    throw new CodedError(
+      "CHAIN_UNPROVEN",
+      `${client.url} claims block ${target} and does not show it: ${cause.message}`,
+      { cause },
+    );
+  });
+  let next = last;
+  for (let steps = 1; ; steps++) {
+    const verdict = orThrow(judgeLightBlock(trusted, next, rules), `${client.url}: `);
+    if (verdict === "proven") {
+      if (next === last) return { block: last, steps };
+      trusted = next;
+      next = last;
+    } else {
+      const middle = Math.floor((trusted.header.height + next.header.height) / 2);
+      next = await lightBlockAt(client, middle);
+    }
+  }
+}

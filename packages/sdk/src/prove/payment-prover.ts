@@ -1,0 +1,135 @@
+// Proves the result of each payment of one client, so that no node or gateway can invent it. Payments in one block share
+// one proof, and the next block is proven from the last one. The anchor never expires here: a client that could not pay
+// after the trust period would have to believe its node instead.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import type { TrustedHeader } from "@timecoin/protocol/ledger/light-client";
+import type { BlockHeader, Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { codeOf } from "../client/error-code.ts";
+import { isOperatingError, isPassing } from "../client/node-pool.ts";
+import type { RpcClient } from "../client/rpc-client.ts";
+import type { FinalTransfer } from "../pay/follow-transfer.ts";
+import {
+  type Anchor,
+  anchorOfGenesis,
+  proveHeader,
+  type TrustedBlock,
+  transactionsOf,
+} from "./prove-finality.ts";
+
+/** What a node reports. The hash is empty or absent if the node has not named it. */
+interface Claim {
+  readonly txid: string;
+  readonly height: Height;
+  readonly blockhash?: string;
+}
+
+interface ProvenBlock {
+  readonly blockhash: string;
+  readonly txids: ReadonlySet<string>;
+}
+
+/** Concurrent payments end within a few blocks of each other. */
+const KEPT_BLOCKS = 8;
+
+const WAYS_FORWARD =
+  "An honest node may have pruned what the proof needs. Then use an archive, give connect() a recent block as trust, or believe the node with trustNode or --trust-node";
+
+export class PaymentProver {
+  readonly #anchor: Anchor;
+  /** By height, in the order of their requests. */
+  readonly #blocks = new Map<Height, Promise<ProvenBlock>>();
+  /** The blocks that signatures have proven last, the newest first. */
+  #starts: readonly TrustedHeader[] = [];
+
+  constructor(genesis: Genesis, trust?: TrustedBlock) {
+    this.#anchor = anchorOfGenesis(genesis, trust);
+  }
+
+  /** @throws CodedError CHAIN_UNPROVEN; the client's error if the node does not respond. */
+  async prove(client: RpcClient, claim: Claim): Promise<FinalTransfer> {
+    const { txid, height } = claim;
+    try {
+      const shared = this.#blocks.has(height) ? await this.#sharedBlock(claim) : undefined;
+      const { blockhash, txids } = shared ?? (await this.#proveBlock(client, height));
+      if (txids.has(txid)) return { height, blockhash };
+      throw new CodedError("CHAIN_UNPROVEN", "the block lacks it");
+    } catch (cause) {
+      if (!isOperatingError(cause) || isPassing(cause)) throw cause;
+      const reason = `${client.url} reports ${txid} as final in block ${height}, which is not proven: ${cause.message}. ${WAYS_FORWARD}`;
+      throw new CodedError("CHAIN_UNPROVEN", reason, { cause });
+    }
+  }
+
+  /** The proof of another payment, if it holds for this one. */
+  async #sharedBlock({ txid, height, blockhash = "" }: Claim): Promise<ProvenBlock | undefined> {
+    return await this.#blocks.get(height)?.then(
+      // A restore may have replaced the block.
+      (block) =>
+        block.txids.has(txid) && block.blockhash.startsWith(blockhash) ? block : undefined,
+      (error: unknown) => {
+        // Otherwise the call that began the proof was aborted.
+        if (isOperatingError(error)) throw error;
+        return undefined;
+      },
+    );
+  }
+
+  async #proveBlock(client: RpcClient, height: Height): Promise<ProvenBlock> {
+    const proof = this.#headerAt(client, height).then(async (header) => ({
+      blockhash: toHex(blockHashOf(header)),
+      txids: new Set((await transactionsOf(client, header)).map(({ body }) => toHex(txidOf(body)))),
+    }));
+    this.#blocks.set(height, proof);
+    const [oldest = height] = this.#blocks.keys();
+    if (this.#blocks.size > KEPT_BLOCKS) this.#blocks.delete(oldest);
+    try {
+      return await proof;
+    } catch (error) {
+      if (this.#blocks.get(height) === proof) this.#blocks.delete(height);
+      throw error;
+    }
+  }
+
+  async #headerAt(client: RpcClient, height: Height): Promise<BlockHeader> {
+    // No time limit applies, so a wrong clock cannot stop payments.
+    const proveFrom = (start: Anchor["start"]) =>
+      proveHeader(client, height, {
+        anchor: { ...this.#anchor, start },
+        oldTrust: true,
+        nowMs: Infinity,
+      });
+    const last = this.#starts.find(({ header }) => header.height < height);
+    const { header, validators } = await proveFrom(last ?? this.#anchor.start).catch(
+      (error: unknown) => {
+        // A restore may have undone the last block.
+        if (last === undefined || codeOf(error) !== "CHAIN_UNPROVEN") throw error;
+        return proveFrom(this.#anchor.start);
+      },
+    );
+    if (validators !== undefined)
+      this.#starts = [{ header, validators }, ...this.#starts].slice(0, KEPT_BLOCKS);
+    return header;
+  }
+}
+
+/** What decides whether results are proven. */
+export interface ProofTerms {
+  /** If set, the validators' signatures must prove each result. */
+  readonly genesis: Genesis | undefined;
+  /** Believe the node, although there is a genesis. */
+  readonly isNodeTrusted: boolean;
+  /** That of a client with many payments. Default: a new one. */
+  readonly prover?: PaymentProver | undefined;
+}
+
+/** Undefined if the node is believed. */
+export const proverOf = ({
+  genesis,
+  isNodeTrusted,
+  prover,
+}: ProofTerms): PaymentProver | undefined =>
+  genesis === undefined || isNodeTrusted ? undefined : (prover ?? new PaymentProver(genesis));

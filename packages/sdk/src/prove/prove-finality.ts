@@ -1,0 +1,247 @@
+// Proves a block, or that a transaction is final, without trusting the node. It trusts only an anchor: the genesis, or
+// one block (docs/reference/protocol.md#light-clients).
+
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { verifyCertificate } from "@timecoin/protocol/crypto/certificate";
+import { blockHashOf, txidOf, validatorsHashOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
+import { keyHashOf, verifyPure } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, genesisHashOf, validatorSetOf } from "@timecoin/protocol/genesis";
+import {
+  latestHeaderTime,
+  type TrustedHeader,
+  trustPeriodOf,
+} from "@timecoin/protocol/ledger/light-client";
+import type {
+  BlockHeader,
+  Height,
+  Transaction,
+  UnixMs,
+  ValidatorSet,
+} from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import { ask, type RpcClient } from "../client/rpc-client.ts";
+import { blockAt, followChain, followParents, lightBlockAt } from "./follow-chain.ts";
+
+/** A block whose hash comes from a source other than the node. */
+export interface TrustedBlock {
+  readonly height: Height;
+  readonly hash: string;
+}
+
+/** What is trusted, and for how long. */
+export interface Anchor {
+  readonly genesisHash: Uint8Array;
+  /** The header is that of the genesis. */
+  readonly start: TrustedBlock | TrustedHeader;
+  readonly periodOf: (header: TrustedHeader["header"]) => {
+    readonly blocks: number;
+    readonly ms: number;
+  };
+  /** How far a block's time may be ahead of the validators' clocks. */
+  readonly precisionMs: number;
+}
+
+export function anchorOfGenesis(genesis: Genesis, trust: TrustedBlock | undefined): Anchor {
+  const validators = validatorSetOf(genesis);
+  const nextValidatorsHash = validatorsHashOf(validators);
+  const header = { height: 0, timestampMs: genesis.timeMs, nextValidatorsHash };
+  return {
+    genesisHash: genesisHashOf(genesis),
+    start: trust ?? { header, validators },
+    periodOf: (trusted) => trustPeriodOf(genesis.parameters, trusted),
+    precisionMs: genesis.parameters.precisionMs,
+  };
+}
+
+export interface ProofRequest {
+  readonly anchor: Anchor;
+  /** Proves the block of this transaction, and that it holds it. */
+  readonly txid: string | undefined;
+  /** Also proves what the transaction pays to this key hash. */
+  readonly receiver?: Uint8Array | undefined;
+  /** The key hashes of the receiver's other addresses. */
+  readonly own?: readonly Uint8Array[] | undefined;
+  /** Without a txid, proves this block. Default: the newest. */
+  readonly height?: Height | undefined;
+  /** Accepts an anchor whose period is over. */
+  readonly oldTrust: boolean;
+  readonly nowMs: UnixMs;
+}
+
+export interface FinalityProof {
+  readonly txid?: string;
+  /** The sum of its outputs to the given address, in TIME. It includes that address's own change. */
+  readonly received?: string;
+  /** The same without change: 0 if the transaction spends a coin of that address or of another own one, or pays out inherited coins. A shop compares it with the price. */
+  readonly receivedFromOthers?: string;
+  readonly final: true;
+  readonly height: Height;
+  readonly hash: string;
+  readonly time: string;
+  /** Nothing proves that there is no newer block: a node that hides blocks would show an old one. */
+  readonly ageSeconds: number;
+  /** Absent if parent hashes prove the block, and no signature. */
+  readonly signedBy?: string;
+  /** The anchor, as HEIGHT:HASH. */
+  readonly provenFrom: string;
+  readonly blocksChecked: number;
+}
+
+type Trust = Pick<ProofRequest, "anchor" | "oldTrust" | "nowMs">;
+
+const Place = z.object({ finality: z.object({ height: z.int().min(1).optional() }).optional() });
+
+function refuseOtherBlock(
+  client: RpcClient,
+  { height, hash }: TrustedBlock,
+  header: BlockHeader,
+): void {
+  const found = toHex(blockHashOf(header));
+  if (found === hash && header.height === height) return;
+  throw new CodedError(
+    "TRUST_MISMATCH",
+    `the trusted block is ${hash} at height ${height}; ${client.url} shows ${found}`,
+  );
+}
+
+/** Where the chain is followed from. */
+async function startOf(client: RpcClient, { start, genesisHash }: Anchor): Promise<TrustedHeader> {
+  if ("header" in start) return start;
+  const { header, validators, certificate } = await lightBlockAt(client, start.height);
+  refuseOtherBlock(client, start, header);
+  const refuse = (what: string) => new CodedError("TRUST_MISMATCH", `${client.url} shows ${what}`);
+  if (!equalBytes(validatorsHashOf(validators), header.validatorsHash))
+    throw refuse("other validators than those of the trusted block");
+  // Signatures cover the genesis hash. So this rules out another chain on which the same keys sign.
+  const isOfChain =
+    toHex(certificate.blockHash) === start.hash &&
+    verifyCertificate(certificate, { genesisHash, validators, verify: verifyPure }).ok;
+  if (!isOfChain) throw refuse("no valid certificate of the trusted block on this chain");
+  return { header, validators };
+}
+
+function refuseOld({ header }: TrustedHeader, { anchor, nowMs }: Trust, height: Height): void {
+  const most = anchor.periodOf(header);
+  if (height - header.height <= most.blocks && nowMs - header.timestampMs <= most.ms) return;
+  const blocks = Number.isFinite(most.blocks) ? ` or ${most.blocks} blocks` : "";
+  throw new CodedError(
+    "TRUST_OLD",
+    `the trusted block is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${Math.round(most.ms / 60_000)} minutes${blocks} later it proves nothing against validators that have left since`,
+  );
+}
+
+/** The height of the block that is to be proven. */
+async function targetOf(client: RpcClient, { txid, height }: ProofRequest): Promise<Height> {
+  if (txid === undefined) return height ?? (await ask(client, "getblockcount", {}, z.int().min(0)));
+  const { finality } = await ask(client, "gettransaction", { txid }, Place);
+  if (finality?.height !== undefined) return finality.height;
+  throw new CodedError("PAYMENT_PENDING", `${txid} waits for a block at ${client.url}`);
+}
+
+/** @throws CodedError CHAIN_UNPROVEN if the node shows other transactions than those of the proven header. */
+export async function transactionsOf(
+  client: RpcClient,
+  header: BlockHeader,
+): Promise<readonly Transaction[]> {
+  const { transactions, ...block } = await blockAt(client, header.height);
+  const isWhole =
+    equalBytes(blockHashOf(block.header), blockHashOf(header)) &&
+    equalBytes(merkleRoot(transactions.map(witnessIdOf)), header.txRoot);
+  if (isWhole) return transactions;
+  const reason = `${client.url} shows another block ${header.height} than the proven one`;
+  throw new CodedError("CHAIN_UNPROVEN", reason);
+}
+
+/** @throws CodedError CHAIN_UNPROVEN if the proven block does not hold the transaction. */
+async function findIn(client: RpcClient, header: BlockHeader, txid: string): Promise<Transaction> {
+  const transactions = await transactionsOf(client, header);
+  const found = transactions.find(({ body }) => toHex(txidOf(body)) === txid);
+  if (found !== undefined) return found;
+  throw new CodedError("CHAIN_UNPROVEN", `${client.url}: block ${header.height} lacks ${txid}`);
+}
+
+/**
+ * The block's hash covers the witnesses, whose keys own the inputs. It does not cover the inputs' values, so if the
+ * receiver owns one of them, nothing proves that it has gained anything.
+ */
+function paidTo(
+  receiver: Uint8Array,
+  own: readonly Uint8Array[],
+  { body, witnesses }: Transaction,
+): Pick<FinalityProof, "received" | "receivedFromOthers"> {
+  const paid = body.outputs.filter(({ address }) => equalBytes(address, receiver));
+  const received = formatTime(paid.reduce((sum, { value }) => sum + value, 0n));
+  const payers = new Set(witnesses.map(({ publicKey }) => toHex(keyHashOf(publicKey))));
+  const isPayer = [receiver, ...own].some((keyHash) => payers.has(toHex(keyHash)));
+  // Nobody signs the payout of an inherited state, in which the receiver only keeps its old coins.
+  const isInherited = witnesses.length === 0;
+  return { received, receivedFromOthers: isPayer || isInherited ? "0" : received };
+}
+
+interface Proof {
+  readonly header: BlockHeader;
+  /** Both are absent if parent hashes prove the block. */
+  readonly validators?: ValidatorSet;
+  readonly signedBy?: string;
+  readonly blocksChecked: number;
+}
+
+async function proveEarlier(
+  client: RpcClient,
+  trust: TrustedBlock,
+  height: Height,
+): Promise<Proof> {
+  const trusted = (await blockAt(client, trust.height)).header;
+  refuseOtherBlock(client, trust, trusted);
+  const header = await followParents(client, trusted, height);
+  return { header, blocksChecked: trust.height - height + 1 };
+}
+
+async function proveLater(client: RpcClient, height: Height, request: Trust): Promise<Proof> {
+  const { anchor, oldTrust, nowMs } = request;
+  if (height === 0) throw new CodedError("CLI_USAGE", `${client.url} has no block yet`);
+  const start = await startOf(client, anchor);
+  const latestMs = latestHeaderTime(nowMs, anchor);
+  const rules = { genesisHash: anchor.genesisHash, verify: verifyPure, latestMs };
+  const { block, steps } = await followChain(client, start, height, rules);
+  // Only now: a height that the node merely claims says nothing about the trusted block.
+  if (!oldTrust) refuseOld(start, request, height);
+  const signedBy = `${block.certificate.signatures.length} of ${block.validators.length} validators`;
+  return { header: block.header, validators: block.validators, signedBy, blocksChecked: steps };
+}
+
+/** @throws CodedError CHAIN_UNPROVEN, TRUST_MISMATCH, TRUST_OLD, and what the client throws. */
+export function proveHeader(client: RpcClient, height: Height, trust: Trust): Promise<Proof> {
+  const { start } = trust.anchor;
+  return "hash" in start && height > 0 && height <= start.height
+    ? proveEarlier(client, start, height)
+    : proveLater(client, height, trust);
+}
+
+/** @throws CodedError CHAIN_UNPROVEN, TRUST_MISMATCH, TRUST_OLD, PAYMENT_PENDING, and what the client throws. */
+export async function proveFinality(
+  client: RpcClient,
+  request: ProofRequest,
+): Promise<FinalityProof> {
+  const { anchor, txid, receiver, own = [], nowMs } = request;
+  const trust = "hash" in anchor.start ? anchor.start : undefined;
+  const height = await targetOf(client, request);
+  const { header, signedBy, blocksChecked } = await proveHeader(client, height, request);
+  const found = txid === undefined ? undefined : await findIn(client, header, txid);
+  return {
+    ...(txid === undefined ? {} : { txid }),
+    ...(found === undefined || receiver === undefined ? {} : paidTo(receiver, own, found)),
+    final: true,
+    height,
+    hash: toHex(blockHashOf(header)),
+    time: new Date(header.timestampMs).toISOString(),
+    ageSeconds: Math.round((nowMs - header.timestampMs) / 1000),
+    ...(signedBy === undefined ? {} : { signedBy }),
+    provenFrom: `${trust?.height ?? 0}:${trust?.hash ?? toHex(anchor.genesisHash)}`,
+    blocksChecked,
+  };
+}
