@@ -1,11 +1,12 @@
 // Wallets, a small genesis and signed transfers for the tests of ledger, mempool and store. All of it
 // is deterministic: wallet i has the seed of 32 bytes i + 1.
 
-import { compareBytes } from "../src/codec/bytes.ts";
+import { compareBytes, equalBytes } from "../src/codec/bytes.ts";
 import { newEvidence } from "../src/codec/evidence.ts";
 import { statementSignBytes, txSignBytes } from "../src/codec/sign-bytes.ts";
 import { txidOf } from "../src/crypto/ids.ts";
 import { openSigningKey, type SigningKey } from "../src/crypto/keys.ts";
+import { orderHashOf, paymentIdOf, UNNAMED } from "../src/crypto/payment-id.ts";
 import { keyHashOf } from "../src/crypto/pure-keys.ts";
 import { verifySignature } from "../src/crypto/verify/verify.ts";
 import { type GenesisState, genesisState, ledgerParamsOf } from "../src/genesis/ledger-start.ts";
@@ -13,7 +14,7 @@ import type { Genesis } from "../src/genesis/types.ts";
 import { validatorSetOf } from "../src/genesis/validator-set.ts";
 import type { LedgerParams } from "../src/ledger/params.ts";
 import { listSigners } from "../src/ledger/payment-terms.ts";
-import { outPointKey, outputsOf, type UtxoView } from "../src/ledger/utxo-view.ts";
+import { outPointKey, outPointText, outputsOf, type UtxoView } from "../src/ledger/utxo-view.ts";
 import {
   type CheckedTransaction,
   checkSpend,
@@ -24,6 +25,7 @@ import {
 import {
   type Certificate,
   type OutPoint,
+  type PaymentTerms,
   PRECOMMIT,
   type Transaction,
   type TxOutput,
@@ -51,6 +53,7 @@ export function walletOf(i: number): Wallet {
 }
 
 export const GENESIS_HASH = new Uint8Array(32).fill(0x67);
+const GENESIS_TIME_MS = 1_000_000;
 
 /** The keys of the sample genesis's validators, sorted as their set is. */
 export const VALIDATOR_KEYS: readonly SigningKey[] = [200, 201, 202, 203]
@@ -66,7 +69,7 @@ export function sampleGenesis(
     chainId: "test-1",
     profile: "Devnet",
     nonce: new Uint8Array(32).fill(1),
-    timeMs: 1_000_000,
+    timeMs: GENESIS_TIME_MS,
     parameters: {
       minBlockMs: 50,
       emptyBlockIntervalMs: 1000,
@@ -163,6 +166,46 @@ export function transfer(
 export function payAll(inputs: readonly Utxo[], to: number, fee = 20_000n): Transaction {
   const value = inputs.reduce((sum, utxo) => sum + utxo.value, 0n) - fee;
   return transfer(inputs, [{ value, address: walletOf(to).address }]);
+}
+
+/** What a test may choose of a version 2 transaction. */
+export interface PaymentChoice extends Partial<PaymentTerms> {
+  /** An idempotency key, which gives the payment id and the order hash. */
+  readonly name?: string;
+}
+
+/**
+ * A signed transaction of version 2. By default the owner of the first input pays, the id follows from that input, the
+ * fee is what the outputs leave over, and it expires an hour after the time of the sample genesis.
+ */
+export function payment(
+  inputs: readonly Pick<Utxo, "outPoint" | "address" | "value">[],
+  outputs: readonly TxOutput[],
+  { name, ...chosen }: PaymentChoice = {},
+): Transaction {
+  const [first] = inputs;
+  if (first === undefined) throw new Error("a payment needs an input");
+  const payer = chosen.payer ?? first.address;
+  const sum = (coins: readonly TxOutput[]) => coins.reduce((all, { value }) => all + value, 0n);
+  const terms: PaymentTerms = {
+    payer,
+    paymentId: paymentIdOf(payer, name ?? outPointText(first.outPoint)),
+    expiresAtMs: GENESIS_TIME_MS + 3_600_000,
+    fee: sum(inputs) - sum(outputs),
+    orderHash:
+      name === undefined
+        ? UNNAMED
+        : orderHashOf(outputs.filter(({ address }) => !equalBytes(address, payer))),
+    references: [],
+    ...chosen,
+  };
+  return transfer(inputs, outputs, { terms });
+}
+
+/** As payAll, in version 2. */
+export function payOnce(inputs: readonly Utxo[], to: number, choice: PaymentChoice = {}) {
+  const value = inputs.reduce((sum, utxo) => sum + utxo.value, 0n) - (choice.fee ?? 20_000n);
+  return payment(inputs, [{ value, address: walletOf(to).address }], choice);
 }
 
 /** Output `index` of a transaction, as its successor spends it. */

@@ -26,12 +26,16 @@ export type AddressErrorCode =
   | "ADDRESS_PREFIX"
   | "ADDRESS_LENGTH"
   | "ADDRESS_NETWORK"
-  | "ADDRESS_CHECKSUM";
+  | "ADDRESS_CHECKSUM"
+  | "ADDRESS_REFERENCE";
 
 const NETWORK_DIGIT: Readonly<Record<AddressNetwork, string>> = { testnet: "0", mainnet: "1" };
 
 const checksumOf = (content: Uint8Array): Uint8Array =>
   sha256(sha256(content)).subarray(0, CHECKSUM_BYTES);
+
+/** On output 0, it marks the cancellation of an unnamed payment. No address may have it. */
+export const CANCELLATION_REFERENCE: Uint8Array = new Uint8Array(REFERENCE_BYTES).fill(0xff);
 
 /** Whom an output pays, and the reference that the output must carry. */
 export interface Receiver {
@@ -87,7 +91,11 @@ export function decodeReceiver(
     return fail("ADDRESS_CHECKSUM", "has a wrong checksum");
   }
   const address = content.slice(0, KEY_HASH_BYTES);
-  return ok(hasReference ? { address, reference: content.slice(KEY_HASH_BYTES) } : { address });
+  if (!hasReference) return ok({ address });
+  const reference = content.slice(KEY_HASH_BYTES);
+  return equalBytes(reference, CANCELLATION_REFERENCE)
+    ? fail("ADDRESS_REFERENCE", "has the reference that marks a cancellation")
+    : ok({ address, reference });
 }
 
 /** The 20-byte key hash of an address of this network. It refuses a reference, which the caller would drop. */
@@ -100,5 +108,5 @@ export function decodeAddress(
   const { address, reference } = receiver.value;
   if (reference === undefined) return ok(address);
   const reason = `has a reference, which only the receiver of a payment may have. Without it, the address is ${encodeAddress(address, network)}`;
-  return fail("ADDRESS_LENGTH", reason);
+  return fail("ADDRESS_REFERENCE", reason);
 }

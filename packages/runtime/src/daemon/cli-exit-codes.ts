@@ -34,6 +34,7 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   CLI_USAGE: "usage",
   AMOUNT_INVALID: "usage",
   ADDRESS_CHECKSUM: "usage",
+  ADDRESS_REFERENCE: "usage",
   ADDRESS_LENGTH: "usage",
   ADDRESS_NETWORK: "usage",
   ADDRESS_PREFIX: "usage",

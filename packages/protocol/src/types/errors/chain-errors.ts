@@ -45,8 +45,15 @@ export const CHAIN_ERRORS = {
     "The text is not a TIME address.",
     "Use an address that starts with TIME0 or TIME1.",
   ),
-  ADDRESS_LENGTH: entry("An address has 38 characters.", "Copy the whole address."),
+  ADDRESS_LENGTH: entry(
+    "An address has 38 characters, or 60 if it has a reference.",
+    "Copy the whole address.",
+  ),
   ADDRESS_CHECKSUM: entry("The address has a typo.", "Copy the address again."),
+  ADDRESS_REFERENCE: entry(
+    "The address has a reference, although it is not the receiver of a payment. Or its reference is 32 times f, which marks a cancellation.",
+    "Use the address without the reference, or choose another reference.",
+  ),
   ADDRESS_NETWORK: entry(
     "The address belongs to a different kind of network.",
     "Use TIME0 addresses on testnets and devnets, TIME1 on mainnet.",
