@@ -4,6 +4,7 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { LtHash } from "@timecoin/protocol/crypto/lthash";
@@ -14,13 +15,13 @@ import type { CertifiedBlock, OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import type { BackupChecked } from "@timecoin/sdk/node/backup";
-import type { StoredHead } from "../adapters/level-store/records.ts";
 import {
   aboutSignBytes,
   decodeHead,
   FRAME,
   type Frame,
   framesOf,
+  type StreamedHead,
 } from "../daemon/backup/chain-stream.ts";
 import { ChainProof } from "../daemon/backup/prove-chain.ts";
 import { freeDeadBuffers } from "./dead-buffers.ts";
@@ -115,11 +116,11 @@ const isBefore = (a: OutPoint, b: OutPoint): boolean =>
 
 /** The manifest names the head, the head covers the outputs, and the last block covers the head. */
 class ChainCheck {
-  readonly #state: StoredHead;
+  readonly #state: StreamedHead;
   readonly #proof: ChainProof;
   readonly #sink: ChainSink | undefined;
   readonly #accumulator = LtHash.empty();
-  #outputs = 0;
+  #coins = 0;
   #supply = 0n;
   #lastOutPoint: OutPoint | undefined;
 
@@ -153,7 +154,7 @@ class ChainCheck {
     const { head, utxoCount } = this.#state;
     if (this.#proof.nextHeight <= head.height) throw malformed("it ends before the last block");
     const isWhole =
-      this.#outputs === utxoCount &&
+      this.#coins === utxoCount &&
       this.#supply === head.supply &&
       equalBytes(this.#accumulator.toBytes(), head.utxoAccumulator);
     if (!isWhole)
@@ -169,7 +170,7 @@ class ChainCheck {
     if (this.#lastOutPoint !== undefined && !isBefore(this.#lastOutPoint, utxo.outPoint))
       throw malformed("its outputs are out of order");
     this.#lastOutPoint = utxo.outPoint;
-    this.#outputs += 1;
+    if (!isMarkerRow(utxo.outPoint)) this.#coins += 1;
     this.#supply += utxo.value;
     this.#accumulator.add(utxoElement(utxo));
   }

@@ -5,6 +5,7 @@
 import { compareBytes, equalBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type {
   CertifiedBlock,
@@ -203,7 +204,9 @@ export class MemoryStore implements Store {
   }
 
   #of(address: Uint8Array): Utxo[] {
-    return this.outputs().filter((utxo) => equalBytes(utxo.address, address));
+    return this.outputs().filter(
+      (utxo) => !isMarkerRow(utxo.outPoint) && equalBytes(utxo.address, address),
+    );
   }
 
   #write(change: () => void, done: (error?: Error) => void): void {

@@ -21,6 +21,7 @@ import {
   BALANCE_RANGE,
   BalanceRecord,
   corrupt,
+  isMarkerKey,
   KEYS,
   outPointOfKey,
   type StoredHead,
@@ -99,24 +100,28 @@ export function checkTip(db: LevelDatabase, { head }: StoredHead): void {
   if (!agrees) throw corrupt(`head and block disagree at height ${head.height}`);
 }
 
-/** Checks the unspent outputs against the head: count and sum, and in a full audit their hash. */
+/** Checks the unspent outputs against the head: counts and sum, and in a full audit their hash. */
 export async function checkUtxos(
   read: ReadRange,
-  { head, utxoCount }: StoredHead,
+  { head, utxoCount, markerRowCount }: StoredHead,
   audit: Audit,
 ): Promise<void> {
   const accumulator = audit === "full" ? LtHash.empty() : undefined;
   let count = 0;
+  let markerRows = 0;
   let supply = 0n;
   await read(UTXO_RANGE, (records) => {
     for (const [key, value] of records) {
       const record = UtxoRecord.deserialize(unseal(key, value));
-      count += 1;
+      if (isMarkerKey(key)) markerRows += 1;
+      else count += 1;
       supply += record.value;
       accumulator?.add(utxoElement({ outPoint: outPointOfKey(key), ...record }));
     }
   });
   if (count !== utxoCount) throw corrupt(`${count} unspent outputs, the head counts ${utxoCount}`);
+  if (markerRows !== markerRowCount)
+    throw corrupt(`${markerRows} rows of markers, the head counts ${markerRowCount}`);
   if (supply !== head.supply) throw corrupt("the outputs' sum is not the head's supply");
   if (accumulator !== undefined && !equalBytes(accumulator.toBytes(), head.utxoAccumulator)) {
     throw corrupt("the outputs do not match the head's accumulator");

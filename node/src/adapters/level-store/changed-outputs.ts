@@ -1,5 +1,5 @@
-// The outputs that one write spends and creates, as records. In each order, a spent output comes before a created one
-// with the same key.
+// The rows that one write spends and creates, as records. In each order, a spent row comes before a created one with
+// the same key.
 
 import {
   ADDRESS_WORDS,
@@ -15,11 +15,7 @@ import { RecordList } from "./record-list.ts";
 const VALUE_WORD = OUTPUT.keyWords;
 const ADDRESS_WORD = VALUE_WORD + 2;
 
-export class ChangedOutputs extends RecordList {
-  /** The indexes, in the order of the addresses. */
-  readonly byAddress: readonly number[];
-  /** For each address, the position in `byAddress` after its last output. */
-  readonly #addressEnds: number[] = [];
+export class ChangedRows extends RecordList {
   readonly #spentCount: number;
 
   constructor({ spent, created }: OutputChange) {
@@ -29,6 +25,21 @@ export class ChangedOutputs extends RecordList {
       this.push();
     }
     this.#spentCount = spent.length;
+  }
+
+  isSpent(index: number): boolean {
+    return index < this.#spentCount;
+  }
+}
+
+export class ChangedCoins extends ChangedRows {
+  /** The indexes, in the order of the addresses. */
+  readonly byAddress: readonly number[];
+  /** For each address, the position in `byAddress` after its last output. */
+  readonly #addressEnds: number[] = [];
+
+  constructor(change: OutputChange) {
+    super(change);
     const compare = (a: number, b: number): number =>
       this.compare(a, b, ADDRESS_WORD, ADDRESS_WORDS);
     // Senders choose addresses, so they may all begin alike. Otherwise, the sort of an array gains by the rough order.
@@ -41,10 +52,6 @@ export class ChangedOutputs extends RecordList {
 
   get addressCount(): number {
     return this.#addressEnds.length;
-  }
-
-  isSpent(index: number): boolean {
-    return index < this.#spentCount;
   }
 
   /** Visits each address with what its balance gains. The address is valid until OUTPUT changes. */

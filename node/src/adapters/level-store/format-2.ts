@@ -60,7 +60,7 @@ export async function readHeadOfFormat2(db: LevelDatabase): Promise<StoredHead |
   const root = stateRootOf(LtHash.fromBytes(head.utxoAccumulator), head, head.validatorState);
   if (!equalBytes(root, head.stateRoot))
     throw corrupt(`the converted state does not give the state root of block ${head.height}`);
-  const stored = { head, utxoCount };
+  const stored = { head, utxoCount, markerRowCount: 0 };
   checkTip(db, stored);
   await checkUtxos((range, take) => eachBatch(db, range, take), stored, "full");
   return stored;

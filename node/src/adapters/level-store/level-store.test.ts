@@ -19,7 +19,7 @@ import { close, commit, initialise, nextCommit } from "../../../test/store-commi
 import { storeError } from "./errors.ts";
 import { type LevelStore } from "./level-store.ts";
 import { type OpenStoreOptions, openLevelStore } from "./open.ts";
-import { FORMAT_VERSION, KEYS, seal, VersionRecord } from "./records.ts";
+import { KEYS, NEWEST_FORMAT_VERSION, seal, VersionRecord } from "./records.ts";
 
 const world = ledgerWorld();
 const coin = (i: number): Utxo => world.utxos[i] as Utxo;
@@ -125,7 +125,7 @@ describe("LevelStore refuses", () => {
     expect(error.message).toContain("99".repeat(32));
   });
 
-  it.each([1, FORMAT_VERSION + 1])("format %i", async (version) => {
+  it.each([1, NEWEST_FORMAT_VERSION + 1])("format %i", async (version) => {
     const directory = await sample();
     await tamper(directory, (db) =>
       db.put(KEYS.version, seal(KEYS.version, VersionRecord.serialize({ version }))),

@@ -27,7 +27,7 @@ import type { CertifiedHeader, SnapshotSums, Snapshots, Store } from "../../port
 import type { StateAudit } from "./audit.ts";
 import { ChainExport } from "./chain-export.ts";
 import { storeError } from "./errors.ts";
-import { type OutputChange, PendingChange } from "./pending-change.ts";
+import { type PendingChange, type SplitChange, splitChange } from "./pending-change.ts";
 import { PrunedSpace } from "./pruned-space.ts";
 import { type Bases, dropLowest, isBelow } from "./pruning.ts";
 import { isDamage, type LevelDatabase, readBlock, readBlockAs, readPayload } from "./reads.ts";
@@ -86,7 +86,7 @@ export class LevelStore implements Store {
   readonly #holes: Set<Height>;
   #state: StoredState | undefined;
   #writing: Promise<void> | undefined;
-  /** What the write in progress changes. */
+  /** What the write in progress changes in the coins. */
   #pending: PendingChange | undefined;
   /** Called when it ends. */
   #afterWrite: (() => void)[] = [];
@@ -169,7 +169,7 @@ export class LevelStore implements Store {
     done: (error: Error | undefined, manifest: SnapshotManifest | undefined) => void,
   ): void {
     invariant(this.#writing === undefined, "a snapshot is of the state between two writes");
-    this.#snapshots.make(sums, this.utxoCount()).then(
+    this.#snapshots.make(sums, this.utxoCount() + (this.#state?.markerRowCount ?? 0)).then(
       (manifest) => done(undefined, manifest),
       (error: unknown) => done(storeError(error, this.#db.location), undefined),
     );
@@ -234,6 +234,7 @@ export class LevelStore implements Store {
     return this.#state?.head;
   }
 
+  /** The number of coins. */
   utxoCount(): number {
     return this.#state?.utxoCount ?? 0;
   }
@@ -249,10 +250,10 @@ export class LevelStore implements Store {
     done: (error?: Error) => void,
   ): void {
     invariant(this.#state === undefined, "a store is initialised once");
-    const state = { genesisHash, head, utxoCount: allocations.length };
+    const state = { genesisHash, head, utxoCount: allocations.length, markerRowCount: 0 };
     const addGenesis = (batch: Batch): void =>
       batch.add(put(KEYS.genesis, GenesisRecord, { genesisHash }));
-    this.#write(addGenesis, { created: allocations, spent: [] }, state, done);
+    this.#write(addGenesis, splitChange({ created: allocations, spent: [] }), state, done);
   }
 
   block(height: Height): CertifiedBlock | undefined {
@@ -301,9 +302,10 @@ export class LevelStore implements Store {
     const before = this.#state;
     const head = checkSuccession(before?.head, blocks);
     invariant(before !== undefined, "a store with a head has a state");
-    const change = netChange(blocks);
-    const utxoCount = before.utxoCount + change.created.length - change.spent.length;
-    const state = { ...before, head, utxoCount };
+    const change = splitChange(netChange(blocks));
+    const utxoCount = before.utxoCount + change.coins.growth;
+    const markerRowCount = before.markerRowCount + change.markers.growth;
+    const state = { ...before, head, utxoCount, markerRowCount };
     const addBlocks = (batch: Batch): void =>
       blocks.forEach((block) => batch.putBlock(block, true));
     this.#write(addBlocks, change, state, (error) => {
@@ -474,21 +476,20 @@ export class LevelStore implements Store {
    */
   #write(
     addRecords: (batch: Batch) => void,
-    change: OutputChange,
+    change: SplitChange,
     state: StoredState,
     done: (error?: Error) => void,
   ): void {
     invariant(this.#writing === undefined, "one write at a time");
     invariant(!this.#failed, "nothing is written after a failed write: the node must stop");
-    const pending = new PendingChange(change);
-    this.#pending = pending;
+    this.#pending = change.coins;
     this.#writing = Promise.resolve()
       .then(async () => {
         if (this.#stateAudit?.damage !== undefined) throw this.#stateAudit.damage;
         if (this.#compactionFailure !== undefined) throw this.#compactionFailure;
         const batch = new Batch(this.#db);
         addRecords(batch);
-        const staged = this.#outputs.stage(batch, pending);
+        const staged = this.#outputs.stage(batch, change);
         for (const write of putHead(state)) {
           batch.add(write);
           this.#space.replaced(write.value.length);

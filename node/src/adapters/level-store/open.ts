@@ -32,6 +32,7 @@ import {
   swapInRebuilt,
 } from "./rebuild.ts";
 import {
+  CountRecord,
   corrupt,
   FORMAT_VERSION,
   GenesisRecord,
@@ -39,6 +40,7 @@ import {
   HeightRecord,
   KEYS,
   MIGRATED_FORMAT_VERSION,
+  NEWEST_FORMAT_VERSION,
   OLDEST_FORMAT_VERSION,
   seal,
   VersionRecord,
@@ -172,7 +174,8 @@ async function findDamage(
   if (isMarked) found.push("it could not be written to because of damage");
   if (holes.length > 0)
     found.push(`${holes.length} blocks are lost, the highest of height ${holes[0]}`);
-  const isStateUnread = found.length === 0 && audit === "quick" && state.utxoCount > maxReadFirst;
+  const rows = state.utxoCount + state.markerRowCount;
+  const isStateUnread = found.length === 0 && audit === "quick" && rows > maxReadFirst;
   if (!isStateUnread) {
     const read: ReadRange = (range, take) => eachBatch(db, range, take);
     await checkUtxos(read, state, audit);
@@ -250,7 +253,7 @@ async function checkVersion(db: LevelDatabase): Promise<void> {
 
 /** @throws CodedError STORE_VERSION. */
 export function refuseOtherFormat(directory: string, format: number): void {
-  if (format >= OLDEST_FORMAT_VERSION && format <= FORMAT_VERSION) return;
+  if (format >= OLDEST_FORMAT_VERSION && format <= NEWEST_FORMAT_VERSION) return;
   const origin =
     format === MIGRATED_FORMAT_VERSION
       ? "`timed migrate` converts it"
@@ -259,7 +262,7 @@ export function refuseOtherFormat(directory: string, format: number): void {
         : "A later release has written it";
   throw new CodedError(
     "STORE_VERSION",
-    `chain database ${directory}: format ${format}, this node reads ${OLDEST_FORMAT_VERSION} to ${FORMAT_VERSION}. ${origin}`,
+    `chain database ${directory}: format ${format}, this node reads ${OLDEST_FORMAT_VERSION} to ${NEWEST_FORMAT_VERSION}. ${origin}`,
   );
 }
 
@@ -293,7 +296,8 @@ async function readState(
     ...rest,
     validatorState: validatorStateFromWire(record.validatorState, record.height),
   };
-  const state = { genesisHash: genesis.genesisHash, head, utxoCount };
+  const markerRowCount = readRecord(db, KEYS.markerRows, CountRecord)?.count ?? 0;
+  const state = { genesisHash: genesis.genesisHash, head, utxoCount, markerRowCount };
   checkTip(db, state);
   return state;
 }

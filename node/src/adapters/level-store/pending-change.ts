@@ -2,7 +2,7 @@
 // written, so reads undo it.
 
 import { compareBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
-import { outPointKey } from "@timecoin/protocol/codec/out-point";
+import { isMarkerRow, outPointKey } from "@timecoin/protocol/codec/out-point";
 import type { OutPoint } from "@timecoin/protocol/types/chain";
 import type { BlockCommit, Utxo } from "@timecoin/protocol/types/ledger";
 
@@ -38,6 +38,11 @@ export class PendingChange implements OutputChange {
     return this.#before.get(outPointKey(outPoint));
   }
 
+  /** The number of rows that it adds. */
+  get growth(): number {
+    return this.created.length - this.spent.length;
+  }
+
   countCreatedFor(address: Uint8Array): number {
     return ownedBy(address, this.created).length;
   }
@@ -50,4 +55,18 @@ export class PendingChange implements OutputChange {
     const unchanged = after.filter(({ outPoint }) => this.before(outPoint) === undefined);
     return [...unchanged, ...ownedBy(address, this.spent)].sort(largestFirst).slice(0, limit);
   }
+}
+
+/** Coins have an index by address and count in balances. The rows of markers do not. */
+export interface SplitChange {
+  readonly coins: PendingChange;
+  readonly markers: PendingChange;
+}
+
+export function splitChange({ created, spent }: OutputChange): SplitChange {
+  const partOf = (isMarkers: boolean): PendingChange => {
+    const belongs = ({ outPoint }: Utxo): boolean => isMarkerRow(outPoint) === isMarkers;
+    return new PendingChange({ created: created.filter(belongs), spent: spent.filter(belongs) });
+  };
+  return { coins: partOf(false), markers: partOf(true) };
 }

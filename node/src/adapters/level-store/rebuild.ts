@@ -11,8 +11,9 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import { systemDisk } from "../disk.ts";
 import { eachBatch } from "./audit.ts";
-import { ChangedOutputs } from "./changed-outputs.ts";
+import { ChangedCoins, ChangedRows } from "./changed-outputs.ts";
 import { type StoredState } from "./level-store.ts";
+import { splitChange } from "./pending-change.ts";
 import { type LevelDatabase, readBlock } from "./reads.ts";
 import {
   ADDRESS_RANGE,
@@ -139,7 +140,8 @@ export class BatchWriter {
   }
 
   async addOutputs(utxos: readonly Utxo[]): Promise<void> {
-    this.#batch.changeOutputs(new ChangedOutputs({ spent: [], created: utxos }));
+    const { coins, markers } = splitChange({ spent: [], created: utxos });
+    this.#batch.changeOutputs(new ChangedCoins(coins), new ChangedRows(markers));
     await this.#flushIfFull();
   }
 

@@ -5,7 +5,7 @@ import { RecordCache } from "./record-cache.ts";
 
 /** A key is a bucket, and a name within it. */
 function cacheOf(slots: number) {
-  const record = new FixedRecord("k", 13, 4);
+  const record = new FixedRecord("k", 17, 4);
   const cache = new RecordCache(record, slots);
   const at = (bucket: number, name = 0) => {
     // An entry holds bits of the first byte, so it can tell some names apart.

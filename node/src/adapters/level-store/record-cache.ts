@@ -57,10 +57,11 @@ export class RecordCache {
     if (entry !== undefined) this.#index[entry] = EMPTY;
   }
 
-  /** After its letter, a key begins with a hash. An output's ends with its index. */
+  /** After its letter, a key begins with a hash. An output's ends with its index, and a marker's hash comes just before. */
   #hash(): number {
     const { keyView, keyWords } = this.#record;
-    return keyView.getInt32(1) ^ keyView.getInt32(1 + (keyWords - 1) * WORD_BYTES);
+    const last = 1 + (keyWords - 1) * WORD_BYTES;
+    return keyView.getInt32(1) ^ keyView.getInt32(last - WORD_BYTES) ^ keyView.getInt32(last);
   }
 
   /** The first entry of a bucket. */

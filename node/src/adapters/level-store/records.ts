@@ -7,17 +7,18 @@
 // | "v"                          | format version                                         |
 // | "g"                          | genesis hash                                           |
 // | "h"                          | head: ChainHead with the validators' state, and the    |
-// |                              | number of unspent outputs                              |
+// |                              | number of coins                                        |
+// | "m"                          | number of rows of markers; only in format 10           |
 // | "p"                          | base: the lowest height whose block is kept; absent: 1 |
 // | "b" height                   | block (block-records.ts); below the base, without its  |
 // |                              | transactions                                           |
 // | "c" slot                     | the certificate of a recent block                      |
 // | "n" block hash               | height                                                 |
 // | "t" txid                     | height, index in the block                             |
-// | "u" txid index               | unspent output: value, address, height                 |
-// | "a" address ~value txid      | the same output again, for lists by address: the       |
+// | "u" txid index               | coin, or row of a marker: value, address, height       |
+// | "a" address ~value txid      | a coin again, for lists by address: the                |
 // |     index                    | largest comes first, as its value's bits are inverted  |
-// | "s" address                  | balance, number of outputs; absent if there is none    |
+// | "s" address                  | balance, number of coins; absent if there is none      |
 //
 // Heights (8 bytes) and indices (4) are big-endian, so that key order is their order.
 
@@ -26,19 +27,26 @@ import { ByteListType, ByteVectorType, ContainerType } from "@chainsafe/ssz";
 import { bytes20, bytes32, uint32, uint64, uint64Big } from "@timecoin/protocol/codec/basic-types";
 import { concatBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { ValidatorStateSchema } from "@timecoin/protocol/codec/schemas";
 import { LTHASH_BYTES } from "@timecoin/protocol/crypto/lthash";
 import type { Encoder } from "@timecoin/protocol/crypto/pooled-bytes";
 import type { OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
+import { PAYMENT_ID_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
 
 /** That of the rules-0 build, which `timed migrate` converts (format-2.ts). No release has written 1, 3 or 4. */
 export const MIGRATED_FORMAT_VERSION = 2;
 /** Formats 5 to 9 have the same records. A lower number only means that the database uses fewer kinds of them. */
 export const OLDEST_FORMAT_VERSION = 5;
-/** What every write leaves. 0.3.0 reads it too. */
+/** What every write leaves up to rules version 3. 0.3.0 reads it too. */
 export const FORMAT_VERSION = 9;
+/** It has markers and transactions of version 2, which 0.3.0 would take for damage. */
+export const NEWEST_FORMAT_VERSION = 10;
+
+export const formatVersionOf = ({ validatorState }: ChainHead): number =>
+  rulesVersionOf(validatorState) < PAYMENT_ID_RULES ? FORMAT_VERSION : NEWEST_FORMAT_VERSION;
 
 /** This many of the newest blocks keep the certificate by which this node decided them. */
 export const CERTIFICATE_SLOTS = 256;
@@ -62,6 +70,7 @@ export const EncodedHeadRecord = new ContainerType({
   validatorState: new ByteListType(ValidatorStateSchema.maxSize),
 });
 export const HeightRecord = new ContainerType({ height: uint64 });
+export const CountRecord = new ContainerType({ count: uint64 });
 export const LocationRecord = new ContainerType({ height: uint64, index: uint32 });
 export const UtxoRecord = new ContainerType({ value: uint64Big, address: bytes20, height: uint64 });
 export const BalanceRecord = new ContainerType({ balance: uint64Big, count: uint64 });
@@ -73,7 +82,9 @@ export interface Schema<T> extends Encoder<T> {
 /** The head as it is stored. */
 export interface StoredHead {
   readonly head: ChainHead;
+  /** The number of coins. */
   readonly utxoCount: number;
+  readonly markerRowCount: number;
 }
 
 const MAX_UINT64 = 2n ** 64n - 1n;
@@ -110,6 +121,7 @@ export const KEYS = {
   version: table("v"),
   genesis: table("g"),
   head: table("h"),
+  markerRows: table("m"),
   base: table("p"),
   block: (height: number) => concatBytes(BLOCK, uint64BigEndian(height)),
   certificate: (height: number) => Uint8Array.of(...CERTIFICATE, height % CERTIFICATE_SLOTS),
@@ -120,7 +132,7 @@ export const KEYS = {
   balance: (address: Uint8Array): Uint8Array => Buffer.concat([BALANCE, address]),
 } as const;
 
-/** First and last possible key of all unspent outputs. */
+/** First and last possible key of all unspent outputs: coins, and the rows of markers. */
 export const UTXO_RANGE = { gte: UTXO, lt: table("v") } as const;
 /** The same for the address index, and for the balances. */
 export const ADDRESS_RANGE = { gte: ADDRESS, lt: BLOCK } as const;
@@ -148,6 +160,10 @@ export function outPointOfKey(key: Uint8Array): OutPoint {
   const bytes = Uint8Array.from(key.subarray(-36));
   return { txid: bytes.slice(0, 32), index: new DataView(bytes.buffer).getUint32(32) };
 }
+
+/** Whether a key of the unspent outputs is that of a marker's row. */
+export const isMarkerKey = (key: Uint8Array): boolean =>
+  isMarkerRow({ index: (key.at(-4) ?? 0) * 2 ** 24 });
 
 export const CRC_BYTES = 4;
 const checksumOf = (key: Uint8Array, payload: Uint8Array): number => crc32(payload, crc32(key));

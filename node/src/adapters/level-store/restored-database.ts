@@ -3,6 +3,7 @@
 // invalid directory, which the next attempt removes. The caller has already verified the contents.
 
 import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
@@ -37,7 +38,7 @@ export class RestoredDatabase {
   readonly #directory: string;
   readonly #db: LevelDatabase;
   readonly #writer: BatchWriter;
-  #utxoCount = 0;
+  readonly #counts = { utxoCount: 0, markerRowCount: 0 };
   #blockCount = 0;
   #base: Height | undefined;
 
@@ -75,7 +76,8 @@ export class RestoredDatabase {
   /** Outputs that were not added before. */
   async addOutputs(utxos: readonly Utxo[]): Promise<void> {
     await this.#do(() => this.#writer.addOutputs(utxos));
-    this.#utxoCount += utxos.length;
+    for (const { outPoint } of utxos)
+      this.#counts[isMarkerRow(outPoint) ? "markerRowCount" : "utxoCount"]++;
   }
 
   /**
@@ -98,7 +100,7 @@ export class RestoredDatabase {
     await this.#do(async () => {
       await this.#writer.flush();
       await writeBalances(this.#db, this.#writer);
-      await this.#writer.add([putBase(base), ...putHead({ head, utxoCount: this.#utxoCount })]);
+      await this.#writer.add([putBase(base), ...putHead({ head, ...this.#counts })]);
       await this.#writer.flush();
       await this.#db.close();
     });

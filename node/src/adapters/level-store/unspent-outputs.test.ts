@@ -1,10 +1,11 @@
 // The cache, on a map that stands for the database and counts its reads.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { markerOutPointOf } from "@timecoin/protocol/crypto/payment-id";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type OutputChange, PendingChange } from "./pending-change.ts";
+import { type OutputChange, splitChange } from "./pending-change.ts";
 import type { LevelDatabase } from "./reads.ts";
 import { BalanceRecord, KEYS, UtxoRecord, unseal } from "./records.ts";
 import { UnspentOutputs } from "./unspent-outputs.ts";
@@ -18,6 +19,12 @@ const coin = (i: number, owner = i): Utxo => ({
   value: BigInt(100 + i),
   address: colliding(20, owner),
   height: i,
+});
+
+const markerRow = (i: number): Utxo => ({
+  ...coin(i),
+  outPoint: markerOutPointOf({ payer: colliding(20, 0), paymentId: colliding(16, i) }),
+  value: 0n,
 });
 
 function world(...stored: Utxo[]) {
@@ -36,7 +43,7 @@ function world(...stored: Utxo[]) {
     const batch = new Batch({
       batch: () => ({ _put: put, _del: del }),
     } as unknown as LevelDatabase);
-    const staged = outputs.stage(batch, new PendingChange(change));
+    const staged = outputs.stage(batch, splitChange(change));
     for (const [key, payload] of changed) records.set(key, payload);
     return () => outputs.written(staged);
   };
@@ -85,6 +92,32 @@ describe("UnspentOutputs", () => {
     expect([...seen(created), ...seen(spent)]).toEqual([undefined, 0n, spent, spent.value]);
     complete();
     expect([...seen(spent), ...seen(created)]).toEqual([undefined, 0n, created, created.value]);
+  });
+
+  it("writes a marker's row without an index or a balance, and replaces it in one commit", () => {
+    const { outputs, records, stage } = world(markerRow(1));
+    const replaced = { ...markerRow(1), address: coin(2).address };
+    const complete = stage({ spent: [markerRow(1)], created: [replaced] });
+    expect(outputs.utxo(replaced.outPoint)).toEqual(markerRow(1));
+    complete();
+    expect(outputs.utxo(replaced.outPoint)).toEqual(replaced);
+    const [key, payload] = [KEYS.utxo(replaced.outPoint), UtxoRecord.serialize(replaced)];
+    expect([...records]).toEqual([[toHex(key), payload]]);
+  });
+
+  it("reads each of many absent markers once, and sees them when they are written", () => {
+    const { outputs, reads, stage } = world();
+    const rows = Array.from({ length: 200 }, (_, i) => markerRow(i));
+    const found = () => rows.flatMap(({ outPoint }) => outputs.utxo(outPoint) ?? []);
+    expect([found(), found()]).toEqual([[], []]);
+    expect(() => stage({ spent: [markerRow(1)], created: [] })).toThrow(/is missing/);
+    const complete = stage({ spent: [], created: rows });
+    expect(found()).toEqual([]);
+    complete();
+    expect(found()).toEqual(rows);
+    expect(reads).toHaveLength(rows.length);
+    stage({ spent: rows, created: [] })();
+    expect(found()).toEqual([]);
   });
 
   it("forgets a spent output and its balance", () => {

@@ -6,13 +6,15 @@ import { pooledEncoding } from "@timecoin/protocol/crypto/pooled-bytes";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { StoredBlock } from "@timecoin/protocol/types/ledger";
 import { type BlockRecord, encodeBlockRecord } from "./block-records.ts";
-import type { ChangedOutputs } from "./changed-outputs.ts";
+import type { ChangedCoins, ChangedRows } from "./changed-outputs.ts";
 import { type FixedRecord, LOCATION, listedRecord, locationRecord } from "./fixed-records.ts";
 import { RecordBatch } from "./record-batch.ts";
 import { RecordList } from "./record-list.ts";
 import {
+  CountRecord,
   EncodedHeadRecord,
   FORMAT_VERSION,
+  formatVersionOf,
   HeightRecord,
   KEYS,
   type Schema,
@@ -20,6 +22,9 @@ import {
   seal,
   VersionRecord,
 } from "./records.ts";
+
+/** The txid of a marker begins with this many words of zeros. */
+const MARKER_ZERO_WORDS = 4;
 
 export interface Write {
   readonly type: "put";
@@ -32,11 +37,14 @@ export function put<T>(key: Uint8Array, schema: Schema<T>, value: T): Write {
 }
 
 /** The head, and the format version, which the same write raises in a database of an older format. */
-export function putHead({ head, utxoCount }: StoredHead): Write[] {
+export function putHead({ head, utxoCount, markerRowCount }: StoredHead): Write[] {
   const validatorState = encodeValidatorState(head.validatorState);
+  const version = formatVersionOf(head);
+  const markerRows = { count: markerRowCount };
   return [
-    put(KEYS.version, VersionRecord, { version: FORMAT_VERSION }),
+    put(KEYS.version, VersionRecord, { version }),
     put(KEYS.head, EncodedHeadRecord, { ...head, validatorState, utxoCount }),
+    ...(version > FORMAT_VERSION ? [put(KEYS.markerRows, CountRecord, markerRows)] : []),
   ];
 }
 
@@ -71,13 +79,14 @@ export class Batch extends RecordBatch {
     this.#putSealed(KEYS.block(record.block.header.height), encodeBlockRecord(record));
   }
 
-  /** Outputs and their entries in the address index. */
-  changeOutputs(outputs: ChangedOutputs): void {
-    for (const index of outputs.roughOrder())
-      this.change(outputs.at(index), outputs.isSpent(index));
-    for (const index of outputs.byAddress) {
-      outputs.at(index);
-      this.change(listedRecord(), outputs.isSpent(index));
+  /** Coins with their entries in the address index, and the rows of markers. */
+  changeOutputs(coins: ChangedCoins, markers: ChangedRows): void {
+    for (const index of markers.roughOrder(MARKER_ZERO_WORDS))
+      this.change(markers.at(index), markers.isSpent(index));
+    for (const index of coins.roughOrder()) this.change(coins.at(index), coins.isSpent(index));
+    for (const index of coins.byAddress) {
+      coins.at(index);
+      this.change(listedRecord(), coins.isSpent(index));
     }
   }
 

@@ -84,7 +84,9 @@ export function encodeFrame({ kind, payload }: Frame): Buffer {
   return bytes;
 }
 
-export const encodeHead = ({ head, utxoCount }: StoredHead): Uint8Array =>
+export type StreamedHead = Pick<StoredHead, "head" | "utxoCount">;
+
+export const encodeHead = ({ head, utxoCount }: StreamedHead): Uint8Array =>
   EncodedHeadRecord.serialize({
     ...head,
     validatorState: encodeValidatorState(head.validatorState),
@@ -92,7 +94,7 @@ export const encodeHead = ({ head, utxoCount }: StoredHead): Uint8Array =>
   });
 
 /** @throws Error if the bytes are no head. */
-export function decodeHead(payload: Uint8Array): StoredHead {
+export function decodeHead(payload: Uint8Array): StreamedHead {
   const { utxoCount, ...head } = HeadRecord.deserialize(payload);
   const validatorState = validatorStateFromWire(head.validatorState, head.height);
   return { head: { ...head, validatorState }, utxoCount };

@@ -1,6 +1,8 @@
 // RPC methods about the set of unspent outputs. None of them walks it.
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
+import { countMarkers } from "@timecoin/protocol/ledger/markers";
 import * as z from "zod";
 import {
   amountFields,
@@ -41,7 +43,7 @@ const getTxOut = defineMethod({
   handle(api, { txid, n, includeMempool }) {
     const { store, mempool } = api;
     const outPoint = { txid: fromHex(txid, 32), index: n };
-    if (includeMempool && mempool.isSpent(outPoint)) return null;
+    if (isMarkerRow(outPoint) || (includeMempool && mempool.isSpent(outPoint))) return null;
     const utxo = store.utxo(outPoint);
     const output =
       utxo ?? (includeMempool ? mempool.getByTxid(txid)?.tx.body.outputs[n] : undefined);
@@ -68,6 +70,7 @@ const getTxOutSetInfo = defineMethod({
     txouts: z.int().describe("Unspent outputs"),
     total_amount: z.string().describe("Their sum in TIME, decimal"),
     total_satoshi: z.string().describe("The same in satoshi"),
+    markers: z.int().describe("Payments whose id the ledger remembers. They are no outputs"),
   }),
   handle(api) {
     const head = api.head();
@@ -79,6 +82,7 @@ const getTxOutSetInfo = defineMethod({
       txouts: api.utxoCount(),
       total_amount: amount,
       total_satoshi: satoshi,
+      markers: countMarkers(api.store),
     };
   },
 });
