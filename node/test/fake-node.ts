@@ -5,7 +5,13 @@ import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
-import { blockHashOf, txidOf, validatorsHashOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import {
+  blockHashOf,
+  idsOf,
+  txidOf,
+  validatorsHashOf,
+  witnessIdOf,
+} from "@timecoin/protocol/crypto/ids";
 import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
 import {
   generateKeyPair,
@@ -170,6 +176,7 @@ export class FakeNode {
     signer: () => this.signer,
     onCommit: (listener) => this.listeners.onCommit(listener),
     onFinal: (txid, listener) => this.listeners.onFinal(txid, listener),
+    onPaid: (marker, listener) => this.listeners.onPaid(marker, listener),
   };
 
   private store(): NodeApi["store"] {
@@ -212,6 +219,13 @@ export class FakeNode {
       getByTxid: (txid) => {
         const tx = pending.get(txid);
         return tx === undefined ? undefined : entryOf(txid, tx);
+      },
+      getByPayment: (wanted) => {
+        const found = [...pending].find(([, tx]) => {
+          const { marker } = idsOf(tx);
+          return marker !== undefined && outPointKey(marker) === outPointKey(wanted);
+        });
+        return found && entryOf(...found);
       },
       entries: () => [...pending].map(([txidHex, tx]) => entryOf(txidHex, tx)),
       isSpent: (outPoint) => spenderOf(outPoint) !== undefined,

@@ -232,7 +232,7 @@ export class FakeChain {
     const identified = identify(transaction);
     const refusal = this.#waiting.refuse(identified);
     if (refusal !== undefined) return fail("TX_MEMBERSHIP", refusal);
-    const admitted = this.#mempool.admit(identified, this.#store, head.height);
+    const admitted = this.#mempool.admit(identified, this.#store, head);
     if (!admitted.ok) return admitted;
     this.#waiting.admitted(admitted.value.entry);
     if (transaction.body.payload.length > 0) this.requests.push(transaction);

@@ -77,6 +77,7 @@ export function rpcApi({
       },
     onCommit: (listener) => commits.onCommit(listener),
     onFinal: (txid, listener) => commits.onFinal(txid, listener),
+    onPaid: (marker, listener) => commits.onPaid(marker, listener),
   };
 }
 

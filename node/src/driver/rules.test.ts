@@ -181,7 +181,9 @@ describe("rewards of version 2", () => {
     const signature = key.sign(txSignBytes(network.genesisHash, txidOf(body)));
     const tx = { body, witnesses: [{ publicKey: key.publicKey, signature }] };
     // Past the driver, so that no leader learns of it.
-    expect(node.mempool.admit(identify(tx), store, network.at(4).height).ok).toBe(true);
+    expect(
+      node.mempool.admit(identify(tx), store, { height: network.at(4).height, timestampMs: 0 }).ok,
+    ).toBe(true);
     network.run(2_500);
     expect(store.transaction(txidOf(body))).toBeUndefined();
     expect(node.mempool.size).toBe(0);

@@ -8,7 +8,7 @@ import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { MempoolEntry } from "./rate-order.ts";
 
-type Weighed = Pick<MempoolEntry, "fee" | "feeUnits" | "sizeBytes">;
+type Weighed = Pick<MempoolEntry, "bid" | "feeUnits" | "sizeBytes">;
 
 /** The parents, theirs, and so on; stops above `most`. */
 export function ancestorsFrom(parents: Iterable<MempoolEntry>, most: number): Set<MempoolEntry> {
@@ -28,10 +28,17 @@ export function familyOf(root: MempoolEntry): Set<MempoolEntry> {
 }
 
 /** The most descendants that one of `entries` has. They include all their ancestors, so only the roots are counted. */
-export function mostDescendants(entries: Iterable<MempoolEntry>): number {
+export function mostDescendants(
+  entries: Iterable<MempoolEntry>,
+  leaving?: ReadonlySet<MempoolEntry>,
+): number {
   let most = 0;
-  for (const entry of entries)
-    if (entry.parents.length === 0) most = Math.max(most, familyOf(entry).size - 1);
+  for (const entry of entries) {
+    if (entry.parents.length > 0) continue;
+    const family = familyOf(entry);
+    for (const gone of leaving ?? []) family.delete(gone);
+    most = Math.max(most, family.size - 1);
+  }
   return most;
 }
 
@@ -44,13 +51,13 @@ export function packageOf(
   ancestors: Iterable<Weighed>,
 ): { bytes: number; rate: number } {
   let bytes = tx.sizeBytes;
-  let { fee, feeUnits } = tx;
+  let { bid, feeUnits } = tx;
   for (const ancestor of ancestors) {
     bytes += ancestor.sizeBytes;
-    fee += ancestor.fee;
+    bid += ancestor.bid;
     feeUnits += ancestor.feeUnits;
   }
-  return { bytes, rate: Math.min(Number(tx.fee) / tx.feeUnits, Number(fee) / feeUnits) };
+  return { bytes, rate: Math.min(Number(tx.bid) / tx.feeUnits, Number(bid) / feeUnits) };
 }
 
 /** @throws InvariantError if an entry knows others than those whose outputs it spends, or has an old rate. */

@@ -7,6 +7,7 @@ import {
   ledgerWorld,
   outputOf,
   payAll,
+  payment,
   sampleGenesis,
   transfer,
   VALIDATORS,
@@ -18,7 +19,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "./mempool.ts";
 
-const world = ledgerWorld(sampleGenesis(60));
+const world = ledgerWorld(sampleGenesis(60, { rulesVersion: 4, feePermille: 0 }));
 
 /** A chain of blocks over a mempool with tight bounds. */
 class Chain {
@@ -38,12 +39,16 @@ class Chain {
   #head = world.head;
   height = 0;
 
+  get time() {
+    return { height: this.height, timestampMs: this.#head.timestampMs };
+  }
+
   /** Outputs that exist, on the chain or in waiting transactions. */
   spendable(): Utxo[] {
     const waiting = [...this.pool.entries()].flatMap(({ tx }) =>
       [...tx.body.outputs.keys()].map((index) => outputOf(tx, index)),
     );
-    return [...this.#coins.values(), ...waiting];
+    return [...this.#coins.values(), ...waiting].filter(({ value }) => value > 0n);
   }
 
   /** Builds the next block of these transactions, which must all be valid. */
@@ -65,13 +70,10 @@ class Chain {
     expect(block.transactions).toHaveLength(candidates.length);
     for (const utxo of applied.spent) this.#coins.delete(outPointKey(utxo.outPoint));
     for (const utxo of applied.created) this.#coins.set(outPointKey(utxo.outPoint), utxo);
-    this.#head = applied.head;
+    const timestampMs = this.#head.timestampMs + world.params.emptyBlockIntervalMs;
+    this.#head = { ...applied.head, timestampMs };
     this.height += 1;
-    const timestampMs = this.height * world.params.emptyBlockIntervalMs;
-    this.pool.removeCommitted(block.transactions.map(identify), {
-      height: this.height,
-      timestampMs,
-    });
+    this.pool.removeCommitted(block.transactions.map(identify), this.time);
   }
 }
 
@@ -81,6 +83,8 @@ type Move =
       readonly picks: readonly number[];
       readonly fee: number;
       readonly split: boolean;
+      /** Null for version 1. */
+      readonly terms: { readonly name: number; readonly lifetimeMs: number } | null;
     }
   | { readonly type: "commit"; readonly maxTxs: number }
   | { readonly type: "foreign"; readonly pick: number }
@@ -107,11 +111,16 @@ class MoveCommand implements fc.Command<{ moves: number }, Chain> {
         if (value < 2_000n) return;
         const parts = move.split ? [value / 2n, value - value / 2n] : [value];
         const outputs = parts.map((part, i) => ({ value: part, address: walletOf(i).address }));
-        const result = chain.pool.admit(
-          identify(transfer(picked, outputs)),
-          chain.view,
-          chain.height,
-        );
+        const tx =
+          move.terms === null
+            ? transfer(picked, outputs)
+            : payment(picked, outputs, {
+                name: String(move.terms.name),
+                payer: walletOf(0).address,
+                expiresAtMs: chain.time.timestampMs + move.terms.lifetimeMs,
+              });
+        const result = chain.pool.admit(identify(tx), chain.view, chain.time);
+        if (result.ok && result.value.replaced.length > 1) chain.outcomes.push("family replaced");
         chain.outcomes.push(result.ok ? `${result.value.evicted.length} evicted` : result.code);
         break;
       }
@@ -149,6 +158,7 @@ describe("any sequence of moves", () => {
         picks: fc.array(fc.nat(), { minLength: 1, maxLength: 3 }),
         fee: fc.integer({ min: 10_100, max: 200_000 }),
         split: fc.boolean(),
+        terms: fc.option(fc.record({ name: fc.nat(2), lifetimeMs: fc.nat(9_000) }), { freq: 2 }),
       }),
     },
     {
@@ -178,6 +188,13 @@ describe("any sequence of moves", () => {
     );
     // The moves are worth something only while they reach every kind of response.
     const kinds = ["0 evicted", "1 evicted", "TX_CONFLICT", "TX_CHAIN_TOO_LONG", "MEMPOOL_FULL"];
-    expect([...outcomes]).toEqual(expect.arrayContaining(kinds));
+    expect([...outcomes]).toEqual(
+      expect.arrayContaining([
+        ...kinds,
+        "family replaced",
+        "TX_PAYMENT_PENDING",
+        "TX_PAYMENT_ID_USED",
+      ]),
+    );
   });
 });

@@ -31,7 +31,7 @@ const poolOf = (limits: Partial<MempoolLimits> = {}) =>
 const idOf = (tx: Transaction): string => toHex(witnessIdOf(tx));
 
 function admit(pool: Mempool, tx: Transaction, height = 0): string {
-  const result = pool.admit(identify(tx), view, height);
+  const result = pool.admit(identify(tx), view, idleHead(height));
   pool.checkInvariants();
   return result.ok ? "admitted" : result.code;
 }
@@ -107,17 +107,17 @@ describe("a fee rate", () => {
     const pool = new Mempool({ ...world.rules, verify });
     const parent = payAll([coin(0)], 1, 10_000n);
     const child = payAll([outputOf(parent, 0)], 1, 50_000n);
-    expect(pool.feeRateOf(identify(parent), view, 0)).toBe(10_000);
+    expect(pool.feeRateOf(identify(parent), view, idleHead(0))).toBe(10_000);
     expect([pool.size, verify.mock.calls.length]).toEqual([0, 0]);
     admit(pool, parent);
-    expect(pool.feeRateOf(identify(child), view, 0)).toBe(30_000);
+    expect(pool.feeRateOf(identify(child), view, idleHead(0))).toBe(30_000);
     admit(pool, child);
     expect(pool.get(idOf(child))?.rate).toBe(30_000);
   });
 
   it("is per fee unit: inputs cost nothing, and further outputs do", () => {
     const outputs = Array.from({ length: 3 }, () => ({ value: 1_000n, address: coin(0).address }));
-    const rateOf = (tx: Transaction) => poolOf().feeRateOf(identify(tx), view, 0);
+    const rateOf = (tx: Transaction) => poolOf().feeRateOf(identify(tx), view, idleHead(0));
     expect(rateOf(payAll([coin(0), coin(1), coin(2)], 1, 50_000n))).toBe(50_000);
     expect(rateOf(transfer([coin(0)], outputs))).toBe(Number(coin(0).value - 3_000n) / 1.238);
   });
@@ -127,7 +127,7 @@ describe("a fee rate", () => {
     const known = payAll([coin(0)], 1);
     admit(pool, known);
     for (const tx of [known, payAll([coin(0)], 2), payAll([coin(1)], 1, 999n)])
-      expect(pool.feeRateOf(identify(tx), view, 0)).toBeUndefined();
+      expect(pool.feeRateOf(identify(tx), view, idleHead(0))).toBeUndefined();
   });
 });
 
@@ -302,7 +302,7 @@ it("finds the ancestors of many children without a look at inputs", () => {
   );
   const children = second.body.outputs.map((_, index) => payAll([outputOf(second, index)], 2));
   const all = [first, second, ...children];
-  for (const tx of all) expect(pool.admit(identify(tx), view, 0).ok).toBe(true);
+  for (const tx of all) expect(pool.admit(identify(tx), view, idleHead(0)).ok).toBe(true);
   let looks = 0;
   for (const { body } of [first, second]) {
     const { inputs } = body;
@@ -358,7 +358,7 @@ describe("after a commit", () => {
       const droppedAt: number[] = [];
       for (let height = 1; height <= 300; height++) {
         const timestampMs = height * blockMs + (height > 5 ? haltMs : 0);
-        const { expired } = pool.removeCommitted([], { height, timestampMs });
+        const { tooOld: expired } = pool.removeCommitted([], { height, timestampMs });
         droppedAt.push(...expired.map(() => height));
         if (height === 5 || height === 6) admit(pool, payAll([coin(height)], 1), height);
         pool.checkInvariants();

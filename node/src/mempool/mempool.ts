@@ -1,5 +1,7 @@
 // Transactions that wait for a block. Pure: no clock, no network.
 // - If two spend the same output, the first one seen is kept.
+// - A payment has at most one transaction here. Another replaces it and its descendants if it pays the minimum fee more.
+//   Only the last one's fee is ever paid, so a pending payment is replaced at most MAX_REPLACEMENTS times.
 // - A transaction may have up to maxAncestors unconfirmed ancestors. Together they must fit into the smallest block,
 //   or hundreds that never fit would keep a leader from those that do.
 // - A transaction may have up to maxDescendants descendants. A block with a conflicting spend drops them all for one
@@ -8,12 +10,13 @@
 // - A fee rate is per fee unit, not per byte, so all that pay the required fee of rules version 2 rank alike.
 //
 // One map defines what is in the pool. Only the two functions that change it also change the indices (see
-// checkInvariants). A commit removes every transaction that conflicts with the block. The others are validated again
-// only if the rules have changed.
+// checkInvariants). A commit removes every transaction that conflicts with the block or has expired. The others are
+// validated again only if the rules have changed.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { detached } from "@timecoin/protocol/codec/transaction";
 import { BLOCK_BYTES_FLOOR, feeUnitsOf, type LedgerParams } from "@timecoin/protocol/ledger/params";
+import { checkExpiry } from "@timecoin/protocol/ledger/payment-terms";
 import {
   outPointKey,
   outPointText,
@@ -22,6 +25,7 @@ import {
 } from "@timecoin/protocol/ledger/utxo-view";
 import {
   type CheckedTransaction,
+  checkPaymentId,
   checkSpend,
   checkWitnesses,
   type IdentifiedTx,
@@ -36,9 +40,11 @@ import type {
   OutPoint,
   Satoshi,
   TransactionIds,
+  UnixMs,
 } from "@timecoin/protocol/types/chain";
 import { fail, invariant, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
+import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import {
   ancestorsFrom,
   checkFamily,
@@ -47,6 +53,7 @@ import {
   packageOf,
   parentsOf,
 } from "./ancestors.ts";
+import { PendingPayments } from "./pending-payments.ts";
 import { type MempoolEntry, RateOrder } from "./rate-order.ts";
 import { Selection } from "./selection.ts";
 
@@ -70,6 +77,16 @@ export type MempoolLimits = Readonly<typeof DEFAULT_MEMPOOL_LIMITS>;
 /** The part of a block that is filled by waiting time, whatever the fees. */
 const WAITING_SHARE = 1 / 2;
 
+export const MAX_REPLACEMENTS = 16;
+
+/**
+ * A transaction that expires sooner than this may never pay its fee. It ranks as if it had none, or anybody could push
+ * other transactions aside for free.
+ */
+export const MIN_BID_MS = 5_000;
+
+const NONE_REPLACED: ReadonlySet<MempoolEntry> = new Set();
+
 /** Most entries have no relatives. Two empty sets of its own would cost each of them 300 bytes. */
 const NO_ENTRIES: readonly MempoolEntry[] = [];
 
@@ -80,25 +97,35 @@ export type AdmitErrorCode =
   | TxErrorCode
   | "TX_KNOWN"
   | "TX_CONFLICT"
+  | "TX_PAYMENT_PENDING"
   | "TX_CHAIN_TOO_LONG"
   | "MEMPOOL_FULL";
 
 export interface Admission {
   readonly entry: MempoolEntry;
   readonly evicted: readonly MempoolEntry[];
+  /** The earlier transaction of its payment, and that one's descendants. */
+  readonly replaced: readonly MempoolEntry[];
 }
 
 /** A transaction that may wait in the pool if there is capacity and its signatures are valid. */
-interface Candidate extends Pick<MempoolEntry, "feeUnits" | "rate"> {
+interface Candidate extends Pick<MempoolEntry, "bid" | "feeUnits" | "rate" | "expiresAtMs"> {
   readonly priced: PricedTx;
+  readonly replaced: ReadonlySet<MempoolEntry>;
   readonly parents: ReadonlySet<MempoolEntry>;
   readonly ancestors: ReadonlySet<MempoolEntry>;
 }
 
 /** A committed transaction, as far as the mempool needs it. */
-export type CommittedTx = Pick<TransactionIds, "txidHex" | "inputKeys">;
+export type CommittedTx = Pick<TransactionIds, "txidHex" | "inputKeys" | "marker">;
 
 type BlockTime = Pick<ChainHead, "height" | "timestampMs">;
+
+/** The newest block, whose outputs the view holds. */
+export interface PoolTime extends BlockTime {
+  /** The node's clock. It counts only if it is later than the block, as on an idle chain. */
+  readonly nowMs?: UnixMs;
+}
 
 export interface Removal {
   /** Included in the block. */
@@ -106,6 +133,10 @@ export interface Removal {
   /** The block spent one of their inputs, or an input of an ancestor. */
   readonly conflicting: readonly MempoolEntry[];
   /** Waited for more than ttlBlocks, and for their time on an idle chain. */
+  readonly tooOld: readonly MempoolEntry[];
+  /** The block has another transaction of their payment, or of an ancestor's. */
+  readonly superseded: readonly MempoolEntry[];
+  /** The block has reached their expiry, or an ancestor's. */
   readonly expired: readonly MempoolEntry[];
 }
 
@@ -117,6 +148,7 @@ export class Mempool {
   readonly #byTxid = new Map<HashHex, MempoolEntry>();
   /** Which entry spends an outpoint, committed or not. */
   readonly #spenders = new Map<string, MempoolEntry>();
+  readonly #payments = new PendingPayments();
   readonly #byRate = new RateOrder();
   #sizeBytes = 0;
   #arrivals = 0;
@@ -148,6 +180,11 @@ export class Mempool {
     return this.#byTxid.get(txid);
   }
 
+  /** The waiting transaction of the payment whose marker would be at this outpoint. */
+  getByPayment(marker: OutPoint): MempoolEntry | undefined {
+    return this.#payments.get(marker);
+  }
+
   /** Whether a waiting transaction spends this output. */
   isSpent(outPoint: OutPoint): boolean {
     return this.#spenders.has(outPointKey(outPoint));
@@ -163,44 +200,45 @@ export class Mempool {
     return this.#entries.values();
   }
 
-  /**
-   * Admits a transaction, or returns why not. `view` holds the outputs as of the block at `height`. Signatures are
-   * verified last, once it is certain that the transaction fits.
-   */
-  admit(named: IdentifiedTx, view: UtxoView, height: Height): Result<Admission, AdmitErrorCode> {
-    const candidate = this.#price(named, view, height);
+  /** Admits a transaction, or returns why not. Signatures are verified last, once it is certain that it fits. */
+  admit(named: IdentifiedTx, view: UtxoView, at: PoolTime): Result<Admission, AdmitErrorCode> {
+    const candidate = this.#price(named, view, at);
     if (!candidate.ok) return candidate;
-    const { priced, parents, ancestors, feeUnits, rate } = candidate.value;
-    const { sizeBytes } = priced;
-    const evicted = this.#evictionsFor({ rate, sizeBytes }, ancestors);
+    const { priced, parents, replaced, bid, feeUnits, rate, expiresAtMs } = candidate.value;
+    const evicted = this.#evictionsFor(candidate.value);
     if (evicted === undefined)
       return fail("MEMPOOL_FULL", `pays ${rate} satoshi per fee unit, too little`);
     const checked = checkWitnesses(priced, this.#rules);
     if (!checked.ok) return checked;
+    const [previous] = replaced;
     const entry: MempoolEntry = {
       ...checked.value,
       tx: detached(named.tx),
+      bid,
       feeUnits,
       rate,
+      expiresAtMs,
+      replacements: previous === undefined ? 0 : previous.replacements + 1,
       arrival: this.#arrivals,
-      admittedHeight: height,
+      admittedHeight: at.height,
       sinceMs: undefined,
       arrivedAtMs: undefined,
       parents: parents.size === 0 ? NO_ENTRIES : [...parents],
       children: NO_ENTRIES,
     };
     this.#arrivals += 1;
+    const gone = previous === undefined ? NO_ENTRIES : this.#deleteWithDescendants(previous);
     for (const victim of evicted) this.#delete(victim);
     this.#insert(entry);
-    return ok({ entry, evicted });
+    return ok({ entry, evicted, replaced: gone });
   }
 
   /** The fee of a transaction that admit() would keep, or why it would be refused. It changes nothing. */
-  check(named: IdentifiedTx, view: UtxoView, height: Height): Result<Satoshi, AdmitErrorCode> {
-    const candidate = this.#price(named, view, height);
+  check(named: IdentifiedTx, view: UtxoView, at: PoolTime): Result<Satoshi, AdmitErrorCode> {
+    const candidate = this.#price(named, view, at);
     if (!candidate.ok) return candidate;
-    const { priced, ancestors, rate } = candidate.value;
-    if (this.#evictionsFor({ rate, sizeBytes: priced.sizeBytes }, ancestors) === undefined)
+    const { priced, rate } = candidate.value;
+    if (this.#evictionsFor(candidate.value) === undefined)
       return fail("MEMPOOL_FULL", `pays ${rate} satoshi per fee unit, too little`);
     const verified = checkWitnesses(priced, this.#rules);
     return verified.ok ? ok(priced.fee) : verified;
@@ -210,8 +248,8 @@ export class Mempool {
    * The rate that admit() would give a transaction, in satoshi per fee unit. Undefined if it is known, conflicting
    * or invalid. No signature is verified, so the sender may be unable to pay that rate.
    */
-  feeRateOf(named: IdentifiedTx, view: UtxoView, height: Height): number | undefined {
-    const candidate = this.#price(named, view, height);
+  feeRateOf(named: IdentifiedTx, view: UtxoView, at: PoolTime): number | undefined {
+    const candidate = this.#price(named, view, at);
     return candidate.ok ? candidate.value.rate : undefined;
   }
 
@@ -246,15 +284,19 @@ export class Mempool {
       committed.push(entry);
     }
     this.#byRate.removeAll(new Set(committed));
+    const superseded = transactions.flatMap(({ marker }) => this.removePayment(marker));
     for (const { inputKeys } of transactions) {
       for (const key of inputKeys) {
         const rival = this.#spenders.get(key);
         if (rival !== undefined) conflicting.push(...this.#deleteWithDescendants(rival));
       }
     }
-    const expired = this.#expire(head);
+    const expired = this.#payments
+      .findExpired(head.timestampMs)
+      .flatMap(({ id }) => this.remove(id));
+    const tooOld = this.#removeOld(head);
     this.#rateAgain(relieved);
-    return { committed, conflicting, expired };
+    return { committed, conflicting, superseded, expired, tooOld };
   }
 
   /** Applies the parameters of the next block. Removes and returns what they do not allow, with its descendants. */
@@ -271,6 +313,12 @@ export class Mempool {
     return entry === undefined ? [] : this.#deleteWithDescendants(entry);
   }
 
+  /** Removes the transaction of the payment with this marker, and its descendants. */
+  removePayment(marker: OutPoint | undefined): readonly MempoolEntry[] {
+    const entry = this.#payments.get(marker);
+    return entry === undefined ? NO_ENTRIES : this.#deleteWithDescendants(entry);
+  }
+
   /** Removes a transaction and its descendants. */
   remove(witnessId: HashHex): readonly MempoolEntry[] {
     const entry = this.#entries.get(witnessId);
@@ -281,7 +329,12 @@ export class Mempool {
   checkInvariants(): void {
     let bytes = 0;
     let spends = 0;
+    let payments = 0;
     for (const [id, entry] of this.#entries) {
+      if (entry.marker !== undefined) {
+        payments++;
+        invariant(this.#payments.get(entry.marker) === entry, "a payment has one entry");
+      }
       bytes += entry.sizeBytes;
       spends += entry.tx.body.inputs.length;
       invariant(id === entry.id, "an entry is kept under its witness id");
@@ -295,6 +348,7 @@ export class Mempool {
     invariant(descendants <= this.limits.maxDescendants, "a family is within its bound");
     invariant(bytes === this.#sizeBytes, "the size is the sum of the entries");
     invariant(this.#byTxid.size === this.#entries.size, "every txid has an entry");
+    invariant(this.#payments.size === payments, "every payment has an entry");
     invariant(this.#spenders.size === spends, "every spent outpoint has an entry");
     invariant(this.#byRate.length === this.#entries.size, "the order holds every entry");
     this.#byRate.checkInvariants();
@@ -303,52 +357,99 @@ export class Mempool {
   }
 
   /** Dates the new entries, and removes those that have waited too long. */
-  #expire({ height, timestampMs }: BlockTime): MempoolEntry[] {
+  #removeOld({ height, timestampMs }: BlockTime): MempoolEntry[] {
     for (const entry of this.#entries.values()) entry.sinceMs ??= timestampMs;
     const { ttlBlocks } = this.limits;
     const ttlMs = ttlBlocks * this.#rules.params.emptyBlockIntervalMs;
-    const expired: MempoolEntry[] = [];
+    const removed: MempoolEntry[] = [];
     for (const entry of this.#entries.values()) {
       const { admittedHeight, sinceMs = timestampMs } = entry;
       // In order of arrival, so the first young one ends the search.
       if (admittedHeight + ttlBlocks >= height || sinceMs + ttlMs > timestampMs) break;
-      expired.push(...this.#deleteWithDescendants(entry));
+      removed.push(...this.#deleteWithDescendants(entry));
     }
-    return expired;
+    return removed;
   }
 
   /** Every check of admit() except capacity and signatures. It changes nothing. */
-  #price(named: IdentifiedTx, view: UtxoView, height: Height): Result<Candidate, AdmitErrorCode> {
-    const { tx, id, inputKeys } = named;
+  #price(named: IdentifiedTx, view: UtxoView, at: PoolTime): Result<Candidate, AdmitErrorCode> {
+    const { tx, id } = named;
     if (this.#entries.has(id)) return fail("TX_KNOWN", `${id} is waiting already`);
-    for (const [i, outPoint] of tx.body.inputs.entries()) {
-      const rival = this.#spenders.get(inputKeys[i] ?? "");
-      if (rival !== undefined) {
-        return fail(
-          "TX_CONFLICT",
-          `${outPointText(outPoint)} is spent by waiting ${rival.txidHex}`,
-        );
-      }
+    const nowMs = Math.max(at.timestampMs + 1, at.nowMs ?? 0);
+    const timely = this.#checkTime(named, at.timestampMs, nowMs);
+    const rivals = timely.ok ? this.#findReplaced(named) : timely;
+    if (!rivals.ok) {
+      // That the payment is final matters more to its payer.
+      const unused = checkPaymentId(named, view);
+      return unused.ok ? rivals : unused;
     }
+    const replaced = rivals.value;
     const parents = new Set<MempoolEntry>();
-    const priced = checkSpend(named, this.#viewOver(view, height, parents), this.#rules.params);
+    const priced = checkSpend(named, this.#viewOver(view, at.height, parents), this.#rules.params);
     if (!priced.ok) return priced;
+    if (replaced.size > 0 && [...parents].some((parent) => replaced.has(parent)))
+      return fail("TX_CONFLICT", "it spends an output of a transaction that it would replace");
     const { maxAncestors, maxDescendants } = this.limits;
     const ancestors = ancestorsFrom(parents, maxAncestors);
-    const { inputs, outputs, payload } = tx.body;
+    const { inputs, outputs, payload, terms } = tx.body;
     const shape = { inputs: inputs.length, outputs: outputs.length, payloadBytes: payload.length };
     const feeUnits = feeUnitsOf(shape);
     const { fee, sizeBytes } = priced.value;
-    const { bytes, rate } = packageOf({ fee, feeUnits, sizeBytes }, ancestors);
+    const expiresAtMs = terms?.expiresAtMs ?? Infinity;
+    const bid = expiresAtMs - nowMs < MIN_BID_MS ? 0n : fee;
+    const { bytes, rate } = packageOf({ bid, feeUnits, sizeBytes }, ancestors);
     if (ancestors.size > maxAncestors || bytes > BLOCK_BYTES_FLOOR) {
       const most = `${maxAncestors} waiting transactions, or ${BLOCK_BYTES_FLOOR} bytes with them`;
       return fail("TX_CHAIN_TOO_LONG", `depends on more than ${most}`);
     }
-    if (mostDescendants(ancestors) >= maxDescendants) {
+    if (mostDescendants(ancestors, replaced) >= maxDescendants) {
       const reason = `${maxDescendants} waiting transactions build on one of its ancestors already`;
       return fail("TX_CHAIN_TOO_LONG", reason);
     }
-    return ok({ priced: priced.value, parents, ancestors, feeUnits, rate });
+    return ok({
+      priced: priced.value,
+      replaced,
+      parents,
+      ancestors,
+      bid,
+      feeUnits,
+      rate,
+      expiresAtMs,
+    });
+  }
+
+  /** Only a block proves that a transaction has expired. How far ahead its expiry may be follows the clock too. */
+  #checkTime({ tx }: IdentifiedTx, headMs: UnixMs, nowMs: UnixMs): Result<undefined, TxErrorCode> {
+    const { terms } = tx.body;
+    // Under older rules, checkSpend refuses the version.
+    if (terms === undefined || (this.#rules.params.rulesVersion ?? 1) < PAYMENT_ID_RULES)
+      return ok(undefined);
+    return checkExpiry(terms, terms.expiresAtMs < nowMs ? headMs + 1 : nowMs);
+  }
+
+  /** The entries that a transaction would replace, the one of its payment first. Fails if any other is in its way. */
+  #findReplaced(named: IdentifiedTx): Result<ReadonlySet<MempoolEntry>, AdmitErrorCode> {
+    const { inputs, terms } = named.tx.body;
+    const previous = this.#payments.get(named.marker);
+    if (previous !== undefined) {
+      const { minFee } = this.#rules.params;
+      const leastFee = previous.fee + (minFee > 0n ? minFee : 1n);
+      const waits = `transaction ${previous.txidHex} of this payment is pending`;
+      if (previous.replacements >= MAX_REPLACEMENTS)
+        return fail("TX_PAYMENT_PENDING", `${waits}, after ${MAX_REPLACEMENTS} replacements`);
+      if ((terms?.fee ?? 0n) < leastFee)
+        return fail("TX_PAYMENT_PENDING", `${waits}; a fee of ${leastFee} satoshi replaces it`);
+    }
+    const replaced = previous === undefined ? NONE_REPLACED : familyOf(previous);
+    for (const [i, outPoint] of inputs.entries()) {
+      const rival = this.#spenders.get(named.inputKeys[i] ?? "");
+      if (rival !== undefined && !replaced.has(rival))
+        return fail(
+          "TX_CONFLICT",
+          `${outPointText(outPoint)} is spent by waiting ${rival.txidHex}`,
+        );
+    }
+    return ok(replaced);
   }
 
   /**
@@ -371,18 +472,18 @@ export class Mempool {
    * Only entries without children are evicted, in one pass from the lowest rate up, and never an ancestor of the new
    * one. Each eviction raises the minimum rate, so evictions cannot cycle.
    */
-  #evictionsFor(
-    newcomer: Pick<MempoolEntry, "rate" | "sizeBytes">,
-    ancestors: ReadonlySet<MempoolEntry>,
-  ): MempoolEntry[] | undefined {
+  #evictionsFor({ priced, rate, ancestors, replaced }: Candidate): MempoolEntry[] | undefined {
     const { maxTxs, maxBytes } = this.limits;
     const victims: MempoolEntry[] = [];
-    let bytes = this.#sizeBytes + newcomer.sizeBytes;
-    const fits = () => this.#entries.size + 1 - victims.length <= maxTxs && bytes <= maxBytes;
+    let bytes = this.#sizeBytes + priced.sizeBytes;
+    for (const { sizeBytes } of replaced) bytes -= sizeBytes;
+    const fits = () =>
+      this.#entries.size + 1 - replaced.size - victims.length <= maxTxs && bytes <= maxBytes;
     if (fits()) return victims;
     for (const candidate of this.#byRate.lowestFirst()) {
-      if (candidate.rate >= newcomer.rate) return undefined;
-      if (ancestors.has(candidate) || candidate.children.length > 0) continue;
+      if (candidate.rate >= rate) return undefined;
+      if (ancestors.has(candidate) || replaced.has(candidate) || candidate.children.length > 0)
+        continue;
       victims.push(candidate);
       bytes -= candidate.sizeBytes;
       if (fits()) return victims;
@@ -409,6 +510,7 @@ export class Mempool {
     this.#byTxid.set(entry.txidHex, entry);
     for (const key of entry.inputKeys) this.#spenders.set(key, entry);
     for (const parent of entry.parents) parent.children = [...parent.children, entry];
+    this.#payments.add(entry);
     this.#byRate.insert(entry);
     this.#sizeBytes += entry.sizeBytes;
   }
@@ -425,6 +527,7 @@ export class Mempool {
     for (const parent of entry.parents) parent.children = without(parent.children, entry);
     this.#byTxid.delete(entry.txidHex);
     for (const key of entry.inputKeys) this.#spenders.delete(key);
+    this.#payments.delete(entry);
     this.#sizeBytes -= entry.sizeBytes;
   }
 

@@ -3,10 +3,16 @@
 // signature that comes with it.
 
 import type { CheckedTransaction } from "@timecoin/protocol/ledger/validate-transaction";
-import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
+import type { Height, Satoshi, UnixMs } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 
 export interface MempoolEntry extends CheckedTransaction {
+  /** The fee by which it ranks: 0 if it was about to expire at its admission. */
+  readonly bid: Satoshi;
+  /** Infinity for version 1. */
+  readonly expiresAtMs: UnixMs;
+  /** How many transactions of its payment have waited here before it, each replaced by the next. */
+  readonly replacements: number;
   /** What the ledger's fee rule charges for (feeUnitsOf). */
   readonly feeUnits: number;
   /** Satoshi per fee unit, or the combined rate with its ancestors if that is lower. Only RateOrder changes it. */

@@ -2,6 +2,7 @@
 
 import type { RpcMethod } from "./method.ts";
 import { CHAIN_METHODS } from "./methods/chain-methods.ts";
+import { GET_PAYMENT } from "./methods/find-payment.ts";
 import { helpMethods } from "./methods/help-methods.ts";
 import { HISTORY_METHODS } from "./methods/history-methods.ts";
 import { MASTERNODE_METHODS } from "./methods/masternode-methods.ts";
@@ -22,6 +23,7 @@ export const RPC_METHODS: readonly RpcMethod[] = [
   ...UNSPENT_METHODS,
   ...HISTORY_METHODS,
   ...TRANSACTION_METHODS,
+  GET_PAYMENT,
   ...RAW_TRANSACTION_METHODS,
   ...NODE_METHODS,
   ...helpMethods(() => RPC_METHODS),

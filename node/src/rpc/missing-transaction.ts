@@ -3,8 +3,9 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { payoutIdOf } from "@timecoin/protocol/crypto/ids";
-import type { Height } from "@timecoin/protocol/types/chain";
+import { idsOf, payoutIdOf } from "@timecoin/protocol/crypto/ids";
+import { findMarker } from "@timecoin/protocol/ledger/markers";
+import type { Height, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { notFound } from "./error-numbers.ts";
 import type { NodeApi } from "./node-api.ts";
@@ -26,6 +27,15 @@ export function finalHeightOf(
     if (utxo !== undefined) return utxo.height;
   }
   return undefined;
+}
+
+/** The same for a transaction that the caller has. The marker of a named payment has its txid too. */
+export function finalHeightOfSigned(api: NodeApi, tx: Transaction): Height | undefined {
+  const { txid, marker: at } = idsOf(tx);
+  const marker = at && findMarker(api.store, at);
+  if (marker?.named !== undefined && equalBytes(marker.named.txid, txid) && marker.height > 0)
+    return marker.height;
+  return finalHeightOf(api, txid, tx.body.outputs.length);
 }
 
 /** Why a transaction unknown to this node may still be final; "" if that can be ruled out. */

@@ -40,6 +40,8 @@ interface PendingTransactions {
   readonly sizeBytes: number;
   readonly limits: { readonly maxTxs: number; readonly maxBytes: number };
   getByTxid(txid: HashHex): PendingEntry | undefined;
+  /** @param marker from markerOutPointOf. */
+  getByPayment(marker: OutPoint): PendingEntry | undefined;
   /** In the order of arrival. */
   entries(): Iterable<PendingEntry>;
   isSpent(outPoint: OutPoint): boolean;
@@ -199,6 +201,8 @@ export interface NodeApi {
   onCommit(listener: (height: Height) => void): () => void;
   /** Calls `listener` if a commit makes the transaction final before the returned function is called. */
   onFinal(txid: HashHex, listener: (inclusion: Inclusion) => void): () => void;
+  /** The same for any transaction of the payment with this marker. */
+  onPaid(marker: OutPoint, listener: (inclusion: Inclusion) => void): () => void;
 }
 
 /** The parameters of the next block. */

@@ -502,6 +502,8 @@ export interface Methods {
       total_amount: string;
       /** The same in satoshi */
       total_satoshi: SatoshiText;
+      /** Payments whose id the ledger remembers. They are no outputs */
+      markers: number;
     };
   };
   /** A page of the final payments to and from an address. */
@@ -563,7 +565,7 @@ export interface Methods {
       height: number;
     };
   };
-  /** Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/own-client.md#retry-on-a-busy-network). */
+  /** Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent, or by the marker of a named payment; after that it returns TX_INPUT_MISSING or TX_PAYMENT_ID_USED. Another transaction of a final payment gets TX_PAYMENT_ID_USED. One of a pending payment replaces it if its fee is higher by the minimum fee, and otherwise gets TX_PAYMENT_PENDING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/own-client.md#retry-on-a-busy-network). */
   sendrawtransaction: {
     params: {
       /** SSZ of the transaction as hex */
@@ -621,6 +623,50 @@ export interface Methods {
       timeoutSeconds?: number;
     };
     result: AwaitedFinality;
+  };
+  /** Whether a payment is final, pending or unknown, whichever of its transactions makes it. It needs no key, and does not fail for an unknown payment or at its timeout. */
+  getpayment: {
+    params: {
+      /** The address that the payment id belongs to, or a list of up to 1000 */
+      payer: string | string[];
+      /** The payment id. Give this or idempotencyKey */
+      paymentId?: string;
+      /** The name of the payment, from which the node computes the id for each payer */
+      idempotencyKey?: string;
+      /** Wait up to this long for the payment to become final. The wait also ends at the next block after the node has dropped the pending transaction */
+      timeoutMs?: number;
+    };
+    result: {
+      /** With several payers, final comes before pending. An unknown payment may be pending at another node */
+      status: "final" | "pending" | "unknown";
+      /** Of the payment that was found, otherwise the first payer */
+      payer: string;
+      /** That payer's payment id, as 32 hex digits */
+      paymentId: string;
+      /** The final or pending transaction. Absent for an unnamed payment without hex */
+      txid?: string;
+      /** 16 hex digits; absent if the payment is unnamed */
+      orderHash?: string;
+      /** The transaction; absent if its block is pruned or of an earlier chain */
+      hex?: string;
+      /** Its expiry; absent if hex is */
+      expiresAtMs?: number;
+      /** If final: its block, or 0 if it was paid on an earlier chain */
+      height?: number;
+      /** That block, if the node knows its hash */
+      blockhash?: string;
+      /** If final: whether the transaction is a cancellation. Absent if txid is */
+      cancelled?: boolean;
+      /** The newest block of the state that was read */
+      head: {
+        /** Its height */
+        height: number;
+        /** Its time */
+        timeMs: number;
+      };
+      /** A named payment that became final on this chain at or after this time would have been found; 0 if every one would */
+      completeFromMs: number;
+    };
   };
   /** An unsigned payment: a transaction without witnesses. The inputs are not looked up and no change is added, so all that the outputs leave over is the fee. */
   createrawtransaction: {

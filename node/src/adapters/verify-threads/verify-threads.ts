@@ -6,7 +6,7 @@
 import { extname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
-import { idsOf } from "@timecoin/protocol/crypto/ids";
+import { countsOf } from "@timecoin/protocol/codec/transaction";
 import { pooledConcat } from "@timecoin/protocol/crypto/pooled-bytes";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { accumulate } from "@timecoin/protocol/ledger/state-root";
@@ -68,7 +68,7 @@ export class VerifyThreads implements Verifier {
     const nowMs = clock.monotonicMs();
     if (this.#work !== undefined && nowMs - this.#reviewedAtMs >= REVIEW_MS) this.#review();
     if (this.#work === undefined && nowMs - this.#sinceMs > START_MS) this.#resetCount();
-    for (const { tx } of transactions) this.#count += idsOf(tx).inputKeys.length;
+    for (const { tx } of transactions) this.#count += countsOf(tx).witnesses;
     if (this.#work === undefined && this.#count >= this.#load) this.#start();
     const work = this.#work;
     if (work === undefined) return;

@@ -46,7 +46,12 @@ describe("a node", () => {
     expect(judge(0, checked(a, b))).toEqual([undefined, 2]);
     expect(judge(1, checked(c, a))).toEqual([undefined, 1]);
     const before = follower.verifications;
-    expect(follower.node.mempool.admit({ tx: b, ...idsOf(b) }, follower.store, 0).ok).toBe(true);
+    expect(
+      follower.node.mempool.admit({ tx: b, ...idsOf(b) }, follower.store, {
+        height: 0,
+        timestampMs: 0,
+      }).ok,
+    ).toBe(true);
     expect(follower.verifications).toBe(before);
   });
 

@@ -50,7 +50,7 @@ describe("a partial block", () => {
   it("refuses a transaction that differs from the pool's only in its signature", () => {
     const pool = new Mempool(world.rules);
     const view = { utxo: () => world.utxos[0] };
-    for (const tx of decoded(a)) pool.admit(identify(tx), view, 0);
+    for (const tx of decoded(a)) pool.admit(identify(tx), view, world.head);
     const block = new PartialBlock(payments.map(witnessIdOf), pool);
     expect(block.missing()).toEqual([1, 2]);
     const witnesses = a.witnesses.map((one) => ({ ...one, signature: new Uint8Array(64) }));

@@ -20,6 +20,7 @@ import type { PeerBook, PeerState } from "../peers/peer-book.ts";
 import type { Admission } from "./admission.ts";
 import type { Backlog, Pending } from "./backlog.ts";
 import type { BlockTarget } from "./block-target.ts";
+import type { TxPool } from "./waiting-transactions.ts";
 
 /** Long enough to admit a client's batch, so that it is sent as one frame. */
 const AT_ONCE_MS = 2;
@@ -45,6 +46,7 @@ export interface LeaderForwardingOptions {
   readonly outbound: Pick<Outbound, "to">;
   readonly transport: Pick<Transport, "queuedBytes">;
   readonly admission: Pick<Admission, "windowBytes">;
+  readonly pool: Pick<TxPool, "has">;
   readonly backlog: Pick<Backlog, "records">;
   readonly target: Pick<BlockTarget, "bytes" | "heightMs">;
 }
@@ -193,10 +195,12 @@ export class LeaderForwarding {
   }
 
   #send(leader: Peer, due: readonly Pending[]): void {
-    const { outbound } = this.#options;
+    const { outbound, pool } = this.#options;
     let transactions: Transaction[] = [];
     let sizeBytes = 0;
     for (const { entry } of due) {
+      // The record of a replaced transaction stays until the next sweep. Sending it could undo a cancellation.
+      if (!pool.has(entry.id)) continue;
       if (transactions.length === MAX_TX_IDS || sizeBytes >= FRAME_BYTES) {
         outbound.to(leader.id, { type: "forwardedTxs", transactions });
         transactions = [];
@@ -205,6 +209,6 @@ export class LeaderForwarding {
       transactions.push(entry.tx);
       sizeBytes += entry.sizeBytes;
     }
-    outbound.to(leader.id, { type: "forwardedTxs", transactions });
+    if (transactions.length > 0) outbound.to(leader.id, { type: "forwardedTxs", transactions });
   }
 }

@@ -10,6 +10,7 @@ import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
+import { LapsedTransactions } from "../../mempool/lapsed-transactions.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Peer } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
@@ -78,6 +79,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     get size() {
       return held.size;
     },
+    lapsed: new LapsedTransactions(),
     has: (id: HashHex) => held.has(id),
     get: (id: HashHex) => held.get(id),
     admit: ({ tx }: IdentifiedTx) => {
@@ -441,6 +443,26 @@ describe("TxRelay", () => {
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
     receive(first(all), [txOf(0)]);
     expect(penalized).toEqual(blamed);
+  });
+
+  it.each([
+    "TX_EXPIRED",
+    "TX_EXPIRY_TOO_LATE",
+    "TX_PAYMENT_ID_USED",
+    "TX_PAYMENT_PENDING",
+    "TX_VERSION",
+  ] as const)("penalizes no peer that is a block ahead for %s, nor for the descendants", (code) => {
+    const family = [txOf(0)];
+    while (family.length < 100) {
+      const { body } = family.at(-1) as Transaction;
+      family.push({ body: { ...body, inputs: [{ txid: txidOf(body), index: 0 }] }, witnesses: [] });
+    }
+    const refuse = (tx: Transaction) => (tx === family[0] ? code : "TX_INPUT_MISSING");
+    const { relay, receive, all, peers, penalized, charges } = world(2, { refuse });
+    Object.assign(peers.get("p0") ?? {}, { height: 1 });
+    relay.announced(first(all), family.map(witnessIdOf));
+    receive(first(all), family);
+    expect([penalized, charges.filter(({ points }) => points > 0)]).toEqual([[], []]);
   });
 
   it("closes no link for what only the chain's state refuses", () => {

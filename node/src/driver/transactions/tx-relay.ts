@@ -51,18 +51,30 @@ const MAX_HOLD_MS = 1_000;
 
 /** Errors that do not depend on the chain's state. A peer that relays such a transaction has not checked it. */
 const FAULTS: ReadonlySet<string> = new Set([
-  "TX_VERSION",
   "TX_STRUCTURE",
   "TX_TOO_LARGE",
   "TX_DUPLICATE_INPUT",
   "TX_AMOUNT_OVERFLOW",
   "TX_INSUFFICIENT",
+  "TX_FEE_MISMATCH",
   "TX_WITNESS_COUNT",
   "TX_WITNESS_KEY",
   "TX_SIGNATURE",
 ]);
 /** Errors that a vote on the rules can remove or cause. */
-const FAULTS_BY_RULES: ReadonlySet<string> = new Set(["TX_PAYLOAD", "TX_DUST", "TX_FEE_TOO_LOW"]);
+const FAULTS_BY_RULES: ReadonlySet<string> = new Set([
+  "TX_VERSION",
+  "TX_PAYLOAD",
+  "TX_DUST",
+  "TX_FEE_TOO_LOW",
+]);
+/** Errors for a transaction that an honest peer may hold, together with its children (lapsed-transactions.ts). */
+const LAPSES: ReadonlySet<string> = new Set([
+  "TX_EXPIRED",
+  "TX_EXPIRY_TOO_LATE",
+  "TX_PAYMENT_ID_USED",
+  "TX_PAYMENT_PENDING",
+]);
 
 export interface TxRelayOptions {
   readonly ruleWatch: Pick<RuleWatch, "areRulesSettled">;
@@ -122,6 +134,7 @@ export class TxRelay implements Feature<TxType> {
     if (!admitted.ok) {
       if (admitted.code === "TX_KNOWN") metrics.count("mempool_duplicate_total");
       else metrics.count("mempool_rejected_total", { reason: admitted.code });
+      if (arrival.by !== "rpc" && this.#isLapse(tx, admitted.code)) pool.lapsed.note(tx.txidHex);
       return admitted;
     }
     metrics.count("mempool_admitted_total", { source: arrival.by === "rpc" ? "rpc" : "peer" });
@@ -145,13 +158,14 @@ export class TxRelay implements Feature<TxType> {
     this.#ask(peer.id);
   }
 
-  /** Responds with the requested transactions that are in the mempool and fit. */
+  /** Responds with the requested transactions that are in the mempool or have just lapsed, as far as they fit. */
   requested(peer: Peer, witnessIds: readonly Uint8Array[]): void {
     if (!hasSendCapacity(this.#options, peer.id)) return;
     const transactions: Transaction[] = [];
     let sizeBytes = 0;
-    for (const witnessId of witnessIds) {
-      const held = this.#options.pool.get(toHex(witnessId));
+    const { pool } = this.#options;
+    for (const witnessId of witnessIds.map(toHex)) {
+      const held = pool.get(witnessId) ?? pool.lapsed.get(witnessId);
       if (held === undefined) continue;
       sizeBytes += held.sizeBytes;
       if (sizeBytes > MAX_SYNC_ANSWER_BYTES) break;
@@ -324,6 +338,8 @@ export class TxRelay implements Feature<TxType> {
     else if (this.#isFault(peer, taken.code)) {
       this.#relayedInvalid(peer, taken.code);
       return false;
+    } else if (this.#isLapse(identified, taken.code)) {
+      if (!this.#isValidator(peer.id)) this.#hold(peer, 1);
     } else if (taken.code === "TX_INPUT_MISSING") {
       // An input is not here yet, is already spent, or never existed.
       const isFinal = this.#options.isFinal(identified.txid);
@@ -345,6 +361,12 @@ export class TxRelay implements Feature<TxType> {
     const { chain, peers, ruleWatch, isHeadRecent } = this.#options;
     const mayBeAhead = this.#isValidator(id) || (peers.get(id)?.height ?? 0) > chain.head.height;
     return !mayBeAhead && isHeadRecent() && ruleWatch.areRulesSettled;
+  }
+
+  /** TX_VERSION counts too while this node has not reached the rules of its peers. */
+  #isLapse({ tx }: IdentifiedTx, code: string): boolean {
+    if (code === "TX_INPUT_MISSING") return this.#options.pool.lapsed.hasParentOf(tx);
+    return LAPSES.has(code) || code === "TX_VERSION";
   }
 
   #relayedInvalid(peer: Peer, code: string): void {

@@ -85,7 +85,7 @@ it("drops what the next block would refuse, and nothing else", () => {
   expect(admit(asking(2, () => new Uint8Array(0)))).toMatchObject({ ok: true });
   const commit = () => {
     const transactions: [] = [];
-    pool.committed({ txids: [], head: chain.head } as never, { transactions } as never);
+    pool.committed({ created: [], head: chain.head } as never, { transactions } as never);
   };
   commit();
   expect(pool.size).toBe(3);

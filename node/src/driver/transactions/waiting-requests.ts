@@ -9,7 +9,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { refuseRequest } from "@timecoin/protocol/ledger/block-members";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
-import type { IdentifiedTx } from "@timecoin/protocol/ledger/validate-transaction";
+import { checkPaymentId, type IdentifiedTx } from "@timecoin/protocol/ledger/validate-transaction";
 import type { HashHex } from "@timecoin/protocol/types/chain";
 import type { MemberRequest } from "@timecoin/protocol/types/member-request";
 import type { Mempool } from "../../mempool/mempool.ts";
@@ -18,7 +18,7 @@ import type { Store } from "../../ports.ts";
 import type { AdmittedMembers } from "./admitted-members.ts";
 
 export interface WaitingRequestsOptions {
-  readonly mempool: Pick<Mempool, "get" | "has" | "remove">;
+  readonly mempool: Pick<Mempool, "get" | "getByPayment" | "has" | "remove">;
   readonly store: Pick<Store, "head" | "utxo">;
   readonly params: LedgerParams;
   readonly members: Pick<AdmittedMembers, "refuse">;
@@ -42,12 +42,17 @@ export class WaitingRequests {
   }
 
   /** Why a transaction's request is not admitted. The mempool checks its form and signatures. */
-  refuse({ tx, witnessId }: IdentifiedTx): string | undefined {
+  refuse({ tx, witnessId, marker }: IdentifiedTx): string | undefined {
+    const { mempool, store } = this.#options;
     const { payload } = tx.body;
     const request = payload.length === 0 ? undefined : requestIn(payload);
     // A caller that sends the very same transaction again learns that it waits.
-    if (request?.ok !== true || this.#options.mempool.has(toHex(witnessId))) return undefined;
-    return keysOf(request.value).some((key) => this.#waits(this.#waiting.get(key)))
+    if (request?.ok !== true || mempool.has(toHex(witnessId))) return undefined;
+    // The mempool judges another transaction of a final or pending payment.
+    if (!checkPaymentId({ marker }, store).ok) return undefined;
+    const previous = marker && mempool.getByPayment(marker);
+    const waiting = keysOf(request.value).map((key) => this.#waiting.get(key));
+    return waiting.some((entry) => entry !== previous && this.#waits(entry))
       ? "another request of this key waits for a block already"
       : this.#refusal(request.value);
   }

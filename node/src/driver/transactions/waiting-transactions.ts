@@ -2,6 +2,7 @@
 // way in or out is missed.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
@@ -14,7 +15,8 @@ import {
 import type { Block, HashHex, Round, Satoshi, Transaction } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { LabelsOf } from "@timecoin/protocol/types/metrics";
-import type { Mempool } from "../../mempool/mempool.ts";
+import { LapsedTransactions } from "../../mempool/lapsed-transactions.ts";
+import type { Mempool, PoolTime } from "../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Clock, Metrics, Store } from "../../ports.ts";
 import { AdmittedMembers } from "./admitted-members.ts";
@@ -28,6 +30,7 @@ export interface TxPool {
   get(witnessId: HashHex): MempoolEntry | undefined;
   /** Validates against the committed state and keeps the transaction, or returns why not. */
   admit(tx: IdentifiedTx): Result<MempoolEntry>;
+  readonly lapsed: Pick<LapsedTransactions, "get" | "note" | "hasParentOf">;
   /** A hint of what will soon be passed to `admit`, or executed in a block. */
   readonly verifyAhead?: TxRules["verifyAhead"];
 }
@@ -70,9 +73,13 @@ export interface WaitingTransactionsOptions {
 
 type EvictionReason = LabelsOf<"mempool_evicted_total">["reason"];
 
-function poolMetrics({ mempool, clock, metrics }: WaitingTransactionsOptions) {
+/** Records what leaves the pool. */
+function departures({ mempool, clock, metrics }: WaitingTransactionsOptions) {
+  const lapsed = new LapsedTransactions();
   const evicted = (reason: EvictionReason, entries: readonly MempoolEntry[]): void => {
     if (entries.length > 0) metrics.count("mempool_evicted_total", { reason }, entries.length);
+    if (reason === "replaced" || reason === "expired" || reason === "invalid")
+      for (const entry of entries) lapsed.keep(entry);
   };
   const measure = (): void => {
     metrics.gauge("mempool_txs", mempool.size);
@@ -87,17 +94,31 @@ function poolMetrics({ mempool, clock, metrics }: WaitingTransactionsOptions) {
   const removed = (removal: ReturnType<Mempool["removeCommitted"]>): void => {
     measureFinality(removal.committed);
     evicted("conflict", removal.conflicting);
-    evicted("age", removal.expired);
+    evicted("age", removal.tooOld);
+    evicted("replaced", removal.superseded);
+    evicted("expired", removal.expired);
+    lapsed.committed();
   };
-  return { evicted, measure, removed };
+  return { lapsed, evicted, measure, removed };
 }
+
+function poolTime({ store, clock }: WaitingTransactionsOptions): PoolTime {
+  const { height = 0, timestampMs = 0 } = store.head() ?? {};
+  return { height, timestampMs, nowMs: clock.nowMs() };
+}
+
+/** The markers that a block inherits from an earlier chain. They belong to none of its transactions' terms. */
+const inheritedMarkers = ({ head, created }: AppliedBlock, { stateChunks = [] }: LedgerParams) =>
+  head.height > stateChunks.length
+    ? []
+    : created.map(({ outPoint }) => outPoint).filter(isMarkerRow);
 
 export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
   const { mempool, store } = options;
   const members = new AdmittedMembers(options);
   const requests = new WaitingRequests({ ...options, members });
   const rules = new PoolRules(options);
-  const { evicted, measure, removed } = poolMetrics(options);
+  const { lapsed, evicted, measure, removed } = departures(options);
   return {
     get params() {
       return rules.params;
@@ -111,16 +132,18 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     ttlBlocks: mempool.limits.ttlBlocks,
     has: (witnessId: HashHex) => mempool.has(witnessId),
     get: (witnessId: HashHex) => mempool.get(witnessId),
+    lapsed,
     verifyAhead: options.verifyAhead,
     admit(identified: IdentifiedTx) {
       const refusal = requests.refuse(identified);
       if (refusal !== undefined) return fail("TX_MEMBERSHIP", refusal);
-      const admitted = mempool.admit(identified, store, store.head()?.height ?? 0);
+      const admitted = mempool.admit(identified, store, poolTime(options));
       if (!admitted.ok) return fail(admitted.code, admitted.reason);
       const { entry } = admitted.value;
       entry.arrivedAtMs = options.clock.monotonicMs();
       requests.admitted(entry);
       evicted("fee", admitted.value.evicted);
+      evicted("replaced", admitted.value.replaced);
       measure();
       return ok(entry);
     },
@@ -128,15 +151,17 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
       const identified = identify(tx);
       const refusal = requests.refuse(identified);
       if (refusal !== undefined) return fail("TX_MEMBERSHIP", refusal);
-      return mempool.check(identified, store, store.head()?.height ?? 0);
+      return mempool.check(identified, store, poolTime(options));
     },
     refuseJoin: (tx: Transaction) => members.refuseIn(tx),
     ids: (limit: number) => [...mempool.entries()].slice(0, limit).map(({ id }) => id),
-    feeRateOf: (tx: Transaction) =>
-      mempool.feeRateOf(identify(tx), store, store.head()?.height ?? 0),
+    feeRateOf: (tx: Transaction) => mempool.feeRateOf(identify(tx), store, poolTime(options)),
     select: (round: Round, ...wanted) =>
       mempool.select(maxBlockBytesOf(rules.params, round), rules.params.maxBlockTxs, ...wanted),
-    committed({ head }: AppliedBlock, block: Block) {
+    committed(applied: AppliedBlock, block: Block) {
+      const { head } = applied;
+      for (const marker of inheritedMarkers(applied, options.params))
+        evicted("replaced", mempool.removePayment(marker));
       removed(mempool.removeCommitted(block.transactions.map(idsOf), head));
       evicted("invalid", [...rules.follow(head), ...requests.committed()]);
       measure();

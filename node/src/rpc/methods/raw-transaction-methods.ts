@@ -13,7 +13,7 @@ import * as z from "zod";
 import { amountParam, satoshiIn } from "../amount-param.ts";
 import { feeRateFault, feeRateParam } from "../fee-rate.ts";
 import { addressParam, amountFields, defineMethod, hash, hashParam } from "../method.ts";
-import { finalHeightOf } from "../missing-transaction.ts";
+import { finalHeightOfSigned } from "../missing-transaction.ts";
 import { currentParams, type NodeApi } from "../node-api.ts";
 import { amounts, keyHashIn, TransactionView, transactionView } from "../views.ts";
 import { hexParam, transactionIn } from "./transaction-methods.ts";
@@ -110,7 +110,7 @@ function verdictOn(
 ): z.input<typeof Verdict> {
   const id = txidOf(transaction.body);
   const about = { txid: toHex(id), size: transactionSizeBytes(transaction) };
-  const height = finalHeightOf(api, id, transaction.body.outputs.length);
+  const height = finalHeightOfSigned(api, transaction);
   const checked =
     height === undefined
       ? (feeRateFault(api, transaction, maxfeerate) ?? api.check(transaction))

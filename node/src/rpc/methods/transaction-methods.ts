@@ -20,11 +20,16 @@ import {
   hash,
   hashParam,
 } from "../method.ts";
-import { finalHeightOf, missingTransaction, uncertainty } from "../missing-transaction.ts";
+import {
+  finalHeightOf,
+  finalHeightOfSigned,
+  missingTransaction,
+  uncertainty,
+} from "../missing-transaction.ts";
 import type { NodeApi } from "../node-api.ts";
 import { amounts, InputView, TransactionView, transactionView } from "../views.ts";
+import { MAX_WAIT_MS, type WaitEnd, waitAtMost } from "../wait.ts";
 
-const MAX_WAIT_MS = 120_000;
 /** The original node's default. */
 const MAX_WAIT_SECONDS = 300;
 
@@ -177,7 +182,7 @@ export const hexParam = z
 const sendRawTransaction = defineMethod({
   name: "sendrawtransaction",
   summary:
-    "Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/own-client.md#retry-on-a-busy-network).",
+    "Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent, or by the marker of a named payment; after that it returns TX_INPUT_MISSING or TX_PAYMENT_ID_USED. Another transaction of a final payment gets TX_PAYMENT_ID_USED. One of a pending payment replaces it if its fee is higher by the minimum fee, and otherwise gets TX_PAYMENT_PENDING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/own-client.md#retry-on-a-busy-network).",
   params: z.strictObject({
     hex: hexParam,
     onlyNew: z
@@ -203,11 +208,11 @@ const sendRawTransaction = defineMethod({
   transactionOf: ({ transaction }) => transaction,
   handle(api, { transaction, onlyNew, maxfeerate }) {
     const submitted = feeRateFault(api, transaction, maxfeerate) ?? api.submit(transaction);
-    const { txid: id, txidHex: txid } = idsOf(transaction);
+    const { txidHex: txid } = idsOf(transaction);
     if (submitted.ok) return txid;
     // A resent transaction fails because of its own effects: its inputs are spent, or its request
     // is applied.
-    const height = finalHeightOf(api, id, transaction.body.outputs.length);
+    const height = finalHeightOfSigned(api, transaction);
     if (height !== undefined) {
       if (!onlyNew) return txid;
       throw new CodedError("TX_KNOWN", `transaction ${txid} is final in block ${height}`);
@@ -243,33 +248,6 @@ export function transactionIn(hex: string, name = "hex"): Transaction {
   }
 }
 
-type WaitEnd = "timeout" | "stopping" | "gone";
-
-/** Resolves at the commit of the transaction, or on timeout, shutdown or disconnect. */
-function untilFinal(
-  api: NodeApi,
-  { txid, timeoutMs }: WaitParams,
-  gone: AbortSignal,
-): Promise<Inclusion | WaitEnd> {
-  return new Promise((resolve) => {
-    const finish = (end: Inclusion | WaitEnd): void => {
-      clearTimeout(timer);
-      gone.removeEventListener("abort", onGone);
-      api.stopping.removeEventListener("abort", onStopping);
-      unsubscribe();
-      resolve(end);
-    };
-    const onGone = (): void => finish("gone");
-    const onStopping = (): void => finish("stopping");
-    const timer = setTimeout(() => finish("timeout"), timeoutMs);
-    gone.addEventListener("abort", onGone);
-    api.stopping.addEventListener("abort", onStopping);
-    const unsubscribe = api.onFinal(txid, finish);
-    if (gone.aborted) finish("gone");
-    else if (api.stopping.aborted) finish("stopping");
-  });
-}
-
 /** Why a wait ended without finality. None of these means that the transaction failed. */
 function endedEarly(api: NodeApi, end: WaitEnd, { txid, timeoutMs }: WaitParams): CodedError {
   if (end === "stopping") {
@@ -295,23 +273,18 @@ async function waitForFinality(
   context: CallContext,
 ): Promise<z.input<typeof FoundTransaction>> {
   const id = fromHex(params.txid, 32);
-  const stored = storedInclusion(api, id);
   // A transaction that is final needs no wait, so it is reported although all slots are taken.
-  const release = stored === undefined ? context.takeWaitingSlot() : () => undefined;
-  if (release === undefined) {
-    throw new CodedError("RPC_BUSY", "too many calls are waiting for transactions");
-  }
-  try {
-    const end = stored ?? (await untilFinal(api, params, context.signal));
-    // A block can be in the store a moment before its commit is announced.
-    const transaction = typeof end === "string" ? findTransaction(api, id) : finalView(api, end);
-    if (transaction?.status === "final") return transaction;
-    if (typeof end !== "string" || finalHeightOf(api, id) !== undefined)
-      throw new CodedError("RPC_TIMEOUT", missingTransaction(api, id).message);
-    throw endedEarly(api, end, params);
-  } finally {
-    release();
-  }
+  const end =
+    storedInclusion(api, id) ??
+    (await waitAtMost<Inclusion>(api, params.timeoutMs, context, (finish) => [
+      api.onFinal(params.txid, finish),
+    ]));
+  // A block can be in the store a moment before its commit is announced.
+  const transaction = typeof end === "string" ? findTransaction(api, id) : finalView(api, end);
+  if (transaction?.status === "final") return transaction;
+  if (typeof end !== "string" || finalHeightOf(api, id) !== undefined)
+    throw new CodedError("RPC_TIMEOUT", missingTransaction(api, id).message);
+  throw endedEarly(api, end, params);
 }
 
 const waitForTransaction = defineMethod({

@@ -197,7 +197,7 @@ export const METRICS = {
   }),
   mempool_duplicate_total: counter("Transactions that were already known."),
   mempool_evicted_total: counter("Transactions dropped before their commit.", {
-    reason: ["fee", "conflict", "age", "invalid"],
+    reason: ["fee", "conflict", "age", "invalid", "replaced", "expired"],
   }),
   // sync
   clock_offset_seconds: gauge(

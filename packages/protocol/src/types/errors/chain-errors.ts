@@ -143,13 +143,17 @@ export const CHAIN_ERRORS = {
     "Another pending transaction spends one of the inputs; the first one seen is kept.",
     "Do not pay again yet: either may become final. time-cli resume-payment, or submit() of the SDK, waits until one is.",
   ),
+  TX_PAYMENT_PENDING: entry(
+    "Another pending transaction has the same payer and payment id.",
+    "Wait for it with getpayment. To replace it, raise its fee by at least the minimum fee.",
+  ),
   TX_CHAIN_TOO_LONG: entry(
     "The transaction's pending ancestors are too many or too large, or one of them already has too many pending descendants.",
     "Send the same bytes again once the earlier transactions are in a block.",
   ),
   MEMPOOL_FULL: entry(
     "The mempool is full, and every pending transaction pays at least the same fee rate.",
-    "Send the same bytes again later. A replacement with a higher fee must spend the same inputs: another node may hold this one, and both could become final.",
+    "Send the same bytes again later. A replacement with a higher fee must have the same payment id, or in version 1 the same inputs: another node may hold this one, and both could become final.",
   ),
   BLOCK_VERSION: entry(
     "This binary does not know the block's version.",
