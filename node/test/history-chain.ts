@@ -50,6 +50,7 @@ export async function chainOf(rulesVersion = 2) {
   await finished((done) => store.initialise(GENESIS_HASH, world.utxos, world.head, done));
   const metrics = new RecordedMetrics();
   const opened: HistoryIndex[] = [];
+  store.onCommitted((blocks) => opened.forEach((index) => index.committed(blocks)));
   onTestFinished(async () => {
     await Promise.all(opened.map((one) => one.close()));
     await close(store);
@@ -86,7 +87,6 @@ export async function chainOf(rulesVersion = 2) {
       metrics,
     });
     opened.push(index);
-    store.onCommitted((blocks) => index.committed(blocks));
     await caughtUp(index);
     return index;
   };

@@ -1,6 +1,6 @@
 // What the RPC may ask of the payment history.
 
-import type { Height, Satoshi, UnixMs } from "@timecoin/protocol/types/chain";
+import type { Height, OutPoint, Satoshi, UnixMs } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 
 export const PAYMENT_KINDS = ["transaction", "payout", "genesis"] as const;
@@ -18,15 +18,23 @@ export interface ChainPosition {
   readonly position: number;
 }
 
-/** A payment as one address sees it. */
+/** The sum of a transaction's outputs to one address that carry this reference. */
+export interface PaidReference {
+  readonly reference: Uint8Array;
+  readonly value: Satoshi;
+}
+
+/** A payment as one address sees it, or one reference of that address. */
 export interface AddressPayment extends ChainPosition {
   readonly kind: PaymentKind;
   readonly txid: Uint8Array;
   readonly timeMs: UnixMs;
-  /** Of the address's balance. */
+  /** Of the address's balance. For a reference, what it was paid. */
   readonly change: bigint;
-  /** Whether it spends a coin of the address. */
+  /** Whether the address has signed: it owns an input, or is the payer. */
   readonly isSender: boolean;
+  /** Each reference once, in the order of the outputs. */
+  readonly references: readonly PaidReference[];
   readonly fee: Satoshi;
   /** The first MAX_PARTIES addresses whose coins it spends, and the first others that it pays. */
   readonly from: readonly Uint8Array[];
@@ -34,11 +42,20 @@ export interface AddressPayment extends ChainPosition {
 }
 
 /** A payment as all its addresses see it. */
-export interface SharedPayment extends Omit<AddressPayment, "change" | "isSender"> {
-  /** The names of all addresses whose coins it spends. */
+export interface SharedPayment extends Omit<AddressPayment, "change" | "isSender" | "references"> {
+  /** The names of all addresses that have signed. */
   readonly senders: readonly string[];
   /** By name. The order is that of the inputs and then the outputs, and so the same at every node. */
   readonly changes: ReadonlyMap<string, bigint>;
+  /** By the name of their address. */
+  readonly references: ReadonlyMap<string, readonly PaidReference[]>;
+}
+
+/** A final payment that has an idempotency key. */
+export interface NamedPaymentAt extends ChainPosition {
+  readonly txid: Uint8Array;
+  readonly orderHash: Uint8Array;
+  readonly timeMs: UnixMs;
 }
 
 /** The names of the addresses with new payments. */
@@ -66,6 +83,10 @@ export function requireKept(range: HistoryRange | undefined, at: ChainPosition |
 
 export interface PageRequest {
   readonly address: Uint8Array;
+  /** Only the payments to this reference of the address. */
+  readonly reference?: Uint8Array | undefined;
+  /** The highest block that may be returned. */
+  readonly toHeight?: Height | undefined;
   /** The first position that may be returned. Default: an end of the history. */
   readonly start: ChainPosition | undefined;
   readonly isDescending: boolean;
@@ -93,6 +114,14 @@ export interface PaymentHistory {
   scan(start: ChainPosition, to: Height): Promise<ScannedPayments>;
   /** @param at from positions(). @throws as positions(). */
   paymentAt(at: ChainPosition): SharedPayment;
+  /**
+   * The newest named payment within the range that had this marker, even if the marker has ended.
+   * @param marker from markerOutPointOf().
+   * @throws CodedError RPC_BUSY if there is no range.
+   */
+  findNamed(marker: OutPoint): NamedPaymentAt | undefined;
+  /** The first addresses, by their bytes, that were paid with this reference. @throws as findNamed(). */
+  receiversOf(reference: Uint8Array, limit: number): Promise<readonly Uint8Array[]>;
   /** True only if the address has no payment from this height on. It reads no disk, so it may not know. */
   isQuiet(address: Uint8Array, fromHeight: Height): boolean;
   /** Waits a moment for the blocks that were just committed, so that a read sees a payment that was reported final. */

@@ -3,8 +3,10 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeMemberRequest } from "@timecoin/protocol/codec/member-request";
+import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { countsOf } from "@timecoin/protocol/codec/transaction";
 import { idsOf, payoutIdOf } from "@timecoin/protocol/crypto/ids";
+import { isNamed } from "@timecoin/protocol/crypto/payment-id";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import type {
   OutPoint,
@@ -15,7 +17,7 @@ import type {
 } from "@timecoin/protocol/types/chain";
 import type { BlockCommit, ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import { bondOfTier } from "@timecoin/protocol/types/tiers";
-import { type Entry, type Group, groupsOf } from "./records.ts";
+import { type Entry, type Extras, type Group, groupsOf, markerKeyOf } from "./records.ts";
 
 /** It holds no transaction, so a block is not kept in memory while its payments are written. */
 export interface BlockPayments {
@@ -45,12 +47,14 @@ export function blockPayments(
   commit: BlockCommit,
   validatorBond: Satoshi,
 ): BlockPayments {
-  const { created, spent, head } = commit;
+  const { certified, created, head } = commit;
+  const spent = commit.spent.filter(({ outPoint }) => !isMarkerRow(outPoint));
   // Payouts are the last outputs that a block creates.
   const isPayout = (coin: Utxo): boolean => equalBytes(coin.outPoint.txid, payoutIdOf(coin));
   const payouts = created.slice(created.findLastIndex((coin) => !isPayout(coin)) + 1);
+  const entries = entriesOf({ certified, spent }, payouts, validatorBond);
   return {
-    groups: groupsOf(head.height, head.timestampMs, entriesOf(commit, payouts, validatorBond)),
+    groups: groupsOf(head.height, head.timestampMs, entries),
     payouts,
     spentRewards: spentAmong(parent.validatorState.rules?.rewardOutputs ?? [], spent),
   };
@@ -71,7 +75,7 @@ function spentAmong(rewards: readonly OutPoint[], spent: readonly Utxo[]): OutPo
 
 /** `spent` follows the order of the inputs, and ends with the rewards that the payouts replace. */
 function* entriesOf(
-  { certified, spent }: BlockCommit,
+  { certified, spent }: Pick<BlockCommit, "certified" | "spent">,
   payouts: readonly Utxo[],
   validatorBond: Satoshi,
 ): Generator<Entry> {
@@ -94,15 +98,26 @@ function* entriesOf(
   for (const tx of transactions) {
     const { inputs: outPoints, outputs, payload } = tx.body;
     const inputs = outPoints.map(coinAt);
-    const request = payload.length === 0 ? undefined : decodeMemberRequest(payload);
-    const bond = request?.kind === "register" ? bondOfTier(request.tier, validatorBond) : 0n;
-    const fee = sumOf(inputs) - sumOf(outputs) - bond;
     // Only an inherited state is paid out without a signature. Shops count every other transaction as a sale.
     const isInherited = inputs.length > 0 && countsOf(tx).witnesses === 0;
+    const request = isInherited || payload.length === 0 ? undefined : decodeMemberRequest(payload);
+    const bond = request?.kind === "register" ? bondOfTier(request.tier, validatorBond) : 0n;
+    const fee = sumOf(inputs) - sumOf(outputs) - bond;
     const kind = isInherited ? "genesis" : "transaction";
-    yield { kind, txid: idsOf(tx).txid, fee, inputs, outputs };
+    yield { kind, txid: idsOf(tx).txid, fee, inputs, outputs, extras: extrasOf(tx, inputs) };
   }
   yield* payoutEntries(payouts, spent.slice(taken));
+}
+
+/** Undefined for most transactions. */
+function extrasOf(tx: Transaction, inputs: readonly TxOutput[]): Extras | undefined {
+  const [{ terms }, { marker }] = [tx.body, idsOf(tx)];
+  if (terms === undefined || marker === undefined) return undefined;
+  const { payer, orderHash, references } = terms;
+  const isOwner = inputs.some(({ address }) => equalBytes(address, payer));
+  const named = isNamed(terms) ? { key: markerKeyOf(marker), orderHash } : undefined;
+  if (isOwner && named === undefined && references.length === 0) return undefined;
+  return { payer: isOwner ? undefined : payer, named, references };
 }
 
 /** An owner's reward comes after its returned bonds, and only the reward replaces an earlier one. */

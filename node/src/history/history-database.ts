@@ -21,8 +21,10 @@ import {
 } from "./api.ts";
 import type { BlockPayments } from "./block-payments.ts";
 import {
+  addressOfReferenceKey,
   CHECKPOINT_RANGE,
   type Checkpoint,
+  decodeChainPosition,
   decodeCheckpoint,
   decodePositions,
   encodeCheckpoint,
@@ -34,6 +36,7 @@ import {
   heightOfAddressKey,
   KEYS,
   MAX_POSITION,
+  markerKeyOf,
   numberOfKey,
   outPointOfPayoutKey,
   PAYOUT_RANGE,
@@ -58,6 +61,9 @@ const SWEPT_PAYOUTS = 256;
 const POINT_READS = 4;
 /** One scan ends at either bound, with a whole group. */
 const SCAN = { limit: 256, highWaterMarkBytes: 64 * 1024 };
+
+const [LOWEST_ADDRESS, HIGHEST_ADDRESS] = [new Uint8Array(20), new Uint8Array(20).fill(0xff)];
+const ABOVE_ALL_HEIGHTS = 2 ** 48 - 1;
 
 /** The index cannot be continued, and must be built again. */
 export const unusable = (reason: string): CodedError => new CodedError("STORE_CORRUPT", reason);
@@ -144,7 +150,7 @@ export class HistoryDatabase {
 
   /** At most `limit` positions within the range. */
   async positions(
-    { address, start, isDescending, limit }: PageRequest,
+    { address, reference, start, isDescending, limit }: PageRequest,
     { from, to }: HistoryRange,
   ): Promise<ChainPosition[]> {
     const low = isDescending ? from : Math.max(from, start?.height ?? from);
@@ -154,7 +160,11 @@ export class HistoryDatabase {
     const found: ChainPosition[] = [];
     // Each record has a position, but those of the first may all lie before the start.
     const wanted = { low, high, reverse: isDescending, limit: limit + 1 };
-    for await (const [height, payload] of this.#records(addressName(address), wanted)) {
+    const keyAt = (height: Height): Uint8Array =>
+      reference === undefined
+        ? KEYS.address(addressName(address), height)
+        : KEYS.reference(reference, address, height);
+    for await (const [height, payload] of this.#records(keyAt, wanted)) {
       const positions = decodePositions(payload);
       for (const position of isDescending ? positions.toReversed() : positions) {
         if (height === start?.height && direction * (position - start.position) < 0) continue;
@@ -182,20 +192,40 @@ export class HistoryDatabase {
   }
 
   async *#records(
-    name: string,
+    keyAt: (height: Height) => Uint8Array,
     { low, high, ...order }: { low: Height; high: Height; reverse: boolean; limit: number },
   ): AsyncGenerator<readonly [Height, Uint8Array]> {
     if (high - low >= POINT_READS) {
-      const range = { gte: KEYS.address(name, low), lte: KEYS.address(name, high), ...order };
+      const range = { gte: keyAt(low), lte: keyAt(high), ...order };
       for await (const [key, value] of this.#db.iterator(range))
         yield [heightOfAddressKey(key), unseal(key, value)];
       return;
     }
     for (let step = 0; step <= high - low; step++) {
       const height = order.reverse ? high - step : low + step;
-      const payload = readPayload(this.#db, KEYS.address(name, height));
+      const payload = readPayload(this.#db, keyAt(height));
       if (payload !== undefined) yield [height, payload];
     }
+  }
+
+  /** One seek for each address, however many payments it has. */
+  async receiversOf(reference: Uint8Array, limit: number): Promise<Uint8Array[]> {
+    const keys = this.#db.keys({
+      gte: KEYS.reference(reference, LOWEST_ADDRESS, 0),
+      lt: KEYS.reference(reference, HIGHEST_ADDRESS, ABOVE_ALL_HEIGHTS),
+    });
+    const found: Uint8Array[] = [];
+    for await (const key of keys) {
+      const address = addressOfReferenceKey(key);
+      if (found.push(address) === limit) break;
+      keys.seek(KEYS.reference(reference, address, ABOVE_ALL_HEIGHTS));
+    }
+    return found;
+  }
+
+  named(marker: OutPoint): ChainPosition | undefined {
+    const payload = readPayload(this.#db, KEYS.named(markerKeyOf(marker)));
+    return payload && decodeChainPosition(payload);
   }
 
   entry({ height, position }: ChainPosition): StoredEntry | undefined {

@@ -21,7 +21,7 @@ import { finished } from "../daemon/open-chain.ts";
 import { addressName } from "./api.ts";
 import { addressRecord, encodeGroup, KEYS } from "./records.ts";
 
-it.each([1, 2])(
+it.each([1, 2, 4])(
   "sums to every balance under rules %i, whether built live or later",
   async (version) => {
     const chain = await chainOf(version);
@@ -56,7 +56,7 @@ it.each<[string, (db: ClassicLevel<Uint8Array, Uint8Array>) => Promise<void>]>([
   ["a record is damaged", (db) => db.put(KEYS.address(addressName(addressOf(1)), 1), FIRST)],
   [
     "it has another version",
-    (db) => db.clear().then(() => db.put(FIRST, seal(FIRST, Uint8Array.of(0, 2)))),
+    (db) => db.clear().then(() => db.put(FIRST, seal(FIRST, Uint8Array.of(0, 3)))),
   ],
 ])("resumes after a pause, and is built again if %s", async (_what, harm) => {
   const chain = await chainOf();

@@ -10,7 +10,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import { weightOf } from "@timecoin/protocol/ledger/block-weight";
-import type { Height } from "@timecoin/protocol/types/chain";
+import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 import { oncePer } from "@timecoin/protocol/types/once-per";
@@ -20,6 +20,7 @@ import {
   addressName,
   type ChainPosition,
   type HistoryRange,
+  type NamedPaymentAt,
   type Page,
   type PageRequest,
   type PaidAddresses,
@@ -30,7 +31,7 @@ import {
 } from "./api.ts";
 import { type BlockPayments, blockPayments, genesisPayments } from "./block-payments.ts";
 import { HistoryDatabase, unusable } from "./history-database.ts";
-import { readPage, readPayment } from "./read-page.ts";
+import { readNamed, readPage, readPayment } from "./read-page.ts";
 import type { Checkpoint } from "./records.ts";
 import { Replay } from "./replay.ts";
 
@@ -165,6 +166,22 @@ export class HistoryIndex implements PaymentHistory {
     }
   }
 
+  findNamed(marker: OutPoint): NamedPaymentAt | undefined {
+    const open = this.#openUpTo(0);
+    try {
+      return readNamed(open.db, marker);
+    } catch (cause) {
+      return this.#failRead(open, cause);
+    }
+  }
+
+  async receiversOf(reference: Uint8Array, limit: number): Promise<readonly Uint8Array[]> {
+    const open = this.#openUpTo(0);
+    return await open.db
+      .receiversOf(reference, limit)
+      .catch((cause: unknown) => this.#failRead(open, cause));
+  }
+
   #openUpTo(height: Height): OpenIndex {
     if (this.#open === undefined || this.#open.checkpoint.head.height < height) throw unavailable();
     return this.#open;
@@ -239,7 +256,11 @@ export class HistoryIndex implements PaymentHistory {
 
   async #use(db: HistoryDatabase): Promise<void> {
     try {
-      const checkpoint = this.#checked(await db.readCheckpoint()) ?? (await this.#begin(db));
+      const stored = this.#checked(await db.readCheckpoint());
+      // An earlier release began without them.
+      if (stored !== undefined && stored.from > 0)
+        await db.add([this.#unspentRewards(stored.head)], stored);
+      const checkpoint = stored ?? (await this.#begin(db));
       this.#savedHeight = this.#paidHeight = checkpoint.head.height;
       this.#recent = this.#readFailure = undefined;
       const open = { db, checkpoint };
@@ -269,7 +290,7 @@ export class HistoryIndex implements PaymentHistory {
     const newest = store.head();
     if (newest !== undefined && store.base() > 1) {
       const checkpoint = { from: newest.height + 1, head: newest };
-      await db.add([], checkpoint);
+      await db.add([this.#unspentRewards(newest)], checkpoint);
       log.info({ from: checkpoint.from }, "the history of payments begins with the next block");
       return checkpoint;
     }
@@ -277,6 +298,13 @@ export class HistoryIndex implements PaymentHistory {
     await db.add([genesisPayments(utxos, genesis.timeMs)], { from: 0, head });
     log.info({ blocks: newest?.height }, "the history of payments is built from the genesis");
     return { from: 0, head };
+  }
+
+  /** A history that begins late needs them to execute a block again, because a new reward includes the last one. */
+  #unspentRewards({ validatorState }: ChainHead): BlockPayments {
+    const latest = validatorState.rules?.rewardOutputs ?? [];
+    const payouts = latest.flatMap((outPoint) => this.#options.store.utxo(outPoint) ?? []);
+    return { groups: [], payouts, spentRewards: [] };
   }
 
   async #follow(open: OpenIndex): Promise<void> {

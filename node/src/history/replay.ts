@@ -1,17 +1,22 @@
 // Executes a stored block again, because the chain keeps neither the coins that a block spent nor its payouts. The
-// coins come from the genesis and from earlier payments. Signatures are not verified again. The block's state root
-// covers every spent coin and every payout, so a result is exact, or there is none.
+// coins come from the genesis and from earlier payments. Signatures are not verified again.
+//
+// Up to rules version 3, the block's state root confirms the result. From version 4 on that root also covers markers,
+// which the history does not keep and no payment depends on. The result is exact nevertheless: an unknown input fails
+// the block, and the database has each of the latest rewards that is unspent.
 
+import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { genesisOutput, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
-import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import { applyBlock, executeBlock } from "@timecoin/protocol/ledger/apply-block";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
 import type { CertifiedBlock, OutPoint } from "@timecoin/protocol/types/chain";
 import type { BlockCommit, ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import type { Store } from "../ports.ts";
 import { type HistoryDatabase, unusable } from "./history-database.ts";
+import { hasPaymentIds } from "./records.ts";
 
 export interface ReplayOptions {
   readonly genesis: Genesis;
@@ -48,8 +53,11 @@ export class Replay {
     }
     // The ledger also asks for the latest rewards, and for markers of used keys. No valid block finds a marker.
     const utxo = (outPoint: OutPoint): Utxo | undefined =>
-      coins.get(outPointKey(outPoint)) ?? this.#db.payout(outPoint);
-    const applied = applyBlock({ view: { utxo }, head, block }, this.#rules);
+      isMarkerRow(outPoint)
+        ? undefined
+        : (coins.get(outPointKey(outPoint)) ?? this.#db.payout(outPoint));
+    const apply = hasPaymentIds(head) ? executeBlock : applyBlock;
+    const applied = apply({ view: { utxo }, head, block }, this.#rules);
     if (applied.ok) return { certified, ...applied.value };
     throw unusable(`block ${block.header.height} cannot be executed again: ${applied.reason}`);
   }

@@ -1,10 +1,22 @@
-// One atomic write to the history's database. The records of addresses are derived from the encoded payments, so
-// indexing and pruning name the same records.
+// One atomic write to the history's database. The records of addresses, references and named payments are derived from
+// the encoded payments, so indexing and pruning name the same records.
 
-import type { LevelDatabase } from "../adapters/level-store/reads.ts";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { type LevelDatabase, readPayload } from "../adapters/level-store/reads.ts";
 import { RecordBatch } from "../adapters/level-store/record-batch.ts";
 import { seal } from "../adapters/level-store/records.ts";
-import { addressRecord, forEachAddress, type Group, KEYS } from "./records.ts";
+import { addressName } from "./api.ts";
+import {
+  addressRecord,
+  decodeChainPosition,
+  encodeChainPosition,
+  encodePositions,
+  forEachAddress,
+  forEachWithExtras,
+  type Group,
+  KEYS,
+  referencedOutputsOf,
+} from "./records.ts";
 
 export interface Write {
   /** Each comes and goes with the records of its addresses. Added groups are those of whole blocks. */
@@ -26,6 +38,39 @@ function positionsByAddress(groups: readonly Group[]): Map<string, number[]> {
   return found;
 }
 
+type Records = (readonly [key: Uint8Array, payload: Uint8Array])[];
+
+/** The records by which the payments of one block are found by their references, and by their names. */
+function recordsOfExtras(
+  height: Height,
+  groups: readonly Group[],
+): Record<"references" | "named", Records> {
+  const named: Records = [];
+  const references = new Map<string, { key: Uint8Array; positions: number[] }>();
+  for (const group of groups)
+    forEachWithExtras(group, (entry, position) => {
+      const name = entry.extras?.named;
+      if (name) named.push([KEYS.named(name.key), encodeChainPosition({ height, position })]);
+      for (const { address, reference } of referencedOutputsOf(entry)) {
+        const key = KEYS.reference(reference, address, height);
+        const positions = references.get(addressName(key))?.positions;
+        if (positions === undefined)
+          references.set(addressName(key), { key, positions: [position] });
+        else if (positions.at(-1) !== position) positions.push(position);
+      }
+    });
+  return {
+    named,
+    references: Array.from(references.values(), (one) => [one.key, encodePositions(one.positions)]),
+  };
+}
+
+/** After its marker has ended, a payment id can be paid again. The record then names the later payment. */
+function isNamedAt(db: LevelDatabase, key: Uint8Array, height: Height): boolean {
+  const payload = readPayload(db, key);
+  return payload !== undefined && decodeChainPosition(payload).height === height;
+}
+
 /** Returns the names of the addresses in its groups. */
 export async function applyWrite(db: LevelDatabase, write: Write): Promise<ReadonlySet<string>> {
   const batch = new RecordBatch(db);
@@ -42,6 +87,11 @@ export async function applyWrite(db: LevelDatabase, write: Write): Promise<Reado
       else batch.del(key);
       names.add(name);
     }
+    const { references, named } = recordsOfExtras(height, groups);
+    for (const [key, payload] of references) set(key, isAdded ? payload : undefined);
+    for (const [key, payload] of named)
+      if (isAdded) set(key, payload);
+      else if (isNamedAt(db, key, height)) set(key);
   }
   for (const [key, payload] of write.records) set(key, payload);
   await batch.write({ sync: false });

@@ -135,9 +135,9 @@ export class AddressSetFeed implements Feed, Watcher {
     const { api, history } = this.#options;
     const order = at.height - this.#start.height || at.position - this.#start.position;
     if (order < 0) return 0;
-    const { changes, senders, ...payment } = history.paymentAt(at);
+    const { changes, senders, references: _references, ...payment } = history.paymentAt(at);
     const isSender = senders.some((name) => this.#names.has(name));
-    const view = paymentView(api, { ...payment, change: 0n, isSender });
+    const view = paymentView(api, { ...payment, change: 0n, isSender, references: [] });
     const first = order === 0 ? this.#start.party : 0;
     [...changes].forEach(([name, change], party) => {
       if (party < first || !this.#names.has(name)) return;

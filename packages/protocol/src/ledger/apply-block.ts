@@ -47,6 +47,19 @@ export interface BlockOnHead {
 
 /** Validates `block` as the successor of `head`, and returns its changes. */
 export function applyBlock(
+  onHead: BlockOnHead,
+  genesisRules: TxRules,
+): Result<AppliedBlock, BlockErrorCode> {
+  const applied = executeBlock(onHead, genesisRules);
+  if (!applied.ok) return applied;
+  const [stated, computed] = [onHead.block.header.stateRoot, applied.value.head.stateRoot];
+  return equalBytes(stated, computed)
+    ? applied
+    : fail("BLOCK_STATE_ROOT", `state root ${toHex(stated)}, computed ${toHex(computed)}`);
+}
+
+/** All of applyBlock but the comparison of the state root. Only for a block that is known to be final. */
+export function executeBlock(
   { view, head, block }: BlockOnHead,
   genesisRules: TxRules,
 ): Result<AppliedBlock, BlockErrorCode> {
@@ -74,12 +87,7 @@ export function applyBlock(
   const { timestampMs, proposer } = header;
   const onHead = { head, lastCommit, latePrecommits, timestampMs, proposer };
   const effects = effectsOf(onHead, { state, members }, params);
-  return equalBytes(header.stateRoot, effects.stateRoot)
-    ? ok(appliedBlock(header, identified.value, effects))
-    : fail(
-        "BLOCK_STATE_ROOT",
-        `state root ${toHex(header.stateRoot)}, computed ${toHex(effects.stateRoot)}`,
-      );
+  return ok(appliedBlock(header, identified.value, effects));
 }
 
 type Identified = Result<readonly IdentifiedTx[], BlockErrorCode>;
