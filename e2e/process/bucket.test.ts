@@ -711,9 +711,9 @@ describe("a restore refuses, and keeps the chain,", () => {
     ],
     [
       "a later format",
-      replace("manifest.json", "backup/1", "backup/3"),
+      replace("manifest.json", "backup/1", "backup/4"),
       "FORMAT_VERSION",
-      "bucket-backup/3",
+      "bucket-backup/4",
     ],
     [
       "another genesis",
@@ -850,7 +850,7 @@ describe("retention", () => {
       await make({ series: "b" }),
     ];
     await store.remove(NAME, keyOf(leftover, "manifest.json"));
-    await store.write(NAME, keyOf(newer, "manifest.json"), '{"type":"timecoin/bucket-backup/3"}');
+    await store.write(NAME, keyOf(newer, "manifest.json"), '{"type":"timecoin/bucket-backup/4"}');
     const { prefix } = repositoryOf();
     const foreign = [
       keyOf(old, "notes.txt"),

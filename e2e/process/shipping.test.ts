@@ -185,13 +185,13 @@ describe("a restore", () => {
 
   /** Replaces the object of block 6 with one whose name fits its changed content. */
   const forged = (change: (certified: CertifiedBlock) => CertifiedBlock) => async (key: string) => {
-    const blocks = [change(whole.store.block(6) as CertifiedBlock)];
-    const name = nameOf(rangeOf(blocks));
+    const certified = change(whole.store.block(6) as CertifiedBlock);
+    const name = nameOf(rangeOf([certified]));
     await store.remove(NAME, key);
     await store.write(
       NAME,
       key.replace(/[^/]+$/, name),
-      encodeObject(blocks.map(encodeCertifiedBlock), undefined),
+      encodeObject([encodeCertifiedBlock(certified)], certified.block.header),
     );
   };
   const unsigned = forged(({ block, certificate }) => ({

@@ -4,9 +4,15 @@
  */
 import { parseArgs } from "node:util";
 import { fromHex } from "@timecoin/protocol/codec/hex";
-import { type StateSummary, stateFileOf } from "@timecoin/protocol/genesis/inherited-state";
+import { markerOutPointOf } from "@timecoin/protocol/crypto/payment-id";
+import {
+  formatsOf,
+  type StateSummary,
+  stateFileOf,
+} from "@timecoin/protocol/genesis/inherited-state";
 import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
-import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import { markerChunkOf } from "@timecoin/protocol/ledger/inherited-markers";
+import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import type { Backup, BackupFailed } from "@timecoin/sdk/node/backup";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { READ_CONTAINER } from "../src/desired/copy/state-pod.ts";
@@ -41,8 +47,12 @@ export const ACTIVE_PARAMETERS: StateSummary["parameters"] = {
 };
 
 const COIN = 150_000_000n;
+const MARKER = {
+  at: markerOutPointOf({ payer: new Uint8Array(20), paymentId: new Uint8Array(16) }),
+  named: { txid: new Uint8Array(32).fill(1), orderHash: new Uint8Array(8).fill(2) },
+};
 
-/** The state after a block in which each of `owners` addresses has 1.5 TIME. */
+/** The state after a block in which each of `owners` addresses has 1.5 TIME. Under rules version 4 it has a marker. */
 export function stateAfter(block: Block, owners: number, parameters = ACTIVE_PARAMETERS) {
   const source = { blockHash: fromHex(block.blockHash), supply: COIN * BigInt(owners) };
   const maker = new ChunkMaker(source);
@@ -51,14 +61,17 @@ export function stateAfter(block: Block, owners: number, parameters = ACTIVE_PAR
     new DataView(address.buffer).setUint32(0, i + 1);
     return maker.add({ value: COIN, address });
   }).filter((chunk) => chunk !== undefined);
+  const hasMarker = parameters.rulesVersion >= PAYMENT_ID_RULES;
+  if (hasMarker) chunks.push(markerChunkOf([MARKER]));
   const state = stateFileOf({
     ...source,
     genesisHash: fromHex(block.genesisHash),
     height: block.height,
     outputs: owners,
+    markers: hasMarker ? 1 : undefined,
     chunks: chunks.map(chunkHashOf),
   });
-  const own = { type: STORED_FORMATS.state, chainId: "old-1", profile: "Mainnet" } as const;
+  const own = { type: formatsOf(state).summary, chainId: "old-1", profile: "Mainnet" } as const;
   const summary: StateSummary = { ...own, state, parameters };
   return { summary, chunks, report: { ...state, chunks: chunks.length } };
 }

@@ -3,11 +3,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
-import {
-  refuseOtherVersion,
-  STORED_FORMATS,
-  typeInJson,
-} from "@timecoin/protocol/types/stored-formats";
+import { refuseOtherVersion, typeInJson } from "@timecoin/protocol/types/stored-formats";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import {
   type BackupSeries,
@@ -18,7 +14,7 @@ import {
 import type * as z from "zod";
 import type { Bucket } from "../adapters/s3/bucket.ts";
 import { isRefused } from "../adapters/s3/refusals.ts";
-import { isBackupType, MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
+import { BACKUP_FORMATS, isBackupType, MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
 import { type Reading, readingsOf } from "../daemon/genesis-file.ts";
 import { type Cut, cutWith, isBefore, readCuts } from "./cuts.ts";
 import {
@@ -300,7 +296,7 @@ export class Repository {
 
   #manifestIn(id: string, bytes: Buffer): Manifest {
     const [name, type] = [this.#nameOf(id, MANIFEST), typeInJson(bytes.toString())];
-    if (!isBackupType(type)) refuseOtherVersion(name, STORED_FORMATS.bucketBackupWithVotes, type);
+    refuseOtherVersion(name, BACKUP_FORMATS, type);
     const manifest = this.#parsed(Manifest, id, MANIFEST, bytes);
     if (!isBackupType(type)) throw this.damaged(id, MANIFEST, "its type is unknown");
     if (manifest.genesisHash !== this.genesisHash)

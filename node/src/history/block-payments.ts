@@ -7,6 +7,7 @@ import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { countsOf } from "@timecoin/protocol/codec/transaction";
 import { idsOf, payoutIdOf } from "@timecoin/protocol/crypto/ids";
 import { isNamed } from "@timecoin/protocol/crypto/payment-id";
+import { carriesMarkers } from "@timecoin/protocol/ledger/inherited-markers";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import type {
   OutPoint,
@@ -100,7 +101,8 @@ function* entriesOf(
     const inputs = outPoints.map(coinAt);
     // Only an inherited state is paid out without a signature. Shops count every other transaction as a sale.
     const isInherited = inputs.length > 0 && countsOf(tx).witnesses === 0;
-    const request = isInherited || payload.length === 0 ? undefined : decodeMemberRequest(payload);
+    const isRequest = payload.length > 0 && !carriesMarkers(tx);
+    const request = isRequest ? decodeMemberRequest(payload) : undefined;
     const bond = request?.kind === "register" ? bondOfTier(request.tier, validatorBond) : 0n;
     const fee = sumOf(inputs) - sumOf(outputs) - bond;
     const kind = isInherited ? "genesis" : "transaction";

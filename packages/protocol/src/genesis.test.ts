@@ -332,8 +332,8 @@ describe("the version of a genesis file", () => {
   });
 
   it("is refused if it is another one, whatever else the file holds", () => {
-    expect(reasonOf({ type: "timecoin/genesis/4", chain: {} })).toBe(
-      "genesis: it has the format timecoin/genesis/4 of another release, and this release reads timecoin/genesis/3",
+    expect(reasonOf({ type: "timecoin/genesis/5", chain: {} })).toBe(
+      "genesis: it has the format timecoin/genesis/5 of another release, and this release reads timecoin/genesis/4",
     );
     expect(reasonOf({ ...FILE, type: "genesis" })).toContain('"type"');
   });

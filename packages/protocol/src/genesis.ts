@@ -16,7 +16,7 @@ import {
   GenesisFileSchema,
   type ParsedGenesisFile,
 } from "./genesis/genesis-file.ts";
-import { firstSupplyOf, stateFileOf, stateOf } from "./genesis/inherited-state.ts";
+import { firstSupplyOf, formatsOf, stateFileOf, stateOf } from "./genesis/inherited-state.ts";
 import { possessionContext } from "./genesis/possession.ts";
 import type {
   Genesis,
@@ -30,7 +30,7 @@ import { fail, ok, type Result } from "./types/errors.ts";
 import { FAST_VALIDATORS } from "./types/limits.ts";
 import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "./types/member-votes.ts";
 import { plainJson } from "./types/pasted-spaces.ts";
-import { NEWEST_RULES } from "./types/rules.ts";
+import { NEWEST_RULES, PAYMENT_ID_RULES } from "./types/rules.ts";
 import { STORED_FORMATS, whyOtherVersion } from "./types/stored-formats.ts";
 import { bondOfTier } from "./types/tiers.ts";
 import { shortened } from "./types/user-text.ts";
@@ -62,7 +62,7 @@ const MAX_REASONS = 5;
 /**
  * `type` names the file's format, which implies the first version of the rules. Format 1 is written without it,
  * because nodes of the rules-1 build refuse the field. The files of the rules-0 build have none either: see
- * parseGenesisFor(). A file with a state has one format under all rules.
+ * parseGenesisFor(). The format of a file with a state does not depend on the rules.
  */
 const TypedSchema = z.looseObject({ type: z.string(), parameters: z.looseObject({}).optional() });
 const OfRules0Schema = z.object({ parameters: z.object({ rulesVersion: z.literal(0) }) });
@@ -77,13 +77,13 @@ function withoutType(value: unknown): Result<unknown, "GENESIS_INVALID"> {
   const typed = TypedSchema.safeParse(value);
   if (!typed.success) return ok(value);
   const { type, ...fields } = typed.data;
-  if (type === STORED_FORMATS.genesisWithState)
+  if (type === STORED_FORMATS.genesisWithState || type === STORED_FORMATS.genesisWithMarkers)
     return "state" in fields
       ? ok(fields)
       : fail("GENESIS_INVALID", `state: is missing from a file of type ${type}`);
   const rulesVersion = RULES_OF_TYPE.get(type);
   if (rulesVersion === undefined) {
-    const otherVersion = whyOtherVersion(STORED_FORMATS.genesisWithState, type);
+    const otherVersion = whyOtherVersion(STORED_FORMATS.genesisWithMarkers, type);
     return otherVersion === undefined
       ? ok(value)
       : fail("GENESIS_INVALID", `genesis: ${otherVersion}`);
@@ -279,6 +279,9 @@ function checkParameters(file: ParsedPlan, validators: number, faults: string[])
   if (parameters.maxEvidenceAgeMs !== undefined && (parameters.rulesVersion ?? 1) < 2) {
     faults.push("parameters.maxEvidenceAgeMs: needs rulesVersion 2");
   }
+  if (file.state?.markers !== undefined && (parameters.rulesVersion ?? 1) < PAYMENT_ID_RULES) {
+    faults.push(`state.markers: needs rulesVersion ${PAYMENT_ID_RULES}`);
+  }
   if (parameters.rulesVersion !== 0 && parameters.validatorBond < parameters.dust) {
     faults.push("parameters.validatorBond: is below dust");
   }
@@ -403,7 +406,7 @@ function withState(
   { rulesVersion = 1 }: Genesis["parameters"],
 ): TypedFile {
   const parameters = { rulesVersion, ...file.parameters };
-  const type = { type: STORED_FORMATS.genesisWithState };
+  const type = { type: formatsOf(state).genesis };
   // The type comes first in the file, and replaces that of the rules.
   return { ...type, ...file, ...type, parameters, state: stateFileOf(state) };
 }

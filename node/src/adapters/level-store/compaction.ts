@@ -6,6 +6,7 @@
 // compacted in slices.
 
 import type { LevelDatabase } from "./reads.ts";
+import { MARKER_RANGE } from "./records.ts";
 
 const SLICE_BYTES = 8 * 1024 * 1024;
 
@@ -16,11 +17,29 @@ export interface KeySpan {
   readonly to: number;
 }
 
+/** The first three bytes of the rows of markers. */
+const MARKERS = (MARKER_RANGE.gte[0] ?? 0) << 16;
+/** All those rows begin alike, so the two bytes after their zeros get positions of their own. */
+const MARKER_POSITIONS = 0xffff;
+
+function keyOfTables(position: number): Uint8Array {
+  const inMarkers = position - MARKERS;
+  if (inMarkers > 0 && inMarkers <= MARKER_POSITIONS)
+    return Uint8Array.of(...MARKER_RANGE.gte, inMarkers >> 8, inMarkers);
+  const bytes = inMarkers > 0 ? position - MARKER_POSITIONS : position;
+  return Uint8Array.of(bytes >> 16, bytes >> 8, bytes);
+}
+
+function positionOfTable([letter = 0]: Uint8Array): number {
+  const bytes = letter << 16;
+  return bytes > MARKERS ? bytes + MARKER_POSITIONS : bytes;
+}
+
 /** The keys of a range of tables, by their first three bytes. */
 export const spanOfTables = ({ gte, lt }: Record<"gte" | "lt", Uint8Array>): KeySpan => ({
-  keyOf: (position) => Uint8Array.of(position >> 16, position >> 8, position),
-  from: (gte[0] ?? 0) << 16,
-  to: (lt[0] ?? 0) << 16,
+  keyOf: keyOfTables,
+  from: positionOfTable(gte),
+  to: positionOfTable(lt),
 });
 
 /** In LevelDB's tables, including deleted records. The write buffer does not count. */

@@ -38,10 +38,13 @@ import {
   GenesisRecord,
   HeadRecord,
   HeightRecord,
+  isMarkerKey,
   KEYS,
+  MARKER_RANGE,
   MIGRATED_FORMAT_VERSION,
   NEWEST_FORMAT_VERSION,
   OLDEST_FORMAT_VERSION,
+  type StoredHead,
   seal,
   VersionRecord,
 } from "./records.ts";
@@ -172,6 +175,8 @@ async function findDamage(
   const holes = lostBlocks(db, state, isMarked ? "full" : audit);
   const found: string[] = [];
   if (isMarked) found.push("it could not be written to because of damage");
+  if (state.markerRowCount > 0 && db.getSync(KEYS.markerRows) === undefined)
+    found.push("an earlier release has stored markers as coins");
   if (holes.length > 0)
     found.push(`${holes.length} blocks are lost, the highest of height ${holes[0]}`);
   const rows = state.utxoCount + state.markerRowCount;
@@ -296,8 +301,21 @@ async function readState(
     ...rest,
     validatorState: validatorStateFromWire(record.validatorState, record.height),
   };
-  const markerRowCount = readRecord(db, KEYS.markerRows, CountRecord)?.count ?? 0;
-  const state = { genesisHash: genesis.genesisHash, head, utxoCount, markerRowCount };
+  const state = { genesisHash: genesis.genesisHash, head, ...(await countsOf(db, utxoCount)) };
   checkTip(db, state);
   return state;
+}
+
+/**
+ * A node of 0.3.0 that joins under rules version 4 stores the snapshot, and only then exits. It has counted and indexed
+ * the rows of markers as coins.
+ */
+async function countsOf(db: LevelDatabase, utxoCount: number): Promise<Omit<StoredHead, "head">> {
+  const stored = readRecord(db, KEYS.markerRows, CountRecord);
+  if (stored !== undefined) return { utxoCount, markerRowCount: stored.count };
+  let markerRowCount = 0;
+  await eachBatch(db, MARKER_RANGE, (records) => {
+    markerRowCount += records.filter(([key]) => isMarkerKey(key)).length;
+  });
+  return { utxoCount: utxoCount - markerRowCount, markerRowCount };
 }

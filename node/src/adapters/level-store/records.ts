@@ -134,7 +134,13 @@ export const KEYS = {
 
 /** First and last possible key of all unspent outputs: coins, and the rows of markers. */
 export const UTXO_RANGE = { gte: UTXO, lt: table("v") } as const;
-/** The same for the address index, and for the balances. */
+/** The txid of a marker's row begins with this many zeros, so those rows are the first. */
+export const MARKER_ZERO_BYTES = 16;
+export const MARKER_RANGE = {
+  gte: concatBytes(UTXO, new Uint8Array(MARKER_ZERO_BYTES)),
+  lt: concatBytes(UTXO, new Uint8Array(MARKER_ZERO_BYTES - 1), Uint8Array.of(1)),
+} as const;
+/** The keys of the address index, and of the balances. */
 export const ADDRESS_RANGE = { gte: ADDRESS, lt: BLOCK } as const;
 export const BALANCE_RANGE = { gte: BALANCE, lt: TX } as const;
 /** Every key above those of the blocks. */

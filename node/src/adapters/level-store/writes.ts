@@ -7,7 +7,13 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import type { StoredBlock } from "@timecoin/protocol/types/ledger";
 import { type BlockRecord, encodeBlockRecord } from "./block-records.ts";
 import type { ChangedCoins, ChangedRows } from "./changed-outputs.ts";
-import { type FixedRecord, LOCATION, listedRecord, locationRecord } from "./fixed-records.ts";
+import {
+  type FixedRecord,
+  LOCATION,
+  listedRecord,
+  locationRecord,
+  WORD_BYTES,
+} from "./fixed-records.ts";
 import { RecordBatch } from "./record-batch.ts";
 import { RecordList } from "./record-list.ts";
 import {
@@ -17,14 +23,12 @@ import {
   formatVersionOf,
   HeightRecord,
   KEYS,
+  MARKER_ZERO_BYTES,
   type Schema,
   type StoredHead,
   seal,
   VersionRecord,
 } from "./records.ts";
-
-/** The txid of a marker begins with this many words of zeros. */
-const MARKER_ZERO_WORDS = 4;
 
 export interface Write {
   readonly type: "put";
@@ -81,7 +85,7 @@ export class Batch extends RecordBatch {
 
   /** Coins with their entries in the address index, and the rows of markers. */
   changeOutputs(coins: ChangedCoins, markers: ChangedRows): void {
-    for (const index of markers.roughOrder(MARKER_ZERO_WORDS))
+    for (const index of markers.roughOrder(MARKER_ZERO_BYTES / WORD_BYTES))
       this.change(markers.at(index), markers.isSpent(index));
     for (const index of coins.roughOrder()) this.change(coins.at(index), coins.isSpent(index));
     for (const index of coins.byAddress) {

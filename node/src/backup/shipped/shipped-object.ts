@@ -6,6 +6,7 @@ import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import type { BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { blockVersionOf, PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import {
   refuseOtherVersion,
   STORED_FORMATS,
@@ -33,8 +34,10 @@ export interface BlockRange extends LastBlock {
 
 const NAME = /^(\d{12})-(\d{12})-(\d{1,14})-([0-9a-f]{64})\.gz$/;
 
+const FORMATS = [STORED_FORMATS.shippedBlocks, STORED_FORMATS.shippedBlocksWithTerms] as const;
+
 const Label = z.object({
-  type: z.literal(STORED_FORMATS.shippedBlocks),
+  type: z.enum(FORMATS),
   note: z.string().max(MAX_NOTE_BYTES).optional(),
 });
 
@@ -81,8 +84,17 @@ export function rangeOf(blocks: readonly CertifiedBlock[]): BlockRange {
   return { ...blockNamedBy(parent), firstHeight: parent.height - blocks.length + 1 };
 }
 
-export function encodeObject(blocks: readonly Uint8Array[], note: string | undefined): Buffer {
-  const label = jsonBytes({ type: STORED_FORMATS.shippedBlocks, note });
+/** @param last the header of the last block. 0.3.0 would take a transaction of version 2 for damage. */
+export function encodeObject(
+  blocks: readonly Uint8Array[],
+  last: BlockHeader,
+  note?: string,
+): Buffer {
+  const type =
+    last.version < blockVersionOf(PAYMENT_ID_RULES)
+      ? STORED_FORMATS.shippedBlocks
+      : STORED_FORMATS.shippedBlocksWithTerms;
+  const label = jsonBytes({ type, note });
   const frames = [
     { kind: FRAME.about, payload: label },
     ...blocks.map((payload) => ({ kind: FRAME.block, payload })),
@@ -108,7 +120,7 @@ export async function decodeObject(
   const unpacked = gunzipSync(bytes, { maxOutputLength: MAX_OBJECT_BYTES });
   const [first, ...frames] = await Array.fromAsync(framesOf([unpacked]));
   const label = Buffer.from(first?.payload ?? []).toString();
-  refuseOtherVersion(url, STORED_FORMATS.shippedBlocks, typeInJson(label));
+  refuseOtherVersion(url, FORMATS, typeInJson(label));
   const { note } = Label.parse(JSON.parse(label));
   const blocks = frames.map(({ payload }) => decodeCertifiedBlock(payload));
   if (nameOf(rangeOf(blocks)) !== nameOf(range))

@@ -45,7 +45,11 @@ export interface ShipperOptions
 }
 
 interface Received extends SentBlocks {
-  readonly batch?: { readonly range: BlockRange; readonly first: BlockHeader };
+  readonly batch?: {
+    readonly range: BlockRange;
+    readonly first: BlockHeader;
+    readonly last: BlockHeader;
+  };
 }
 
 /** A node whose last block is in the bucket. */
@@ -190,8 +194,8 @@ export class Shipper {
       throw new CodedError("BACKUP_FOREIGN", `${node} has another genesis hash`);
     try {
       const blocks = sent.blocks.map((bytes) => decodeCertifiedBlock(bytes));
-      const first = blocks[0]?.block.header;
-      return first === undefined ? sent : { ...sent, batch: { range: rangeOf(blocks), first } };
+      const [first, last] = [blocks[0]?.block.header, blocks.at(-1)?.block.header];
+      return first && last ? { ...sent, batch: { range: rangeOf(blocks), first, last } } : sent;
     } catch (cause) {
       throw new CodedError("BACKUP_SOURCE_FAILED", `${node}: ${reasonOf(cause)}`, { cause });
     }
@@ -201,7 +205,7 @@ export class Shipper {
   async #write(position: Position, { about, blocks, batch }: Received): Promise<boolean> {
     if (batch === undefined) return false;
     const { repository, note } = this.#options;
-    const bytes = encodeObject(blocks, note());
+    const bytes = encodeObject(blocks, batch.last, note());
     await repository.shipped.write(position.timeline, batch.range, bytes);
     freeDeadBuffers(bytes.length);
     // A full backup that has begun or failed meanwhile has replaced the position.

@@ -1,6 +1,6 @@
 // Writes the state after a chain's last block, for a copy or a successor (docs/design/backups.md#inherited-state).
 // - The source is only read, and is verified as for a restore.
-// - The outputs pass through one chunk at a time.
+// - The outputs and markers pass through one chunk at a time.
 // - The summary is written last, so a directory with a summary is complete.
 
 import {
@@ -17,22 +17,27 @@ import { encodeStateChunk } from "@timecoin/protocol/codec/state-chunk";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import {
   activeSettingsOf,
+  formatsOf,
   type StateSummary,
   stateFileOf,
 } from "@timecoin/protocol/genesis/inherited-state";
 import { stateBlocksOf } from "@timecoin/protocol/genesis/ledger-start";
 import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
-import type { TxOutput } from "@timecoin/protocol/types/chain";
+import {
+  type InheritedMarker,
+  MARKERS_PER_CHUNK,
+  markerChunkOf,
+} from "@timecoin/protocol/ledger/inherited-markers";
+import type { Transaction, TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_STATE_CHUNKS } from "@timecoin/protocol/types/limits";
 import { NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
-import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import type { Backup } from "@timecoin/sdk/node/backup";
+import { eachCoin, eachNamedMarker } from "../../adapters/level-store/read-state.ts";
 import { chainOfBackup } from "../../daemon/backup/chain-copy.ts";
 import { writingTo } from "../../daemon/backup/full-disk.ts";
 import {
-  eachOutput,
   type LastBlock,
   lastBlockIn,
   returnedCoinsOf,
@@ -199,31 +204,50 @@ async function writeState(
   const { height, blockHash } = head;
   const returned = returnedCoinsOf(head);
   const supply = returned.reduce((sum, { value }) => sum + value, head.supply);
-  const maker = new ChunkMaker({ blockHash, supply });
   const chunks: Uint8Array[] = [];
+  const write = (chunk: readonly Transaction[]): void => {
+    signal.throwIfAborted();
+    if (chunks.push(chunkHashOf(chunk)) > MAX_STATE_CHUNKS)
+      throw refused(
+        `its outputs and markers need more than the ${MAX_STATE_CHUNKS} chunks of a genesis`,
+      );
+    writeFileSync(chunkPath(out, chunks.length), encodeStateChunk(chunk));
+  };
+  const maker = new ChunkMaker({ blockHash, supply });
   let outputs = 0;
   const add = (coin: TxOutput): void => {
-    // Markers of used keys, and members without a bond.
+    // Marks of used keys, and members without a bond.
     if (coin.value === 0n) return;
     outputs++;
     const chunk = maker.add(coin);
-    if (chunk === undefined) return;
-    signal.throwIfAborted();
-    if (chunks.push(chunkHashOf(chunk)) > MAX_STATE_CHUNKS)
-      throw refused(`its outputs need more than the ${MAX_STATE_CHUNKS} chunks of a genesis`);
-    writeFileSync(chunkPath(out, chunks.length), encodeStateChunk(chunk));
+    if (chunk !== undefined) write(chunk);
   };
-  await eachOutput(directory, add);
+  await eachCoin(directory, add);
   for (const coin of returned) add(coin);
   invariant(maker.isFinished, "the audit has compared the outputs with the supply");
+  const markers = await writeMarkers(directory, write);
   const genesisHash = genesisHashOf(genesis);
+  const state = stateFileOf({ genesisHash, height, blockHash, outputs, supply, markers, chunks });
   const summary: StateSummary = {
-    type: STORED_FORMATS.state,
+    type: formatsOf(state).summary,
     chainId: genesis.chainId,
     profile: genesis.profile,
-    state: stateFileOf({ genesisHash, height, blockHash, outputs, supply, chunks }),
+    state,
     ...activeSettingsOf(head, genesis, genesisHash),
   };
   writeNewFile(summaryPath(out), `${JSON.stringify(summary, null, 2)}\n`, 0o644);
   return summary;
+}
+
+/** Returns their number, or undefined if there is none. */
+async function writeMarkers(
+  directory: string,
+  write: (chunk: readonly Transaction[]) => void,
+): Promise<number | undefined> {
+  const unwritten: InheritedMarker[] = [];
+  const count = await eachNamedMarker(directory, (marker) => {
+    if (unwritten.push(marker) === MARKERS_PER_CHUNK) write(markerChunkOf(unwritten.splice(0)));
+  });
+  if (unwritten.length > 0) write(markerChunkOf(unwritten));
+  return count === 0 ? undefined : count;
 }

@@ -91,9 +91,11 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<Outcome>
   const { backup, ...result } = await createState(source, options);
   const { chainId, state, parameters } = result;
   const report: StateReport = { ...state, chunks: state.chunks.length };
+  const markers =
+    state.markers === undefined ? "" : `, and ${state.markers} markers of named payments`;
   const text =
     `wrote the state of ${chainId} after block ${state.height} to ${out}; that block has the hash ${state.blockHash}\n` +
-    `${state.outputs} outputs with ${state.supply} TIME, under rules version ${parameters.rulesVersion}\n`;
+    `${state.outputs} outputs with ${state.supply} TIME${markers}, under rules version ${parameters.rulesVersion}\n`;
   return { result, report: { ...report, backup }, text };
 }
 

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { formatGenesis, type Genesis } from "@timecoin/protocol/genesis";
+import { type Genesis } from "@timecoin/protocol/genesis";
 import {
   activeSettingsOf,
   inheritedParametersOf,
@@ -23,12 +23,13 @@ import type { TxOutput } from "@timecoin/protocol/types/chain";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { close, commit } from "../../../test/store-commits.ts";
+import { saveChainOf } from "../../../test/saved-network.ts";
+import { close } from "../../../test/store-commits.ts";
 import { listenHttp } from "../../adapters/http/http-server.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
-import { eachOutput } from "../../daemon/backup/last-state.ts";
+import { eachCoin } from "../../adapters/level-store/read-state.ts";
 import { readGenesis } from "../../daemon/genesis-file.ts";
-import { chainDirectory, finished } from "../../daemon/open-chain.ts";
+import { chainDirectory } from "../../daemon/open-chain.ts";
 import { heldChunk, receiveChunk } from "../../daemon/state/held-state.ts";
 import {
   chunkPath,
@@ -90,6 +91,22 @@ describe("create", () => {
     expect(await create({ backup }, { out })).toEqual(summary);
   });
 
+  it("writes the stored state with a marker again, which the stored successor names", async () => {
+    const [fixture, out] = [unpack("rules-4-backup"), folder()];
+    await create({ backup: join(fixture, "backup") }, { out });
+    expect(filesIn(out)).toEqual(filesIn(join(fixture, "state")));
+    const { genesis, genesisHash } = readGenesis(join(fixture, "successor.json")).choose(undefined);
+    expect(genesis.state).toEqual({ ...openWholeState(out).state, markers: 1 });
+    expect(toHex(genesisHash)).toBe(
+      "8ac9ee422db1d75febbeb3a5befc6fc9449996447b188975267d4f129e54141e",
+    );
+    writeFileSync(
+      summaryPath(out),
+      readFileSync(summaryPath(out), "utf8").replace('"markers": 1,', ""),
+    );
+    expect(() => openWholeState(out)).toThrow("it has markers, and the state counts none");
+  });
+
   it("removes the database that a killed run has left, but not that of a run for another state", async () => {
     const [out, workDir, left] = [folder(), folder(), folder()];
     // The signal is checked while the database is in use.
@@ -110,7 +127,7 @@ describe("create", () => {
       const { state, ancestors } = await create(source, { out });
       const text = ({ value, address }: TxOutput): string => `${value} ${toHex(address)}`;
       const outputs: string[] = [];
-      await eachOutput(chainDirectory(dataDir), (output) => outputs.push(text(output)));
+      await eachCoin(chainDirectory(dataDir), (output) => outputs.push(text(output)));
       const opened = openWholeState(out);
       const paid = readChunk(opened, 1).chunk.flatMap(({ body }) => body.outputs.map(text));
       expect([paid.slice(0, outputs.length), paid.length]).toEqual([outputs, state.outputs]);
@@ -174,14 +191,7 @@ describe("create", () => {
     for (const node of network.nodes) node.stateChunks = [readChunk(opened, 1).chunk];
     network.start();
     network.untilHeight(1);
-    const { genesis, genesisHash } = network;
-    const dataDir = folder();
-    writeFileSync(join(dataDir, "genesis.json"), formatGenesis(genesis));
-    const store = await openLevelStore({ directory: chainDirectory(dataDir), genesisHash });
-    const { utxos, head } = genesisState(genesis, genesisHash);
-    await finished((done) => store.initialise(genesisHash, utxos, head, done));
-    for (const block of network.at(0).copyDisks().blocks) await commit(store, block);
-    await close(store);
+    const dataDir = await saveChainOf(network, folder());
     await expect(create({ backup: dataDir })).rejects.toMatchObject(
       failure("BACKUP_REFUSED", "up to block 2"),
     );
@@ -191,7 +201,7 @@ describe("create", () => {
 it.each([
   ["1.bin", "x", "GENESIS_STATE_INVALID"],
   ["state.json", "{", "GENESIS_STATE_INVALID"],
-  ["state.json", '{"type":"timecoin/state/2"}', "FORMAT_VERSION"],
+  ["state.json", '{"type":"timecoin/state/3"}', "FORMAT_VERSION"],
   [
     "state.json",
     readFileSync(summaryPath(STATE), "utf8").replace('"supply": "', "$&1"),

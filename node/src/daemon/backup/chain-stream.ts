@@ -14,7 +14,7 @@ import {
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
-import { rulesVersionOf } from "@timecoin/protocol/types/rules";
+import { PAYMENT_ID_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
 import { STORED_FORMATS, type StoredFormat } from "@timecoin/protocol/types/stored-formats";
 import { Backup } from "@timecoin/sdk/node/backup";
 import * as z from "zod";
@@ -50,14 +50,22 @@ export interface Frame {
 
 const hex = (sizeBytes: number) => z.string().regex(new RegExp(`^[0-9a-f]{${2 * sizeBytes}}$`));
 
-/** A release that lacks the votes on members would take a head with their approvals for damaged. */
-export const backupTypeOf = ({ validatorState }: ChainHead): StoredFormat =>
-  rulesVersionOf(validatorState) >= MEMBER_VOTES_RULES
+export const BACKUP_FORMATS = [
+  STORED_FORMATS.bucketBackup,
+  STORED_FORMATS.bucketBackupWithVotes,
+  STORED_FORMATS.bucketBackupWithMarkers,
+] as const;
+
+/** An earlier release would take the approvals of members, markers and transactions of version 2 for damage. */
+export function backupTypeOf({ validatorState }: ChainHead): StoredFormat {
+  const rulesVersion = rulesVersionOf(validatorState);
+  if (rulesVersion >= PAYMENT_ID_RULES) return STORED_FORMATS.bucketBackupWithMarkers;
+  return rulesVersion >= MEMBER_VOTES_RULES
     ? STORED_FORMATS.bucketBackupWithVotes
     : STORED_FORMATS.bucketBackup;
+}
 
-export const isBackupType = (type: unknown): boolean =>
-  type === STORED_FORMATS.bucketBackup || type === STORED_FORMATS.bucketBackupWithVotes;
+export const isBackupType = (type: unknown): boolean => BACKUP_FORMATS.some((one) => one === type);
 
 /** What a node says of the chain that it sends. Its node key signs the two hashes. */
 export const About = Backup.pick({

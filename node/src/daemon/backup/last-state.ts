@@ -20,12 +20,10 @@ import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { refuseIfHalted } from "../../adapters/halt-marker.ts";
-import { eachBatch } from "../../adapters/level-store/audit.ts";
 import { linkOrCopy } from "../../adapters/level-store/file-copies.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
-import { openDatabase } from "../../adapters/level-store/reads.ts";
+import { eachCoin, eachNamedMarker } from "../../adapters/level-store/read-state.ts";
 import { refuseUnfinishedMigration } from "../../adapters/level-store/rebuild.ts";
-import { UTXO_RANGE, UtxoRecord, unseal } from "../../adapters/level-store/records.ts";
 import type { Store } from "../../ports.ts";
 import { checkDataFormats } from "../data-formats.ts";
 import { type GenesisReadings, hashesOf } from "../genesis-file.ts";
@@ -40,7 +38,7 @@ const MAX_ANCESTORS = 1_000;
 
 /**
  * Two lines of YAML: a comment that names the block, and the list. Bonds return to their owners.
- * Fees not yet paid out belong to nobody and are left out.
+ * Fees not yet paid out belong to nobody and are left out. A further comment warns of markers, which a list cannot hold.
  * @throws CodedError BACKUP_REFUSED, DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*.
  */
 export async function lastAllocations({ dataDir, genesisFile }: Source): Promise<string> {
@@ -49,7 +47,12 @@ export async function lastAllocations({ dataDir, genesisFile }: Source): Promise
     const directory = chainDirectory(dataDir);
     const found = await audited(directory, genesisFile);
     const allocations = await balancesIn(directory, found.genesis, bondsOf(found.head), Infinity);
-    return `# ${describeChain(found)}\n${JSON.stringify(allocations)}`;
+    const markers = await eachNamedMarker(directory);
+    const warning =
+      markers === 0
+        ? ""
+        : `# warning: a chain with these allocations pays a repeated idempotency key again. It forgets the named payments (${markers}), which \`timed state create\` keeps\n`;
+    return `# ${describeChain(found)}\n${warning}${JSON.stringify(allocations)}`;
   });
 }
 
@@ -75,21 +78,6 @@ export const returnedCoinsOf = (head: ChainHead): TxOutput[] => [
   ...feeSharesOf(head),
 ];
 
-/** Reads the unspent outputs of a closed database, in the order of their outpoints. */
-export async function eachOutput(
-  directory: string,
-  take: (output: TxOutput) => void,
-): Promise<void> {
-  const db = await openDatabase(directory);
-  try {
-    await eachBatch(db, UTXO_RANGE, async (records) => {
-      for (const [key, record] of records) take(UtxoRecord.deserialize(unseal(key, record)));
-    });
-  } finally {
-    await db.close();
-  }
-}
-
 /** The sums of the unspent outputs and `more`, by address. Owners beyond `maxOwners` are left out. */
 async function balancesIn(
   directory: string,
@@ -104,7 +92,7 @@ async function balancesIn(
       sums.set(address, (sums.get(address) ?? 0n) + value);
   };
   for (const output of more) add(output);
-  await eachOutput(directory, add);
+  await eachCoin(directory, add);
   return [...sums]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([address, sum]) => ({ address, amount: formatTime(sum) }));

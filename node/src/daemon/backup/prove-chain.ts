@@ -12,6 +12,7 @@ import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-
 import { BlockMembers } from "@timecoin/protocol/ledger/block-members";
 import { endBlock } from "@timecoin/protocol/ledger/end-block";
 import { convict } from "@timecoin/protocol/ledger/evidence";
+import { carriesMarkers } from "@timecoin/protocol/ledger/inherited-markers";
 import { judgeLightBlock, type TrustedHeader } from "@timecoin/protocol/ledger/light-client";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import { type LedgerParams, paramsAfter } from "@timecoin/protocol/ledger/params";
@@ -147,8 +148,11 @@ function withValidatorsAfter(head: ChainHead, block: Block, genesis: LedgerParam
   // validators already did.
   const view = { utxo: () => undefined };
   const members = new BlockMembers({ head, view, params, culprits });
-  for (const { body } of block.transactions)
-    if (body.payload.length > 0) orThrow(members.take(orThrow(requestIn(body.payload))));
+  for (const tx of block.transactions) {
+    const { payload } = tx.body;
+    if (payload.length > 0 && !carriesMarkers(tx))
+      orThrow(members.take(orThrow(requestIn(payload))));
+  }
   const { validatorState } = endBlock(
     { ...block, ...header, head },
     { view, after: members.after() },

@@ -1,4 +1,4 @@
-// The backups in the formats of rules versions 2 and 3 (fixtures/README.md): today's code reads them, and computes the
+// The backups in the formats of rules versions 2 to 4 (fixtures/README.md): today's code reads them, and computes the
 // same chains.
 
 import { execFileSync } from "node:child_process";
@@ -77,6 +77,15 @@ it("of rules version 2 has a vote, merged rewards and late precommits", async ()
     approvals: [{ change: { parameters: { maxSilentBlocks: 1_000n } } }],
     rewardOutputs: { length: 4 },
   });
+});
+
+it("of rules version 4 has format 10", async () => {
+  const backup = join(unpack("rules-4-backup"), "backup");
+  const { head } = await replay(backup);
+  expect(toHex(head.blockHash)).toBe(
+    "100376a6dc824e9e999568cae4056f4fd8ed4f71903420c2b4e4e9f35bdbbe06",
+  );
+  expect(await formatOf(join(backup, "chain"))).toBe(10);
 });
 
 it.each([

@@ -6,23 +6,21 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeStateChunk } from "@timecoin/protocol/codec/state-chunk";
 import type { InheritedState } from "@timecoin/protocol/genesis";
 import {
+  STATE_FORMATS,
   type StateSummary,
   StateSummarySchema,
   stateOf,
 } from "@timecoin/protocol/genesis/inherited-state";
 import { chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
+import { carriesMarkers } from "@timecoin/protocol/ledger/inherited-markers";
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, faultsOf, reasonOf } from "@timecoin/protocol/types/errors";
 import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
-import {
-  refuseOtherVersion,
-  STORED_FORMATS,
-  typeInJson,
-} from "@timecoin/protocol/types/stored-formats";
+import { refuseOtherVersion, typeInJson } from "@timecoin/protocol/types/stored-formats";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
 
-/** A full chunk has about 230,000 bytes. */
+/** A full chunk has about 230,000 bytes of coins, or 250,000 of markers. */
 export const MAX_CHUNK_BYTES = 256 * 1024;
 const MAX_SUMMARY_BYTES = 1024 * 1024;
 
@@ -48,7 +46,7 @@ export function openState(directory: string): StateDirectory {
   const path = summaryPath(directory);
   try {
     const text = decodeText(readPlainFile(path, MAX_SUMMARY_BYTES));
-    refuseOtherVersion(path, STORED_FORMATS.state, typeInJson(text));
+    refuseOtherVersion(path, STATE_FORMATS, typeInJson(text));
     const parsed = StateSummarySchema.safeParse(JSON.parse(plainJson(text)));
     if (!parsed.success) throw new Error(faultsOf(parsed.error));
     const faults: string[] = [];
@@ -72,14 +70,16 @@ export function openWholeState(directory: string): StateDirectory {
 /** @throws Error unless these bytes are the chunk of this height. */
 export function chunkIn(
   bytes: Uint8Array,
-  { chunks, blockHash, supply }: InheritedState,
+  { chunks, blockHash, supply, markers }: InheritedState,
   height: Height,
 ): readonly Transaction[] {
   const [chunk, hash] = [decodeStateChunk(bytes), chunks[height - 1]];
   if (hash === undefined || !equalBytes(chunkHashOf(chunk), hash))
     throw new Error(`it is not chunk ${height} of this state`);
-  if (height > 1) return chunk;
   // A leader cannot build a block that the ledger refuses, as it would after an edit of these fields.
+  if (markers === undefined && chunk.some(carriesMarkers))
+    throw new Error("it has markers, and the state counts none");
+  if (height > 1 || (supply === 0n && chunk.every(carriesMarkers))) return chunk;
   const { inputs: [input] = [], outputs = [] } = chunk[0]?.body ?? {};
   const sum = outputs.reduce((all, { value }) => all + value, 0n);
   if (input !== undefined && equalBytes(input.txid, blockHash) && sum === supply) return chunk;

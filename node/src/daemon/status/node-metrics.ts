@@ -2,6 +2,8 @@
 
 import { MESSAGE_TYPES } from "@timecoin/protocol/codec/frames";
 import type { Genesis } from "@timecoin/protocol/genesis";
+import { countMarkers } from "@timecoin/protocol/ledger/markers";
+import type { UtxoView } from "@timecoin/protocol/ledger/utxo-view";
 import type { NodeConfig } from "@timecoin/runtime/daemon/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { diskSpaceAt } from "../../adapters/disk-reserve.ts";
@@ -32,7 +34,7 @@ export function measureAtStart({ config, metrics }: Tools, { parameters }: Genes
 }
 
 export function measureAtScrape(
-  { config, log, metrics }: Tools,
+  { config, log, metrics, held }: Tools & { readonly held: { readonly store: UtxoView } },
   { chain, driver }: ConsensusNode,
   status: NodeStatus,
 ): void {
@@ -41,6 +43,7 @@ export function measureAtScrape(
   const { height, timestampMs } = chain.head;
   metrics.gauge("block_height", height);
   metrics.gauge("block_timestamp_seconds", height === 0 ? 0 : timestampMs / 1_000);
+  metrics.gauge("payment_markers", countMarkers(held.store));
   metrics.gauge("validators", status.validators.count);
   metrics.gauge("validators_power", status.validators.total);
   metrics.gauge("validator_signed_elsewhere_height", driver.signing.elsewhereHeight);

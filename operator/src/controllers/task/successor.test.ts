@@ -64,7 +64,7 @@ function read(pod: KubeObject): void {
     message: JSON.stringify({ ...block, isProven, owners: 4_097 }),
   };
   if (argsOf(pod)[0] === "state") {
-    const { summary, report } = stateAfter(block, statePods.owners);
+    const { summary, report } = stateAfter(block, statePods.owners, statePods.parameters);
     const ancestors = [1, 2, 3].map((back) => hashAt(block.height - back));
     bench.fake.logs.set(name, {
       ...summary,
@@ -204,8 +204,9 @@ describe("a chain that has lost two of four keys", () => {
     expect(pod).not.toContain("secret");
   });
 
-  it("gives a successor 5,000 owners, the treasury and the voted parameters", async () => {
+  it("gives a successor 5,000 owners, the markers, the treasury and the voted parameters", async () => {
     statePods.owners = 5_000;
+    statePods.parameters = { ...ACTIVE_PARAMETERS, rulesVersion: 4 };
     await runUntil("Done");
     expect(record()?.data?.["successor.yaml"]?.length).toBeLessThan(2_000);
     const genesis = await startSuccessor();
@@ -213,6 +214,7 @@ describe("a chain that has lost two of four keys", () => {
     expect(genesis.parameters?.admissionKey).toBeUndefined();
     const block = { height: top, blockHash: hashAt(top) };
     expect(genesis).toMatchObject({ allocations: [], state: { ...block, outputs: 5_000 } });
+    expect(genesis).toMatchObject({ type: "timecoin/genesis/4", state: { markers: 1 } });
     expect(bench.object("TimeCoinNetwork", "next")?.status?.["copiedFrom"]).toMatchObject(block);
     expect(statePods.pods()).toEqual([]);
     expect(successorSpec().validators?.membership?.treasurySecretRef?.name).toBe("demo-treasury");

@@ -8,6 +8,7 @@ import {
 } from "@timecoin/protocol/genesis/inherited-state";
 import type { LastState } from "@timecoin/protocol/genesis/last-state";
 import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 
 type Parameters = NonNullable<GenesisPlan["parameters"]>;
@@ -60,7 +61,10 @@ export function withState<Plan extends GenesisPlan>(
     copyOf === undefined
       ? ofSuccessor(own, votedParametersOf(summary))
       : ofCopy({ ...own, admissionKey: byVote ?? own.admissionKey }, summary, validators.replicas);
-  return { ...plan, parameters, state: summary.state };
+  const { state } = summary;
+  // Markers need their rules, whatever the spec asks for. The image that has read them has those rules.
+  const rulesVersion = Math.max(parameters.rulesVersion ?? 0, PAYMENT_ID_RULES);
+  return { ...plan, parameters: { ...parameters, ...(state.markers && { rulesVersion }) }, state };
 }
 
 /** For a last state of version 1, which lists its owners. */

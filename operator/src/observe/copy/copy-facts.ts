@@ -1,8 +1,12 @@
 /** Reads the state pod, what that pod has printed, and what a new pod would read. */
 
 import { checkGenesisPlan } from "@timecoin/protocol/genesis";
-import { type StateSummary, StateSummarySchema } from "@timecoin/protocol/genesis/inherited-state";
-import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
+import {
+  STATE_FORMATS,
+  type StateSummary,
+  StateSummarySchema,
+} from "@timecoin/protocol/genesis/inherited-state";
+import { whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
 import { parseJson } from "@timecoin/sdk/client/http";
 import { z } from "zod";
 import { type CopyOf, inheritsState } from "../../api/copy-spec.ts";
@@ -86,7 +90,7 @@ async function summaryOf(
   const summary = StateSummarySchema.safeParse(log).data;
   // The cache may still have the previous pod of this name.
   if (summary === undefined || summary.state.blockHash !== read?.blockHash) {
-    const version = whyOtherVersion(STORED_FORMATS.state, log["type"]);
+    const version = whyOtherVersion(STATE_FORMATS, log["type"]);
     return unusable(version ? `is of another image: ${version}` : "has no summary of its state");
   }
   const fault = whyNoGenesis(network, summary);

@@ -2,11 +2,11 @@
 
 import { ListCompositeType, type ValueOf } from "@chainsafe/ssz";
 import type { Transaction } from "../types/chain.ts";
-import { MAX_BLOCK_BYTES, STATE_CHUNK_TXS } from "../types/limits.ts";
+import { MARKER_CHUNK_TXS, MAX_BLOCK_BYTES } from "../types/limits.ts";
 import { decodeSsz } from "./decode.ts";
 import { TransactionSchema } from "./transaction-schemas.ts";
 
-const ChunkSchema = new ListCompositeType(TransactionSchema, STATE_CHUNK_TXS);
+const ChunkSchema = new ListCompositeType(TransactionSchema, MARKER_CHUNK_TXS);
 
 export const encodeStateChunk = (chunk: readonly Transaction[]): Uint8Array =>
   ChunkSchema.serialize(chunk as ValueOf<typeof ChunkSchema>);

@@ -31,6 +31,8 @@ const TIERED_VERSION = 5;
 const VERSIONED_VERSION = 6;
 /** For a genesis with a state, under any rules. */
 const INHERITING_VERSION = 7;
+/** For one whose state has markers. */
+const WITH_MARKERS_VERSION = 8;
 
 const PROFILE_NUMBER: Readonly<Record<GenesisProfile, number>> = {
   Mainnet: 1,
@@ -142,11 +144,15 @@ const InheritingSchema = new ContainerType({
   chunks: new ListCompositeType(bytes32, MAX_STATE_CHUNKS),
 });
 
+const WithMarkersSchema = new ContainerType({ ...InheritingSchema.fields, markers: uint64 });
+
 /** `ownHash` is the hash that the genesis would have without its state. */
-export const encodeWithState = (ownHash: Uint8Array, state: InheritedState): Uint8Array =>
-  InheritingSchema.serialize({
-    version: INHERITING_VERSION,
-    ownHash,
-    ...state,
-    chunks: [...state.chunks],
-  });
+export function encodeWithState(
+  ownHash: Uint8Array,
+  { markers, ...state }: InheritedState,
+): Uint8Array {
+  const fields = { ownHash, ...state, chunks: [...state.chunks] };
+  return markers === undefined
+    ? InheritingSchema.serialize({ version: INHERITING_VERSION, ...fields })
+    : WithMarkersSchema.serialize({ version: WITH_MARKERS_VERSION, ...fields, markers });
+}

@@ -77,6 +77,7 @@ export const InheritedStateSchema = z.strictObject({
   blockHash: hex(32),
   outputs: z.int().min(0),
   supply: timeAmount,
+  markers: z.int().min(1).optional(),
   chunks: z.array(hex(32)).max(MAX_STATE_CHUNKS),
 });
 

@@ -32,8 +32,10 @@ export const firstSupplyOf = ({
 export function stateOf(file: StateFile, faults: string[]): InheritedState | undefined {
   const supply = parseTime(file.supply);
   if (!supply.ok) return void faults.push(`state.supply: ${supply.reason}`);
-  if ((supply.value === 0n) !== (file.chunks.length === 0))
-    faults.push("state.chunks: must be empty exactly if the supply is zero");
+  if ((supply.value === 0n && file.markers === undefined) !== (file.chunks.length === 0))
+    faults.push(
+      "state.chunks: must be empty exactly if the supply is zero and there are no markers",
+    );
   return {
     ...file,
     genesisHash: fromHex(file.genesisHash, 32),
@@ -49,8 +51,17 @@ export const stateFileOf = (state: InheritedState): StateFile => ({
   blockHash: toHex(state.blockHash),
   outputs: state.outputs,
   supply: formatTime(state.supply),
+  ...(state.markers !== undefined && { markers: state.markers }),
   chunks: state.chunks.map(toHex),
 });
+
+export const STATE_FORMATS = [STORED_FORMATS.state, STORED_FORMATS.stateWithMarkers] as const;
+
+/** The formats of a summary and of a genesis with this state. Without markers, they are those of 0.3.0. */
+export const formatsOf = ({ markers }: Pick<InheritedState, "markers">) =>
+  markers === undefined
+    ? { summary: STORED_FORMATS.state, genesis: STORED_FORMATS.genesisWithState }
+    : { summary: STORED_FORMATS.stateWithMarkers, genesis: STORED_FORMATS.genesisWithMarkers };
 
 const satoshi = z.string().regex(/^\d{1,20}$/);
 
@@ -77,7 +88,7 @@ const ParametersSchema = z.object({
 });
 
 export const StateSummarySchema = z.object({
-  type: z.literal(STORED_FORMATS.state),
+  type: z.enum(STATE_FORMATS),
   chainId: GenesisFileSchema.shape.chainId,
   profile: GenesisFileSchema.shape.profile,
   state: InheritedStateSchema,

@@ -36,7 +36,7 @@ export interface GenesisAllocation {
   readonly amount: Satoshi;
 }
 
-/** The coins of another chain after one of its blocks, which the first blocks of this chain pay out. */
+/** The coins and markers of another chain after one of its blocks, which the first blocks of this chain hold. */
 export interface InheritedState {
   /** 32 bytes: that of the other chain. */
   readonly genesisHash: Uint8Array;
@@ -47,6 +47,8 @@ export interface InheritedState {
   readonly outputs: number;
   /** Their sum. */
   readonly supply: Satoshi;
+  /** The number of markers of named payments. Absent instead of 0. */
+  readonly markers?: number | undefined;
   /** The txRoot of block 1, 2 and so on. */
   readonly chunks: readonly Uint8Array[];
 }

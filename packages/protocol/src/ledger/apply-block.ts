@@ -82,7 +82,7 @@ export function executeBlock(
   const applied =
     chunk === undefined
       ? applyTransactions(identified.value, { state, members, timeMs: header.timestampMs }, rules)
-      : applyChunk(identified.value, state);
+      : applyChunk(identified.value, { state, timeMs: header.timestampMs }, params);
   if (!applied.ok) return applied;
   const { timestampMs, proposer } = header;
   const onHead = { head, lastCommit, latePrecommits, timestampMs, proposer };

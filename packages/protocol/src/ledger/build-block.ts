@@ -86,7 +86,7 @@ export function buildBlock(draft: BlockDraft, genesisRules: TxRules): BuiltBlock
   const { included, refused } =
     params.stateChunks?.[head.height] === undefined
       ? include(draft, { state, members }, params)
-      : includeChunk(draft, state);
+      : includeChunk(draft, state, params);
   const latePrecommits = selectLatePrecommits(head, draft.latePrecommits ?? [], rules);
   const effects = effectsOf({ ...draft, latePrecommits }, { state, members }, params);
   const header: BlockHeader = {
@@ -114,9 +114,17 @@ export function buildBlock(draft: BlockDraft, genesisRules: TxRules): BuiltBlock
   return { block, applied: appliedBlock(header, included, effects), refused };
 }
 
-function includeChunk({ stateChunk }: BlockDraft, state: BlockState) {
+function includeChunk(
+  { stateChunk, timestampMs }: BlockDraft,
+  state: BlockState,
+  params: LedgerParams,
+) {
   const included = stateChunk?.map(identify);
-  invariant(included !== undefined && applyChunk(included, state).ok, "a leader has its chunk");
+  const block = { state, timeMs: timestampMs };
+  invariant(
+    included !== undefined && applyChunk(included, block, params).ok,
+    "a leader has its chunk",
+  );
   return { included, refused: [] };
 }
 

@@ -1,6 +1,6 @@
 // A chain that inherits a state, from its genesis file to the first payment, under each version of the rules.
 
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { commitOf, walletOf } from "../../test/ledger-fixtures.ts";
 import { formatTime, MAX_SATOSHI } from "../codec/amount.ts";
 import { toHex } from "../codec/hex.ts";
@@ -8,6 +8,7 @@ import { txSignBytes } from "../codec/sign-bytes.ts";
 import { decodeStateChunk, encodeStateChunk } from "../codec/state-chunk.ts";
 import { addressOf } from "../crypto/address.ts";
 import { txidOf } from "../crypto/ids.ts";
+import { markerOutPointOf } from "../crypto/payment-id.ts";
 import { verifySignature as verify } from "../crypto/verify/verify.ts";
 import { activeSettingsOf, votedParametersOf } from "../genesis/inherited-state.ts";
 import { genesisOutput, genesisState, ledgerParamsOf } from "../genesis/ledger-start.ts";
@@ -26,6 +27,8 @@ import { firstRuleState } from "../types/rules.ts";
 import { applyBlock } from "./apply-block.ts";
 import { buildBlock } from "./build-block.ts";
 import { ChunkMaker, chunkHashOf } from "./inheritance.ts";
+import { MARKERS_PER_CHUNK, markerChunkOf } from "./inherited-markers.ts";
+import { BlockMarkers, countMarkers, findMarker } from "./markers.ts";
 import { outPointKey } from "./utxo-view.ts";
 import { checkSpend, checkWitnesses, identify } from "./validate-transaction.ts";
 
@@ -107,7 +110,7 @@ function chainOf(changes: Partial<GenesisFile>) {
     const checked = priced.ok ? checkWitnesses(priced.value, rules) : priced;
     return checked.ok ? "valid" : checked.code;
   };
-  return { genesis, genesisHash, start, rules, coins, build, apply, judge, head: () => head };
+  return { genesis, genesisHash, start, rules, coins, view, build, apply, judge, head: () => head };
 }
 
 describe.each([0, 1, 2])("under rules version %i", (rulesVersion) => {
@@ -178,6 +181,72 @@ it("refuses a chunk that does not conserve the coins, although the genesis names
   const block = honest.build(SMALL.chunks[0]);
   const header = { ...block.header, parentHash: poorer.genesisHash };
   expect(poorer.apply({ ...block, header })).toBe("BLOCK_TRANSACTION");
+});
+
+describe("inherited markers", () => {
+  const markersOf = (length: number) =>
+    Array.from({ length }, (_, i) => ({
+      at: markerOutPointOf({ payer: walletOf(0).address, paymentId: Uint8Array.of(i >> 8, i) }),
+      named: { txid: bytes(i), orderHash: new Uint8Array(8).fill(i + 1) },
+    }));
+  const parameters = { rulesVersion: 4 };
+  const stateWith = (chunk: readonly Transaction[]) => ({
+    ...SMALL.state,
+    markers: 1,
+    chunks: [toHex(chunkHashOf(chunk))],
+  });
+
+  it("have the height 0 and their payment's details, and last 42 days from their block", () => {
+    const markers = markersOf(19);
+    const chunk = decodeStateChunk(encodeStateChunk(markerChunkOf(markers)));
+    const chain = chainOf({ parameters, state: stateWith(chunk) });
+    const block = chain.build(chunk);
+    using add = vi.spyOn(BlockMarkers.prototype, "add");
+    expect(chain.apply(block)).toBe("applied");
+    expect(countMarkers(chain.view)).toBe(19);
+    for (const { at, named } of markers)
+      expect(findMarker(chain.view, at)).toEqual({ height: 0, position: 0, named });
+    const endMs = block.header.timestampMs + 42 * 86_400_000;
+    expect(add.mock.calls.map((call) => call[2])).toEqual(markers.map(() => endMs));
+  });
+
+  it("fill a chunk that a node still accepts", () => {
+    const encoded = encodeStateChunk(markerChunkOf(markersOf(MARKERS_PER_CHUNK)));
+    expect(encoded.length).toBeLessThan(256 * 1024);
+    expect(decodeStateChunk(encoded)).toHaveLength(240);
+  });
+
+  it("are refused if repeated or malformed, although the genesis names them", () => {
+    const sound = markerChunkOf(markersOf(1));
+    const changed = (change: (body: Transaction["body"]) => Partial<Transaction["body"]>) =>
+      sound.map(({ body }) => ({ body: { ...body, ...change(body) }, witnesses: [] }));
+    for (const transactions of [
+      [...sound, ...sound],
+      changed(({ payload }) => ({ payload: payload.subarray(0, -1) })),
+      changed(({ payload }) => ({ payload: payload.with(0, 1) })),
+      changed(({ payload }) => ({ payload: payload.slice().fill(0, 1, 17) })),
+      changed(() => ({ outputs: coinsOf(1) })),
+    ]) {
+      const chain = chainOf({ parameters, state: stateWith(transactions) });
+      const block = chain.build(sound);
+      const header = { ...block.header, txRoot: chunkHashOf(transactions) };
+      expect(chain.apply({ ...block, header, transactions })).toBe("BLOCK_TRANSACTION");
+    }
+  });
+
+  it("need rules version 4, and a file of format 4 whose hash covers their number", () => {
+    const state = { ...SMALL.state, markers: 1 };
+    expect(() => genesisOf({ parameters: { rulesVersion: 3 }, state })).toThrow(
+      "state.markers: needs rulesVersion 4",
+    );
+    const genesis = genesisOf({ parameters, state });
+    expect(JSON.parse(formatGenesis(genesis))).toMatchObject({ type: "timecoin/genesis/4", state });
+    expect(parseGenesis(formatGenesis(genesis))).toEqual({ ok: true, value: genesis });
+    const hashes = [SMALL.state, state, { ...state, markers: 2 }].map((one) =>
+      toHex(genesisHashOf(genesisOf({ parameters, state: one }))),
+    );
+    expect(new Set(hashes).size).toBe(3);
+  });
 });
 
 it.each([

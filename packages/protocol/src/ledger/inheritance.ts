@@ -1,19 +1,30 @@
 // How a chain inherits the coins of another chain (docs/reference/protocol.md#inherited-state). Before block 1 they are
 // one output, the remainder, at an address that has no key. Each transaction of the first blocks spends the remainder
 // without a signature or a fee, and pays some owners and a new remainder. The genesis names the txRoot of each of those
-// blocks, so no other transaction is exempt. Afterwards the coins are ordinary outputs of ordinary blocks.
+// blocks, so no other transaction is exempt. Afterwards the coins are ordinary outputs of ordinary blocks. Further
+// such blocks carry the markers of named payments (inherited-markers.ts).
 
+import { isZero } from "../codec/bytes.ts";
 import { txidOf, witnessIdOf } from "../crypto/ids.ts";
 import { merkleRoot } from "../crypto/merkle.ts";
-import type { OutPoint, Satoshi, Transaction, TxOutput } from "../types/chain.ts";
+import type { OutPoint, Satoshi, Transaction, TxOutput, UnixMs } from "../types/chain.ts";
 import { fail, invariant, ok, type Result } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
-import { MAX_TX_OUTPUTS, STATE_CHUNK_TXS } from "../types/limits.ts";
+import {
+  COIN_CHUNK_TXS,
+  MAX_TX_LIFETIME_MS,
+  MAX_TX_OUTPUTS,
+  NAMED_MARKER_MS,
+} from "../types/limits.ts";
+import { PAYMENT_ID_RULES } from "../types/rules.ts";
 import type { BlockState } from "./block-state.ts";
-import { TX_VERSION } from "./params.ts";
+import { carriesMarkers, decodeMarkers } from "./inherited-markers.ts";
+import { type LedgerParams, TX_VERSION } from "./params.ts";
 import { findSpent, type IdentifiedTx } from "./validate-transaction.ts";
 
 const NOBODY = new Uint8Array(20);
+/** A marker does not store its end, so an inherited one lasts as long as any can. */
+const INHERITED_MARKER_MS = MAX_TX_LIFETIME_MS + NAMED_MARKER_MS;
 
 export interface StateSource {
   /** 32 bytes: the block of the other chain after which the state was taken. */
@@ -37,20 +48,40 @@ export const chunkHashOf = (chunk: readonly Transaction[]): Uint8Array =>
 const sumOf = (coins: readonly TxOutput[]): Satoshi =>
   coins.reduce((sum, { value }) => sum + value, 0n);
 
-/** Applies transactions whose root the genesis names. Whatever it names, they can only split a coin. */
+/** Applies transactions whose root the genesis names. Whatever it names, they can only split a coin or add markers. */
 export function applyChunk(
   chunk: readonly IdentifiedTx[],
-  state: BlockState,
+  { state, timeMs }: { readonly state: BlockState; readonly timeMs: UnixMs },
+  { rulesVersion = 1 }: LedgerParams,
 ): Result<undefined, "BLOCK_TRANSACTION"> {
   for (const [i, identified] of chunk.entries()) {
-    const { inputs, outputs, payload, terms } = identified.tx.body;
-    const spent = findSpent(identified.tx, state);
-    const isSplit = inputs.length === 1 && payload.length === 0 && terms === undefined;
-    if (!isSplit || !spent.ok || sumOf(spent.value) !== sumOf(outputs))
+    if (rulesVersion >= PAYMENT_ID_RULES && carriesMarkers(identified.tx)) {
+      if (!addMarkers(identified.tx, state, timeMs + INHERITED_MARKER_MS))
+        return fail("BLOCK_TRANSACTION", `transaction ${i} has malformed or repeated markers`);
+    } else if (!splitCoin(identified, state))
       return fail("BLOCK_TRANSACTION", `transaction ${i} does not split the inherited coins`);
-    state.apply({ ...identified, fee: 0n }, spent.value);
   }
   return ok(undefined);
+}
+
+function splitCoin(identified: IdentifiedTx, state: BlockState): boolean {
+  const { inputs, outputs, payload, terms } = identified.tx.body;
+  const spent = findSpent(identified.tx, state);
+  const isSplit = inputs.length === 1 && payload.length === 0 && terms === undefined;
+  if (!isSplit || !spent.ok || sumOf(spent.value) !== sumOf(outputs)) return false;
+  state.apply({ ...identified, fee: 0n }, spent.value);
+  return true;
+}
+
+function addMarkers(tx: Transaction, state: BlockState, endMs: UnixMs): boolean {
+  const markers = decodeMarkers(tx);
+  if (markers === undefined) return false;
+  for (const { at, named } of markers) {
+    // The key of zeros ends a list of markers.
+    if (isZero(at.txid) || state.utxo(at) !== undefined) return false;
+    state.markers.add(at, { height: 0, position: 0, named }, endMs);
+  }
+  return true;
 }
 
 /** Turns coins into chunks, and holds one chunk at a time. The same coins in the same order give the same chunks. */
@@ -79,7 +110,7 @@ export class ChunkMaker {
     this.#unpaid -= value;
     this.#outputs.push({ value, address });
     if (this.isFinished || this.#outputs.length === MAX_TX_OUTPUTS - 1) this.#endTransaction();
-    if (!this.isFinished && this.#chunk.length < STATE_CHUNK_TXS) return undefined;
+    if (!this.isFinished && this.#chunk.length < COIN_CHUNK_TXS) return undefined;
     return this.#chunk.splice(0);
   }
 

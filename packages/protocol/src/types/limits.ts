@@ -63,7 +63,9 @@ export const MAX_CHAIN_ID_BYTES = 48;
 export const MAX_ALLOCATIONS = 4_096;
 /** The chunks of an inherited state, each of which is the body of one block. */
 export const MAX_STATE_CHUNKS = 4_096;
-export const STATE_CHUNK_TXS = 16;
+/** The transactions of a chunk that pays out coins, and of one that carries markers. */
+export const COIN_CHUNK_TXS = 16;
+export const MARKER_CHUNK_TXS = 240;
 /** An unspent output in a chunk of a snapshot: txid, index, value, address, height. */
 export const OUTPUT_RECORD_BYTES = 72;
 export const MAX_CHUNK_OUTPUTS = 8_192;

@@ -218,6 +218,7 @@ export const METRICS = {
   disk_free_bytes: gauge("Space that the node can still use on its data directory's file system."),
   disk_size_bytes: gauge("Size of that file system."),
   db_seconds: histogram("Time of a store operation.", WORK, "op"),
+  payment_markers: gauge("Payments whose id the ledger remembers."),
   store_lost_blocks: gauge("Blocks lost from disk and being requested from peers."),
   store_base_height: gauge("Lowest height whose block is kept."),
   store_restored_blocks_total: counter("Lost blocks that were restored, with their indexes."),

@@ -9,6 +9,7 @@ export const STORED_FORMATS = {
   backup: "timecoin/backup/1",
   bans: "timecoin/bans/1",
   bucketBackup: "timecoin/bucket-backup/1",
+  bucketBackupWithMarkers: "timecoin/bucket-backup/3",
   bucketBackupWithVotes: "timecoin/bucket-backup/2",
   devnet: "timecoin/devnet/1",
   diskUsage: "timecoin/disk-usage/1",
@@ -17,6 +18,7 @@ export const STORED_FORMATS = {
   genesis: "timecoin/genesis/2",
   genesis0: "timecoin/genesis/0",
   genesis1: "timecoin/genesis/1",
+  genesisWithMarkers: "timecoin/genesis/4",
   genesisWithState: "timecoin/genesis/3",
   halt: "timecoin/halt/1",
   invitation: "timecoin/invitation/1",
@@ -29,9 +31,11 @@ export const STORED_FORMATS = {
   pendingTrust: "timecoin/pending-trust/1",
   sentPayments: "timecoin/sent-payments/1",
   shippedBlocks: "timecoin/shipped-blocks/1",
+  shippedBlocksWithTerms: "timecoin/shipped-blocks/2",
   signerState: "timecoin/signer-state/1",
   signState: "timecoin/sign-state/1",
   state: "timecoin/state/1",
+  stateWithMarkers: "timecoin/state/2",
   storedKeys: "timecoin/stored-keys/1",
   vaultKey: "timecoin/vault-key/1",
   waitingTransactions: "timecoin/waiting-transactions/1",
@@ -41,9 +45,14 @@ export const STORED_FORMATS = {
 
 export type StoredFormat = (typeof STORED_FORMATS)[keyof typeof STORED_FORMATS];
 
-/** The reason to refuse a file whose `type` is another version of `known`. Undefined for any other value. */
-export function whyOtherVersion(known: StoredFormat, type: unknown): string | undefined {
-  if (typeof type !== "string" || type === known) return undefined;
+/** One version of a format, or all that this release reads, the newest last. */
+type KnownFormats = StoredFormat | readonly StoredFormat[];
+
+/** The reason to refuse a file whose `type` is another version of a known format. Undefined for any other value. */
+export function whyOtherVersion(formats: KnownFormats, type: unknown): string | undefined {
+  const all: readonly string[] = [formats].flat();
+  if (typeof type !== "string" || all.includes(type)) return undefined;
+  const known = all.at(-1) ?? "";
   const name = known.replace(/\d+$/, "");
   const isVersion = type.startsWith(name) && /^[\w.-]{1,16}$/.test(type.slice(name.length));
   return isVersion
@@ -61,7 +70,7 @@ export function typeInJson(text: string): unknown {
 }
 
 /** @throws CodedError FORMAT_VERSION. */
-export function refuseOtherVersion(path: string, known: StoredFormat, type: unknown): void {
+export function refuseOtherVersion(path: string, known: KnownFormats, type: unknown): void {
   const reason = whyOtherVersion(known, type);
   if (reason !== undefined)
     throw new CodedError("FORMAT_VERSION", `${path}: ${reason}`, { details: { path } });

@@ -5,8 +5,8 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { type GenesisFile, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { formatsOf } from "@timecoin/protocol/genesis/inherited-state";
 import { invariant } from "@timecoin/protocol/types/errors";
-import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { inheritsState } from "../../../api/copy-spec.ts";
 import { tierOfGroup } from "../../../api/group-spec.ts";
 import { howToSaveKeys } from "../../../api/next-steps.ts";
@@ -160,7 +160,7 @@ async function withInheritance(
   if (copy?.summary !== undefined)
     return {
       ...withState(fresh, network.spec, copy.summary),
-      type: STORED_FORMATS.genesisWithState,
+      type: formatsOf(copy.summary.state).genesis,
     };
   const { owners, fault } = await readLastState(options, network);
   if (fault !== undefined) throw new TerminalError(fault);

@@ -84,7 +84,7 @@ export function successorOf(
     risks: [
       `Chain ${facts.network.spec.chain.id} ends: its members never start again. Payments that are not final are dropped, and wallets must use the new chain.`,
       blockRisk(decidedHeight, acceptLostBlocks, unread),
-      `Keep the genesis and the claims of network ${facts.network.name} until the successor is Ready. It gets every unspent output from them. Bonds return to their owners, and unpaid fees go to the validators' owners in equal shares. The current reward slot mints nothing.`,
+      `Keep the genesis and the claims of network ${facts.network.name} until the successor is Ready. It gets every unspent output from them, and the markers of named payments. Bonds return to their owners, and unpaid fees go to the validators' owners in equal shares. The current reward slot mints nothing.`,
       "The successor has new validator keys and the newest rules, and their bonds are new coins. Parameters and an admission key that a vote has changed carry over. A change that is not active yet does not.",
       ...keyRisks(facts, treasury),
     ],
@@ -105,7 +105,7 @@ function obstacleOf(
   if (unknown !== undefined) return refused(noSuchMember(network.name, unknown, namesOf(members)));
   if (isShared(network) || othersOf(facts) > 0)
     return unsafe(
-      "the chain has external validators, which the operator can neither stop nor read. Agree with their owners, and use timed chain allocations",
+      "the chain has external validators, which the operator can neither stop nor read. Agree with their owners, and use timed state create",
     );
   if (reportedQuorate(facts, healthOf(facts)).status === "True")
     return waiting("blocks are still decided. To end a running chain, set spec.suspend first");
