@@ -257,7 +257,7 @@ it("shows a vote on a member by owner, the new kinds of request, and admission b
   );
   const { nodeId, rewardsTo } =
     members.find((one) => one.publicKey === publicKey) ?? expect.unreachable("no node-3");
-  const txid = await ask(2, "validator", "vote-out", nodeId, "--allow-delay");
+  const txid = await ask(2, "validator", "vote-out", nodeId);
   await ui.search("node-3");
   const votes = ui.panel("Votes on members");
   for (const text of ["Remove node-3 of", "1 of 3 approvals", "33% (1 of 3)", "can halt the chain"])

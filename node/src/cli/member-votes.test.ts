@@ -289,6 +289,14 @@ describe("vote-out", () => {
     expect(await failure(`validator vote-out ${idOf(3)} ${as(0)}`, { intercept })).toMatch(/^6 /);
   });
 
+  it("needs no flag under rules version 4, whose ledger makes the removal wait", async () => {
+    start({ rulesVersion: 4, minValidators: 4 }, 2);
+    for (const i of [0, 1, 2]) await done(`validator vote-out ${idOf(3)} ${as(i)}`);
+    for (const i of [0, 1, 2]) await done(`governance propose --set minValidators=3 ${as(i)}`);
+    for (let i = 0; i < 3; i++) block();
+    expect(await done("validator candidates")).toContain("but it waits: the 3 validators that");
+  });
+
   it("needs --force if too few signing validators would stay", async () => {
     start({}, 2);
     for (const line of [`vote-out ${idOf(3)} ${as(0)}`, `withdraw ${idOf(3)} --key @founder-3`])

@@ -11,6 +11,7 @@ import {
   ADMISSION_BY_VOTE,
   isAdmissionByVote,
   MEMBER_VOTES_RULES,
+  SAFE_REMOVAL_RULES,
 } from "@timecoin/protocol/types/member-votes";
 import {
   PARAMETER_NAMES,
@@ -177,7 +178,8 @@ async function vote(
     );
   if ((change.parameters.minFee ?? 0n) > usualFeeLimit({ amount: 0n, leastFee: 0n }))
     warn(io, command, "with this minFee, small payments and further votes need --max-fee");
-  if (rules.memberProposals !== undefined && relaxesLimits(change, rules))
+  const mayHalt = rules.memberProposals !== undefined && change.version < SAFE_REMOVAL_RULES;
+  if (mayHalt && relaxesLimits(change, rules))
     await checkWaitingRemovals(io, command, options.force === true);
   const validator = readStoredKey(options.validatorKey).open(options);
   const request = signedRequest((use) => askToApprove(use(validator), change));
@@ -278,7 +280,7 @@ function statusText(rules: Rules): string {
 
 const FORCE = [
   "--force",
-  "vote even for a version that the node lacks, or if a waiting removal would then halt the chain",
+  "vote even for a version that the node lacks, or if a waiting removal would halt a chain of rules version 3",
 ] as const;
 
 export function addGovernanceCommands(program: Command, io: CliIo): void {

@@ -7,7 +7,11 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
-import { MEMBER_VOTES_RULES, type MemberChange } from "@timecoin/protocol/types/member-votes";
+import {
+  MEMBER_VOTES_RULES,
+  type MemberChange,
+  SAFE_REMOVAL_RULES,
+} from "@timecoin/protocol/types/member-votes";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
 import { ask, type RpcClient } from "@timecoin/sdk/client/rpc-client";
@@ -131,7 +135,7 @@ async function requireQuorumAfter(context: Context, member: Member) {
     await requireQuorumWithoutAll(context.client, keysOf([member, ...decided]));
 }
 
-/** Checks a vote that relaxes the limits on the set, because the removals that wait for them then happen at once. */
+/** Before rules version 4, the removals that wait for a limit happen as soon as a vote relaxes it, whoever signs. */
 export async function checkWaitingRemovals(
   io: CliIo,
   command: Command,
@@ -232,7 +236,7 @@ async function approve(
   await vote(context, { kind: "admit", ...keys }, options);
 }
 
-/** The chain carries out a waiting removal as soon as it may, even if too few validators sign by then. */
+/** Before rules version 4, the chain carries out a waiting removal as soon as it may, even if too few validators sign by then. */
 function refuseDelay(context: Context, member: Member): void {
   const { minValidators, setChanges, maxSetChanges } = context;
   const isEpochFull = isVoter(member) && setChanges >= maxSetChanges;
@@ -255,7 +259,8 @@ async function voteOut(io: CliIo, typed: string, options: VoteOptions, command: 
   const name = nameIn(typed);
   const context = await contextOf(io, command);
   const member = memberNamed(context, name);
-  if (options.revoke !== true && options.force !== true) {
+  const mayHalt = context.rules.active.version < SAFE_REMOVAL_RULES;
+  if (mayHalt && options.revoke !== true && options.force !== true) {
     await requireQuorumAfter(context, member);
     if (options.allowDelay !== true) refuseDelay(context, member);
   }
@@ -362,8 +367,8 @@ export function addMemberCommands(validator: Command, io: CliIo): void {
       .description(`vote to remove a validator. ${NAMED}`)
       .requiredOption(...VALIDATOR_KEY)
       .option(...REVOKE)
-      .option("--allow-delay", "approve it even if a limit of the chain makes the removal wait")
-      .option(...FORCE),
+      .option("--allow-delay", "under rules version 3: approve it even if the removal must wait")
+      .option(FORCE[0], `under rules version 3: ${FORCE[1]}`),
   ).action((typed: string, options: VoteOptions, command: Command) =>
     voteOut(io, typed, options, command),
   );

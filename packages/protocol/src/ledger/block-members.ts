@@ -6,6 +6,7 @@
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
+import { quorumPower } from "../crypto/certificate.ts";
 import { usedKeyMarkOf } from "../crypto/ids.ts";
 import { keyHashOf } from "../crypto/pure-keys.ts";
 import type { HashHex, Height, Satoshi, TxOutput, Validator } from "../types/chain.ts";
@@ -24,7 +25,7 @@ import type {
   WithdrawRequest,
 } from "../types/member-request.ts";
 import { isMemberAt, keysOf, membersAt } from "../types/member-sets.ts";
-import { MEMBER_VOTES_RULES } from "../types/member-votes.ts";
+import { MEMBER_VOTES_RULES, SAFE_REMOVAL_RULES } from "../types/member-votes.ts";
 import { rulesVersionOf } from "../types/rules.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import { type Member, NEVER, type ValidatorState } from "../types/validator-state.ts";
@@ -39,6 +40,9 @@ import type { UtxoView } from "./utxo-view.ts";
 /** A conviction burns the bond divided by this. */
 export const BURNED_PART = 20n;
 
+/** A validator signs if it has signed one of this many blocks. A distant validator's precommit may be that late. */
+const SIGNING_BLOCKS = 20;
+
 type Verdict = Result<undefined, "TX_MEMBERSHIP">;
 
 const refused = (reason: string): Verdict => fail("TX_MEMBERSHIP", reason);
@@ -51,7 +55,7 @@ const byKey = (a: Member, b: Member): number =>
 
 export interface BlockMembersOptions {
   readonly head: ChainHead;
-  /** The unspent outputs as of `head`, including the markers of used keys. */
+  /** The unspent outputs as of `head`, including the marks of used keys. */
   readonly view: UtxoView;
   readonly params: LedgerParams;
   /** The validators that the block's evidence convicts. */
@@ -62,7 +66,7 @@ export interface BlockMembersOptions {
 export interface MembersAfter {
   readonly members: readonly Member[];
   readonly setChanges: number;
-  /** Markers that keep retired keys from being used again. */
+  /** Marks that keep retired keys from being used again. */
   readonly marks: readonly Utxo[];
   /** Bonds returned to their owners. */
   readonly released: readonly TxOutput[];
@@ -82,7 +86,7 @@ export class BlockMembers {
   readonly #asked = new Set<HashHex>();
   readonly #approved: ApproveRequest[] = [];
   readonly #memberVotes: MemberVoteRequest[] = [];
-  /** By node key: the limit that keeps a validator in the set although a quorum approves its removal. */
+  /** By node key: why a validator stays in the set although a quorum approves its removal. */
   readonly delayedRemovals = new Map<HashHex, string>();
   #members: readonly Member[];
   #burned: Satoshi = 0n;
@@ -251,9 +255,35 @@ export class BlockMembers {
       if (change.kind !== "remove" || !hasQuorum) continue;
       const member = this.#memberWithNode(change.nodeKey);
       if (member?.until !== NEVER) continue;
-      const left = this.#leave(member);
+      const signed = this.#checkSignersWithout(member);
+      const left = signed.ok ? this.#leave(member) : signed;
       if (!left.ok) this.delayedRemovals.set(toHex(change.nodeKey), left.reason);
     }
+  }
+
+  /** A removal may happen days after its approvals, and a chain that it halts cannot revoke them. */
+  #checkSignersWithout(leaving: Member): Verdict {
+    if (this.#version < SAFE_REMOVAL_RULES || leaving.from === NEVER) return ok(undefined);
+    const staying = this.#members.filter(
+      (member) => member !== leaving && isMemberAt(member, this.#height + 2),
+    );
+    // The state knows the signatures up to two heights below this block.
+    const oldest = Math.max(1, this.#height - 1 - SIGNING_BLOCKS);
+    const signing = staying.filter((member) => this.#lastSigned(member) >= oldest).length;
+    const needed = quorumPower(staying.length);
+    return signing >= needed
+      ? ok(undefined)
+      : refused(
+          `the ${staying.length} validators that would stay need ${needed} for a block, and ${signing} have signed recently`,
+        );
+  }
+
+  /** The last height whose signature by this member a block has carried; 0 if there is none. */
+  #lastSigned(member: Member): Height {
+    const isOf = (signer: Uint8Array) => keysOf(member).some((key) => equalBytes(key, signer));
+    const { signerCounts } = this.#options.head.validatorState;
+    const own = signerCounts.filter(({ publicKey }) => isOf(publicKey));
+    return Math.max(0, ...own.map(({ lastHeight }) => lastHeight));
   }
 
   #leave(member: Member): Verdict {
@@ -382,15 +412,10 @@ export class BlockMembers {
     if (params.maxSilentBlocks === 0 || !beginsEpoch(this.#height)) return;
     const voting = this.#members.filter((member) => isMemberAt(member, this.#height + 2));
     if (voting.length <= params.minValidators) return;
-    const { signerCounts, rules } = head.validatorState;
+    const { rules } = head.validatorState;
     const horizon = this.#version < 2 ? Infinity : (rules?.silenceHorizon.height ?? 0);
-    const lastSeen = (member: Member): Height => {
-      const isOf = (signer: Uint8Array) => keysOf(member).some((key) => equalBytes(key, signer));
-      const own = signerCounts.filter(({ publicKey }) => isOf(publicKey));
-      return Math.max(member.from, ...own.map(({ lastHeight }) => lastHeight));
-    };
     const silent = voting
-      .map((member) => ({ member, since: lastSeen(member) }))
+      .map((member) => ({ member, since: Math.max(member.from, this.#lastSigned(member)) }))
       .filter(({ since }) => this.#height - since > params.maxSilentBlocks && since < horizon)
       // The sort is stable, so ties stay ordered by key.
       .sort((a, b) => a.since - b.since);

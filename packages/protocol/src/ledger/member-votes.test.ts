@@ -222,6 +222,50 @@ describe("a removal", () => {
     expect(ledger.state.nextValidators).toHaveLength(3);
   });
 
+  it.each([
+    [3, 21, 3],
+    [4, 19, 3],
+    [4, 20, 4],
+  ])("under rules %i, with another validator silent for %i blocks, leaves %i", (...row) => {
+    const [version, silentBlocks, left] = row;
+    const ledger = byVote({ rulesVersion: version, minValidators: 4 });
+    ledger.next(votes([0, 1, 2], remove(nodeOf(3))));
+    const activationHeight = 40;
+    ledger.vote({ version, activationHeight, parameters: { minValidators: 3n } });
+    while (ledger.head.height < activationHeight - 1 - silentBlocks) ledger.next();
+    ledger.silent = founder(2);
+    while (ledger.head.height < activationHeight) ledger.next();
+    expect(ledger.state.nextValidators).toHaveLength(left);
+  });
+
+  it("waits under rules 4 until the remaining validators sign", () => {
+    const ledger = byVote({ rulesVersion: 4 });
+    ledger.silent = founder(2);
+    ledger.next(votes([0, 1, 2], remove(nodeOf(3))));
+    ledger.next();
+    expect([...ledger.block().delayedRemovals.values()]).toEqual([
+      "the 3 validators that would stay need 3 for a block, and 2 have signed recently",
+    ]);
+    ledger.silent = founder(3);
+    ledger.next();
+    expect(ledger.state.nextValidators).toHaveLength(4);
+    ledger.next();
+    expect(ledger.state.nextValidators).toHaveLength(3);
+  });
+
+  it("counts an earlier removal of its block among those who leave", () => {
+    const ledger = joined({ rulesVersion: 4, setChangesPerEpoch: 9 });
+    ledger.silent = founder(0);
+    for (let i = 0; i < 21; i++) ledger.next();
+    for (const i of [1, 2]) ledger.next(votes([0, 1, 2], remove(nodeOf(i))));
+    ledger.next([
+      vote(founder(3), remove(nodeOf(1))),
+      vote(keysOf(0).publicKey, remove(nodeOf(2))),
+    ]);
+    ledger.next();
+    expect(ledger.state.nextValidators).toHaveLength(4);
+  });
+
   it("waits for the next epoch, and then comes before any request", () => {
     const ledger = joined({ setChangesPerEpoch: 1 });
     ledger.next(votes([0, 1, 2, 3], remove(keysOf(0).nodeKey)));

@@ -6,6 +6,9 @@ import type { UnixMs } from "./chain.ts";
 /** The first version of the rules with votes on members, and with the withdrawal of a validator by its owner. */
 export const MEMBER_VOTES_RULES = 3;
 
+/** The first version of the rules under which a voted removal waits until the remaining signers are a quorum. */
+export const SAFE_REMOVAL_RULES = 4;
+
 /**
  * As the admission key, this value selects admission by vote. It is a valid public key, so releases without version 3
  * count a vote for it. Nobody can sign with it, because it is the SHA-256 of "TIME/admission-by-vote/2", the first

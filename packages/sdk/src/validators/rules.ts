@@ -67,10 +67,7 @@ export type MemberChangeView = z.infer<typeof MemberChangeViewSchema>;
 const MemberProposal = MemberChangeViewSchema.extend({
   power: whole("Voting power that approves it"),
   approvals: Approvals.describe("The validators that approve it"),
-  delayedBy: z
-    .string()
-    .optional()
-    .describe("remove: the limit that delays it although a quorum approves"),
+  delayedBy: z.string().optional().describe("remove: why it waits although a quorum approves"),
 });
 export type MemberProposalView = z.infer<typeof MemberProposal>;
 
