@@ -50,7 +50,8 @@ export async function appendBlocks(
     }
     view.apply(applied.value);
     commits.push({ certified, ...applied.value });
-    items += 1 + weightOf(certified.block);
+    // Even an empty block may delete thousands of markers.
+    items += 1 + Math.max(weightOf(certified.block), applied.value.spent.length >> 3);
     if (items >= ITEMS_AT_ONCE) await write();
   }
   if (commits.length > 0) await write();
