@@ -7,6 +7,7 @@ import type { MemberRequest } from "../src/types/member-request.ts";
 import { TIERS, type Tier } from "../src/types/tiers.ts";
 import { VALIDATORS } from "./ledger-fixtures.ts";
 import type { MotionPlan } from "./member-vote-plans.ts";
+import type { TermsPlan } from "./payment-plans.ts";
 import type { ChangePlan, ClaimPlan, LatePlan } from "./rule-plans.ts";
 
 export const WALLETS = 6;
@@ -107,6 +108,8 @@ export interface TxPlan {
   readonly to: number;
   readonly fee: number;
   readonly request?: RequestPlan | undefined;
+  /** Gives the transaction version 2. */
+  readonly terms?: TermsPlan | undefined;
 }
 export interface EvidencePlan {
   readonly fault: (typeof EVIDENCE_FAULTS)[number] | "none";

@@ -47,6 +47,7 @@ import {
   walletOf,
 } from "./ledger-fixtures.ts";
 import type { NaiveLedger } from "./naive/naive-ledger.ts";
+import { plannedTerms } from "./payment-plans.ts";
 import {
   memberNodeOf,
   nodeKeyOf,
@@ -82,6 +83,8 @@ export function plannedEvidence(
 export interface PlanContext {
   readonly spentBefore: Utxo | undefined;
   readonly chain: NaiveLedger;
+  /** Of its block. */
+  readonly timeMs: number;
 }
 
 /** The key that a request names first. */
@@ -158,7 +161,7 @@ function plannedRequest(plan: RequestPlan, input: OutPoint, chain: NaiveLedger):
 export function plannedTx(
   plan: TxPlan,
   picked: readonly Utxo[],
-  { spentBefore, chain }: PlanContext,
+  { spentBefore, chain, timeMs }: PlanContext,
 ): Transaction {
   const { fault, to, request } = plan;
   const law = chain.law.next();
@@ -190,15 +193,17 @@ export function plannedTx(
   }));
   for (const value of small) outputs.push({ value, address: walletOf(to).address });
   if (fault === "overflow") outputs.push({ value: 2n ** 64n - 1n, address: walletOf(to).address });
-  const body = {
-    ...(payload === undefined ? {} : { payload }),
-    ...(fault === "version" ? { version: 2 } : {}),
-    ...(fault === "payload" ? { payload: Uint8Array.of(7) } : {}),
-  };
   const safe = outputs.map((output) => ({
     ...output,
     value: output.value > 0n ? output.value : 1n,
   }));
+  const fee = safe.reduce((left, { value }) => left - value, sum);
+  const body = {
+    ...(payload && { payload }),
+    ...(plan.terms && { terms: plannedTerms(plan.terms, { timeMs, fee, outputs }) }),
+    ...(fault === "version" && { version: plan.terms ? 1 : 2 }),
+    ...(fault === "payload" && { payload: Uint8Array.of(7) }),
+  };
   return withWitnessFault(transfer(inputs, fault === "noOutput" ? [] : safe, body), fault, picked);
 }
 

@@ -29,6 +29,22 @@ function voteCasesOf(block: Block, before: NaiveLedger, after: NaiveLedger) {
   };
 }
 
+function markerCasesOf(block: Block, before: NaiveLedger, after: NaiveLedger) {
+  const { height, timestampMs } = block.header;
+  const markers = [...after.markers.payments.values()];
+  const added = markers.filter((one) => one.height === height);
+  const deleted = before.markers.payments.size + added.length - markers.length;
+  return {
+    "a named payment": added.some(({ details }) => details !== undefined),
+    "an unnamed payment": added.some(({ details }) => details === undefined),
+    "version 1 beside markers": markers.length > 0 && block.transactions.length > added.length,
+    "a marker is deleted": deleted > 0,
+    "the last marker is deleted": deleted > 0 && markers.length === added.length,
+    "an ended marker waits": markers.some(({ second }) => 1_000 * second <= timestampMs),
+    "markers end in one second": new Set(markers.map(({ second }) => second)).size < markers.length,
+  };
+}
+
 /** `before` and `after` are the ledger on the two sides of the block. */
 export function casesOf(block: Block, before: NaiveLedger, after: NaiveLedger): string[] {
   const { height } = block.header;
@@ -56,6 +72,7 @@ export function casesOf(block: Block, before: NaiveLedger, after: NaiveLedger): 
   const lapsed = isScheduled || next.isNew ? [] : ended;
   const cases = {
     ...voteCasesOf(block, before, after),
+    ...markerCasesOf(block, before, after),
     [`version ${next.rulesVersion} is activated`]: next.rulesVersion > law.rulesVersion,
     [`parameters change under version ${law.rulesVersion}`]:
       next.isNew && next.rulesVersion === law.rulesVersion,

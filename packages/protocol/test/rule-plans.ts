@@ -37,7 +37,7 @@ export const SETTINGS = {
 export interface ChangePlan {
   readonly settings: keyof typeof SETTINGS;
   /** "same": the active one. */
-  readonly version: "same" | 1 | 2 | 3;
+  readonly version: "same" | 1 | 2 | 3 | 4;
   /** The activation is this many blocks after the approval; 0 leaves it open. "even": at a multiple of 6. */
   readonly ahead: number | "even";
 }

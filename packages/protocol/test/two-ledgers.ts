@@ -4,24 +4,20 @@
 import { expect } from "vitest";
 import { compareBytes, equalBytes, ZERO_HASH } from "../src/codec/bytes.ts";
 import { decodeBlock, encodeBlock } from "../src/codec/chain.ts";
+import { isMarkerRow } from "../src/codec/out-point.ts";
 import { certificateHashOf, validatorsHashOf } from "../src/crypto/ids.ts";
 import type { Genesis } from "../src/genesis/types.ts";
 import { type AppliedBlock, applyBlock } from "../src/ledger/apply-block.ts";
 import { bondsOf } from "../src/ledger/block-members.ts";
 import { buildBlock } from "../src/ledger/build-block.ts";
+import { countMarkers } from "../src/ledger/markers.ts";
 import { paramsAfter } from "../src/ledger/params.ts";
 import { outPointKey } from "../src/ledger/utxo-view.ts";
 import { ejectedOf } from "../src/ledger/validator-state.ts";
 import type { Block, BlockHeader, Certificate, OutPoint, Transaction } from "../src/types/chain.ts";
 import type { Evidence } from "../src/types/evidence.ts";
 import type { ChainHead, Utxo } from "../src/types/ledger.ts";
-import {
-  type BlockPlan,
-  type EvidencePlan,
-  MAX_EVIDENCE_AGE,
-  type TxPlan,
-  WALLETS,
-} from "./block-plans.ts";
+import { type BlockPlan, type EvidencePlan, MAX_EVIDENCE_AGE, WALLETS } from "./block-plans.ts";
 import {
   checkedOf,
   commitOf,
@@ -47,6 +43,7 @@ export class TwoLedgers {
   readonly #coins: Map<string, Utxo>;
   readonly #view = { utxo: (outPoint: OutPoint) => this.#coins.get(outPointKey(outPoint)) };
   readonly #naive: NaiveLedger;
+  readonly #paidIds = new Set<string>();
   #head: ChainHead;
   #spentBefore: Utxo | undefined;
   accepted = 0;
@@ -112,8 +109,17 @@ export class TwoLedgers {
     );
     const cases = fault === undefined ? casesOf(block, before, this.#naive) : [fault];
     for (const name of cases) this.cases.add(name);
+    if (real.ok) this.#notePayments(block);
     if (real.ok) this.#follow(real.value, before.minted);
     return fault;
+  }
+
+  #notePayments({ transactions }: Block): void {
+    for (const terms of transactions.flatMap(({ body }) => body.terms ?? [])) {
+      const id = `${terms.payer}/${terms.paymentId}`;
+      if (this.#paidIds.has(id)) this.cases.add("an id is used again");
+      this.#paidIds.add(id);
+    }
   }
 
   /** Both ledgers have accepted a block. `minted` is the sum before it. */
@@ -121,7 +127,7 @@ export class TwoLedgers {
     for (const utxo of spent) this.#coins.delete(outPointKey(utxo.outPoint));
     for (const utxo of created) this.#coins.set(outPointKey(utxo.outPoint), utxo);
     const { feePot } = this.#head;
-    this.#spentBefore = spent[0] ?? this.#spentBefore;
+    this.#spentBefore = spent.find(({ outPoint }) => !isMarkerRow(outPoint)) ?? this.#spentBefore;
     this.#head = head;
     this.accepted += 1;
     const isNew = ({ height }: { height: number }): boolean => height === head.height;
@@ -138,7 +144,8 @@ export class TwoLedgers {
     const coins = head.supply + head.feePot + bonds + members.burned();
     const { supply, validatorState } = this.#world.head;
     expect(coins).toBe(supply + bondsOf(validatorState.members) + this.#naive.minted);
-    expect(this.#coins.size).toBe(this.#naive.coins.size);
+    expect(this.#coins.size).toBe(this.#naive.coins.size + this.#naive.markers.rows().length);
+    expect(countMarkers(this.#view)).toBe(this.#naive.markers.payments.size);
   }
 
   /** An honest block of the transactions that are valid; buildBlock's own must be accepted. */
@@ -152,7 +159,7 @@ export class TwoLedgers {
       round: plan.round,
       proposer: this.#proposer(plan),
       timestampMs: this.#head.timestampMs + plan.stepMs,
-      candidates: checkedOf(this.#transactions(plan.txs), this.#view, present),
+      candidates: checkedOf(this.#transactions(plan), this.#view, present),
       evidence: this.#evidence(plan.evidence),
       latePrecommits: plannedLate(plan.late ?? [], this.#naive),
     };
@@ -187,9 +194,10 @@ export class TwoLedgers {
     );
   }
 
-  #transactions(plans: readonly TxPlan[]): Transaction[] {
+  #transactions({ txs: plans, stepMs }: BlockPlan): Transaction[] {
     const pool = [...this.#coins.values()].filter(isSpendable);
-    const context = { spentBefore: this.#spentBefore, chain: this.#naive };
+    const timeMs = this.#head.timestampMs + stepMs;
+    const context = { spentBefore: this.#spentBefore, chain: this.#naive, timeMs };
     const transactions: Transaction[] = [];
     for (const plan of plans) {
       const picked = [...new Set(plan.picks.map((pick) => pool.at(pick % pool.length) as Utxo))];
@@ -206,7 +214,7 @@ export class TwoLedgers {
   }
 
   #blockOf(plan: BlockPlan): Block {
-    const planned = this.#transactions(plan.txs);
+    const planned = this.#transactions(plan);
     const transactions = plan.fault === "reversed" ? planned.toReversed() : planned;
     const evidence = this.#evidence(plan.evidence);
     const lastCommit = this.#lastCommit(plan);

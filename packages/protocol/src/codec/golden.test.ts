@@ -32,6 +32,7 @@ import {
   validatorsHashOf,
   witnessIdOf,
 } from "../crypto/ids.ts";
+import { markerOutPointOf, orderHashOf, paymentIdOf } from "../crypto/payment-id.ts";
 import { utxoElement } from "../ledger/state-root.ts";
 import { firstRuleState, type RuleState } from "../types/rules.ts";
 import {
@@ -150,6 +151,38 @@ describe("golden encodings", () => {
   it("decode to what they came from", () => {
     expect(decodeTransaction(fromHex(expected["transaction"] ?? ""))).toEqual(TRANSACTION);
     expect(decodeBlock(fromHex(expected["block"] ?? ""))).toEqual(BLOCK);
+  });
+});
+
+describe("golden payments", () => {
+  const expected = golden("payments");
+  const payer = bytes(20, 9);
+  const [line, other] = [
+    { value: 123_456_789n, address: bytes(20, 3), reference: bytes(16, 0x20) },
+    { value: 7n, address: bytes(20, 2) },
+  ];
+  const terms = {
+    payer,
+    paymentId: paymentIdOf(payer, "invoice 17 · März"),
+    expiresAtMs: 1_800_000_000_123,
+    fee: 1_000n,
+    orderHash: orderHashOf([line, other]),
+    references: [{ index: 0, reference: line.reference }],
+  };
+  const tx = { ...TRANSACTION, body: { ...TRANSACTION.body, version: 2, terms } };
+
+  it("are encoded and named as they were", () => {
+    const actual = hexAll({
+      transaction: encodeTransaction(tx),
+      txid: txidOf(tx.body),
+      witnessId: witnessIdOf(tx),
+      paymentId: terms.paymentId,
+      orderHash: orderHashOf([other, line]),
+      cancellationHash: orderHashOf([]),
+      markerTxid: markerOutPointOf(terms).txid,
+    });
+    expect(actual).toEqual(expected);
+    expect(decodeTransaction(fromHex(expected["transaction"] ?? ""))).toEqual(tx);
   });
 });
 

@@ -24,24 +24,55 @@ const sized = (size: number) => fc.uint8Array({ minLength: size, maxLength: size
 const outPoint = fc.record({ txid: sized(32), index: fc.integer({ min: 0, max: 0xffffffff }) });
 const output = fc.record({ value: fc.bigInt(0n, 2n ** 64n - 1n), address: sized(20) });
 const witness = fc.record({ publicKey: sized(32), signature: sized(64) });
-const transaction: fc.Arbitrary<Wire> = fc.record({
-  body: fc.record({
-    version: fc.nat(0xffff),
-    inputs: fc.array(outPoint, { maxLength: 2 }),
-    outputs: fc.array(output, { maxLength: 3 }),
-    payload: fc.uint8Array({ maxLength: 40 }),
+const terms = fc.record({
+  payer: sized(20),
+  paymentId: sized(16),
+  expiresAtMs: fc.maxSafeNat(),
+  fee: fc.bigInt(0n, 2n ** 64n - 1n),
+  orderHash: sized(8),
+  references: fc.array(fc.record({ index: fc.nat(0xffff), reference: sized(16) }), {
+    maxLength: 2,
   }),
+});
+const transaction: fc.Arbitrary<Wire> = fc.record({
+  body: fc.record(
+    {
+      version: fc.nat(0xffff),
+      inputs: fc.array(outPoint, { maxLength: 2 }),
+      outputs: fc.array(output, { maxLength: 3 }),
+      payload: fc.uint8Array({ maxLength: 40 }),
+      terms,
+    },
+    { requiredKeys: ["version", "inputs", "outputs", "payload"] },
+  ),
   witnesses: fc.array(witness, { maxLength: 2 }),
 });
 
-function sample(counts = { inputs: 1, outputs: 2, payload: 0, witnesses: 1 }): Wire {
+interface Counts {
+  readonly inputs: number;
+  readonly outputs: number;
+  readonly payload: number;
+  readonly witnesses: number;
+  /** Set for the layout with terms. */
+  readonly references?: number;
+}
+
+const PLAIN: Counts = { inputs: 1, outputs: 2, payload: 0, witnesses: 1 };
+const WITH_TERMS: Counts = { ...PLAIN, references: 1 };
+
+function sample(counts: Counts = PLAIN): Wire {
   const bytes = (size: number) => Uint8Array.from({ length: size }, (_, i) => i + size);
   const times = <T>(length: number, item: T): T[] => Array.from({ length }, () => item);
+  const stated = { payer: bytes(20), paymentId: bytes(16), orderHash: bytes(8) };
+  const references = times(counts.references ?? 0, { index: 1, reference: bytes(16) });
   const body = {
     version: 1,
     inputs: times(counts.inputs, { txid: bytes(32), index: 7 }),
     outputs: times(counts.outputs, { value: 5n, address: bytes(20) }),
     payload: bytes(counts.payload),
+    ...(counts.references !== undefined && {
+      terms: { ...stated, expiresAtMs: Number.MAX_SAFE_INTEGER, fee: 9n, references },
+    }),
   };
   return {
     body,
@@ -49,10 +80,10 @@ function sample(counts = { inputs: 1, outputs: 2, payload: 0, witnesses: 1 }): W
   };
 }
 
-/** Steps that keep a list whole, and steps that do not. */
-const STEPS = [1, 4, 28, 36, 96, 252, 2 ** 31].flatMap((step) => [step, -step]);
+/** Steps that keep a list whole, that lead to the other layout, and that do neither. */
+const STEPS = [1, 4, 18, 28, 36, 64, 96, 97, 252, 2 ** 31].flatMap((step) => [step, -step]);
 /** Where a transaction has its offsets. */
-const OFFSETS_AT = [0, 4, 10, 14, 18];
+const OFFSETS_AT = [0, 4, 10, 14, 18, 22];
 
 function moved(bytes: Uint8Array, at: number, step: number): Uint8Array {
   const copy = bytes.slice();
@@ -72,7 +103,7 @@ function damaged(bytes: Uint8Array, places: readonly number[]): fc.Arbitrary<Uin
       .map((put) => (from: Uint8Array) => from.map((old, at) => (at === put[0] ? put[1] : old))),
     fc.nat(bytes.length).map((end) => (from: Uint8Array) => from.slice(0, end)),
     fc
-      .constantFrom(1, 4, 96)
+      .constantFrom(1, 4, 96, 97)
       .map((size) => (from: Uint8Array) => concatBytes(from, new Uint8Array(size))),
   );
   return fc.array(damage, { maxLength: 3 }).map((all) => all.reduce((to, one) => one(to), bytes));
@@ -94,7 +125,7 @@ function expectSame<T>(ours: Type<T>, library: Type<T>, bytes: Uint8Array): bool
   const [value, expected] = [read(ours, bytes), read(library, bytes)];
   expect(value === undefined, toHex(bytes)).toBe(expected === undefined);
   if (value === undefined || expected === undefined) return false;
-  expect(library.equals(value, expected)).toBe(true);
+  expect(value).toEqual(expected);
   expect(toHex(ours.serialize(value))).toBe(toHex(library.serialize(expected)));
   return true;
 }
@@ -128,31 +159,51 @@ describe("the parser and the SSZ library", () => {
     );
   });
 
-  it("agree on every truncation, and on every pair of moved offsets", () => {
-    const bytes = TransactionSchema.serialize(sample());
+  it.each([
+    ["without terms", PLAIN, 96],
+    ["with terms", WITH_TERMS, 97],
+  ])("agree on every truncation, and on moved offsets, %s", (_layout, counts, witnessBytes) => {
+    const bytes = TransactionSchema.serialize(sample(counts));
     const lengths = Array.from(bytes.keys()).filter((end) => isAccepted(bytes.slice(0, end)));
-    expect(lengths).toEqual([bytes.length - 96]);
-    const moves = (from: Uint8Array) =>
-      OFFSETS_AT.flatMap((at) => STEPS.map((step) => moved(from, at, step)));
-    for (const once of moves(bytes)) for (const twice of [once, ...moves(once)]) isAccepted(twice);
+    expect(lengths).toEqual([bytes.length - witnessBytes]);
+    // A second offset moves along, or the first is the only one that moves.
+    for (const step of STEPS)
+      for (const first of OFFSETS_AT)
+        for (const second of OFFSETS_AT)
+          isAccepted(moved(moved(bytes, first, step), second, first === second ? 0 : step));
   });
 
   it.each([
-    ["inputs", MAX_TX_INPUTS],
-    ["outputs", MAX_TX_OUTPUTS],
-    ["payload", MAX_TX_PAYLOAD_BYTES],
-    ["witnesses", MAX_TX_INPUTS],
-  ])("agree on the limit of the %s", (part, limit) => {
-    const none = { inputs: 0, outputs: 0, payload: 0, witnesses: 0 };
+    ["inputs", MAX_TX_INPUTS, {}],
+    ["outputs", MAX_TX_OUTPUTS, {}],
+    ["payload", MAX_TX_PAYLOAD_BYTES, {}],
+    ["witnesses", MAX_TX_INPUTS, {}],
+    ["inputs", MAX_TX_INPUTS, { references: 0 }],
+    ["outputs", MAX_TX_OUTPUTS, { references: 0 }],
+    ["payload", MAX_TX_PAYLOAD_BYTES, { references: 0 }],
+    ["witnesses", MAX_TX_INPUTS + 1, { references: 0 }],
+    ["references", MAX_TX_OUTPUTS, {}],
+  ])("agree on the limit of the %s: %i, with %j", (part, limit, layout) => {
+    const none = { inputs: 0, outputs: 0, payload: 0, witnesses: 0, ...layout };
     const verdicts = [limit, limit + 1].map((count) =>
       isAccepted(TransactionSchema.serialize(sample({ ...none, [part]: count }))),
     );
     expect(verdicts).toEqual([true, false]);
   });
+
+  it("refuse an unknown kind of witness, and an expiry above 2^53 - 1", () => {
+    const bytes = TransactionSchema.serialize(sample(WITH_TERMS));
+    const [kindAt, expiryAt] = [bytes.length - 97, 62];
+    const others = [bytes.with(kindAt, 0), bytes.with(kindAt, 2), bytes.with(expiryAt + 6, 0x20)];
+    expect([bytes, ...others].map(isAccepted)).toEqual([true, false, false, false]);
+  });
 });
 
-describe("a decoded transaction", () => {
-  const plain = sample();
+describe.each([
+  ["without terms", PLAIN],
+  ["with terms", WITH_TERMS],
+])("a decoded transaction %s", (_layout, counts) => {
+  const plain = sample(counts);
   const decoded = (): Transaction => decodeTransaction(encodeTransaction(plain));
 
   it("has the ids of the plain one, and computes them once", () => {
@@ -175,7 +226,7 @@ describe("a decoded transaction", () => {
   });
 
   it("is read and copied like a plain one when it is packed", () => {
-    const large = sample({ inputs: 9, outputs: 2, payload: 5, witnesses: 9 });
+    const large = sample({ ...counts, inputs: 9, outputs: 2, payload: 5, witnesses: 9 });
     const plains = [plain, large, sample({ inputs: 2, outputs: 1, payload: 3, witnesses: 2 })];
     const all = SharedList.deserialize(LibraryList.serialize(plains));
     for (const copy of [

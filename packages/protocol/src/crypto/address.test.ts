@@ -3,7 +3,14 @@ import { describe, expect, it } from "vitest";
 import { concatBytes } from "../codec/bytes.ts";
 import { fromHex, toHex } from "../codec/hex.ts";
 import { InvariantError } from "../types/errors.ts";
-import { ADDRESS_CHARACTERS, addressOf, decodeAddress, encodeAddress } from "./address.ts";
+import {
+  ADDRESS_CHARACTERS,
+  addressOf,
+  CANCELLATION_REFERENCE,
+  decodeAddress,
+  decodeReceiver,
+  encodeAddress,
+} from "./address.ts";
 import { fromBase58, toBase58 } from "./base58.ts";
 import { keyHashOf } from "./pure-keys.ts";
 
@@ -111,6 +118,57 @@ describe("decodeAddress", () => {
         });
       }),
     );
+  });
+});
+
+describe("an address with a reference", () => {
+  const keyHash = fromHex("00112233445566778899aabbccddeeff01234567");
+  const reference = fromHex("0f1e2d3c4b5a69788796a5b4c3d2e1f0");
+  const text = encodeAddress(keyHash, "testnet", reference);
+
+  it("is pinned", () => {
+    expect(text).toBe("TIME011CBqtEkKgeXCoaoKeBwB5nBDhdKdmHZ5aCNveuAKnLGedHoDHJoYBU");
+  });
+
+  it("goes there and back in 60 characters", () => {
+    const references = fc.uint8Array({ minLength: 16, maxLength: 16, max: 0xfe });
+    const edges = [zeros, zeros.map(() => 0xff)].map((edge) => [edge, zeros.slice(4), "mainnet"]);
+    fc.assert(
+      fc.property(keyHashes, references, networks, (owner, own, network) => {
+        const encoded = encodeAddress(owner, network, own);
+        expect(encoded).toMatch(/^TIME[01][1-9A-HJ-NP-Za-km-z]{55}$/);
+        const value = { address: owner, reference: own };
+        expect(decodeReceiver(encoded, network)).toEqual({ ok: true, value });
+      }),
+      { examples: edges as [Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>, "mainnet"][] },
+    );
+    expect(decodeReceiver(address, "testnet")).toEqual({ ok: true, value: { address: keyHash } });
+  });
+
+  it("has a checksum over every digit", () => {
+    for (let at = 5; at < text.length; at++) {
+      const typed = text.slice(0, at) + (text[at] === "2" ? "3" : "2") + text.slice(at + 1);
+      expect(decodeReceiver(typed, "testnet")).toMatchObject({ code: "ADDRESS_CHECKSUM" });
+    }
+  });
+
+  it.each([
+    ["its first 38 characters", text.slice(0, 38), "ADDRESS_CHECKSUM"],
+    ["a character too few", text.slice(0, -1), "ADDRESS_LENGTH"],
+    ["mainnet", `TIME1${text.slice(5)}`, "ADDRESS_NETWORK"],
+    ["a number beyond 40 bytes", `TIME0${"z".repeat(55)}`, "ADDRESS_CHECKSUM"],
+    [
+      "the reference of a cancellation",
+      encodeAddress(keyHash, "testnet", CANCELLATION_REFERENCE),
+      "ADDRESS_REFERENCE",
+    ],
+  ])("is refused with %s", (_what, typed, code) => {
+    expect(decodeReceiver(typed, "testnet")).toMatchObject({ ok: false, code });
+  });
+
+  it("is refused if the reference would be lost", () => {
+    const refusal = { code: "ADDRESS_REFERENCE", reason: expect.stringContaining(address) };
+    expect(decodeAddress(text, "testnet")).toMatchObject(refusal);
   });
 });
 

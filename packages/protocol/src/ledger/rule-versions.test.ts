@@ -63,6 +63,15 @@ describe("a change of the rules", () => {
     expect(ledger.current).toMatchObject({ rulesVersion: 2, minFee: 7n, feePermille: 0 });
   });
 
+  it.each([0, 1, 2, 3])("leads from version %i to version 4", (rulesVersion) => {
+    const ledger = new Ledger({ rulesVersion });
+    ledger.vote(changeOf({ version: 4 }));
+    ledger.next();
+    expect(ledger.current).toMatchObject({ rulesVersion: 4, feePermille: 0 });
+    const wire = ValidatorStateSchema.deserialize(encodeValidatorState(ledger.state));
+    expect(validatorStateFromWire(wire, ledger.head.height)).toEqual(ledger.state);
+  });
+
   it("keeps what earlier changes set, and the state survives its encoding", () => {
     const ledger = new Ledger({ admissionKey: keyOf("first") });
     ledger.vote(changeOf({ version: 1, parameters: { dust: 1n }, admissionKey: founder(0) }));

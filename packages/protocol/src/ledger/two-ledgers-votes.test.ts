@@ -111,6 +111,33 @@ describe("two ledgers that vote on members", () => {
     expect(ledgers.validators).toBe(3);
   });
 
+  it.each([
+    [19, 3],
+    [20, 4],
+  ])("agree on a removal under version 4 after %i blocks without a signer", (silent, left) => {
+    const ledgers = new TwoLedgers({ rulesVersion: 4, minValidators: 3 });
+    // The first validator is absent from block 2, and the fourth from all later ones.
+    playAll(
+      ledgers,
+      emptyBlocks(2).map((plan) => ({ ...plan, absent: 0 })),
+    );
+    playAll(ledgers, emptyBlocks(silent - 1), removing(0, [1, 2, 3]), EMPTY_BLOCK);
+    expect(ledgers.validators).toBe(left);
+    playAll(ledgers, { ...EMPTY_BLOCK, absent: 0 }, EMPTY_BLOCK);
+    expect(ledgers.validators).toBe(3);
+  });
+
+  it("agree under version 4 that a newcomer counts once it has signed, and a candidate never", () => {
+    const ledgers = new TwoLedgers({ rulesVersion: 4, minValidators: 3, setChangesPerEpoch: 6 });
+    const signed = (plan: BlockPlan) => ({ ...plan, absent: -1 });
+    playAll(ledgers, requesting({ kind: "register", who: 5 }), removing(5), EMPTY_BLOCK);
+    expect(ledgers.cases).toContain("a member is voted out");
+    playAll(ledgers, REGISTER, READY, removing(0, [0, 1, 2, 3]), EMPTY_BLOCK);
+    expect([ledgers.validators, ledgers.cases.has("a removal waits")]).toEqual([5, true]);
+    playAll(ledgers, emptyBlocks(2).map(signed));
+    expect(ledgers.validators).toBe(4);
+  });
+
   it("agree on a withdrawal beside the member's own request", () => {
     const faultOf = (before: readonly BlockPlan[], ...plans: BlockPlan[]): string | undefined => {
       const ledgers = new TwoLedgers({ rulesVersion: 3, minValidators: 3, setChangesPerEpoch: 6 });

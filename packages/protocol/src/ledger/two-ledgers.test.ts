@@ -13,7 +13,7 @@ import {
 } from "../../test/rule-plans.ts";
 import { playAll, TwoLedgers } from "../../test/two-ledgers.ts";
 
-const version = fc.constantFrom(1, 2, 3);
+const version = fc.constantFrom(1, 2, 3, 4);
 
 describe("two ledgers", () => {
   it("give the same verdict and the same root on random chains", () => {

@@ -3,7 +3,11 @@ import {
   GENESIS_HASH,
   ledgerWorld,
   outputOf,
+  type PaymentChoice,
   payAll,
+  payment,
+  payOnce,
+  sampleGenesis,
   transfer,
   walletOf,
 } from "../../test/ledger-fixtures.ts";
@@ -11,7 +15,8 @@ import { MAX_SATOSHI } from "../codec/amount.ts";
 import { toHex } from "../codec/hex.ts";
 import { txSignBytes } from "../codec/sign-bytes.ts";
 import { txidOf, witnessIdOf } from "../crypto/ids.ts";
-import type { Transaction } from "../types/chain.ts";
+import { markerOutPointOf } from "../crypto/payment-id.ts";
+import type { PaymentTerms, Transaction } from "../types/chain.ts";
 import type { Utxo } from "../types/ledger.ts";
 import type { BlockDraft } from "./build-block.ts";
 import { outPointKey, type UtxoView } from "./utxo-view.ts";
@@ -156,5 +161,80 @@ describe("the rules of a transaction", () => {
     };
     const low = transfer([coin(0)], [to(coin(0).value)]);
     expect(check(low, view, { ...rules, verify })).toMatchObject({ code: "TX_FEE_TOO_LOW" });
+  });
+});
+
+describe("the rules of version 2", () => {
+  const newest = ledgerWorld(sampleGenesis(8, { rulesVersion: 4 })).rules;
+  const judged = (tx: Transaction, over: UtxoView = view, by: TxRules = newest) => {
+    const result = check(tx, over, by);
+    return result.ok ? "accepted" : result.code;
+  };
+  const twin = { ...coin(0), outPoint: { txid: GENESIS_HASH, index: 99 } };
+  const withTwin = viewOf([...utxos, twin]);
+  const paying = (choice: PaymentChoice) => payment([coin(0)], [to(600n), to(700n)], choice);
+  const referring = (...indices: number[]) =>
+    paying({ references: indices.map((index) => ({ index, reference: new Uint8Array(16) })) });
+  const good = payOnce([coin(1), coin(2)], 5, { payer: walletOf(7).address });
+  const signedBy = (...order: number[]): Transaction => ({
+    ...good,
+    witnesses: order.flatMap((i) => good.witnesses[i] ?? []),
+  });
+  const terms = good.body.terms as PaymentTerms;
+
+  it("need rules version 4, under which version 1 stays valid", () => {
+    const older = { ...newest, params: { ...newest.params, rulesVersion: 3 } };
+    expect([judged(good), judged(good, view, older)]).toEqual(["accepted", "TX_VERSION"]);
+    expect(judged(payAll([coin(0)], 5))).toBe("accepted");
+  });
+
+  it("take one witness for each address", () => {
+    const tx = payOnce([coin(0), coin(1), twin], 5);
+    expect([tx.witnesses.length, judged(tx, withTwin)]).toEqual([2, "accepted"]);
+  });
+
+  it("ask for the fee of version 1", () => {
+    // 22 + 132 + 3 × 28 bytes, and 1,000 for the third output.
+    const paid = (fee: bigint) =>
+      payment([coin(0)], [to(600n), to(600n), to(coin(0).value - 1_200n - fee)]);
+    expect([1_238n, 1_237n].map((fee) => judged(paid(fee)))).toEqual([
+      "accepted",
+      "TX_FEE_TOO_LOW",
+    ]);
+  });
+
+  it.each<[string, Transaction, string]>([
+    ["terms in version 1", transfer([coin(1)], [to(600n)], { terms, version: 1 }), "TX_VERSION"],
+    ["references of both outputs", referring(0, 1), "accepted"],
+    ["references out of order", referring(1, 0), "TX_STRUCTURE"],
+    ["two references of one output", referring(0, 0), "TX_STRUCTURE"],
+    ["a reference of no output", referring(2), "TX_STRUCTURE"],
+    ["a fee above the stated one", paying({ fee: coin(0).value - 1_301n }), "TX_FEE_MISMATCH"],
+    ["a fee below the stated one", paying({ fee: coin(0).value - 1_299n }), "TX_FEE_MISMATCH"],
+    ["no witness of the payer", signedBy(1, 2), "TX_WITNESS_COUNT"],
+    ["an owner in the payer's position", signedBy(1, 1, 2), "TX_WITNESS_KEY"],
+    ["owners out of order", signedBy(0, 2, 1), "TX_WITNESS_KEY"],
+    ["a witness too many", signedBy(0, 1, 2, 2), "TX_WITNESS_COUNT"],
+    [
+      "a later expiry than was signed",
+      { ...good, body: { ...good.body, terms: { ...terms, expiresAtMs: terms.expiresAtMs + 1 } } },
+      "TX_SIGNATURE",
+    ],
+  ])("judge %s", (_, tx, code) => {
+    expect(judged(tx)).toBe(code);
+  });
+
+  it("check the signers of a transaction whose signatures are known to be valid", () => {
+    const trusting = { ...newest, isVerified: () => true };
+    const verdicts = [signedBy(1, 2), signedBy(1, 1, 2)].map((tx) => judged(tx, view, trusting));
+    expect(verdicts).toEqual(["TX_WITNESS_COUNT", "TX_WITNESS_KEY"]);
+  });
+
+  it("refuse a used payment id, and let nobody spend its marker", () => {
+    const marker = { ...coin(0), outPoint: markerOutPointOf(terms), value: 0n };
+    const over = viewOf([...utxos, marker]);
+    expect(judged(good, over)).toBe("TX_PAYMENT_ID_USED");
+    for (const pay of [payAll, payOnce])
+      expect(judged(pay([coin(0), marker], 5), over)).toBe("TX_INPUT_MISSING");
   });
 });

@@ -8,9 +8,10 @@ import type { LedgerParams } from "../../src/ledger/params.ts";
 import type { Block, Certificate, LatePrecommit, Transaction } from "../../src/types/chain.ts";
 import type { Evidence } from "../../src/types/evidence.ts";
 import { verifyByOpenSsl } from "../crypto/verify-openssl.ts";
-import { bitList, hexOf, little, precommitBytes, sha, tag } from "./naive-bytes.ts";
+import { bitList, container, hexOf, little, precommitBytes, sha, tag } from "./naive-bytes.ts";
 import { NaiveLate, naiveLateId } from "./naive-late.ts";
 import { type Law, NaiveLaw } from "./naive-law.ts";
+import { expiryFault, NaiveMarkers } from "./naive-markers.ts";
 import { type Founder, keysOf, markOf } from "./naive-members.ts";
 import { NaiveRewards, type Pay, payKey } from "./naive-rewards.ts";
 import { NaiveValidators, naiveEvidenceId, setHash, wishesIn } from "./naive-validators.ts";
@@ -40,25 +41,20 @@ function newCoin(key: string, value: bigint, address: Uint8Array, height: number
   return { value, address: hexOf(address), height, lanes };
 }
 
-function bodyBytes({ version, inputs, outputs, payload }: Transaction["body"]): Buffer {
-  const ins = Buffer.concat(
-    inputs.map(({ txid, index }) => Buffer.concat([txid, little(index, 4)])),
-  );
-  const outs = Buffer.concat(outputs.map((o) => Buffer.concat([little(o.value, 8), o.address])));
-  const offsets = [14, 14 + ins.length, 14 + ins.length + outs.length];
-  return Buffer.concat([
-    little(version, 2),
-    ...offsets.map((o) => little(o, 4)),
-    ins,
-    outs,
-    payload,
-  ]);
+function bodyBytes({ version, inputs, outputs, payload, terms }: Transaction["body"]): Buffer {
+  const ins = Buffer.concat(inputs.flatMap(({ txid, index }) => [txid, little(index, 4)]));
+  const outs = Buffer.concat(outputs.flatMap((o) => [little(o.value, 8), o.address]));
+  if (terms === undefined) return container(little(version, 2), [ins], [outs], [payload]);
+  const { references, payer, paymentId, expiresAtMs, fee, orderHash } = terms;
+  const refs = Buffer.concat(references.flatMap((r) => [little(r.index, 2), r.reference]));
+  const stated = [payer, paymentId, little(expiresAtMs, 8), little(fee, 8), orderHash];
+  return container(little(version, 2), [ins], [outs], [payload], [refs], ...stated);
 }
 
 function txBytes({ body, witnesses }: Transaction): Buffer {
-  const first = bodyBytes(body);
-  const second = witnesses.map((w) => Buffer.concat([w.publicKey, w.signature]));
-  return Buffer.concat([little(8, 4), little(8 + first.length, 4), first, ...second]);
+  const kind = body.terms === undefined ? [] : [little(1, 1)];
+  const signed = Buffer.concat(witnesses.flatMap((w) => [...kind, w.publicKey, w.signature]));
+  return container([bodyBytes(body)], [signed]);
 }
 
 function certificateBytes(c: Certificate): Buffer {
@@ -124,6 +120,7 @@ export class NaiveLedger {
   validators: NaiveValidators;
   law: NaiveLaw;
   late = new NaiveLate();
+  markers = new NaiveMarkers();
   /** By address: the outpoint of its last reward under version 2. */
   lastRewards: ReadonlyMap<string, string> = new Map();
   #rewards: NaiveRewards;
@@ -158,7 +155,8 @@ export class NaiveLedger {
 
   stateRoot(): Buffer {
     const totals = new Uint16Array(1024);
-    for (const { lanes } of this.coins.values())
+    const rows = this.markers.rows().map(([key, bytes, height]) => newCoin(key, 0n, bytes, height));
+    for (const { lanes } of [...this.coins.values(), ...rows])
       for (let i = 0; i < 1024; i++) totals[i] = (totals[i] ?? 0) + (lanes[i] ?? 0);
     const sum = Buffer.alloc(2048);
     for (let i = 0; i < 1024; i++) sum.writeUInt16LE(totals[i] ?? 0, 2 * i);
@@ -183,7 +181,8 @@ export class NaiveLedger {
   /** The root that a Byzantine proposer would put into the header of an invalid block. */
   rootWithoutRules(block: RootlessBlock): Buffer {
     const before = this.#coinsNow();
-    this.#applyWithoutRules(block.transactions);
+    for (const [position, tx] of block.transactions.entries())
+      this.#applyWithoutRules(tx, position);
     this.#advance(block, before);
     return this.stateRoot();
   }
@@ -201,6 +200,7 @@ export class NaiveLedger {
     const signatures = this.#countSignatures(block, law);
     this.validators.advance(block, law, (key) => this.#rewards.lastSigned(key));
     const height = this.height + 1;
+    this.markers.end(height, timeMs);
     const { members } = this.validators;
     const gone = members.paidOffAt(height);
     for (const key of members.markedAt(height).map(markOf))
@@ -265,21 +265,18 @@ export class NaiveLedger {
   }
 
   /** Spends and creates coins without checking any rule. */
-  #applyWithoutRules(transactions: readonly Transaction[]): void {
-    for (const tx of transactions) {
-      for (const { txid, index } of tx.body.inputs) {
-        const key = `${hexOf(txid)}/${index}`;
-        this.feePot += this.coins.get(key)?.value ?? 0n;
-        this.coins.delete(key);
-      }
-      this.feePot -= this.#bondOf(tx);
-      const txid = txidText(tx);
-      for (const [i, { value, address }] of tx.body.outputs.entries()) {
-        const key = `${txid}/${i}`;
-        this.coins.set(key, newCoin(key, value, address, this.height + 1));
-        this.feePot -= value;
-      }
+  #applyWithoutRules(tx: Transaction, position: number): void {
+    const { inputs, outputs, terms } = tx.body;
+    const height = this.height + 1;
+    for (const { txid, index } of inputs) this.feePot += this.#absorb(`${hexOf(txid)}/${index}`);
+    this.feePot -= this.#bondOf(tx);
+    const txid = txidText(tx);
+    for (const [i, { value, address }] of outputs.entries()) {
+      const key = `${txid}/${i}`;
+      this.coins.set(key, newCoin(key, value, address, height));
+      this.feePot -= value;
     }
+    if (terms !== undefined) this.markers.add(terms, txid, { height, position });
   }
 
   copy(): NaiveLedger {
@@ -292,6 +289,7 @@ export class NaiveLedger {
     other.validators = this.validators.copy();
     other.law = this.law.copy();
     other.late = this.late;
+    other.markers = this.markers.copy();
     other.lastRewards = this.lastRewards;
     other.height = this.height;
     other.tip = this.tip;
@@ -309,10 +307,11 @@ export class NaiveLedger {
     if (fault !== undefined) return fault;
     const next = this.copy();
     const before = next.#coinsNow();
-    for (const tx of block.transactions) {
-      const txFault = next.#transactionFault(tx, law);
+    for (const [position, tx] of block.transactions.entries()) {
+      const txFault =
+        next.#termsFault(tx, law, block.header.timestampMs) ?? next.#transactionFault(tx, law);
       if (txFault !== undefined) return txFault;
-      next.#applyWithoutRules([tx]);
+      next.#applyWithoutRules(tx, position);
     }
     const wishFault = this.#wishFault(block, law);
     if (wishFault !== undefined) return wishFault;
@@ -325,6 +324,7 @@ export class NaiveLedger {
     this.#rewards = next.#rewards;
     this.law = next.law;
     this.late = next.late;
+    this.markers = next.markers;
     this.lastRewards = next.lastRewards;
     this.height += 1;
     this.timestampMs = block.header.timestampMs;
@@ -358,7 +358,7 @@ export class NaiveLedger {
   }
 
   #headerFault({ header, lastCommit }: Block, { rulesVersion }: Law): string | undefined {
-    if (rulesVersion > 3) return "unknown rules";
+    if (rulesVersion > 4) return "unknown rules";
     if (header.version !== rulesVersion + 1) return "version";
     if (header.height !== this.height + 1) return "height";
     if (hexOf(header.parentHash) !== this.tip) return "parent";
@@ -394,10 +394,20 @@ export class NaiveLedger {
     return this.validators.fault(evidence, { ...law, verify: this.#verify });
   }
 
+  #termsFault({ body }: Transaction, law: Law, timeMs: number): string | undefined {
+    const { version, outputs, terms } = body;
+    if (version !== (terms === undefined ? 1 : 2)) return "tx version";
+    if (terms === undefined) return undefined;
+    if (law.rulesVersion < 4) return "terms before version 4";
+    const indices = terms.references.map(({ index }) => index);
+    const inOrder = [...outputs.keys()].filter((index) => indices.includes(index));
+    if (indices.join() !== inOrder.join()) return "references";
+    return this.markers.has(terms) ? "payment id used" : expiryFault(terms, timeMs);
+  }
+
   #transactionFault(tx: Transaction, law: Law): string | undefined {
-    const { version, inputs, outputs, payload } = tx.body;
+    const { inputs, outputs, payload, terms } = tx.body;
     const wish = wishIn(payload);
-    if (version !== 1) return "tx version";
     if (payload.length !== 0) {
       const rules = { ...law, verify: this.#verify };
       if (wish === undefined || !isSigned(wish, tx.body, rules)) return "tx payload";
@@ -405,27 +415,28 @@ export class NaiveLedger {
     if (inputs.length < 1 || inputs.length > 512) return "tx inputs";
     if (outputs.length < 1 || outputs.length > 512) return "tx outputs";
     if (txBytes(tx).length > 65536) return "tx size";
-    if (tx.witnesses.length !== inputs.length) return "witness count";
-    const message = Buffer.concat([
-      tag("TIME/tx-sig/1"),
-      this.#params.genesisHash,
-      Buffer.from(txidText(tx), "hex"),
-    ]);
-    const seen: string[] = [];
-    let available = 0n;
-    for (const [i, { txid, index }] of inputs.entries()) {
-      const key = `${hexOf(txid)}/${index}`;
-      const coin = this.coins.get(key);
-      const witness = tx.witnesses[i];
-      if (seen.includes(key) || coin === undefined || witness === undefined) return "input";
-      seen.push(key);
-      available += coin.value;
-      if (!hexOf(sha(witness.publicKey)).startsWith(coin.address)) return "witness key";
-      if (!this.#verify(witness.signature, message, witness.publicKey)) return "signature";
-    }
-    const paid = paidBy(tx);
+    const keys = new Set(inputs.map(({ txid, index }) => `${hexOf(txid)}/${index}`));
+    const coins = [...keys].flatMap((key) => this.coins.get(key) ?? []);
+    if (coins.length < inputs.length) return "input";
+    const owners = coins.map(({ address }) => address);
+    const signers = terms === undefined ? owners : [...new Set([hexOf(terms.payer), ...owners])];
+    const witnessFault = this.#witnessFault(tx, signers);
+    if (witnessFault !== undefined) return witnessFault;
+    const [available, paid] = [coins.reduce((sum, { value }) => sum + value, 0n), paidBy(tx)];
     if (paid >= 2n ** 64n || available >= 2n ** 64n) return "amounts";
-    return priceFault(tx, available - paid - this.#bondOf(tx), law);
+    const fee = available - paid - this.#bondOf(tx);
+    return terms !== undefined && terms.fee !== fee ? "stated fee" : priceFault(tx, fee, law);
+  }
+
+  #witnessFault(tx: Transaction, signers: readonly string[]): string | undefined {
+    if (tx.witnesses.length !== signers.length) return "witness count";
+    const txid = Buffer.from(txidText(tx), "hex");
+    const message = Buffer.concat([tag("TIME/tx-sig/1"), this.#params.genesisHash, txid]);
+    for (const [i, { publicKey, signature }] of tx.witnesses.entries()) {
+      if (hexOf(sha(publicKey)).slice(0, 40) !== signers[i]) return "witness key";
+      if (!this.#verify(signature, message, publicKey)) return "signature";
+    }
+    return undefined;
   }
 }
 
@@ -434,12 +445,13 @@ const paidBy = ({ body }: Transaction): bigint =>
 
 /** Why the law does not allow a transaction's outputs, or this fee for it. */
 export function priceFault(tx: Transaction, fee: bigint, law: Law): string | undefined {
-  const { inputs, outputs } = tx.body;
+  const { inputs, outputs, payload } = tx.body;
   if (outputs.some(({ value }) => value < law.dust)) return "dust";
   if (fee < law.minFee) return "fee";
   // In whole numbers: 1,000 × fee ≥ x is the same as rounding x / 1,000 up.
   if (law.rulesVersion < 2)
     return fee * 1000n < paidBy(tx) * BigInt(law.feePermille) ? "fee share" : undefined;
-  const weight = txBytes(tx).length + 1000 * (outputs.length - inputs.length - 1);
+  const size = 22 + 132 * inputs.length + 28 * outputs.length + payload.length;
+  const weight = size + 1000 * (outputs.length - inputs.length - 1);
   return fee * 1000n < law.minFee * BigInt(weight) ? "fee by weight" : undefined;
 }

@@ -198,13 +198,20 @@ export class NaiveMembers {
   }
 
   /** The node keys of the approved removals that the limits allow. */
-  removedIn(deed: Deed): string[] {
+  removedIn(deed: Deed, lastSigned: (key: string) => number): string[] {
     const removed: string[] = [];
     for (const { node } of deed.approved?.filter(({ kind }) => kind === "remove") ?? []) {
       const before = this.copy();
       before.add({ ...deed, wishes: [], removed: [...removed] });
       const person = before.people().find((one) => one.node === node && one.leaves === NONE);
-      if (person !== undefined && before.#exitFault(person, deed) === undefined) removed.push(node);
+      if (person === undefined || before.#exitFault(person, deed) !== undefined) continue;
+      const others = before
+        .#peopleAt(deed.height - 1)
+        .filter((one) => one.node !== node && stays(one, deed.height));
+      const isRecent = (at: number): boolean => at > 0 && at >= deed.height - 21;
+      const signing = others.filter((one) => keysOf(one).map(lastSigned).some(isRecent));
+      const needsSigners = deed.law.rulesVersion >= 4 && person.joins !== NONE;
+      if (!needsSigners || 3 * signing.length > 2 * others.length) removed.push(node);
     }
     return removed;
   }
@@ -412,6 +419,6 @@ const stays = ({ joins, leaves }: Person, height: number): boolean =>
 const isAdmitted = (key: string, node: string, { law, approved = [] }: Deed): boolean =>
   !law.admitsByVote || approved.some((one) => isSameMotion(one, { kind: "admit", node, key }));
 
-/** The outpoint of a used key's marker. */
+/** The outpoint of a used key's mark. */
 export const markOf = (key: string): string =>
   `${hexOf(sha(tag("TIME/used-key/1"), Buffer.from(key, "hex")))}/0`;

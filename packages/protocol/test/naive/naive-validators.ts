@@ -109,7 +109,7 @@ export class NaiveValidators {
     const deed = { height: this.#height + 1, law, convicted, wishes: wishesIn(block) };
     const approved = this.votes.approved(this.keysAt(deed.height + 1));
     const begun = { ...deed, approved, silent: this.#members.silentIn(deed, lastSigned) };
-    return { ...begun, removed: this.#members.removedIn(begun) };
+    return { ...begun, removed: this.#members.removedIn(begun, lastSigned) };
   }
 
   keysAt(height: number): string[] {
