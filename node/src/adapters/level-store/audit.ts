@@ -15,6 +15,7 @@ import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import { certifiedBytes } from "./block-records.ts";
 import type { LevelIterator } from "./database.ts";
 import { storeError } from "./errors.ts";
+import type { MarkerFilter } from "./marker-filter.ts";
 import { type LevelDatabase, readPayload } from "./reads.ts";
 import {
   ADDRESS_RANGE,
@@ -100,11 +101,12 @@ export function checkTip(db: LevelDatabase, { head }: StoredHead): void {
   if (!agrees) throw corrupt(`head and block disagree at height ${head.height}`);
 }
 
-/** Checks the unspent outputs against the head: counts and sum, and in a full audit their hash. */
+/** Checks the unspent outputs against the head: counts and sum, and in a full audit their hash. Fills `filter`. */
 export async function checkUtxos(
   read: ReadRange,
   { head, utxoCount, markerRowCount }: StoredHead,
   audit: Audit,
+  filter?: MarkerFilter,
 ): Promise<void> {
   const accumulator = audit === "full" ? LtHash.empty() : undefined;
   let count = 0;
@@ -116,6 +118,7 @@ export async function checkUtxos(
       if (isMarkerKey(key)) markerRows += 1;
       else count += 1;
       supply += record.value;
+      filter?.add(key);
       accumulator?.add(utxoElement({ outPoint: outPointOfKey(key), ...record }));
     }
   });
@@ -126,6 +129,7 @@ export async function checkUtxos(
   if (accumulator !== undefined && !equalBytes(accumulator.toBytes(), head.utxoAccumulator)) {
     throw corrupt("the outputs do not match the head's accumulator");
   }
+  filter?.complete();
 }
 
 /** Heights from `base` on whose blocks are missing or damaged, the highest first. */
@@ -194,7 +198,7 @@ export class StateAudit {
   #isClosed = false;
   #isReading = true;
 
-  constructor(db: LevelDatabase, state: StoredHead) {
+  constructor(db: LevelDatabase, state: StoredHead, filter: MarkerFilter) {
     // Created together, so that they show the same state.
     const iterators = new Map<Range, LevelIterator>(
       [UTXO_RANGE, ADDRESS_RANGE, BALANCE_RANGE].map((range) => [
@@ -208,7 +212,7 @@ export class StateAudit {
       return inSlices(iterator, () => this.#isClosed, take);
     };
     const audit = async (): Promise<void> => {
-      await checkUtxos(read, state, "quick");
+      await checkUtxos(read, state, "quick", filter);
       if (!(await areListsWhole(read, state)))
         throw corrupt("balances or lists by address are damaged");
     };

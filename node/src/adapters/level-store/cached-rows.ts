@@ -5,6 +5,7 @@ import type { OutPoint } from "@timecoin/protocol/types/chain";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import type { ChangedRows } from "./changed-outputs.ts";
 import { OUTPUT, outputAt, outputKey, outputRecord } from "./fixed-records.ts";
+import type { MarkerFilter } from "./marker-filter.ts";
 import type { PendingChange } from "./pending-change.ts";
 import { RecordCache } from "./record-cache.ts";
 import { corrupt, keyName } from "./records.ts";
@@ -12,27 +13,17 @@ import { corrupt, keyName } from "./records.ts";
 /** The payload under `key`, or undefined. @throws CodedError STORE_CORRUPT if it is damaged. */
 export type ReadPayload = (key: Uint8Array) => Uint8Array | undefined;
 
-/** A payload ends with the highest byte of a height, which is 0. In the cache, this byte stands for an absent row. */
-const ABSENT_AT = OUTPUT.payload.length - 1;
-const ABSENT = 0xff;
-
-export interface RowCacheOptions {
-  readonly slots: number;
-  /** Whether it also remembers that a row does not exist. */
-  readonly cachesAbsence: boolean;
-}
-
 export class CachedRows {
   readonly #read: ReadPayload;
   readonly #cache: RecordCache;
-  readonly #cachesAbsence: boolean;
+  readonly #filter: MarkerFilter | undefined;
   /** The change that is being written. */
   #pending: PendingChange | undefined;
 
-  constructor(read: ReadPayload, { slots, cachesAbsence }: RowCacheOptions) {
+  constructor(read: ReadPayload, slots: number, filter?: MarkerFilter) {
     this.#read = read;
     this.#cache = new RecordCache(OUTPUT, slots);
-    this.#cachesAbsence = cachesAbsence;
+    this.#filter = filter;
   }
 
   row(outPoint: OutPoint): Utxo | undefined {
@@ -46,7 +37,7 @@ export class CachedRows {
   stage(change: PendingChange, rows: ChangedRows): void {
     change.spent.forEach(({ outPoint }, index) => {
       rows.at(index);
-      if (this.#cache.load() ? isAbsent() : !this.#load(outPoint))
+      if (!this.#cache.load() && !this.#load(outPoint))
         throw corrupt(`the spent output ${keyName(OUTPUT.key)} is missing`);
     });
     this.#pending = change;
@@ -56,25 +47,28 @@ export class CachedRows {
   written(rows: ChangedRows): void {
     this.#pending = undefined;
     for (let index = 0; index < rows.length; index++) {
-      rows.at(index);
-      if (rows.isSpent(index)) this.#cache.delete();
-      else this.#cache.save();
+      const { key } = rows.at(index);
+      if (rows.isSpent(index)) {
+        this.#cache.delete();
+        this.#filter?.delete(key);
+      } else {
+        this.#cache.save();
+        this.#filter?.add(key);
+      }
     }
   }
 
   /** Fills OUTPUT. False if there is no such row. */
   #load(outPoint: OutPoint): boolean {
     const record = outputKey(outPoint);
-    if (this.#cache.load()) return !isAbsent();
+    if (this.#filter?.rulesOut(record.key) === true) return false;
+    if (this.#cache.load()) return true;
     const before = this.#pending?.before(outPoint);
     if (before === "absent") return false;
     const payload = before === undefined ? this.#read(record.key) : outputRecord(before).payload;
-    if (payload !== undefined) record.payload.set(payload);
-    else if (this.#cachesAbsence) record.payload[ABSENT_AT] = ABSENT;
-    else return false;
+    if (payload === undefined) return false;
+    record.payload.set(payload);
     this.#cache.save();
-    return payload !== undefined;
+    return true;
   }
 }
-
-const isAbsent = (): boolean => OUTPUT.payload[ABSENT_AT] === ABSENT;

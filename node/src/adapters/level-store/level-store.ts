@@ -27,6 +27,7 @@ import type { CertifiedHeader, SnapshotSums, Snapshots, Store } from "../../port
 import type { StateAudit } from "./audit.ts";
 import { ChainExport } from "./chain-export.ts";
 import { storeError } from "./errors.ts";
+import type { MarkerFilter } from "./marker-filter.ts";
 import { type PendingChange, type SplitChange, splitChange } from "./pending-change.ts";
 import { PrunedSpace } from "./pruned-space.ts";
 import { type Bases, dropLowest, isBelow } from "./pruning.ts";
@@ -72,6 +73,8 @@ export interface LevelStoreOptions {
   readonly damage: string | undefined;
   /** Set if the state is being checked in the background. */
   readonly stateAudit: StateAudit | undefined;
+  /** The audit fills it. */
+  readonly markerFilter: MarkerFilter;
   readonly onClosed: () => void;
   /** A write failed because of corruption: the next start must rebuild the database. */
   readonly onCorrupt: () => void;
@@ -109,7 +112,7 @@ export class LevelStore implements Store {
   #prunedBytes = 0;
   readonly #space: PrunedSpace;
   readonly #snapshots: StoreSnapshots;
-  readonly #outputs = new UnspentOutputs((key) => this.#payload(key));
+  readonly #outputs: UnspentOutputs;
   readonly #writeBuffer = new WriteBuffer();
 
   /** Use openLevelStore. */
@@ -117,6 +120,7 @@ export class LevelStore implements Store {
     this.damage = options.damage;
     this.#db = options.db;
     this.#state = options.state;
+    this.#outputs = new UnspentOutputs((key) => this.#payload(key), options.markerFilter);
     this.#holes = new Set(options.holes);
     this.#uncheckedHeight = options.state?.head.height ?? 0;
     this.#stateAudit = options.stateAudit;

@@ -20,6 +20,7 @@ import {
 } from "./audit.ts";
 import { storeError } from "./errors.ts";
 import { LevelStore, type StoredState } from "./level-store.ts";
+import { MarkerFilter } from "./marker-filter.ts";
 import { allowMerges, endedWithinMerge, mergeEndsProcess, preventMerges } from "./merge-trial.ts";
 import { readHeaderBase } from "./pruning.ts";
 import { type LevelDatabase, openDatabase, readRecord } from "./reads.ts";
@@ -141,7 +142,9 @@ async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelS
     }
     const base = baseOf(db);
     const found = state && { ...state, base };
-    const { holes, summary, isStateUnread } = await findDamage(db, found, options);
+    const markerFilter = new MarkerFilter();
+    if (found === undefined) markerFilter.complete();
+    const { holes, summary, isStateUnread } = await findDamage(db, found, markerFilter, options);
     if (found !== undefined && summary !== undefined) {
       if (options.refusesDamage === true) throw corrupt(summary);
       await rebuild(db, found);
@@ -153,7 +156,8 @@ async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelS
       bases: { base, headerBase: await readHeaderBase(db, base) },
       holes,
       damage: summary && `${summary}; rebuilt, the old one is ${damagedName(path)}`,
-      stateAudit: state && isStateUnread ? new StateAudit(db, state) : undefined,
+      stateAudit: state && isStateUnread ? new StateAudit(db, state, markerFilter) : undefined,
+      markerFilter,
       onClosed: () => openHere.delete(path),
       onCorrupt: () => markForRebuild(path),
     });
@@ -167,6 +171,7 @@ async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelS
 async function findDamage(
   db: LevelDatabase,
   state: ChainFound | undefined,
+  markerFilter: MarkerFilter,
   { audit = "quick", maxReadFirst = MAX_READ_FIRST }: OpenStoreOptions,
 ): Promise<Damage> {
   if (state === undefined) return { holes: [], summary: undefined, isStateUnread: false };
@@ -183,7 +188,7 @@ async function findDamage(
   const isStateUnread = found.length === 0 && audit === "quick" && rows > maxReadFirst;
   if (!isStateUnread) {
     const read: ReadRange = (range, take) => eachBatch(db, range, take);
-    await checkUtxos(read, state, audit);
+    await checkUtxos(read, state, audit, markerFilter);
     if (!(await areListsWhole(read, state))) found.push("balances or lists by address are damaged");
   }
   const summary = `chain database ${db.location}: ${found.join("; ")}`;

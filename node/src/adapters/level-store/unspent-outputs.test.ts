@@ -5,6 +5,7 @@ import { markerOutPointOf } from "@timecoin/protocol/crypto/payment-id";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { MarkerFilter } from "./marker-filter.ts";
 import { type OutputChange, splitChange } from "./pending-change.ts";
 import type { LevelDatabase } from "./reads.ts";
 import { BalanceRecord, KEYS, UtxoRecord, unseal } from "./records.ts";
@@ -47,9 +48,11 @@ function world(...stored: Utxo[]) {
     for (const [key, payload] of changed) records.set(key, payload);
     return () => outputs.written(staged);
   };
-  stage(new UnspentOutputs(read), { created: stored, spent: [] })();
+  const filter = new MarkerFilter();
+  filter.complete();
+  stage(new UnspentOutputs(read, filter), { created: stored, spent: [] })();
   reads.length = 0;
-  const outputs = new UnspentOutputs(read);
+  const outputs = new UnspentOutputs(read, filter);
   return { outputs, reads, records, stage: (change: OutputChange) => stage(outputs, change) };
 }
 
@@ -105,17 +108,17 @@ describe("UnspentOutputs", () => {
     expect([...records]).toEqual([[toHex(key), payload]]);
   });
 
-  it("reads each of many absent markers once, and sees them when they are written", () => {
+  it("reads neither absent markers nor new ones, and sees them once they are written", () => {
     const { outputs, reads, stage } = world();
     const rows = Array.from({ length: 200 }, (_, i) => markerRow(i));
     const found = () => rows.flatMap(({ outPoint }) => outputs.utxo(outPoint) ?? []);
-    expect([found(), found()]).toEqual([[], []]);
+    expect(found()).toEqual([]);
     expect(() => stage({ spent: [markerRow(1)], created: [] })).toThrow(/is missing/);
     const complete = stage({ spent: [], created: rows });
     expect(found()).toEqual([]);
     complete();
     expect(found()).toEqual(rows);
-    expect(reads).toHaveLength(rows.length);
+    expect(reads).toEqual([]);
     stage({ spent: rows, created: [] })();
     expect(found()).toEqual([]);
   });

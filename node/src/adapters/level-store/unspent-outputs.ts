@@ -2,7 +2,7 @@
 // reads show the state before a staged change until `written` is called, whatever the database has.
 // An output that is created and spent within one commit is never written.
 //
-// Bounds: CACHED_COINS, CACHED_MARKER_ROWS and CACHED_BALANCES, 18.3 MiB together.
+// Bounds: CACHED_COINS, CACHED_MARKER_ROWS and CACHED_BALANCES, 15.4 MiB together.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { isMarkerRow, outPointKey } from "@timecoin/protocol/codec/out-point";
@@ -11,6 +11,7 @@ import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { CachedRows, type ReadPayload } from "./cached-rows.ts";
 import { ChangedCoins, ChangedRows } from "./changed-outputs.ts";
 import { BALANCE, type Balance, balanceIn, balanceKey, balanceRecord } from "./fixed-records.ts";
+import type { MarkerFilter } from "./marker-filter.ts";
 import type { OutputChange, SplitChange } from "./pending-change.ts";
 import { RecordCache } from "./record-cache.ts";
 import { RecordList } from "./record-list.ts";
@@ -18,9 +19,9 @@ import { corrupt, keyName } from "./records.ts";
 import type { Batch } from "./writes.ts";
 
 /** Several times the inputs of a full mempool. Change is often spent while it is still here. */
-const CACHED_COINS = { slots: 131_072, cachesAbsence: false };
-/** The marker of a payment is looked up at admission and again for its block, and is absent each time. */
-const CACHED_MARKER_ROWS = { slots: 65_536, cachesAbsence: true };
+const CACHED_COINS = 131_072;
+/** The rows of as many named markers as a block may delete. */
+const CACHED_MARKER_ROWS = 32_768;
 const CACHED_BALANCES = 16_384;
 
 const NO_BALANCE: Balance = { balance: 0n, count: 0 };
@@ -42,10 +43,10 @@ export class UnspentOutputs {
   /** The same by address, built at the first read that needs it. */
   #beforeByAddress: ReadonlyMap<string, Balance> | undefined;
 
-  constructor(read: ReadPayload) {
+  constructor(read: ReadPayload, filter: MarkerFilter) {
     this.#read = read;
     this.#coins = new CachedRows(read, CACHED_COINS);
-    this.#markers = new CachedRows(read, CACHED_MARKER_ROWS);
+    this.#markers = new CachedRows(read, CACHED_MARKER_ROWS, filter);
   }
 
   utxo(outPoint: OutPoint): Utxo | undefined {

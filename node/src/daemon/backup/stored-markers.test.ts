@@ -19,10 +19,11 @@ import { payOnce } from "@timecoin/protocol/test/ledger-fixtures";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, vi } from "vitest";
 import { memoryBucket } from "../../../test/memory-bucket.ts";
 import { close, utxosOf } from "../../../test/store-commits.ts";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
+import { MarkerFilter } from "../../adapters/level-store/marker-filter.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { openDatabase } from "../../adapters/level-store/reads.ts";
 import { markName } from "../../adapters/level-store/rebuild.ts";
@@ -195,6 +196,16 @@ it.each([
   const listed = summary && (await utxosOf(reopened, summary.address));
   expect([countMarkers(reopened), reopened.utxoCount(), listed]).toEqual([2, COINS, []]);
   await close(reopened);
+});
+
+it("refuses a paid id while it checks a large state in the background, and afterwards", async () => {
+  const directory = chainDirectory(await executed());
+  using completed = vi.spyOn(MarkerFilter.prototype, "complete");
+  const store = await openLevelStore({ directory, maxReadFirst: 0 });
+  const before = verdictsOf(store);
+  await expect.poll(() => completed.mock.calls.length, { timeout: 20_000 }).toBe(1);
+  expect([...before, ...verdictsOf(store)]).toEqual(Array(4).fill("TX_PAYMENT_ID_USED"));
+  await close(store);
 });
 
 it("notices at its start that it has lost all markers", async () => {
