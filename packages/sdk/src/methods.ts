@@ -274,7 +274,7 @@ type MemberProposal = MemberChange & {
   power: number;
   /** The validators that approve it */
   approvals: Approval[];
-  /** remove: the limit that delays it although a quorum approves */
+  /** remove: why it waits although a quorum approves */
   delayedBy?: string;
 };
 

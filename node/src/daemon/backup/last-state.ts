@@ -38,7 +38,7 @@ const MAX_ANCESTORS = 1_000;
 
 /**
  * Two lines of YAML: a comment that names the block, and the list. Bonds return to their owners.
- * Fees not yet paid out belong to nobody and are left out. A further comment warns of markers, which a list cannot hold.
+ * Fees not yet paid out belong to nobody and are left out. The comment warns of markers, which a list cannot hold.
  * @throws CodedError BACKUP_REFUSED, DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*.
  */
 export async function lastAllocations({ dataDir, genesisFile }: Source): Promise<string> {
@@ -51,8 +51,8 @@ export async function lastAllocations({ dataDir, genesisFile }: Source): Promise
     const warning =
       markers === 0
         ? ""
-        : `# warning: a chain with these allocations pays a repeated idempotency key again. It forgets the named payments (${markers}), which \`timed state create\` keeps\n`;
-    return `# ${describeChain(found)}\n${warning}${JSON.stringify(allocations)}`;
+        : `. Warning: a chain with these allocations pays a repeated idempotency key again. It forgets the named payments (${markers}), which \`timed state create\` keeps`;
+    return `# ${describeChain(found)}${warning}\n${JSON.stringify(allocations)}`;
   });
 }
 
