@@ -82,3 +82,15 @@ it("leads from the loss of all volumes to the restore of a backup", async () => 
     message: expect.stringContaining("restore all members from a backup"),
   });
 });
+
+it("advises no restore of all members while one PVC without a volume is left", async () => {
+  await loseVolumes(...MEMBERS);
+  for (const member of ["val-0", "val-1", "val-3"]) {
+    bench.remove("PersistentVolumeClaim", `demo-${member}-data`);
+    bench.remove("Pod", `demo-${member}-0`);
+  }
+  await tasks.turns(2);
+  const { message } = bench.condition("Accepted");
+  expect(message).toContain("delete that PVC and the pod of val-2");
+  expect(message).not.toContain("restore all members");
+});

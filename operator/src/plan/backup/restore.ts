@@ -302,10 +302,11 @@ function followed(facts: Facts, task: TaskRun): RestoreStep {
   return { ...step, task: task.name };
 }
 
-/** A new task would wait for the same lost volume. The running task continues once the user has deleted that PVC. */
+/** A new task would wait for the same lost volume. This task continues once the user has deleted that PVC. */
 function awaitingVolume(facts: Facts, task: TaskRun): RestoreStep | undefined {
   const lost = facts.members.find(hasLostVolume);
-  if (lost === undefined || stateOfRun(task).reason !== "Failed") return undefined;
+  if (lost === undefined || !["Failed", "Unsafe"].includes(stateOfRun(task).reason))
+    return undefined;
   return { ...failed(facts, lostVolumeDeletion(facts, lost)), task: task.name };
 }
 
@@ -377,6 +378,8 @@ function filling(input: RestoreInput, backup: StoredBackup): RestoreStep {
     } as const;
     return { ...restoring(facts, `creating task ${name}`), task: name, act };
   }
+  const ofVolume = awaitingVolume(facts, task);
+  if (ofVolume !== undefined) return ofVolume;
   if (isJoining) return approvingOnce(input, task);
   return stateOfRun(task).reason === "AwaitingApproval"
     ? approval(facts, task)

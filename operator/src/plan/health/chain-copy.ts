@@ -19,9 +19,10 @@ import { healthOf, reportedQuorate, validResponse } from "./health.ts";
 import { provenOf } from "./trusted-block.ts";
 
 export function mayHaveBlocks(facts: Facts, subject: MemberFacts): boolean {
-  const { claim, transfer } = subject;
+  const { claim, pod, transfer } = subject;
   if (transfer?.takenFrom !== undefined) return true;
-  if (claim === undefined || claim.isLost === true) return false;
+  // A pod that has mounted a volume before its loss still serves the blocks.
+  if (claim === undefined || (claim.isLost === true && pod?.running !== true)) return false;
   const response = validResponse(facts, subject, STALE_MS);
   return response === undefined ? claim.signsFor !== "" : response.height > 0;
 }

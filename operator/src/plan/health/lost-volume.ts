@@ -5,7 +5,7 @@ import { claimName } from "../../desired/names.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { isInTransfer } from "../storage/transfer.ts";
 import { healthOf, reportedQuorate, signersOf } from "./health.ts";
-import { restoreStep } from "./repairs.ts";
+import { claimDeletion, restoreStep } from "./repairs.ts";
 
 export const hasLostVolume = ({ claim }: MemberFacts): boolean => claim?.isLost === true;
 
@@ -15,13 +15,8 @@ export const lostVolumeOf = ({ network }: Facts, { member }: MemberFacts): strin
 const unlessVolumeReturns = (facts: Facts, subject: MemberFacts, step: NextStep): Advice =>
   advice(lostVolumeOf(facts, subject), nextStep(facts.network, "RestoreVolumes"), step);
 
-/** The user only deletes the PVC, and a task creates the next PVC. */
-export function lostVolumeDeletion(facts: Facts, subject: MemberFacts): Advice {
-  const { network } = facts;
-  const member = subject.member.name;
-  const object = claimName(network.name, member);
-  return unlessVolumeReturns(facts, subject, nextStep(network, "DeleteClaim", { member, object }));
-}
+export const lostVolumeDeletion = (facts: Facts, subject: MemberFacts): Advice =>
+  unlessVolumeReturns(facts, subject, claimDeletion(facts, subject));
 
 /**
  * While blocks are decided, the other members have all that an empty claim needs. During a move, the member's own data

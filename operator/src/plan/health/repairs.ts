@@ -2,6 +2,7 @@
 
 import { heightInBucket } from "../../api/backup-spec.ts";
 import { type Advice, advice, type NextStep, nextStep } from "../../api/next-steps.ts";
+import { claimName } from "../../desired/names.ts";
 import { retainBlocksOf, startFromOf } from "../../desired/storage/retention.ts";
 import { type Facts, hasCorruptStore, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { hasHadData } from "../keys/custody.ts";
@@ -108,9 +109,19 @@ export function noSnapshotAdvice(facts: Facts, subject: MemberFacts): Advice | u
   return source && advice(cause, snapshotStep(facts, source), restoreStep(facts, subject));
 }
 
+/** The user only deletes the PVC, and a task creates the next PVC. */
+export const claimDeletion = ({ network }: Facts, { member }: MemberFacts): NextStep =>
+  nextStep(network, "DeleteClaim", {
+    member: member.name,
+    object: claimName(network.name, member.name),
+  });
+
 /** spec.restore comes before a Restore task, because it also checks the manifest and has a next step for each fault. */
 function stepsWithoutCopy(facts: Facts): readonly NextStep[] {
   const { network } = facts;
+  // Both fill the PVC of every member.
+  const lost = facts.members.find(({ claim }) => claim?.isLost === true);
+  if (lost !== undefined) return [claimDeletion(facts, lost)];
   const { backup, restore } = network.spec;
   const canRequest = backup !== undefined && restore === undefined && !hasHadData(facts);
   return [

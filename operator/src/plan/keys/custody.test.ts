@@ -96,6 +96,19 @@ describe("what is lost", () => {
     expect(nextSteps?.map(({ action }) => action)).toEqual(actions);
   });
 
+  it.each([
+    ["no pod", "DeleteClaim", { pod: undefined, response: undefined }],
+    ["a pod that still serves its blocks", "RestoreMember", {}],
+  ])("if the only claim left has lost its volume and has %s, the step is %s", (_, action, more) => {
+    const facts = withMembers(healthyFacts({ status: { chain: {} } }), (member, index) =>
+      index < 3
+        ? { ...member, claim: undefined, pod: undefined, response: undefined }
+        : { ...member, ...more, claim: member.claim && { ...member.claim, isLost: true } },
+    );
+    const { nextSteps } = assessed(facts).conditions.Accepted;
+    expect(nextSteps?.map((step) => step.action)).toEqual(["RestoreVolumes", action]);
+  });
+
   it("a network that has never had data is advised to request a restore from its bucket", () => {
     const facts = withMembers(healthyFacts({ spec: { backup: HOURLY } }), (member) => ({
       ...member,

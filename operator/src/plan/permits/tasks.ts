@@ -187,7 +187,7 @@ export function whyNotStop(
   const { changesKey, replacesChain, onlyReads, movesData } = traitsOf(spec);
   if (changesKey && fault !== undefined) return fault;
   const { isEmpty = false, keepsOldChain = false } = status.plan ?? {};
-  const losesData = replacesChain && mayHaveBlocks(facts, subject) && !isEmpty && !keepsOldChain;
+  const losesData = replacesChain && needsOtherCopy(facts, subject) && !isEmpty && !keepsOldChain;
   if (losesData && mayBeLastCopy(facts, subject))
     return `${member.name} may have the last copy of the old blocks now. It waits until an archive has them`;
   if (losesData && quorate.status !== "True")
@@ -211,7 +211,7 @@ export function whyNotStop(
 }
 
 /** A party cannot show that its partners have the blocks. So its claim is given up only if the volume is gone. */
-export const mayHaveBlocks = (facts: Facts, { claim }: MemberFacts): boolean =>
+export const needsOtherCopy = (facts: Facts, { claim }: MemberFacts): boolean =>
   claim !== undefined && !(takesTurns(facts) && claim.isLost === true);
 
 /** A chain that ends needs no quorum. But a pod with the last copy of a claim or key may be what saves the chain. */

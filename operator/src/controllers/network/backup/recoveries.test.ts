@@ -95,3 +95,9 @@ it("removes a lost key although the vote needs a signer that waits for its rollo
   expect(failure ?? outcome).toBe("Ready");
   expect(steps.join()).toContain("AskForRemoval");
 });
+
+it("has a full node's lost volume deleted before all members are restored", async () => {
+  const { failure, outcome, steps } = await runRecovery(11_127);
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toContain("DeleteClaim archive-0 demo-archive-0-data,RestoreBackup");
+});

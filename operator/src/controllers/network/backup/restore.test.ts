@@ -93,6 +93,26 @@ it("brings back a network that has grown, and never deletes the backups that it 
   expect([bucket.stored.length, bucket.stored[0]]).toEqual([3, origin]);
 });
 
+it("asks to delete a PVC without a volume if that keeps its task from starting", async () => {
+  const { bench } = world;
+  const claim = "demo-val-0-data";
+  await backUp();
+  await applyInNewCluster(request());
+  const hasClaim = () => bench.object("PersistentVolumeClaim", claim) !== undefined;
+  await world.until(hasClaim);
+  bench.cluster.schedule = (pod) => {
+    const phase = bench.object("PersistentVolumeClaim", claim)?.status?.["phase"];
+    return pod === "demo-val-0-0" && (phase === "Lost" || !hasClaim()) ? "" : pod;
+  };
+  bench.change("PersistentVolumeClaim", claim, (pvc) => ({ ...pvc, status: { phase: "Lost" } }));
+  for (const task of bench.names("TimeCoinTask")) bench.remove("TimeCoinTask", task);
+  // The bench has no garbage collector for the task's pods.
+  for (const pod of bench.names("Pod")) bench.remove("Pod", pod);
+  await world.until(() => world.nextActions().includes("DeleteClaim"));
+  bench.remove("PersistentVolumeClaim", claim);
+  await world.until(isRestored);
+});
+
 it("fills the claims without any key, and continues the chain and its backups once a quorum of keys is back", async () => {
   const { bench, bucket } = world;
   await backUp();

@@ -9,14 +9,17 @@ import {
   type Facts,
   isValidator,
   isVoter,
+  listNames,
   type MemberFacts,
   STALE_MS,
 } from "../../../plan/facts.ts";
+import { mayHaveBlocks } from "../../../plan/health/chain-copy.ts";
 import { DISK_GUIDE, hasFullDisk } from "../../../plan/health/failing.ts";
 import { healthOf, quorateState, validResponse } from "../../../plan/health/health.ts";
+import { hasLostVolume, lostVolumeDeletion } from "../../../plan/health/lost-volume.ts";
 import { toleratedFaults } from "../../../plan/health/quorum.ts";
 import { trustedBlocksOf } from "../../../plan/health/trusted-block.ts";
-import { isReportedHalted, mayHaveBlocks } from "../../../plan/permits/tasks.ts";
+import { isReportedHalted, needsOtherCopy } from "../../../plan/permits/tasks.ts";
 import { guardsOldBlocks, keepsAllBlocks } from "../../../plan/storage/copies.ts";
 import type { Proposal, ProposedPlan } from "../action.ts";
 import { backupFault, type ClaimFindings } from "../backup-claim.ts";
@@ -50,7 +53,7 @@ export function restoreOf(input: MemberInput<RestoreFindings>): Proposal {
   // Enough that at least one of them is honest.
   const needed = toleratedFaults(health.total) + 1;
   const deletesClaim = spec.newClaim === true ? claim?.uid : undefined;
-  const deletesBlocks = deletesClaim !== undefined && mayHaveBlocks(facts, subject);
+  const deletesBlocks = deletesClaim !== undefined && needsOtherCopy(facts, subject);
   if (deletesBlocks && copies < needed)
     return unsafe(
       `the claim of ${name} may hold the only copy of a block: ${counted(needed, "other member")} must be ready and have all blocks, and ${counted(copies, "does", "do")}. A Restore without newClaim sets the old chain aside instead`,
@@ -156,14 +159,13 @@ function describeChoice({ backupId, untilHeight }: TaskSpec): string {
 
 /** Members cannot sync from a pruned backup, and a halted chain makes no snapshot. So each gets the backup itself. */
 export function restoreOfAll(facts: Facts, spec: TaskSpec): Proposal {
-  const hasData = (each: MemberFacts) =>
-    each.transfer !== undefined ||
-    ((each.claim?.signsFor ?? "") !== "" && validResponse(facts, each, STALE_MS)?.height !== 0);
-  const holders = facts.members.filter(hasData).map(({ member }) => member.name);
+  const holders = listNames(facts.members.filter((each) => mayHaveBlocks(facts, each)));
   if (holders.length > 0)
     return unsafe(
       `${named(holders, "has", "have")} data. Without a member, a Restore is only for a network that has no blocks. Restore one member at a time`,
     );
+  const lost = facts.members.find(hasLostVolume);
+  if (lost !== undefined) return unsafe(lostVolumeDeletion(facts, lost).message);
   const members = facts.members.map(({ member }) => member.name);
   return {
     members,
