@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { HOURLY } from "../../../test/backup-bench.ts";
 import { assessed, genesisOf, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
-import { type Facts, isFirstClaim, type MemberFacts } from "../facts.ts";
+import { type Facts, isFirstClaim, listNames, type MemberFacts } from "../facts.ts";
+import { claimsToApply, lostMembers } from "./custody.ts";
 
 /** A network that has just been applied: nothing is there but its object. */
 function newFacts(): Facts {
@@ -83,6 +84,18 @@ describe("what is lost", () => {
     expect(decision.genesis.kind).toBe("Keep");
     expect(decision.conditions.Accepted).toMatchObject({ status: "False", reason: "StateLost" });
   });
+
+  it.each(["Unknown", "New", "Registered", "Voting", "Leaving", "Left", "Ejected"] as const)(
+    "the missing claim of a validator in state %s is either created or reported",
+    (chainState) => {
+      const facts = without(healthyFacts(), "val-2", { claim: undefined, chainState });
+      const hasVote = ["Unknown", "Voting", "Leaving"].includes(chainState);
+      const found = [claimsToApply(facts), lostMembers(facts)].map((each) =>
+        listNames(each).includes("val-2"),
+      );
+      expect(found).toEqual([!hasVote, hasVote]);
+    },
+  );
 
   it.each([
     [1, ["RestoreVolumes", "RestoreMember"]],

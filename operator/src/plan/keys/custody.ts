@@ -2,8 +2,8 @@
  * Custody of keys, claims and the genesis (docs/design/custody.md).
  *
  * 1. Keys are created only while no genesis names them. (Validators that join later get theirs in roster-steps.ts.)
- * 2. Every validator's claim is created before the genesis. So once there is a genesis, a missing claim is a lost one
- * and is never replaced by an empty one.
+ * 2. Every validator's claim is created before the genesis. So once there is a genesis, a missing claim is a lost one,
+ * and is never replaced by an empty one while its validator has a vote.
  * 3. A genesis is replaced only if the network was applied again and finds no validator claim and no chain data. Then
  * nobody holds a vote of the old chain, and a fresh nonce makes the old votes worthless in the new one.
  * 4. Beside any trace of an earlier chain, a new one begins only on request, or for a Devnet without a backup.
@@ -100,14 +100,11 @@ export function claimsToApply(facts: Facts): readonly MemberFacts[] {
   const mayCreate = genesis.state === "Missing" && !hasLostGenesis(facts);
   return facts.members.filter((member) => {
     if (member.claim?.deleting === true || isInTransfer(member)) return false;
-    if (member.claim !== undefined || !isValidator(member) || mayCreate) return true;
-    return isJoining(member) || isOnlyReplacement(facts, member);
+    // A member without a vote needs no sign state, whether it has yet to join or has left.
+    if (member.claim !== undefined || !isVoter(member) || mayCreate) return true;
+    return isOnlyReplacement(facts, member);
   });
 }
-
-/** Its key has never had a vote, so an empty claim is the right one. */
-const isJoining = ({ chainState }: MemberFacts) =>
-  chainState === "New" || chainState === "Registered";
 
 /**
  * Whether this validator was added after a party had lost all its keys. No member can report that its key is new. An

@@ -101,3 +101,8 @@ it("has a full node's lost volume deleted before all members are restored", asyn
   expect(failure ?? outcome).toBe("Ready");
   expect(steps.join()).toContain("DeleteClaim archive-0 demo-archive-0-data,RestoreBackup");
 });
+
+it("replaces a party's lost key although the validator that has left loses its PVC", async () => {
+  const { failure, outcome } = await runRecovery(11_361);
+  expect(failure ?? outcome).toBe("Ready");
+});
