@@ -37,6 +37,8 @@ export interface Roster {
   /** The lowest number above all that were ever used. */
   readonly nextNumber: number;
   readonly validators: readonly GenesisValidatorFacts[];
+  /** The entries of those that have left, the latest first, because a restore can undo an exit. */
+  readonly former?: readonly GenesisValidatorFacts[] | undefined;
 }
 
 /** The genesis as its ConfigMap holds it. */

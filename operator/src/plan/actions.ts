@@ -5,6 +5,7 @@
 
 import type { NetworkSpec } from "../api/network-spec.ts";
 import type { VoteStatus } from "../api/votes-spec.ts";
+import type { GenesisValidatorFacts } from "../desired/context.ts";
 import type { StateJob } from "../desired/copy/state-pod.ts";
 import type { ValidatorBudgetInput } from "../desired/drain/budgets.ts";
 import type { BackupTasks, RestoreWork, ShippingJob } from "./backup/actions.ts";
@@ -59,6 +60,8 @@ export interface Actions {
   /** Revoke the approval of a removal that would halt the chain. */
   readonly revokeUnsafeVote?: VoteStep | undefined;
   readonly scale: ScaleStep | undefined;
+  /** Return these entries to the roster, because a restore has undone their exits. */
+  readonly recallValidators?: { readonly entries: readonly GenesisValidatorFacts[] } | undefined;
   /** Create the faucet's key if it has none, and apply its objects. */
   readonly keepFaucet?: boolean;
   readonly refillFaucet?: RefillStep | undefined;

@@ -63,6 +63,7 @@ const CHAIN_ACTIONS = [
   "signers",
   "statePod",
   "scale",
+  "recallValidators",
   "approveRules",
   "voteOnMember",
   "revokeUnsafeVote",

@@ -14,7 +14,7 @@ import { proposeFaucet } from "./faucet/propose.ts";
 import { reportHealth } from "./health/propose.ts";
 import { proposeCustody } from "./keys/propose.ts";
 import { proposeLifecycle } from "./lifecycle/propose.ts";
-import { proposeScaling } from "./membership/propose.ts";
+import { proposeRecall, proposeScaling } from "./membership/propose.ts";
 import { reportProgress } from "./pace.ts";
 import { proposeExperiment, proposeRollout, proposeTask } from "./permits/propose.ts";
 import { proposeRules } from "./rules/propose.ts";
@@ -38,6 +38,7 @@ export const FEATURES: readonly Feature[] = [
   proposeFaucet,
   proposeLifecycle,
   proposeObjects,
+  proposeRecall,
   proposeRestore,
   proposeRollout,
   proposeRoute,

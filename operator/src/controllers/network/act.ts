@@ -30,6 +30,7 @@ import { keepReservations } from "./keys/reserve.ts";
 import { followRotations } from "./keys/rotated-keys.ts";
 import { expire, losesNothing } from "./lifecycle/expire.ts";
 import { keepGroupObjects } from "./membership/group-objects.ts";
+import { recallValidators } from "./membership/roster-steps.ts";
 import { takeScaleStep } from "./membership/scale.ts";
 import { keepPeers } from "./peers/peers.ts";
 import { evictAsDecided } from "./permits/evict.ts";
@@ -156,6 +157,9 @@ async function prepareMembers(
   const perform = createPerformer(options, view, work);
   await perform("keepObjects", "record a rotated key", () =>
     followRotations(options, view, object),
+  );
+  await perform("recallValidators", "recall former validators", () =>
+    recallValidators(options, view, work),
   );
   await perform("keepObjects", "reserve keys", () => keepReservations(options, view));
   const hasToken = await perform("keepObjects", "create the admin token", () =>

@@ -28,7 +28,8 @@ export const formatSavedMembers = (
 ): string =>
   JSON.stringify({
     type: TYPE,
-    roster,
+    // No restore of this backup undoes an earlier exit.
+    roster: { ...roster, former: undefined },
     firstMembers: firstMembers && firstRoster(firstMembers),
     image: network && { type: IMAGE_TYPE, name: imageOf(network, "backup") },
   });

@@ -6,20 +6,22 @@ import { z } from "zod";
 import type { GenesisValidatorFacts, Roster } from "../context.ts";
 import { type Member, namedGroupOf, validatorNamed } from "../names.ts";
 
+/** About 15 KB of the 256 KB that an object's annotations may have. */
+export const MAX_FORMER = 100;
+
+const EntrySchema = z.object({
+  name: z.string().regex(/^[a-z][a-z0-9]*-\d{1,6}$/),
+  publicKey: z.string().regex(/^[0-9a-f]{64}$/),
+  nodeID: z.string().regex(/^[0-9a-f]{40}$/),
+  keyNumber: z.int().min(2).optional(),
+  group: z.string().max(12).optional(),
+  isGuest: z.literal(true).optional(),
+});
+
 const RosterSchema = z.object({
   nextNumber: z.int().min(0),
-  validators: z
-    .array(
-      z.object({
-        name: z.string().regex(/^[a-z][a-z0-9]*-\d{1,6}$/),
-        publicKey: z.string().regex(/^[0-9a-f]{64}$/),
-        nodeID: z.string().regex(/^[0-9a-f]{40}$/),
-        keyNumber: z.int().min(2).optional(),
-        group: z.string().max(12).optional(),
-        isGuest: z.literal(true).optional(),
-      }),
-    )
-    .min(1),
+  validators: z.array(EntrySchema).min(1),
+  former: z.array(EntrySchema).optional(),
 });
 
 /** The roster before any validator has joined or left. */
@@ -53,6 +55,7 @@ export function withGroups(roster: Roster, members: readonly Member[]): Roster |
 
 /** Adds a validator, and reserves its number permanently. */
 export const withJoined = (roster: Roster, validator: GenesisValidatorFacts): Roster => ({
+  ...roster,
   nextNumber: Math.max(roster.nextNumber, validatorNamed(validator.name).index + 1),
   validators: [...roster.validators, validator],
 });
@@ -63,7 +66,21 @@ export const withKey = (roster: Roster, validator: GenesisValidatorFacts): Roste
   validators: roster.validators.map((each) => (each.name === validator.name ? validator : each)),
 });
 
-export const withoutMember = ({ nextNumber, validators }: Roster, name: string): Roster => ({
-  nextNumber,
-  validators: validators.filter((validator) => validator.name !== name),
-});
+export function withoutMember(roster: Roster, name: string): Roster {
+  const { nextNumber, validators, former = [] } = roster;
+  return {
+    nextNumber,
+    validators: validators.filter((each) => each.name !== name),
+    former: [...validators.filter((each) => each.name === name), ...former].slice(0, MAX_FORMER),
+  };
+}
+
+/** Makes former validators members again, in the order of their numbers. */
+export function withRecalled(roster: Roster, recalled: readonly GenesisValidatorFacts[]): Roster {
+  const numberOf = ({ name }: GenesisValidatorFacts) => validatorNamed(name).index;
+  return {
+    ...roster,
+    validators: [...roster.validators, ...recalled].toSorted((a, b) => numberOf(a) - numberOf(b)),
+    former: roster.former?.filter(({ name }) => recalled.every((each) => each.name !== name)),
+  };
+}

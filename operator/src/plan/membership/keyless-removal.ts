@@ -18,6 +18,7 @@ import { hasLostKey, isKeyLost, isVoid, lacksKey } from "../keys/lost-keys.ts";
 import { newestOf } from "../rules/chain-rules.ts";
 import { stepToSetRules } from "../rules/parameters.ts";
 import { isInVault } from "../signers/signer-state.ts";
+import { findFormerVoters } from "./undone-exits.ts";
 
 /** A validator that is to leave without a signature of its own. */
 export interface Leaver {
@@ -124,8 +125,8 @@ export const ownRemovals = (facts: Facts): readonly string[] =>
     : [];
 
 /**
- * A silent validator that has the owner of a member, and is neither a member, a founder nor a partner's. A restore on a
- * shared chain leaves one behind if it joined after the backup.
+ * A silent validator that a restore has left behind. Either it is a former member whose exit was undone. Or it joined a
+ * shared chain after the backup: then it has the owner of a member, and is neither a founder nor a partner's.
  */
 function orphanedVoter(facts: Facts): ChainValidator | undefined {
   const { chain, genesis } = facts;
@@ -136,11 +137,13 @@ function orphanedVoter(facts: Facts): ChainValidator | undefined {
     ...(genesis.state === "Present" ? genesis.genesis.validators : []),
     ...partiesOf(facts).flatMap((party) => (party.kind === "Partner" ? party.validators : [])),
   ].map(({ publicKey }) => publicKey);
+  const former = findFormerVoters(facts).map(({ nodeID }) => nodeID);
   return validators
     .filter(({ member, isSigning }) => member === undefined && !isSigning)
     .find(
-      ({ owner, publicKey }) =>
-        owner !== "" && owners.includes(owner) && !known.includes(publicKey),
+      ({ nodeId, owner, publicKey }) =>
+        former.includes(nodeId) ||
+        (owner !== "" && owners.includes(owner) && !known.includes(publicKey)),
     );
 }
 

@@ -106,3 +106,9 @@ it("replaces a party's lost key although the validator that has left loses its P
   const { failure, outcome } = await runRecovery(11_361);
   expect(failure ?? outcome).toBe("Ready");
 });
+
+it("restores a validator whose exit the backup lacks, and lets it leave again", async () => {
+  const { failure, outcome, steps } = await runRecovery(11_500);
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toMatch(/RestoreBackup,RestoreMember val-4 .*RecoverQuorum$/);
+});

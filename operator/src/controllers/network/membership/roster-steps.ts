@@ -1,13 +1,19 @@
 /**
- * The two steps that change the roster (docs/design/rollouts.md#scaling). A newcomer's key is created before its entry,
+ * The steps that change the roster (docs/design/rollouts.md#scaling). A newcomer's key is created before its entry,
  * so after a crash in between the next reconcile finds that key and continues. A validator that has left loses its
  * entry last, once nothing of it runs.
  */
 
 import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";
+import { named } from "../../../api/wording.ts";
 import type { GenesisFacts, Roster } from "../../../desired/context.ts";
 import { ROSTER_ANNOTATION } from "../../../desired/labels.ts";
-import { formatRoster, withJoined, withoutMember } from "../../../desired/membership/roster.ts";
+import {
+  formatRoster,
+  withJoined,
+  withoutMember,
+  withRecalled,
+} from "../../../desired/membership/roster.ts";
 import {
   claimName,
   genesisName,
@@ -23,6 +29,7 @@ import { isConflict } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { ScaleStep } from "../../../plan/actions.ts";
+import type { Decision } from "../../../plan/decision.ts";
 import { importsKeys } from "../../../plan/keys/imported.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { deleteClaim, unlessGone, wouldLoseClaim } from "../../shared/guards.ts";
@@ -92,6 +99,25 @@ export async function removeValidator(
   }
   const isWritten = await writeRoster(options, view, withoutMember(genesis.roster, name));
   return isWritten ? "Removed" : "Stopping";
+}
+
+export async function recallValidators(
+  options: ReconcileOptions,
+  view: NetworkView,
+  { decision, object }: { readonly decision: Decision; readonly object: NetworkObject },
+): Promise<void> {
+  const { genesis } = view.facts;
+  const { entries } = decision.recallValidators ?? {};
+  if (entries === undefined || genesis.state !== "Present") return;
+  if (!(await writeRoster(options, view, withRecalled(genesis.genesis.roster, entries)))) return;
+  const names = entries.map(({ name }) => name);
+  options.events.record({
+    regarding: object,
+    type: "Warning",
+    reason: "ExitUndone",
+    action: "Restore",
+    note: `${named(names, "is a member", "are members")} again, because the restored chain is older than the exit`,
+  });
 }
 
 /**

@@ -8,6 +8,8 @@ import { saveFirstKeys } from "../../../../test/saved-keys.ts";
 import { TaskBench } from "../../../../test/task-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import type { NetworkStatus } from "../../../api/network-status.ts";
+import { ROSTER_ANNOTATION } from "../../../desired/labels.ts";
+import { formatRoster, parseRoster } from "../../../desired/membership/roster.ts";
 
 let bench: OperatorBench;
 
@@ -235,7 +237,13 @@ it("a genesis that is restored from its file alone gets its roster back", async 
   const data = { "genesis.json": before?.data?.["genesis.json"] ?? "" };
   await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
   await bench.converge();
-  expect(genesis()?.metadata.annotations).toEqual(before?.metadata.annotations);
+  // The roster is rebuilt from the members' objects, so it lacks the entries of those that have left.
+  const annotations = before?.metadata.annotations;
+  const roster = parseRoster(annotations?.[ROSTER_ANNOTATION]) ?? expect.unreachable();
+  expect(genesis()?.metadata.annotations).toEqual({
+    ...annotations,
+    [ROSTER_ANNOTATION]: formatRoster({ ...roster, former: undefined }),
+  });
   expect(podUids()).toEqual(pods);
   expect(bench.condition("Ready").status).toBe("True");
 });
