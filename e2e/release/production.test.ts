@@ -51,9 +51,10 @@ interface Size {
   readonly archives: number;
 }
 
+/** With fewer workers than validators, the spread constraint can part each signer from its node. No drain is safe then. */
 const SIZE: Size =
   SCALE < 1
-    ? { workers: 3, validators: 4, archives: 1 }
+    ? { workers: 4, validators: 4, archives: 1 }
     : { workers: 7, validators: 7, archives: 2 };
 
 const underPayments = <T>(
