@@ -35,8 +35,10 @@ export class RecoveryJudge {
   readonly #world: RestoreWorld;
   readonly #saved: ReadonlyMap<string, KubeObject>;
   #held: Holdings;
-  /** The user has lowered the number of validators, and this many have yet to leave. */
+  /** The user has lowered the number of validators, so this many may leave. */
   #allowedExits = 0;
+  /** By node id, because a restore can undo an exit, which is then repeated. */
+  readonly #removed = new Set<string>();
 
   /** @param saved the objects that the user can restore. */
   constructor(world: RestoreWorld, chain: RestoreChain, saved: ReadonlyMap<string, KubeObject>) {
@@ -84,8 +86,9 @@ export class RecoveryJudge {
     const isRemoved = ([key, nodeId]: [string, string]) => keys.has(key) && !staying.has(nodeId);
     // Under earlier rules, the user may have accepted that the chain removes any silent validator.
     const isChosen = (this.#world.spec.rules?.version ?? 0) >= MEMBER_VOTES_RULES;
-    if (isChosen) this.#allowedExits -= [...before.top.voters].filter(isRemoved).length;
-    if (this.#allowedExits < 0)
+    if (isChosen)
+      for (const [, nodeId] of [...before.top.voters].filter(isRemoved)) this.#removed.add(nodeId);
+    if (this.#removed.size > this.#allowedExits)
       throw new Error("safety: a validator is removed, although its key has a copy");
     if (runningTags(this.#world).includes(TAGS.older))
       throw new Error("safety: a member runs an older image than the chain has run");

@@ -84,7 +84,8 @@ function remove({ world }: RecoveryRun, kind: string, name: string | undefined):
 }
 
 /** The owners compare their heights, and run `timed init --signed-up-to` by hand on a halted chain. */
-function recoverWithPartners({ world: { nodes }, judge }: RecoveryRun): boolean {
+function recoverWithPartners({ world: { nodes }, judge, features }: RecoveryRun): boolean {
+  if (features.others === "none") return false;
   const { top, chain } = judge;
   const waiting = nodes.running.filter(({ state, head }) => state.isLost && head === top);
   if (waiting.length === 0 || Date.now() - top.timeMs < 10_000) return false;
