@@ -135,6 +135,7 @@ function transactionCalls({ payer, shop, final, pending, unsent, finalHeight }: 
     ["waitfortransaction", [final.txid], `wait-for-transaction ${final.txid}`, { status: "final" }],
     ["gettransactionfinality", [final.txid], `get-transaction-finality ${final.txid}`, { finalized: true, height: finalHeight }],
     ["gettransactionfinality", [pending.txid], undefined, { finalized: false, in_mempool: true }],
+    ["getpayment", [payer, null, "rent"], `get-payment ${payer} rent`, { status: "unknown", payer }],
     ["waittransactionfinality", [final.txid, 300], `wait-transaction-finality ${final.txid}`, { finalized: true }],
     ["sendrawtransaction", [final.hex], `send-raw-transaction ${final.hex}`, final.txid],
     ["sendrawtransaction", [final.hex, 0], undefined, final.txid],
@@ -334,7 +335,12 @@ it("refuses an invalid value for each argument of each command", async () => {
   );
   for (const words of lines.map((line) => line.split(" "))) {
     for (let index = words.length === 1 ? 1 : 2; index <= words.length; index++) {
-      const args = words.toSpliced(Math.max(1, index - 1), 1, "?");
+      // Almost any text is an idempotency key.
+      const args = words.toSpliced(
+        Math.max(1, index - 1),
+        1,
+        words[index - 1] === "rent" ? " " : "?",
+      );
       const { code, action } = (await cliError(args)) as {
         code: keyof typeof ERRORS;
         action: string;

@@ -626,13 +626,13 @@ describe("send", () => {
 });
 
 describe("status", () => {
-  it("prints the state in two lines, and ejected validators in a third", async () => {
+  it("prints the state in two lines, then ejected validators and a vote that is due", async () => {
     node.commit([]);
     const { out } = await run("status");
     const [chain, power, ...rest] = out.split("\n");
     expect(chain).toMatch(/ at block 1; round 0 of height 2: propose$/);
     expect(power).toBe("validators 1, power 1: quorum 1, tolerates 0");
-    expect(rest).toEqual([""]);
+    expect(rest).toEqual([expect.stringMatching(/^rules version 1: .* --rules-version 4/), ""]);
     const { validators } = node.api.consensus();
     const [validator] = validators;
     if (validator === undefined) throw new Error("there is one");

@@ -404,6 +404,7 @@ describe("methods", () => {
     expect(await result("validateaddress", [RICH_ADDRESS])).toEqual({
       isvalid: true,
       address: RICH_ADDRESS,
+      plainAddress: RICH_ADDRESS,
       keyHash: toHex(keyHashOf(RICH.publicKey)),
     });
     expect(await result("validateaddress", [addressOf(RICH.publicKey, "mainnet")])).toMatchObject({

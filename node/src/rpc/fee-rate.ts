@@ -10,8 +10,8 @@ import type { Satoshi, Transaction, TxOutput } from "@timecoin/protocol/types/ch
 import { fail } from "@timecoin/protocol/types/errors";
 import { SMALL_FEE, usualFeeLimit } from "@timecoin/sdk/draft/build-transfer";
 import { amountParam, satoshiIn } from "./amount-param.ts";
-import { feeOf, pendingInputValues } from "./input-values.ts";
 import { currentParams, type NodeApi } from "./node-api.ts";
+import { findFee, unspentCoins } from "./spent-coins.ts";
 
 /** An urgent payment outbids others, so it may pay a multiple of the lowest fee. */
 const URGENT_FACTOR = 100n;
@@ -38,7 +38,7 @@ function defaultLimit(api: NodeApi, { body, witnesses }: Transaction, fee: Satos
 }
 
 /**
- * Undefined if the fee is within the limit. So it is if an input is unknown, which the mempool then reports.
+ * Undefined if the fee is within the limit. So it is if an input of version 1 is unknown, which the mempool then reports.
  * @throws CodedError AMOUNT_INVALID
  */
 export function feeRateFault(
@@ -48,7 +48,7 @@ export function feeRateFault(
 ) {
   const rate = maxfeerate === undefined ? undefined : satoshiIn(maxfeerate, "maxfeerate");
   if (rate === 0n) return undefined;
-  const fee = feeOf(api, transaction, pendingInputValues(api, transaction));
+  const fee = findFee(api, transaction, unspentCoins(api));
   if (fee === undefined || (rate === undefined && fee <= SMALL_FEE)) return undefined;
   const limit =
     rate === undefined

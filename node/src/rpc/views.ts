@@ -7,13 +7,15 @@ import { blockSizeBytes, transactionSizeBytes } from "@timecoin/protocol/codec/c
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address";
 import { blockHashOf, idsOf } from "@timecoin/protocol/crypto/ids";
-import { keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { isNamed } from "@timecoin/protocol/crypto/payment-id";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import { ejectedFrom } from "@timecoin/protocol/ledger/validator-state";
 import type {
   CertifiedBlock,
   OutPoint,
+  PaymentTerms,
   Satoshi,
   Transaction,
   TxOutput,
@@ -32,6 +34,7 @@ import * as z from "zod";
 import { ID_SLICE, mapInSlices } from "./call-scheduler.ts";
 import { amountFields, hash, height } from "./method.ts";
 import type { NodeApi } from "./node-api.ts";
+import { type FindCoin, listSenders, spentCoins } from "./spent-coins.ts";
 import { storedBlock } from "./stored-block.ts";
 
 export const amounts = (satoshi: Satoshi): { amount: string; satoshi: string } => ({
@@ -61,12 +64,39 @@ const OutputView = z.strictObject({
   n: z.int().describe("Index of the output"),
   address: z.string().describe("The receiver"),
   ...amountFields,
+  reference: z
+    .string()
+    .optional()
+    .describe("32 hex digits: the reference in the address that was paid"),
+});
+
+const TermsView = z.strictObject({
+  payer: z
+    .string()
+    .describe("The address that the payment id belongs to. It need not own an input"),
+  paymentId: z.string().describe("32 hex digits"),
+  expiresAtMs: z.int().describe("No block with a later time may hold the transaction"),
+  fee: z.strictObject(amountFields).describe("The fee that it states"),
+  orderHash: z.string().optional().describe("16 hex digits; absent if the payment is unnamed"),
+});
+
+const termsView = (api: NodeApi, terms: PaymentTerms): z.input<typeof TermsView> => ({
+  payer: addressText(api, terms.payer),
+  paymentId: toHex(terms.paymentId),
+  expiresAtMs: terms.expiresAtMs,
+  fee: amounts(terms.fee),
+  ...(isNamed(terms) && { orderHash: toHex(terms.orderHash) }),
 });
 
 export const InputView = z.strictObject({
   txid: hash("Transaction whose output is spent"),
   vout: z.int().describe("Index of that output"),
-  address: z.string().optional().describe("The sender; absent if the input is not signed"),
+  address: z
+    .string()
+    .optional()
+    .describe(
+      "The sender, who owns that output. Version 1: absent if the input is not signed. Version 2: absent if the signatures leave the owner open, and the node does not find the output",
+    ),
 });
 
 const RequestView = z.strictObject({
@@ -126,23 +156,31 @@ export const TransactionView = z.strictObject({
   size: z.int().describe("Bytes"),
   vin: z.array(InputView).describe("The inputs"),
   vout: z.array(OutputView).describe("The outputs"),
+  terms: TermsView.optional().describe("Which payment it makes; absent in version 1"),
   request: RequestView.optional().describe("A vote or a validator request; absent for a payment"),
 });
 
+/** @param isValid false unless the transaction is final or pending. */
 export function transactionView(
   api: NodeApi,
   transaction: Transaction,
+  findCoin: FindCoin,
+  isValid = true,
 ): z.input<typeof TransactionView> {
-  const { body, witnesses } = transaction;
+  const { body } = transaction;
+  const senders = listSenders(transaction, findCoin, isValid);
+  const references = new Map(
+    body.terms?.references.map((one) => [one.index, toHex(one.reference)]),
+  );
   const input = ({ txid, index }: OutPoint, n: number) => {
-    const key = witnesses[n]?.publicKey;
-    const sender = key && { address: addressText(api, keyHashOf(key)) };
+    const sender = senders[n] && { address: addressText(api, senders[n]) };
     return { txid: toHex(txid), vout: index, ...sender };
   };
   const output = ({ value, address }: TxOutput, n: number) => ({
     n,
     address: addressText(api, address),
     ...amounts(value),
+    ...(references.has(n) && { reference: references.get(n) }),
   });
   const request = body.payload.length === 0 ? undefined : requestIn(body.payload);
   return {
@@ -151,6 +189,7 @@ export function transactionView(
     size: transactionSizeBytes(transaction),
     vin: body.inputs.map(input),
     vout: body.outputs.map(output),
+    ...(body.terms && { terms: termsView(api, body.terms) }),
     ...(request?.ok === true && { request: requestView(api, request.value) }),
   };
 }
@@ -239,11 +278,14 @@ export async function blockView(
   isWhole: boolean,
 ): Promise<z.input<typeof BlockView>> {
   const { transactions } = certified.block;
+  const findCoin = spentCoins(api);
   return {
     ...headerView(api, certified),
     size: blockSizeBytes(certified.block),
     tx: isWhole
-      ? await mapInSlices(transactions, (transaction) => transactionView(api, transaction))
+      ? await mapInSlices(transactions, (transaction) =>
+          transactionView(api, transaction, findCoin),
+        )
       : await mapInSlices(transactions, (transaction) => idsOf(transaction).txidHex, ID_SLICE),
   };
 }

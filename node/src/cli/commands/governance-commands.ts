@@ -265,6 +265,7 @@ function statusText(rules: Rules): string {
       ),
     ]),
     ...(proposals.length === 0 ? ["no open proposal"] : []),
+    ...(rules.advice === undefined ? [] : [rules.advice]),
   ];
   const memberVotes = rules.memberProposals?.length ?? 0;
   if (memberVotes > 0)

@@ -163,6 +163,12 @@ const QUERIES: readonly QueryRow[] = [
     ...row("get-raw-transaction", "a transaction as hex", "<txid>"),
     verbose: "show it as get-transaction does",
   },
+  row(
+    "get-payment",
+    "whether the payment with an idempotency key is final or pending; needs no key",
+    "<payer>",
+    "<idempotencyKey>",
+  ),
   row("get-transaction-finality", "whether a transaction is pending or final", "<txid>"),
   {
     ...row(

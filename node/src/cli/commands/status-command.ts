@@ -1,5 +1,6 @@
 // `time-cli status`: a short summary of a node and its chain, as the node reports it.
 
+import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import { printable } from "@timecoin/runtime/pure/print";
 import { ask } from "@timecoin/sdk/client/rpc-client";
 import type { Command } from "commander";
@@ -7,7 +8,13 @@ import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { clientOf, show } from "./command-tools.ts";
 
-const ChainInfo = z.object({ chainId: z.string(), blocks: z.int(), caughtUp: z.boolean() });
+const ChainInfo = z.object({
+  chainId: z.string(),
+  blocks: z.int(),
+  caughtUp: z.boolean(),
+  rulesVersion: z.int(),
+});
+const Advice = z.object({ advice: z.string().optional() });
 const Ejected = z.object({ publicKey: z.string(), height: z.int(), outFrom: z.int() });
 const RemoteSigner = z.object({ problem: z.string().nullable(), delayMs: z.int().nullable() });
 const ConsensusInfo = z.object({
@@ -24,15 +31,30 @@ const ConsensusInfo = z.object({
 
 async function status(io: CliIo, command: Command): Promise<void> {
   const client = clientOf(io, command);
-  const { chainId, blocks, caughtUp } = await ask(client, "getblockchaininfo", {}, ChainInfo);
+  const { chainId, blocks, caughtUp, rulesVersion } = await ask(
+    client,
+    "getblockchaininfo",
+    {},
+    ChainInfo,
+  );
   const { validators, ejected, ...at } = await ask(client, "getconsensusinfo", {}, ConsensusInfo);
+  const rules = rulesVersion < PAYMENT_ID_RULES ? await ask(client, "getrules", {}, Advice) : {};
   const lines = [
     `${chainId} at block ${blocks}${caughtUp ? "" : ", catching up"}; round ${at.round} of height ${at.height}: ${at.step}`,
     `validators ${validators.length}, power ${at.totalPower}: quorum ${at.quorumPower}, tolerates ${at.toleratedPower}`,
     ...(at.remoteSigner === undefined ? [] : [`signer: ${signerText(at.remoteSigner)}`]),
     ...(ejected.length === 0 ? [] : [`ejected: ${ejected.map(describe).join("; ")}`]),
+    ...(rules.advice === undefined ? [] : [`rules version ${rulesVersion}: ${rules.advice}`]),
   ];
-  const result = { chainId, blocks, caughtUp, ...at, validators: validators.length, ejected };
+  const result = {
+    chainId,
+    blocks,
+    caughtUp,
+    ...at,
+    validators: validators.length,
+    ejected,
+    ...rules,
+  };
   show(io, command, result, `${lines.map(printable).join("\n")}\n`);
 }
 

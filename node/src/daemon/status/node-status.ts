@@ -15,6 +15,7 @@ import type { SignerLink } from "../../adapters/signer/signer-link.ts";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Driver } from "../../driver/driver.ts";
 import type { DurableSigner } from "../../ports.ts";
+import { adviseVote } from "../../rpc/rules-advice.ts";
 import { ejectedView } from "../../rpc/views.ts";
 import type { ChainTurns } from "./chain-turns.ts";
 import type { RecentSigners } from "./recent-signers.ts";
@@ -50,6 +51,7 @@ export function rulesOf(state: Pick<ValidatorState, "rules">): NonNullable<NodeS
     ...(scheduled && {
       scheduled: { version: scheduled.version, height: scheduled.activationHeight },
     }),
+    ...adviseVote(state),
     hasVotes: !isBeforeVotes(state),
   };
 }

@@ -2,20 +2,22 @@
 
 import { setImmediate } from "node:timers/promises";
 import { MAX_SATOSHI } from "@timecoin/protocol/codec/amount";
-import { encodeTransaction, transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { decodeReceiver } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { feeUnitsOf, requiredFee, TX_VERSION } from "@timecoin/protocol/ledger/params";
 import type { Transaction, TxOutput } from "@timecoin/protocol/types/chain";
-import { CodedError, fail } from "@timecoin/protocol/types/errors";
+import { CodedError, fail, orThrow } from "@timecoin/protocol/types/errors";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
 import * as z from "zod";
 import { amountParam, satoshiIn } from "../amount-param.ts";
 import { feeRateFault, feeRateParam } from "../fee-rate.ts";
-import { addressParam, amountFields, defineMethod, hash, hashParam } from "../method.ts";
+import { addressParam, amountFields, defineMethod, hashParam } from "../method.ts";
 import { finalHeightOfSigned } from "../missing-transaction.ts";
 import { currentParams, type NodeApi } from "../node-api.ts";
-import { amounts, keyHashIn, TransactionView, transactionView } from "../views.ts";
+import { spentCoins, unspentCoins } from "../spent-coins.ts";
+import { amounts, TransactionView, transactionView } from "../views.ts";
 import { hexParam, transactionIn } from "./transaction-methods.ts";
 import { outputIndexParam } from "./unspent-methods.ts";
 
@@ -40,7 +42,15 @@ function outputsOf(api: NodeApi, receivers: readonly z.output<typeof Receivers>[
     throw new CodedError("TX_STRUCTURE", `${entries.length} outputs, not 1 to ${MAX_TX_OUTPUTS}`);
   const { dust } = currentParams(api);
   const outputs = entries.map(([to, amount], n) => {
-    const address = keyHashIn(api, to, `the address of output ${n}`);
+    const name = `the address of output ${n} `;
+    const { address, reference } = orThrow(
+      decodeReceiver(to, addressNetworkOf(api.genesis.profile)),
+      name,
+    );
+    if (reference !== undefined) {
+      const reason = `${name}has a reference, and this method builds version 1, which cannot carry it. Pay with the SDK or time-cli, or build version 2 yourself`;
+      throw new CodedError("ADDRESS_REFERENCE", reason);
+    }
     const value = satoshiIn(amount, `output ${n}`);
     if (value < dust) throw new CodedError("TX_DUST", `output ${n} is below ${dust} satoshi`);
     return { address, value };
@@ -52,7 +62,7 @@ function outputsOf(api: NodeApi, receivers: readonly z.output<typeof Receivers>[
 const createRawTransaction = defineMethod({
   name: "createrawtransaction",
   summary:
-    "An unsigned payment: a transaction without witnesses. The inputs are not looked up and no change is added, so all that the outputs leave over is the fee.",
+    "An unsigned transaction of version 1, which has no payment id, expiry or references. The inputs are not looked up and no change is added, so all that the outputs leave over is the fee.",
   params: z.strictObject({
     inputs: z
       .array(z.object({ txid: hashParam("Transaction that created it"), vout: outputIndexParam }))
@@ -90,14 +100,14 @@ const decodeRawTransaction = defineMethod({
   }),
   handle(api, { hex }) {
     const transaction = transactionIn(hex);
-    return { ...transactionView(api, transaction), payload: toHex(transaction.body.payload) };
+    const [unspent, spent] = [unspentCoins(api), spentCoins(api)];
+    const view = transactionView(api, transaction, (at) => unspent(at) ?? spent(at), false);
+    return { ...view, payload: toHex(transaction.body.payload) };
   },
 });
 
-const Verdict = z.strictObject({
-  txid: hash("Transaction id"),
+const Verdict = TransactionView.pick({ txid: true, size: true, vout: true, terms: true }).extend({
   allowed: z.boolean().describe("True if the mempool would admit it"),
-  size: z.int().describe("Bytes"),
   fee: z.strictObject(amountFields).optional().describe("Set if it is allowed"),
   "reject-reason": z.string().optional().describe("Error code"),
   "reject-details": z.string().optional().describe("The error's message"),
@@ -108,8 +118,8 @@ function verdictOn(
   transaction: Transaction,
   maxfeerate: string | number | undefined,
 ): z.input<typeof Verdict> {
-  const id = txidOf(transaction.body);
-  const about = { txid: toHex(id), size: transactionSizeBytes(transaction) };
+  const { txid, size, vout, terms } = transactionView(api, transaction, () => undefined, false);
+  const about = { txid, size, vout, ...(terms && { terms }) };
   const height = finalHeightOfSigned(api, transaction);
   const checked =
     height === undefined
@@ -162,7 +172,9 @@ const estimateFee = defineMethod({
       .strictObject(amountFields)
       .optional()
       .describe("Set while this node makes payments wait: the fee that would pass them now"),
-    size: z.int().describe("Bytes of the signed transaction"),
+    size: z
+      .int()
+      .describe("Bytes of the signed transaction in version 1. Version 2 has the same fee"),
     rulesVersion: z.int().describe("Version of the rules that set this fee"),
   }),
   handle(api, { total, inputs, outputs }) {

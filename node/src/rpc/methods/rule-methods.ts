@@ -22,6 +22,7 @@ import {
 } from "@timecoin/sdk/validators/rules";
 import { defineMethod, noParams } from "../method.ts";
 import { currentParams, type NodeApi } from "../node-api.ts";
+import { adviseVote } from "../rules-advice.ts";
 
 const approvalView = ({ publicKey, expiresAtMs }: Omit<Approval, "change">) => ({
   publicKey: toHex(publicKey),
@@ -80,6 +81,7 @@ const getRules = defineMethod({
       }),
       quorum: quorumPower(totalPowerOf(nextValidators)),
       newestVersion: NEWEST_RULES,
+      ...adviseVote(validatorState),
       missingSupport: 0,
       missingValidators: [],
     };

@@ -11,7 +11,6 @@ import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import type { Inclusion } from "../commit-listeners.ts";
 import { feeRateFault, feeRateParam } from "../fee-rate.ts";
-import { feeOf, finalInputValues, pendingInputValues } from "../input-values.ts";
 import {
   amountFields,
   type CallContext,
@@ -27,6 +26,7 @@ import {
   uncertainty,
 } from "../missing-transaction.ts";
 import type { NodeApi } from "../node-api.ts";
+import { findFee, spentCoins, unspentCoins } from "../spent-coins.ts";
 import { amounts, InputView, TransactionView, transactionView } from "../views.ts";
 import { MAX_WAIT_MS, type WaitEnd, waitAtMost } from "../wait.ts";
 
@@ -49,13 +49,16 @@ const FoundTransaction = TransactionView.extend({
   hex: z.string().describe("SSZ as hex"),
 });
 
+const coinsFor = (api: NodeApi, status: "pending" | "final") =>
+  status === "pending" ? unspentCoins(api) : spentCoins(api);
+
 function found(
   api: NodeApi,
   transaction: Transaction,
   rest: Pick<z.input<typeof FoundTransaction>, "status" | "confirmations" | "finality" | "timeMs">,
 ): z.input<typeof FoundTransaction> {
   const hex = toHex(encodeTransaction(transaction));
-  return { ...transactionView(api, transaction), ...rest, hex };
+  return { ...transactionView(api, transaction, coinsFor(api, rest.status)), ...rest, hex };
 }
 
 /** Undefined if the block has no transaction at that index. */
@@ -116,7 +119,10 @@ const PricedTransaction = FoundTransaction.extend({
       }),
     )
     .describe("The inputs"),
-  fee: z.strictObject(amountFields).optional().describe("Absent if an input has no amount"),
+  fee: z
+    .strictObject(amountFields)
+    .optional()
+    .describe("In version 1, absent if an input has no amount"),
 });
 
 /** @throws CodedError RPC_NOT_FOUND or HISTORY_INCOMPLETE. */
@@ -129,13 +135,13 @@ function knownTransaction(api: NodeApi, txid: string): z.input<typeof FoundTrans
 function pricedTransaction(api: NodeApi, txid: string): z.input<typeof PricedTransaction> {
   const view = knownTransaction(api, txid);
   const transaction = transactionIn(view.hex);
-  const read = view.status === "pending" ? pendingInputValues : finalInputValues;
-  const values = read(api, transaction);
+  const findCoin = coinsFor(api, view.status);
+  const values = transaction.body.inputs.map((input) => findCoin(input)?.value);
   const vin = view.vin.map((input, n) => {
     const value = values[n];
     return value === undefined ? input : { ...input, ...amounts(value) };
   });
-  const fee = api.mempool.getByTxid(txid)?.fee ?? feeOf(api, transaction, values);
+  const fee = api.mempool.getByTxid(txid)?.fee ?? findFee(api, transaction, findCoin);
   return { ...view, vin, ...(fee !== undefined && { fee: amounts(fee) }) };
 }
 

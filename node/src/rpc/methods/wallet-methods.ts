@@ -2,7 +2,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { decodeReceiver } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -197,13 +197,25 @@ const validateAddress = defineMethod({
     isvalid: z.boolean().describe("True if it is an address of this kind of network"),
     address: z.string().describe("The checked address"),
     keyHash: z.string().optional().describe("40 hex digits: what outputs hold"),
+    reference: z.string().optional().describe("32 hex digits, if the address has a reference"),
+    plainAddress: z
+      .string()
+      .optional()
+      .describe("The address without a reference, which owns the coins"),
     code: z.string().optional().describe("Error code"),
     reason: z.string().optional().describe("Why it is invalid"),
   }),
   handle(api, { address }) {
-    const decoded = decodeAddress(address, addressNetworkOf(api.genesis.profile));
-    if (decoded.ok) return { isvalid: true, address, keyHash: toHex(decoded.value) };
-    return { isvalid: false, address, code: decoded.code, reason: decoded.reason };
+    const decoded = decodeReceiver(address, addressNetworkOf(api.genesis.profile));
+    if (!decoded.ok) return { isvalid: false, address, code: decoded.code, reason: decoded.reason };
+    const { address: keyHash, reference } = decoded.value;
+    return {
+      isvalid: true,
+      address,
+      keyHash: toHex(keyHash),
+      ...(reference && { reference: toHex(reference) }),
+      plainAddress: addressText(api, keyHash),
+    };
   },
 });
 

@@ -43,6 +43,10 @@ export const NodeStatusSchema = z.object({
         .object({ version: whole("Its version"), height: whole("Its activation height") })
         .optional()
         .describe("A change that a quorum has approved"),
+      advice: z
+        .string()
+        .optional()
+        .describe("Set while the chain should vote for newer rules: why, and how"),
       hasVotes: z
         .boolean()
         .describe("True if releases without rule changes can no longer follow the chain"),

@@ -102,6 +102,10 @@ export const RulesSchema = z.object({
     .describe("From rules version 3 on: the admissions and removals that validators approve"),
   quorum: whole("Voting power that schedules a change, or that admits or removes a validator"),
   newestVersion: whole("Newest version that this node can execute"),
+  advice: z
+    .string()
+    .optional()
+    .describe("Set while the chain should vote for newer rules: why, and how"),
   missingSupport: whole(
     "Always 0. A node of 0.3.0 counts the validators that keep it from accepting the chain's first vote on the rules",
   ),
