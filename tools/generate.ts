@@ -15,6 +15,7 @@ import { openRpcReference } from "./generators/openrpc-reference.ts";
 import { metricsReference, statusReference } from "./generators/ops-reference.ts";
 import { rpcReference } from "./generators/rpc-reference.ts";
 import { SDK_METHODS_PATH, sdkMethods } from "./generators/sdk-methods.ts";
+import { testVectors } from "./generators/test-vectors.ts";
 
 export interface GeneratedFile {
   /** From the repository's root. */
@@ -38,6 +39,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/openrpc.json", render: openRpcReference },
   { path: "docs/reference/rpc.md", render: rpcReference },
   { path: "docs/reference/status.md", render: statusReference },
+  { path: "docs/reference/test-vectors.json", render: testVectors },
   { path: SDK_METHODS_PATH, render: sdkMethods },
   ...operatorFiles().map(({ path, text }) => ({
     path,

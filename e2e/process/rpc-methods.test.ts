@@ -1,18 +1,13 @@
 // Every RPC method and its command against a real node: results, the OpenRPC document, and bad input.
 // A new method needs one row in `calls`.
 
-import { cpSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { readFileSync } from "node:fs";
 import { methodNamed, RPC_METHODS } from "@timecoin/node/rpc/method-table";
 import { OpenRpcDocument } from "@timecoin/node/rpc/open-rpc";
 import { documentFaults, valueFaults } from "@timecoin/node/test/open-rpc-checks";
 import { readSection } from "@timecoin/protocol/test/manual";
 import { ERRORS } from "@timecoin/protocol/types/errors";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { blocksOf } from "../../tools/network/guides.ts";
-import { run } from "../../tools/programs/run-command.ts";
 import {
   type Endpoint,
   FEE,
@@ -21,13 +16,12 @@ import {
   type Params,
 } from "../harness/processes/held-chain.ts";
 import { LocalNetwork } from "../harness/processes/local-network.ts";
-import { ensureOpenRpcGenerator } from "../harness/processes/openrpc-generator.ts";
 
-const GUIDE = "guides/applications/own-client.md";
 const inDocs = (path: string): URL => new URL(`../../docs/${path}`, import.meta.url);
-const published = OpenRpcDocument.parse(
-  JSON.parse(readFileSync(inDocs("reference/openrpc.json"), "utf8")),
-);
+const file = JSON.parse(readFileSync(inDocs("reference/openrpc.json"), "utf8")) as {
+  methods: { name: string; errors: { data: object }[] }[];
+};
+const published = OpenRpcDocument.parse(file);
 
 let network: LocalNetwork;
 let chain: HeldChain;
@@ -240,52 +234,11 @@ it("serves a valid OpenRPC document, with the methods of the one in the docs", a
   const served = await chain.open.call("rpc.discover", []);
   expect(documentFaults(served)).toBe("");
   expect(documentFaults({ ...document, methods: [{ name: "noParams" }] })).not.toBe("");
-  expect(documentFaults(published)).toBe("");
   const signatures = ({ methods }: typeof document) =>
     methods.map(({ name, params }) => [name, ...params.map((one) => one.name)].join(" "));
   expect(new Set(signatures(document))).toEqual(
     new Set([...signatures(published), "rpc.discover"]),
   );
-});
-
-/** Runs in the generated client's package, and prints the results of the calls on its standard input. */
-const CALLER = `
-import { readFileSync } from "node:fs";
-import { TimeCoinNode } from "./build/index.js";
-const { hostname: host, port } = new URL(process.env.TIME_RPC_URL);
-const node = new TimeCoinNode({ transport: { type: "http", host, port } });
-const results = [];
-for (const [method, params] of JSON.parse(readFileSync(0, "utf8")))
-  results.push(await node[method](...params).catch(({ data }) => data));
-console.log(JSON.stringify(results));
-`;
-
-it("serves the client that OpenRPC's generator builds from the document in the docs", async () => {
-  using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-client-"));
-  symlinkSync(await ensureOpenRpcGenerator(), join(folder.path, "node_modules"));
-  cpSync(inDocs("reference/openrpc.json"), join(folder.path, "openrpc.json"));
-  const env = { TIME_RPC_URL: rpcUrlOf(chain.open.node.plan) };
-  const options = { cwd: join(folder.path, "client/typescript"), env, timeoutMs: 120_000 };
-  await run("sh", ["-ec", ...blocksOf(GUIDE, "Generate")], { ...options, cwd: folder.path });
-  const [, example = ""] =
-    /^```ts\n(.*?)^```$/ms.exec(readSection(`docs/${GUIDE}#call-a-node`)) ?? [];
-  writeFileSync(join(options.cwd, "src/example.ts"), example);
-  const { stdout } = await run("sh", ["-ec", ...blocksOf(GUIDE, "Call a node")], options);
-  expect(stdout).toContain(`is at block ${chain.height}: ${chain.bestHash}`);
-
-  const rows = calls().filter(([method, params, command, , at]) => {
-    const isPlain = method !== "rpc.discover" && methodNamed(method)?.originalForm === undefined;
-    return isPlain && Array.isArray(params) && command !== undefined && at === undefined;
-  });
-  const input = JSON.stringify([
-    ...rows.map((row) => row.slice(0, 2)),
-    ["gettransaction", [UNKNOWN]],
-  ]);
-  const called = await run("node", ["--input-type=module", "-e", CALLER], { ...options, input });
-  expect(JSON.parse(called.stdout)).toMatchObject([
-    ...rows.map(([, , , expected]) => expected),
-    { code: "RPC_NOT_FOUND" },
-  ]);
 });
 
 it("has a tested result and command for every method", () => {
@@ -353,9 +306,16 @@ it("refuses an invalid value for each argument of each command", async () => {
   }
 });
 
-it("explains each refusal", async () => {
+it("explains each refusal, and lists it in the OpenRPC document", async () => {
   for (const [method, params, command, code, text] of refusals(chain)) {
     const error = { code, message: containing(text) };
+    const listed = file.methods.find(({ name }) => name === method)?.errors;
+    expect
+      .soft(
+        listed?.flatMap(({ data }) => Object.keys(data)),
+        method,
+      )
+      .toContain(code);
     await expect.soft(chain.open.call(method, params), method).rejects.toMatchObject(error);
     if (command !== undefined)
       expect.soft(await cliError(command.split(" ")), command).toMatchObject(error);

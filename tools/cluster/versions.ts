@@ -40,6 +40,8 @@ export const versions = {
   condaPrometheus: "2.34.0",
   /** The Traefik of conda-forge, the proxy in front of RPC. */
   condaTraefik: "3.7.1",
+  /** The packages of conda-forge that run the Python payer, on a machine that lacks them. */
+  condaPython: { python: "3.13.16", cryptography: "50.0.2" },
   /** The release of the Gateway API that this Traefik implements. */
   gatewayApi: "1.5.1",
   /** The Docker Compose of conda-forge, for a machine that has none. */

@@ -1,9 +1,11 @@
-// docs/reference/openrpc.json: the node's OpenRPC document, in a form from which @open-rpc/generator builds a client.
-// The generator turns titles into type names, and writes the names of methods and fields without quotes. Every schema
+// docs/reference/openrpc.json: the node's OpenRPC document with examples and errors, in a form for code generators.
+// They turn titles into type names, and write the names of methods and fields without quotes. Every schema
 // accepts the same values as in the node's document.
 
-import { RPC_METHODS } from "@timecoin/node/rpc/method-table";
+import { methodNamed, RPC_METHODS } from "@timecoin/node/rpc/method-table";
 import { openRpcDocument } from "@timecoin/node/rpc/open-rpc";
+import { startExampleNode } from "./example-node.ts";
+import { illustrate } from "./rpc-examples.ts";
 
 interface Schema {
   readonly [keyword: string]: unknown;
@@ -51,13 +53,15 @@ function titled(schema: Schema, title: string, taken: Set<string>): Schema {
   };
 }
 
-export function openRpcReference(): string {
+export async function openRpcReference(): Promise<string> {
+  await using node = await startExampleNode();
   const { info, methods: all, ...document } = openRpcDocument(RPC_METHODS);
   const taken = new Set<string>();
   // The one name that is left out, rpc.discover, is defined by the OpenRPC specification.
   const methods = all
     .filter(({ name }) => name !== "rpc.discover")
-    .map(({ name, description, params, result, ...rest }) => {
+    .map(async ({ name, description, params, result, ...rest }) => {
+      const method = methodNamed(name);
       const named = <T extends { readonly name: string; readonly schema: Schema }>(one: T): T => ({
         ...one,
         schema: titled(one.schema, pascalCase(`${name} ${one.name}`), taken),
@@ -69,10 +73,11 @@ export function openRpcReference(): string {
         description,
         params: params.map(named),
         result: named(result),
+        ...(method && (await illustrate(method, node))),
         ...rest,
       };
     });
   // It becomes the version of the client's package, which must have three numbers.
   const version = `${info.version}.0.0`;
-  return `${JSON.stringify({ ...document, info: { ...info, version }, methods }, undefined, 2)}\n`;
+  return `${JSON.stringify({ ...document, info: { ...info, version }, methods: await Promise.all(methods) }, undefined, 2)}\n`;
 }

@@ -12,7 +12,7 @@ import { RESPONSE_LIMITS } from "@timecoin/node/rpc/response-buffer";
 import { fieldEntries } from "./field-entries.ts";
 import { schemaField } from "./json-schema.ts";
 import { anchorOf, code, type Entry, entryList, pageHead, table } from "./markdown.ts";
-import { transactionFormat } from "./transaction-format.ts";
+import { TRANSACTION_FORMAT } from "./transaction-format.ts";
 
 const { maxConnections, maxPerAddress, maxHeaders, maxHeaderBytes } = HTTP_LIMITS;
 const SECOND_MS = 1000;
@@ -20,7 +20,7 @@ const MIB = 1024 * 1024;
 
 const INTRO = `JSON-RPC 2.0 by HTTP POST to \`/\` on the RPC port (24001, testnets 24101), with single requests or batches, and parameters by position or by name. This port has no authentication. Calls that use the node's wallet or stop the node are served only at \`/rpc\` of the [admin API](admin.md), which requires a token and also changes a running node. Hashes are 64 lowercase hex digits. Amounts are strings: \`amount\` in TIME, \`satoshi\` in 10^-8 TIME. Every committed block is final. A null in a position stands for an omitted parameter.
 
-The method \`rpc.discover\` and [openrpc.json](openrpc.json) describe the same methods for programs. To [generate a client](../guides/applications/own-client.md#generate-an-rpc-client), use the file. [Coming from the original node](../guides/applications/own-client.md#port-a-client-of-the-original-node) lists what differs from it.
+The method \`rpc.discover\` and [openrpc.json](openrpc.json) describe the same methods for programs. The file also has an example and the errors of each method. [Write your own client](../guides/applications/own-client.md) shows how to pay. [Coming from the original node](../guides/applications/own-client.md#port-a-client-of-the-original-node) lists what differs from it.
 
 A request whose \`jsonrpc\` is missing, 1.0 or 1.1 gets a JSON-RPC 1.x response, with both \`result\` and \`error\` and one of them null. So do batches from python-bitcoinrpc (User-Agent \`AuthServiceProxy/\`), which reads no other form. An id is returned digit for digit, however large.
 
@@ -117,7 +117,7 @@ export function rpcReference(): string {
     pageHead("JSON-RPC", "node/src/rpc/method-table.ts", INTRO),
     "Each method below lists its parameters, and then its `result`.\n",
     ...methodSections(),
-    transactionFormat(),
+    TRANSACTION_FORMAT,
     STATUS,
     LIMITS,
     "## Errors\n",

@@ -28,6 +28,8 @@ const SHAPES: Record<string, Shape> = {
   BlockHeader: { at: "getblockheader" },
   Block: { at: "getblock", base: "BlockHeader" },
   Transaction: { at: "getblock tx" },
+  TransactionOutput: { at: "getblock tx vout" },
+  TransactionTerms: { at: "getblock tx terms" },
   DecodedTransaction: { at: "decoderawtransaction", base: "Transaction" },
   TransactionWithStatus: { at: "waitfortransaction", base: "Transaction" },
   TransactionWithFee: { at: "gettransaction", base: "TransactionWithStatus" },

@@ -79,20 +79,13 @@ type Transaction = {
     txid: string;
     /** Index of that output */
     vout: number;
-    /** The sender; absent if the input is not signed */
+    /** The sender, who owns that output. Version 1: absent if the input is not signed. Version 2: absent if the signatures leave the owner open, and the node does not find the output */
     address?: string;
   }[];
   /** The outputs */
-  vout: {
-    /** Index of the output */
-    n: number;
-    /** The receiver */
-    address: string;
-    /** TIME, decimal */
-    amount: string;
-    /** The same in satoshi (1 TIME = 100000000) */
-    satoshi: SatoshiText;
-  }[];
+  vout: TransactionOutput[];
+  /** Which payment it makes; absent in version 1 */
+  terms?: TransactionTerms;
   /** A vote or a validator request; absent for a payment */
   request?: {
     /** approve is a vote on the rules, report shows that a validator signed a false header, memberVote is a vote on an admission or a removal, and withdraw is an exit that the bond's owner signs */
@@ -126,6 +119,32 @@ type Transaction = {
     /** memberVote: false if it revokes an approval */
     approves?: boolean;
   };
+};
+
+type TransactionOutput = {
+  /** Index of the output */
+  n: number;
+  /** The receiver */
+  address: string;
+  /** TIME, decimal */
+  amount: string;
+  /** The same in satoshi (1 TIME = 100000000) */
+  satoshi: SatoshiText;
+  /** 32 hex digits: the reference in the address that was paid */
+  reference?: string;
+};
+
+type TransactionTerms = {
+  /** The address that the payment id belongs to. It need not own an input */
+  payer: string;
+  /** 32 hex digits */
+  paymentId: string;
+  /** No block with a later time may hold the transaction */
+  expiresAtMs: number;
+  /** The fee that it states */
+  fee: TimeAmount;
+  /** 16 hex digits; absent if the payment is unnamed */
+  orderHash?: string;
 };
 
 type DecodedTransaction = Transaction & {
@@ -164,14 +183,14 @@ type TransactionWithFee = Omit<TransactionWithStatus, "vin"> & {
     txid: string;
     /** Index of that output */
     vout: number;
-    /** The sender; absent if the input is not signed */
+    /** The sender, who owns that output. Version 1: absent if the input is not signed. Version 2: absent if the signatures leave the owner open, and the node does not find the output */
     address?: string;
     /** TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read */
     amount?: string;
     /** The same in satoshi (1 TIME = 100000000) */
     satoshi?: SatoshiText;
   }[];
-  /** Absent if an input has no amount */
+  /** In version 1, absent if an input has no amount */
   fee?: TimeAmount;
 };
 
@@ -457,6 +476,10 @@ export interface Methods {
       address: string;
       /** 40 hex digits: what outputs hold */
       keyHash?: string;
+      /** 32 hex digits, if the address has a reference */
+      reference?: string;
+      /** The address without a reference, which owns the coins */
+      plainAddress?: string;
       /** Error code */
       code?: string;
       /** Why it is invalid */
@@ -668,7 +691,7 @@ export interface Methods {
       completeFromMs: number;
     };
   };
-  /** An unsigned payment: a transaction without witnesses. The inputs are not looked up and no change is added, so all that the outputs leave over is the fee. */
+  /** An unsigned transaction of version 1, which has no payment id, expiry or references. The inputs are not looked up and no change is added, so all that the outputs leave over is the fee. */
   createrawtransaction: {
     params: {
       /** The outputs to spend. Other fields are ignored, so rows of listunspent fit */
@@ -713,10 +736,14 @@ export interface Methods {
     result: {
       /** Transaction id */
       txid: string;
-      /** True if the mempool would admit it */
-      allowed: boolean;
       /** Bytes */
       size: number;
+      /** The outputs */
+      vout: TransactionOutput[];
+      /** Which payment it makes; absent in version 1 */
+      terms?: TransactionTerms;
+      /** True if the mempool would admit it */
+      allowed: boolean;
       /** Set if it is allowed */
       fee?: TimeAmount;
       /** Error code */
@@ -740,7 +767,7 @@ export interface Methods {
       fee: TimeAmount;
       /** Set while this node makes payments wait: the fee that would pass them now */
       priorityFee?: TimeAmount;
-      /** Bytes of the signed transaction */
+      /** Bytes of the signed transaction in version 1. Version 2 has the same fee */
       size: number;
       /** Version of the rules that set this fee */
       rulesVersion: number;
@@ -1240,6 +1267,8 @@ export interface Methods {
       quorum: number;
       /** Newest version that this node can execute */
       newestVersion: number;
+      /** Set while the chain should vote for newer rules: why, and how */
+      advice?: string;
       /** Always 0. A node of 0.3.0 counts the validators that keep it from accepting the chain's first vote on the rules */
       missingSupport: number;
       /** Those validators */

@@ -37,7 +37,7 @@ const ofCluster: CondaRequest = {
   what: "Kubernetes, kind and helm",
 };
 
-const specsOf = ({ packages }: CondaRequest): string[] =>
+const specsOf = ({ packages }: Pick<CondaRequest, "packages">): string[] =>
   Object.entries(packages).map(([name, version]) => `${name}==${version}`);
 
 const folderOf = (request: CondaRequest): string =>
@@ -81,14 +81,32 @@ export async function fetchCondaPrograms(
   }
 }
 
-async function install(request: CondaRequest, folder: string): Promise<void> {
-  using root = disposableFolder("conda");
-  const prefix = join(root.path, "environment");
-  const folders = ["--root-prefix", root.path, "--prefix", prefix];
+/** A whole environment, for programs that need its libraries. Errors: RUN_NOT_FOUND without micromamba, RUN_FAILED. */
+export async function ensureCondaEnvironment(packages: CondaRequest["packages"]): Promise<string> {
+  const name = `conda-${contentKey({ specs: specsOf({ packages }), platform: process.arch })}`;
+  const { path } = await cachedFolder("programs", name, async (folder) => {
+    using root = disposableFolder("conda");
+    await create(packages, root.path, join(folder, "environment"));
+  });
+  return join(path, "environment");
+}
+
+async function create(
+  packages: CondaRequest["packages"],
+  root: string,
+  prefix: string,
+): Promise<void> {
+  const folders = ["--root-prefix", root, "--prefix", prefix];
   const channel = ["--override-channels", "--channel", "conda-forge"];
-  await run("micromamba", ["create", "--yes", ...folders, ...channel, ...specsOf(request)], {
+  await run("micromamba", ["create", "--yes", ...folders, ...channel, ...specsOf({ packages })], {
     timeoutMs: 300_000,
     logFile: logPath("conda"),
   });
+}
+
+async function install(request: CondaRequest, folder: string): Promise<void> {
+  using root = disposableFolder("conda");
+  const prefix = join(root.path, "environment");
+  await create(request.packages, root.path, prefix);
   for (const name of request.programs) copyFileSync(join(prefix, "bin", name), join(folder, name));
 }

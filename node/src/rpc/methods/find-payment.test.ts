@@ -6,9 +6,11 @@ import { orderHashOf, paymentIdOf } from "@timecoin/protocol/crypto/payment-id";
 import { type PaymentChoice, payOnce } from "@timecoin/protocol/test/ledger-fixtures";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
+import { NAMED_MARKER_MS } from "@timecoin/protocol/types/limits";
 import { expect, it } from "vitest";
 import { FakeNode } from "../../../test/fake-node.ts";
 import { addressOf, chainOf } from "../../../test/history-chain.ts";
+import type { HistoryRange, PaymentHistory } from "../../history/api.ts";
 import type { NodeApi } from "../node-api.ts";
 import { GET_PAYMENT } from "./find-payment.ts";
 
@@ -110,6 +112,50 @@ it("waits for any transaction of the payment, for the loss of the pending one, o
   const final = await wait(120_000, () => commit().then(() => commit(other)));
   expect(final).toMatchObject({ status: "final", ...detailsOf(other) });
   expect(node.listeners.size).toBe(0);
+});
+
+it("finds a payment in the history once its marker has ended, and reports how far back it can", async () => {
+  const { chain, get, attempt, commit, head } = await scene();
+  const tx = await attempt(0);
+  await commit();
+  await commit(tx);
+  const paidMs = head().timestampMs;
+  await commit();
+  const history = await chain.open();
+  const timestampMs = paidMs + NAMED_MARKER_MS + 500;
+  const store = {
+    base: () => 1,
+    headerBase: () => 1,
+    utxo: () => undefined,
+    block: chain.store.block.bind(chain.store),
+    header: chain.store.header.bind(chain.store),
+  };
+  const later = {
+    genesis: { ...new FakeNode().genesis, timeMs: 0 },
+    store,
+    head: () => ({ ...head(), height: 9, timestampMs }),
+  } as unknown as NodeApi;
+  const final = {
+    status: "final",
+    height: 2,
+    ...detailsOf(tx),
+    cancelled: false,
+    completeFromMs: 0,
+  };
+  expect(await get(RENT, { ...later, history })).toMatchObject(final);
+  const covered = async (range?: HistoryRange) => {
+    const empty = range && ({ range, findNamed: () => undefined } as unknown as PaymentHistory);
+    return (await get(RENT, { ...later, history: empty })) as { completeFromMs: number };
+  };
+  const ranges = [
+    undefined,
+    { from: 2, to: 9 },
+    { from: 3, to: 9 },
+    { from: 0, to: 2 },
+    { from: 10, to: 9 },
+  ];
+  const times = (await Promise.all(ranges.map(covered))).map((one) => one.completeFromMs - paidMs);
+  expect(times).toEqual([501, 0, 501, 501, 501]);
 });
 
 it.each([{}, { paymentId: "00".repeat(16), idempotencyKey: "rent" }, { paymentId: "00" }])(

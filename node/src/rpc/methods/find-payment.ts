@@ -1,5 +1,5 @@
 // The RPC method getpayment, which finds a payment by its payer and id (docs/design/payments.md#paying-once). The markers,
-// the mempool and the head of one result are read in one step, so "unknown" holds for exactly that head.
+// the history, the mempool and the head of one result are read in one step, so "unknown" holds for exactly that head.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
@@ -14,19 +14,22 @@ import {
 } from "@timecoin/protocol/crypto/payment-id";
 import { findMarker, type Marker } from "@timecoin/protocol/ledger/markers";
 import { referenceOf } from "@timecoin/protocol/ledger/payment-terms";
-import type { CertifiedBlock, OutPoint, Transaction, UnixMs } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, OutPoint, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
-import { NAMED_MARKER_MS, PAYMENT_ID_BYTES } from "@timecoin/protocol/types/limits";
+import { PAYMENT_ID_BYTES } from "@timecoin/protocol/types/limits";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { IdempotencyKey } from "@timecoin/sdk/records/payment-store";
 import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
 import { addressParam, type CallContext, defineMethod, hash, height } from "../method.ts";
 import type { NodeApi } from "../node-api.ts";
+import { completeFromMs, markersFromMs } from "../payment-coverage.ts";
 import { addressText, keyHashIn } from "../views.ts";
 import { MAX_WAIT_MS, waitAtMost } from "../wait.ts";
 
 const MAX_PAYERS = 1_000;
+/** After a start, a call waits this long for the history to open. */
+const OPENING_MS = 2_000;
 const CANCELLED_ORDER = orderHashOf([]);
 
 const Params = z.strictObject({
@@ -147,10 +150,11 @@ function describeFinal(api: NodeApi, marker: Marker, newBlock?: CertifiedBlock):
   };
 }
 
-/** A payment expires no earlier than its block, so its marker lasts for NAMED_MARKER_MS after that block at least. */
-function markersFromMs(api: NodeApi): UnixMs {
-  const fromMs = api.head().timestampMs - NAMED_MARKER_MS + 1;
-  return fromMs <= api.genesis.timeMs ? 0 : fromMs;
+/** A payment whose marker has ended. */
+function findInHistory(api: NodeApi, { marker }: Wanted): Marker | undefined {
+  if (api.history?.range === undefined || markersFromMs(api) === 0) return undefined;
+  const found = api.history.findNamed(marker);
+  return found && { height: found.height, position: found.position, named: found };
 }
 
 function readState(
@@ -164,10 +168,10 @@ function readState(
     payer: addressText(api, payer),
     paymentId: toHex(paymentId),
     head: { height: headHeight, timeMs: timestampMs },
-    completeFromMs: markersFromMs(api),
+    completeFromMs: completeFromMs(api),
   });
   for (const one of wanted) {
-    const marker = findMarker(api.store, one.marker);
+    const marker = findMarker(api.store, one.marker) ?? findInHistory(api, one);
     if (marker !== undefined) return stateOf(one, describeFinal(api, marker, newBlock));
   }
   for (const one of wanted) {
@@ -205,6 +209,9 @@ export const GET_PAYMENT = defineMethod({
   async handle(api, params, context) {
     const wanted = await listWanted(api, params);
     const { timeoutMs } = params;
+    const { history } = api;
+    if (history !== undefined && history.range === undefined && markersFromMs(api) > 0)
+      await waitAtMost(api, OPENING_MS, context, (finish) => [history.onChange(finish)]);
     const state = readState(api, wanted);
     if (state.status === "final" || timeoutMs === 0) return state;
     return readState(api, wanted, await waitForPayment(api, { wanted, timeoutMs }, context));
