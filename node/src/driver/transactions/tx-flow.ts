@@ -21,7 +21,7 @@ import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import { AdmissionWindow } from "./admission.ts";
 import { Backlog, type Pending, type Source } from "./backlog.ts";
-import { BlockTarget, type BlockTargetOptions, PAYMENT_BYTES } from "./block-target.ts";
+import { BlockTarget, type BlockTargetOptions } from "./block-target.ts";
 import { LeaderForwarding, type LeaderForwardingOptions } from "./leader-forwarding.ts";
 import { RecentIds } from "./recent-ids.ts";
 import { TxAnnouncements, type TxAnnouncementsOptions } from "./tx-announcements.ts";
@@ -37,6 +37,8 @@ const OVERDUE_BLOCKS = 4;
 const FULL_BLOCK_WEIGHT = 1 / 4;
 /** Bounds the time for which one frame holds up consensus. */
 const MAX_URGENT_FRAME_BYTES = 64 * 1024;
+/** A payment of version 2. With a smaller estimate, the end of each response would exceed the window and be dropped. */
+const PULLED_TX_BYTES = 275;
 /** Between this many and twice as many ids of expired transactions are remembered. */
 const EXPIRED_IDS = 20_000;
 
@@ -108,7 +110,7 @@ export class TxFlow {
   /** How many announced transactions to request from a peer now, while `senders` peers have some to offer. */
   pullLimit(peerId: string, senders: number): number {
     const capacityBytes = this.admission.capacityOf(peerId, this.#sourceOf(peerId), senders);
-    return Math.ceil(capacityBytes / PAYMENT_BYTES);
+    return Math.ceil(capacityBytes / PULLED_TX_BYTES);
   }
 
   /** Whether a transaction that a validator forwarded is within the window, or outbids it. */
