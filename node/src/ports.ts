@@ -110,12 +110,14 @@ export interface Store {
   utxo(outPoint: OutPoint): Utxo | undefined;
   /**
    * At most `limit` outputs as of one committed block: the largest first, ties in outpoint order (txid, then index).
+   * With "smallest" the order is reversed.
    * For RPC only: it walks an index on disk, so the result is asynchronous (docs/design/storage.md#the-store).
    */
   utxosOf(
     address: Uint8Array,
     limit: number,
     done: (error: Error | undefined, utxos: readonly Utxo[]) => void,
+    order?: "largest" | "smallest",
   ): void;
   /** Sum of all unspent outputs of the address. */
   balanceOf(address: Uint8Array): Satoshi;

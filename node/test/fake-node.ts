@@ -32,6 +32,7 @@ import type { Ban } from "@timecoin/protocol/types/bans";
 import type { CertifiedBlock, OutPoint, Transaction } from "@timecoin/protocol/types/chain";
 import { ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { firstRuleState } from "@timecoin/protocol/types/rules";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import { CommitListeners } from "../src/rpc/commit-listeners.ts";
 import type { NodeApi, PendingEntry, SignerFacts } from "../src/rpc/node-api.ts";
@@ -80,6 +81,8 @@ const entryOf = (txidHex: string, tx: Transaction): PendingEntry => ({
 export class FakeNode {
   readonly genesis = fakeGenesis();
   readonly genesisHash = genesisHashOf(this.genesis);
+  /** Set it to change the rules, as a vote does. */
+  rulesVersion = 1;
   readonly blocks: CertifiedBlock[] = [];
   readonly pending = new Map<string, Transaction>();
   readonly utxos: Utxo[] = [];
@@ -198,7 +201,10 @@ export class FakeNode {
       balanceOf: (address) => this.utxosOf(address).reduce((sum, { value }) => sum + value, 0n),
       utxo: (outPoint) =>
         this.utxos.find((utxo) => outPointKey(utxo.outPoint) === outPointKey(outPoint)),
-      utxosOf: (address, limit, done) => done(undefined, this.utxosOf(address).slice(0, limit)),
+      utxosOf: (address, limit, done, order) => {
+        const falling = this.utxosOf(address).sort((a, b) => Number(b.value - a.value));
+        done(undefined, (order === "smallest" ? falling.reverse() : falling).slice(0, limit));
+      },
     };
   }
 
@@ -282,7 +288,10 @@ export class FakeNode {
       utxoAccumulator: new Uint8Array(2048),
       feePot: 0n,
       supply: this.utxos.reduce((sum, { value }) => sum + value, 0n),
-      validatorState: genesisValidatorState(validatorSetOf(this.genesis), this.genesisHash),
+      validatorState: {
+        ...genesisValidatorState(validatorSetOf(this.genesis), this.genesisHash),
+        ...(this.rulesVersion > 1 && { rules: firstRuleState(this.rulesVersion) }),
+      },
     };
   }
 

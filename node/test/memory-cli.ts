@@ -30,7 +30,7 @@ export function memoryFetch(
   wait: (delayMs: number) => void,
 ): typeof fetch {
   const respond = async ({ id, method, params }: Request) => {
-    const isWait = method === "waitfortransaction";
+    const isWait = /^(waitfortransaction|getpayment)$/.test(method) && "timeoutMs" in params;
     if (isWait) wait(Number(params["timeoutMs"]));
     const context = { signal: setup.node.stopping.signal, takeWaitingSlot: () => () => undefined };
     const atOnce = isWait ? { ...params, timeoutMs: 0 } : params;

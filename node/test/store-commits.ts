@@ -37,9 +37,15 @@ export const utxosOf = (
   store: Store,
   address: Uint8Array,
   limit = 1000,
+  order?: "smallest",
 ): Promise<readonly Utxo[]> =>
   new Promise((resolve, reject) => {
-    store.utxosOf(address, limit, (error, utxos) => (error ? reject(error) : resolve(utxos)));
+    store.utxosOf(
+      address,
+      limit,
+      (error, utxos) => (error ? reject(error) : resolve(utxos)),
+      order,
+    );
   });
 
 /** The commit of the next block of `transactions`, which must all be valid. */

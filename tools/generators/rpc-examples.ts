@@ -56,6 +56,7 @@ const rowsFor = ({ api, final: { txid, hex }, unsent, finalHeight: height, payer
   getblockhash: [{ height }, NOT_FOUND],
   getbalance: [{ address: shop }, ...ADDRESS, ...WALLET],
   listunspent: [{ address: shop }, ...ADDRESS, ...WALLET],
+  selectcoins: [{ addresses: [shop], satoshi: "150000000" }, ...ADDRESS],
   validateaddress: [{ address: orderAddress }],
   gettxout: [{ txid, n: 0 }],
   gettxoutsetinfo: [{}],

@@ -93,7 +93,7 @@ function withRecentBlocks(store: NodeApi["store"], commits: CommitListeners): No
     transaction: (txid) => store.transaction(txid),
     balanceOf: (address) => store.balanceOf(address),
     utxo: (outPoint) => store.utxo(outPoint),
-    utxosOf: (address, limit, done) => store.utxosOf(address, limit, done),
+    utxosOf: (address, limit, done, order) => store.utxosOf(address, limit, done, order),
   };
 }
 

@@ -11,6 +11,7 @@ import { PAYMENT_METHODS } from "./methods/payment-methods.ts";
 import { RAW_TRANSACTION_METHODS } from "./methods/raw-transaction-methods.ts";
 import { REQUEST_METHODS } from "./methods/request-methods.ts";
 import { RULE_METHODS } from "./methods/rule-methods.ts";
+import { SELECT_COINS } from "./methods/select-coins.ts";
 import { STAKE_METHODS } from "./methods/stake-methods.ts";
 import { TRANSACTION_METHODS } from "./methods/transaction-methods.ts";
 import { UNSPENT_METHODS } from "./methods/unspent-methods.ts";
@@ -20,6 +21,7 @@ import { WALLET_METHODS } from "./methods/wallet-methods.ts";
 export const RPC_METHODS: readonly RpcMethod[] = [
   ...CHAIN_METHODS,
   ...WALLET_METHODS,
+  SELECT_COINS,
   ...UNSPENT_METHODS,
   ...HISTORY_METHODS,
   ...TRANSACTION_METHODS,

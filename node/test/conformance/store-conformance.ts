@@ -94,6 +94,9 @@ function lists(store: () => Store): void {
     });
     expect(utxos).toEqual(sorted);
     expect(await utxosOf(store(), walletOf(9).address, 7)).toEqual(sorted.slice(0, 7));
+    expect(await utxosOf(store(), walletOf(9).address, 7, "smallest")).toEqual(
+      sorted.toReversed().slice(0, 7),
+    );
     expect(utxos.reduce((sum, { value }) => sum + value, 0n)).toBe(
       store().balanceOf(walletOf(9).address),
     );

@@ -122,8 +122,10 @@ export class MemoryStore implements Store {
     address: Uint8Array,
     limit: number,
     done: (error: Error | undefined, utxos: readonly Utxo[]) => void,
+    order: "largest" | "smallest" = "largest",
   ): void {
-    const utxos = this.#of(address).sort(largestFirst).slice(0, limit);
+    const all = this.#of(address).sort(largestFirst);
+    const utxos = (order === "smallest" ? all.reverse() : all).slice(0, limit);
     this.#defer(() => done(undefined, utxos));
   }
 

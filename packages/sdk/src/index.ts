@@ -24,9 +24,16 @@ export {
 } from "./network.ts";
 export type { ListedPayment, Payment } from "./node/payment-schema.ts";
 export type { EventOf } from "./node/subscription-schema.ts";
+export type { FoundPayment } from "./pay/find-payment.ts";
 export type { Cancellation, Receipt } from "./pay/payer.ts";
 export { isPaymentConflict, isPaymentOpen, type OpenPayment } from "./pay/payment-errors.ts";
-export type { CancelOrder, MergeOrder, PaymentOrder, Wait } from "./pay/payment-order.ts";
+export type {
+  CancelOrder,
+  FindOptions,
+  MergeOrder,
+  PaymentOrder,
+  Wait,
+} from "./pay/payment-order.ts";
 export type { FinalityProof, TrustedBlock } from "./prove/prove-finality.ts";
 export { browserStore } from "./records/browser-store.ts";
 export type { PaymentStore } from "./records/payment-store.ts";

@@ -26,6 +26,7 @@ import { type Access, checkedHeaders } from "./client/endpoint.ts";
 import { codeOf } from "./client/error-code.ts";
 import { type Funding, requestFunds } from "./client/faucet-client.ts";
 import { type Budget, type Chain, isOperatingError, NodePool } from "./client/node-pool.ts";
+import { MAX_TIMER_MS } from "./client/pause.ts";
 import { retryFor } from "./client/retry-busy.ts";
 import type { PreparedTransfer } from "./draft/send-transfer.ts";
 import { AddressList } from "./follow/address-list.ts";
@@ -57,13 +58,15 @@ import {
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
 import { rethrowAdvised, withAdvice } from "./pay/advice.ts";
-import type { FinalTransfer } from "./pay/follow-transfer.ts";
+import type { FoundPayment } from "./pay/find-payment.ts";
 import { type Cancellation, Payer, type Receipt } from "./pay/payer.ts";
 import {
   type CancelOrder,
   checkCancel,
   checkMerge,
   checkOrder,
+  Find,
+  type FindOptions,
   type MergeOrder,
   type OrderOptions,
   type PaymentOrder,
@@ -72,6 +75,7 @@ import {
   type Wait,
   withOptions,
 } from "./pay/payment-order.ts";
+import type { FinalTransfer } from "./pay/payment-result.ts";
 import { listPayments, refuseAmbiguous } from "./pay/report-payment.ts";
 import { checkMark } from "./prove/check-block.ts";
 import { PaymentProver } from "./prove/payment-prover.ts";
@@ -99,7 +103,7 @@ export interface ConnectOptions extends Access {
   readonly requestTimeoutMs?: number | undefined;
   /** Believe a node that a payment is final, and about the value of a coin whose transaction it has pruned. */
   readonly trustNode?: boolean | undefined;
-  /** Keeps the payments that have an idempotency key: fileStore(), browserStore(), or your own. */
+  /** Needed only if a client of 0.3.0 has used it, or still does: fileStore(), browserStore(), or your own. */
   readonly store?: PaymentStore | undefined;
 }
 
@@ -142,8 +146,6 @@ type CallArguments<M extends keyof Methods> =
 /** How long a node may take to show a faucet's final payment. */
 const FUND_WAIT_MS = 30_000;
 const HOUR_MS = 3_600_000;
-/** The longest delay that a timer takes. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 const functionOf = <T>() =>
   z.custom<T>((value) => typeof value === "function", "expected a function");
@@ -266,7 +268,6 @@ export class Network {
       ...parts,
       prover: this.#prover,
       store: parts.store,
-      genesisHash: parts.chain.genesisHash,
       isNodeTrusted: parts.trustNode,
       whenReady: () => this.#started,
     });
@@ -374,13 +375,13 @@ export class Network {
     return await this.#payer.send(checkMerge(withOptions(order, options)));
   }
 
-  /** Builds and signs a payment without sending it. */
+  /** Builds and signs a payment without sending it. It expires after 6 days. */
   async prepare(order: PaymentOrder, options?: Wait): Promise<PreparedTransfer> {
     const payment = checkOrder(withOptions(order, options));
     if (payment.idempotencyKey === undefined) return await this.#payer.prepare(payment);
     throw new CodedError(
       "SDK_USAGE",
-      "prepare() takes no idempotencyKey, because it stores nothing",
+      "prepare() takes no idempotencyKey. Use send() with it, or keep the prepared payment",
     );
   }
 
@@ -397,11 +398,18 @@ export class Network {
   }
 
   /**
-   * Pays the coins of an open payment back to their owner, and resolves when one of the two is final.
+   * Uses up the payment's id with a payment to its payer, and resolves when one of the two is final.
    * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if neither is yet. It is safe to repeat.
    */
   async cancel(order: CancelOrder, options?: OrderOptions): Promise<Cancellation> {
     return await this.#payer.cancel(checkCancel(withOptions(order, options)));
+  }
+
+  /** What has become of the payment with this idempotency key. It needs no paying key. */
+  async findPayment(options: FindOptions): Promise<FoundPayment> {
+    const { payer, idempotencyKey, ...wait } = checked("the options", Find, options);
+    const payers = payer.map((text) => this.#address(text));
+    return await this.#payer.find(payers, idempotencyKey, wait);
   }
 
   /** Asked at once, not at the first read of the iterator. */

@@ -287,8 +287,9 @@ export class LevelStore implements Store {
     address: Uint8Array,
     limit: number,
     done: (error: Error | undefined, utxos: readonly Utxo[]) => void,
+    order: "largest" | "smallest" = "largest",
   ): void {
-    this.#listOf(address, limit).then(
+    this.#listOf(address, limit, order === "smallest").then(
       (utxos) => done(undefined, utxos),
       (error: unknown) => done(storeError(error, this.#db.location), []),
     );
@@ -399,16 +400,17 @@ export class LevelStore implements Store {
   }
 
   /** As of the call. */
-  async #listOf(address: Uint8Array, limit: number): Promise<Utxo[]> {
+  async #listOf(address: Uint8Array, limit: number, reverse: boolean): Promise<Utxo[]> {
     const pending = this.#pending;
     const range = {
       ...addressRange(address),
+      reverse,
       limit: limit + (pending?.countCreatedFor(address) ?? 0),
     };
     const utxos: Utxo[] = [];
     for await (const [key, value] of await this.#betweenWrites(() => this.#db.iterator(range)))
       utxos.push({ outPoint: outPointOfKey(key), ...UtxoRecord.deserialize(unseal(key, value)) });
-    return pending?.listBefore(address, utxos, limit) ?? utxos;
+    return pending?.listBefore(address, utxos, limit, reverse) ?? utxos;
   }
 
   /** Calls `begin` at once, or when the write in progress ends and before the next one begins. */

@@ -48,12 +48,13 @@ export class PendingChange implements OutputChange {
   }
 
   /**
-   * The largest `limit` outputs of an address before the commit.
-   * @param after its largest outputs after the commit: `limit` more than the commit creates for it, or all.
+   * The largest `limit` outputs of an address before the commit, or with `reverse` the smallest.
+   * @param after those outputs after the commit: `limit` more than the commit creates for it, or all.
    */
-  listBefore(address: Uint8Array, after: readonly Utxo[], limit: number): Utxo[] {
+  listBefore(address: Uint8Array, after: readonly Utxo[], limit: number, reverse = false): Utxo[] {
     const unchanged = after.filter(({ outPoint }) => this.before(outPoint) === undefined);
-    return [...unchanged, ...ownedBy(address, this.spent)].sort(largestFirst).slice(0, limit);
+    const before = [...unchanged, ...ownedBy(address, this.spent)].sort(largestFirst);
+    return (reverse ? before.reverse() : before).slice(0, limit);
   }
 }
 

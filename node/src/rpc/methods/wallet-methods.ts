@@ -45,19 +45,37 @@ const getBalance = defineMethod({
   },
 });
 
-function utxosOf({ store }: NodeApi, address: Uint8Array, limit: number): Promise<readonly Utxo[]> {
+export function utxosOf(
+  { store }: NodeApi,
+  address: Uint8Array,
+  limit: number,
+  order?: "largest" | "smallest",
+): Promise<readonly Utxo[]> {
   return new Promise((resolve, reject) => {
-    store.utxosOf(address, limit, (error, utxos) => {
-      if (error === undefined) resolve(utxos);
-      else reject(error);
-    });
+    store.utxosOf(
+      address,
+      limit,
+      (error, utxos) => {
+        if (error === undefined) resolve(utxos);
+        else reject(error);
+      },
+      order,
+    );
   });
 }
 
-/** What pending payments from these coins, and from their change, pay back to the owner. At most MAX_UNSPENT. */
-function pendingChangeOf({ mempool }: NodeApi, owner: Uint8Array, utxos: readonly Utxo[]): Utxo[] {
+/**
+ * What pending payments from these coins, and from their change, pay back to the owner. At most MAX_UNSPENT.
+ * @param except the txid of a payment to leave out, with its descendants.
+ */
+export function pendingChangeOf(
+  { mempool }: NodeApi,
+  owner: Uint8Array,
+  utxos: readonly Utxo[],
+  except = "",
+): Utxo[] {
   const coins = [...utxos];
-  const seen = new Set<string>();
+  const seen = new Set([except]);
   // The loop also visits the coins that it appends.
   for (const { outPoint } of coins) {
     const spender = mempool.spenderOf(outPoint);

@@ -16,3 +16,7 @@ export const isNotShown = (error: unknown): boolean =>
 export const isUnclear = (error: unknown): error is CodedError | RemoteError =>
   error instanceof CodedError ||
   (error instanceof RemoteError && /^RPC (?!-26$)|^RPC_INTERNAL$|^RPC_STOPPING$/.test(error.code));
+
+/** The node's release lacks the method, or its proxy does not pass it on. */
+export const isUnknownMethod = (error: unknown): boolean =>
+  codeOf(error) === "RPC_METHOD_UNKNOWN" || codeOf(error) === "RPC -32601";

@@ -1,5 +1,8 @@
 // Waiting that a signal can end, for Node and browsers.
 
+/** The longest delay that a timer takes. */
+export const MAX_TIMER_MS = 2 ** 31 - 1;
+
 /** Resolves after `delayMs`, or as soon as `signal` is aborted. */
 export const pause = (delayMs: number, signal?: AbortSignal): Promise<void> =>
   new Promise((resolve) => {

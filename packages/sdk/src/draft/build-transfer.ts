@@ -15,10 +15,10 @@ import type {
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
 
-/** Encoded size of an input with its witness, and of everything else of a payment at most. */
-const INPUT_BYTES = 36 + 96;
+/** The largest encoded size of an input with its witness, of everything else of a payment, and of a further receiver. */
+const INPUT_BYTES = 36 + 97;
 const REST_BYTES = 512;
-const OUTPUT_BYTES = 28;
+const OUTPUT_BYTES = 28 + 18;
 
 /** Most coins that one payment can spend: by count, and by the size of the transaction. */
 export const MAX_COINS = Math.min(
@@ -28,9 +28,6 @@ export const MAX_COINS = Math.min(
 
 /** Most receivers of one payment. The change takes the last output. */
 export const MAX_RECEIVERS = MAX_TX_OUTPUTS - 1;
-
-/** A salt is below this: 0.0001 TIME. */
-export const SALT_VALUES: Satoshi = 10_000n;
 
 export interface Coin {
   readonly outPoint: OutPoint;
@@ -51,10 +48,8 @@ export interface TransferRequest {
   readonly locked?: Satoshi;
   /** Pay at least this much, above the rules' own minimum. */
   readonly leastFee: Satoshi;
-  /** An extra fee, taken from the change, that makes two payments of one amount from the same coins differ. */
-  readonly salt?: Satoshi;
-  /** A random number. If the fee cannot take every salt, it divides the change into two outputs instead. */
-  readonly splitAt?: Satoshi | undefined;
+  /** Further coins to spend, although the payment does not need them. */
+  readonly extra?: readonly Coin[] | undefined;
   /** Refuse a fee above this; the usual limit if absent. */
   readonly maxFee?: Satoshi | undefined;
   readonly rules: Pick<LedgerParams, "minFee" | "feePermille" | "dust" | "rulesVersion">;
@@ -67,10 +62,6 @@ export interface Transfer {
   readonly fee: Satoshi;
   /** 0 if there is no change output. */
   readonly change: Satoshi;
-  /** How many outputs at the end hold the change, if not one. */
-  readonly changeOutputs?: number;
-  /** False if nothing random went into it, so that an equal payment from these coins would be the same transaction. */
-  readonly isDistinct?: boolean;
 }
 
 export type TransferErrorCode =
@@ -85,9 +76,9 @@ export type TransferErrorCode =
 export const SMALL_FEE: Satoshi = 10_000_000n;
 
 const max = (a: Satoshi, b: Satoshi): Satoshi => (a > b ? a : b);
-const sumOf = (coins: readonly { readonly value: Satoshi }[]): Satoshi =>
+export const sumOf = (coins: readonly { readonly value: Satoshi }[]): Satoshi =>
   coins.reduce((sum, { value }) => sum + value, 0n);
-export const byValue = (a: Coin, b: Coin): number =>
+export const byValue = (a: Pick<Coin, "value">, b: Pick<Coin, "value">): number =>
   a.value < b.value ? -1 : a.value > b.value ? 1 : 0;
 
 /**
@@ -143,37 +134,6 @@ const paidBy = ({ amount, others = [] }: TransferRequest): Satoshi => amount + s
 const feeLimit = (request: TransferRequest): Satoshi =>
   request.maxFee ?? usualFeeLimit({ ...request, amount: paidBy(request) });
 
-/** Subtracts the salt from the change, unless that would leave dust or exceed the fee limit. */
-function salted(left: Satoshi, spare: Satoshi, request: TransferRequest): Satoshi {
-  const less = left - (request.salt ?? 0n);
-  return less >= request.rules.dust && spare - less <= feeLimit(request) ? less : left;
-}
-
-/** The values of the change outputs, of which the salt or the split makes many. `spare` is change plus fee. */
-function changeOf(
-  left: Satoshi,
-  spare: Satoshi,
-  { inputs, outputs }: { readonly inputs: number; readonly outputs: number },
-  request: TransferRequest,
-): { readonly values: readonly Satoshi[]; readonly isDistinct: boolean } {
-  const { rules, splitAt } = request;
-  const isDistinct = salted(left, spare, { ...request, salt: SALT_VALUES - 1n }) !== left;
-  const splitFee = max(
-    spare - left,
-    requiredFee({ inputs, outputs: outputs + 2, outputsSum: 0n }, rules),
-  );
-  const least = max(rules.dust, 1n);
-  const choices = spare - splitFee - 2n * least;
-  const maySplit = splitFee <= feeLimit(request) && outputs < MAX_RECEIVERS;
-  if (!isDistinct && splitAt !== undefined && maySplit && choices >= SALT_VALUES) {
-    const first = least + (splitAt % choices);
-    return { values: [first, spare - splitFee - first], isDistinct: true };
-  }
-  const change = salted(left, spare, request);
-  // Change below the dust limit goes to the fee.
-  return { values: change >= least ? [change] : [], isDistinct };
-}
-
 function feeTooHigh(request: TransferRequest, { fee, change, coins }: Transfer) {
   const [amount, { rules }] = [paidBy(request), request];
   const limit = feeLimit(request);
@@ -219,26 +179,19 @@ export function buildTransfer(request: TransferRequest): Result<Transfer, Transf
     return fail("FUNDS_INSUFFICIENT", `${has} TIME can be spent, ${wants} with the fee are needed`);
   }
   const mostCoins = MAX_COINS - Math.ceil((others.length * OUTPUT_BYTES) / INPUT_BYTES);
-  const coins = selectCoins(rising, need, mostCoins);
-  if (coins === undefined) {
+  const needed = selectCoins(rising, need, mostCoins);
+  if (needed === undefined) {
     const reason = `the ${mostCoins} largest outputs hold less than ${formatTime(need)} TIME`;
     return fail("FUNDS_FRAGMENTED", reason);
   }
+  const coins = [...needed, ...(request.extra ?? [])].slice(0, mostCoins);
   const total = sumOf(coins) - locked;
-  const spare = total - amount;
-  const left = spare - max(feeFor(coins.length), feeOfAll(total, rules));
-  const shape = { inputs: coins.length, outputs: outputs.length };
-  const { values, isDistinct } = changeOf(left, spare, shape, request);
-  const changes = values.map((value) => ({ value, address: changeTo }));
-  const change = sumOf(changes);
-  const transfer = {
-    body: bodyOf(coins, [...outputs, ...changes]),
-    coins,
-    fee: spare - change,
-    change,
-    ...(changes.length > 1 && { changeOutputs: changes.length }),
-    ...(request.splitAt !== undefined && { isDistinct }),
-  };
+  const left = total - amount - max(feeFor(coins.length), feeOfAll(total, rules));
+  // Change below the dust limit goes to the fee.
+  const change = left >= max(rules.dust, 1n) ? left : 0n;
+  const changes = change === 0n ? [] : [{ value: change, address: changeTo }];
+  const body = bodyOf(coins, [...outputs, ...changes]);
+  const transfer = { body, coins, fee: total - amount - change, change };
   return feeTooHigh(request, transfer) ?? ok(transfer);
 }
 
@@ -255,7 +208,7 @@ export type SweepRequest = Pick<TransferRequest, "coins" | "to" | "leastFee" | "
 export function buildSweep(request: SweepRequest): Result<Transfer, TransferErrorCode> {
   const { coins, to, leastFee, rules } = request;
   if (coins.length > MAX_COINS) {
-    const reason = `one payment spends at most ${MAX_COINS} coins, and there are ${coins.length}`;
+    const reason = `one payment spends at most ${MAX_COINS} coins, and there are at least ${coins.length}`;
     return fail("FUNDS_FRAGMENTED", reason);
   }
   const total = sumOf(coins);

@@ -1,7 +1,7 @@
-// Verifies the values that a node reports for outputs before they are spent. A transaction names its inputs without
-// their values, so a malicious node could understate one and turn the difference into fee. A txid commits to the
-// values, so the creating transaction is fetched and hashed. The id of a reward or bond payout is the hash of its own
-// value. A genesis output is checked against the genesis file, if one was given.
+// Verifies the values that a node reports for the coins of a version 1 transaction. Such a transaction states no fee, so
+// a malicious node could understate a coin and turn the difference into fee. A txid commits to the values, so the
+// creating transaction is fetched and hashed. The id of a reward or bond payout is the hash of its own value. A genesis
+// output is checked against the genesis file, if one was given.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeTransaction } from "@timecoin/protocol/codec/chain";
@@ -39,16 +39,13 @@ async function makerOf(coin: Coin, { client, isNodeTrusted }: InputTrust): Promi
     if (!isNotShown(error)) throw error;
     if (isNodeTrusted) return undefined;
     const reason = `${client.url} no longer has transaction ${txid}, which made one of the coins`;
-    const details = { coinHeight: coin.height ?? 0 };
-    throw new CodedError("COIN_UNPROVEN", reason, { cause: error, details });
+    throw new CodedError("COIN_UNPROVEN", reason, { cause: error });
   }
 }
 
 /** Undefined if the transaction did not create the coin. */
-export const valueIn = (
-  { body }: Transaction,
-  { txid, index }: Coin["outPoint"],
-): Satoshi | undefined => (equalBytes(txidOf(body), txid) ? body.outputs[index]?.value : undefined);
+const valueIn = ({ body }: Transaction, { txid, index }: Coin["outPoint"]): Satoshi | undefined =>
+  equalBytes(txidOf(body), txid) ? body.outputs[index]?.value : undefined;
 
 async function realValue(
   coin: Coin,

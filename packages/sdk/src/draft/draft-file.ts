@@ -1,6 +1,6 @@
 // The file that takes a payment to a machine without a node (docs/reference/wallet-files.md), and what that machine
-// can verify. The file's author is not trusted: a transaction names its coins without their values, so an understated
-// value would hide a fee. The file states neither fee nor change; the signer works them out. Pure.
+// can verify. The file's author is not trusted. A transaction of version 2 states its fee. One of version 1 does not, so
+// its draft has the first format, with a proof of each coin's value. Pure.
 
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -10,7 +10,8 @@ import { outPointText } from "@timecoin/protocol/codec/out-point";
 import { decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address";
 import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
-import { TX_VERSION } from "@timecoin/protocol/ledger/params";
+import { TX_VERSION, TX_VERSION_WITH_TERMS } from "@timecoin/protocol/ledger/params";
+import { areReferencesInOrder, referenceOf } from "@timecoin/protocol/ledger/payment-terms";
 import type { Satoshi, TransactionBody, TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { MAX_TX_BYTES, MAX_TX_INPUTS } from "@timecoin/protocol/types/limits";
@@ -19,29 +20,77 @@ import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored
 import * as z from "zod";
 import { parseJson } from "../client/http-request.ts";
 import { boundedArray } from "../client/rpc-client.ts";
-import { MAX_COINS, usualFeeLimit } from "./build-transfer.ts";
+import { sumOf, usualFeeLimit } from "./build-transfer.ts";
 import type { Draft, DraftInput, ProvenBody, Receiver } from "./draft-transfer.ts";
+import { listSigningAddresses, notOwner } from "./send-transfer.ts";
 
 /** Each coin may come from another transaction of the largest size. */
 export const MAX_DRAFT_BYTES = 2 * MAX_TX_BYTES * (MAX_TX_INPUTS + 8);
 
 const transactionHex = z.string().max(2 * MAX_TX_BYTES);
 
-const DraftSchema = z.strictObject({
-  type: z.literal(STORED_FORMATS.draft),
+const Common = z.strictObject({
   genesisHash: z.string(),
   network: z.enum(["testnet", "mainnet"]),
   transaction: transactionHex,
   coins: boundedArray(
     z.strictObject({ address: z.string(), amount: z.string(), height: z.int().min(0) }),
-    MAX_COINS,
+    MAX_TX_INPUTS,
   ),
-  proofs: boundedArray(transactionHex, MAX_COINS),
 });
+const DraftSchema = z.discriminatedUnion("type", [
+  Common.extend({
+    type: z.literal(STORED_FORMATS.draft),
+    terms: z.unknown(),
+    outputs: z.unknown(),
+  }),
+  Common.extend({
+    type: z.literal(STORED_FORMATS.draft1),
+    proofs: boundedArray(transactionHex, MAX_TX_INPUTS),
+  }),
+]);
 
-export function formatDraft({ genesisHash, network, body, inputs }: ProvenBody): string {
-  const file: z.input<typeof DraftSchema> = {
-    type: STORED_FORMATS.draft,
+type Body = Pick<ProvenBody, "body" | "network">;
+
+/** Each output, with its reference in its address. */
+export const outputsOf = ({ body, network }: Body): readonly Receiver[] =>
+  body.outputs.map(({ address, value }, index) => ({
+    to: encodeAddress(address, network, referenceOf(body, index)),
+    amount: value,
+  }));
+
+export interface ShownOutput {
+  readonly address: string;
+  /** In TIME. */
+  readonly amount: string;
+  /** 32 hex digits. */
+  readonly reference?: string;
+}
+
+export const showOutputs = ({ body, network }: Body): readonly ShownOutput[] =>
+  body.outputs.map(({ address, value }, index) => {
+    const reference = referenceOf(body, index);
+    const shown = { address: encodeAddress(address, network), amount: formatTime(value) };
+    return { ...shown, ...(reference && { reference: toHex(reference) }) };
+  });
+
+/** The terms and outputs of a version 2 transaction, for people and signers who do not decode it. */
+export function showTerms({ body, network }: Body) {
+  if (body.terms === undefined) return undefined;
+  const { payer, paymentId, expiresAtMs, fee, orderHash } = body.terms;
+  const terms = {
+    payer: encodeAddress(payer, network),
+    paymentId: toHex(paymentId),
+    expiresAtMs,
+    fee: formatTime(fee),
+    orderHash: toHex(orderHash),
+  };
+  return { terms, outputs: showOutputs({ body, network }) };
+}
+
+export function formatDraft(draft: ProvenBody): string {
+  const { genesisHash, network, body, inputs } = draft;
+  const common = {
     genesisHash: toHex(genesisHash),
     network,
     transaction: toHex(encodeTransaction({ body, witnesses: [] })),
@@ -50,8 +99,12 @@ export function formatDraft({ genesisHash, network, body, inputs }: ProvenBody):
       amount: formatTime(value),
       height,
     })),
-    proofs: [...new Set(inputs.flatMap(({ maker }) => maker ?? []))],
   };
+  const shown = showTerms(draft);
+  const proofs = [...new Set(inputs.flatMap(({ maker }) => maker ?? []))];
+  const file: z.input<typeof DraftSchema> = shown
+    ? { type: STORED_FORMATS.draft, ...common, ...shown }
+    : { type: STORED_FORMATS.draft1, ...common, proofs };
   return `${JSON.stringify(file, undefined, 2)}\n`;
 }
 
@@ -65,9 +118,11 @@ const bodyIn = (hex: string): TransactionBody => decodeTransaction(fromHex(hex))
  */
 export function paymentIn(hex: string): TransactionBody {
   const body = bodyIn(hex);
-  const { version, inputs, outputs, payload } = body;
-  if (version !== TX_VERSION || payload.length > 0)
+  const { version, inputs, outputs, payload, terms } = body;
+  if (version !== (terms ? TX_VERSION_WITH_TERMS : TX_VERSION) || payload.length > 0)
     throw invalid("the transaction is not a plain payment");
+  if (terms !== undefined && !areReferencesInOrder(terms, outputs.length))
+    throw invalid("its references do not name outputs in ascending order");
   if (inputs.length === 0 || outputs.length === 0)
     throw invalid("the transaction lacks inputs or outputs");
   if (new Set(inputs.map(outPointText)).size < inputs.length)
@@ -75,14 +130,28 @@ export function paymentIn(hex: string): TransactionBody {
   return body;
 }
 
+/** The same text in whatever order an editor has left the fields. */
+const sortedJson = (json: unknown): string | undefined =>
+  JSON.stringify(json, (_name, value: unknown) =>
+    typeof value === "object" && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );
+
 function draftIn(json: unknown): ProvenBody {
   if (json === undefined) throw invalid("it is not JSON; time-cli draft-payment writes drafts");
-  const otherVersion = whyOtherVersion(STORED_FORMATS.draft, (json as { type?: unknown })?.type);
-  if (otherVersion !== undefined) throw invalid(otherVersion);
+  const type = (json as { type?: unknown })?.type;
+  const otherVersion = whyOtherVersion(STORED_FORMATS.draft, type);
+  if (otherVersion !== undefined && type !== STORED_FORMATS.draft1) throw invalid(otherVersion);
   const parsed = DraftSchema.safeParse(json);
   if (!parsed.success) throw invalid(faultsOf(parsed.error));
-  const { network, coins, proofs } = parsed.data;
-  const body = paymentIn(parsed.data.transaction);
+  const file = parsed.data;
+  const { network, coins } = file;
+  const body = paymentIn(file.transaction);
+  const stated = "proofs" in file ? undefined : { terms: file.terms, outputs: file.outputs };
+  if (sortedJson(stated) !== sortedJson(showTerms({ body, network })))
+    throw invalid("its terms or outputs are not those of its transaction");
+  const proofs = "proofs" in file ? file.proofs : [];
   const makers = new Map(proofs.map((hex) => [toHex(txidOf(bodyIn(hex))), hex]));
   const inputs = body.inputs.map((outPoint, at): DraftInput => {
     const coin = coins[at];
@@ -93,7 +162,7 @@ function draftIn(json: unknown): ProvenBody {
     const value = orThrow(parseTime(amount), `the amount of coin ${at} `);
     return { outPoint, address, value, height, maker: makers.get(toHex(outPoint.txid)) };
   });
-  return { genesisHash: fromHex(parsed.data.genesisHash, 32), network, body, inputs };
+  return { genesisHash: fromHex(file.genesisHash, 32), network, body, inputs };
 }
 
 /**
@@ -137,16 +206,13 @@ export interface ReviewTerms {
 }
 
 export interface Review {
-  /** For signDraft. */
+  /** For signWithKeys. */
   readonly draft: Draft;
   readonly receivers: readonly Receiver[];
   readonly change: readonly Receiver[];
   /** The number of coins whose values are taken on trust. */
   readonly unproven: number;
 }
-
-const sumOf = (all: readonly { readonly value: Satoshi }[]): Satoshi =>
-  all.reduce((sum, { value }) => sum + value, 0n);
 
 function requireChain({ genesisHash, network }: ProvenBody, genesis: Genesis): void {
   const isSame = equalBytes(genesisHashOf(genesis), genesisHash);
@@ -157,13 +223,12 @@ function requireChain({ genesisHash, network }: ProvenBody, genesis: Genesis): v
 
 /** @throws CodedError DRAFT_INVALID, DRAFT_UNPROVEN, KEY_NOT_OWNER, FEE_TOO_HIGH or CLI_CHAIN_MISMATCH */
 export function reviewDraft(draft: ProvenBody, terms: ReviewTerms): Review {
-  const { body, inputs, network } = draft;
+  const { body, inputs } = draft;
   const own = new Set(terms.own);
   if (terms.genesis !== undefined) requireChain(draft, terms.genesis);
-  const foreign = inputs.find(({ address }) => !own.has(address));
-  if (foreign !== undefined)
-    throw new CodedError("KEY_NOT_OWNER", `none of the keys owns the coins of ${foreign.address}`);
-  const unproven = inputs.filter((coin) => !isProven(coin, draft, terms.genesis));
+  const foreign = listSigningAddresses(draft).find((address) => !own.has(address));
+  if (foreign !== undefined) throw notOwner(foreign);
+  const unproven = body.terms ? [] : inputs.filter((coin) => !isProven(coin, draft, terms.genesis));
   if (unproven[0] !== undefined && !terms.isTrusted) {
     const { outPoint } = unproven[0];
     const kind = equalBytes(outPoint.txid, draft.genesisHash) ? "genesis coin" : "coin";
@@ -172,10 +237,9 @@ export function reviewDraft(draft: ProvenBody, terms: ReviewTerms): Review {
   }
   const fee = sumOf(inputs) - sumOf(body.outputs);
   if (fee < 0n) throw invalid("the transaction pays more than its coins hold");
-  const outputs = body.outputs.map(({ address, value }) => ({
-    to: encodeAddress(address, network),
-    amount: value,
-  }));
+  if (fee !== (body.terms?.fee ?? fee))
+    throw invalid("its coins do not add up to its outputs and fee");
+  const outputs = outputsOf(draft);
   const receivers = outputs.filter(({ to }) => !own.has(to));
   const paid = receivers.length === 0 ? outputs : receivers;
   const amount = paid.reduce((sum, one) => sum + one.amount, 0n);

@@ -1,48 +1,51 @@
-// Drafts a payment: fetches the chain, fee rules and coins from the node, builds the transaction and verifies its coins.
-// It needs addresses only, so the keys may be on another machine.
+// Drafts a transaction: chooses among the coins that a node offers, and adds the payment's terms. It needs addresses only,
+// so the keys may be on another machine. Under rules before version 4 the transaction has no terms, and so the values of
+// its coins are verified.
 
-import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { fromHex } from "@timecoin/protocol/codec/hex";
 import { outPointText } from "@timecoin/protocol/codec/out-point";
-import { type AddressNetwork, decodeAddress } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
-import type { OutPoint, Satoshi, TransactionBody } from "@timecoin/protocol/types/chain";
-import { CodedError, fail, invariant, orThrow, type Result } from "@timecoin/protocol/types/errors";
+import {
+  type AddressNetwork,
+  CANCELLATION_REFERENCE,
+  decodeAddress,
+  decodeReceiver,
+} from "@timecoin/protocol/crypto/address";
+import { payoutIdOf } from "@timecoin/protocol/crypto/ids";
+import { isNamed, type OrderLine } from "@timecoin/protocol/crypto/payment-id";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import { TX_VERSION_WITH_TERMS } from "@timecoin/protocol/ledger/params";
+import type {
+  OutPoint,
+  PaymentTerms,
+  Satoshi,
+  TransactionBody,
+  UnixMs,
+} from "@timecoin/protocol/types/chain";
+import {
+  CodedError,
+  fail,
+  invariant,
+  ok,
+  orThrow,
+  type Result,
+} from "@timecoin/protocol/types/errors";
+import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import * as z from "zod";
 import { ask, type RpcClient } from "../client/rpc-client.ts";
 import {
   buildSweep,
   buildTransfer,
   byValue,
-  type Coin,
   MAX_COINS,
+  sumOf,
   type Transfer,
-  type TransferRequest,
 } from "./build-transfer.ts";
 import { checkInput, type InputTrust } from "./check-inputs.ts";
-import { type CoinList, listCoins, type OwnedCoin } from "./list-coins.ts";
-import { provableAmong } from "./provable-coins.ts";
-
-const hash = z.string().regex(/^[0-9a-f]{64}$/);
-const satoshi = z
-  .string()
-  .regex(/^\d{1,20}$/)
-  .transform(BigInt);
-
-const ChainInfo = z.object({
-  chainId: z.string(),
-  genesisHash: hash,
-  profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
-  blocks: z.int(),
-  baseHeight: z.int(),
-  readyblockhash: hash,
-  caughtUp: z.boolean(),
-});
-const MempoolInfo = z.object({
-  minFeeSatoshi: satoshi,
-  feePermille: z.int().min(0).max(1000),
-  dustSatoshi: satoshi,
-  rulesVersion: z.int().min(0),
-});
+import type { CoinOffer } from "./coin-offer.ts";
+import type { CoinQueue, Hold, Patience } from "./coin-queue.ts";
+import { listCoins, MAX_UNSPENT, type OwnedCoin } from "./list-coins.ts";
 
 /** A validator request that a payment carries, and the bond that it locks. */
 export interface ValidatorRequest {
@@ -63,6 +66,7 @@ export interface AsyncValidatorRequest extends Pick<ValidatorRequest, "locked"> 
 }
 
 export interface Receiver {
+  /** An address, with or without a reference. */
   readonly to: string;
   readonly amount: Satoshi;
 }
@@ -78,307 +82,331 @@ export type Spending =
       readonly kind: "merge";
       readonly minCoins?: number | undefined;
       readonly maxCoins?: number | undefined;
+      /** One of the paying addresses, in place of the first that has a coin in it. */
+      readonly to?: string | undefined;
     };
 
-export interface DraftTerms {
-  readonly client: RpcClient;
-  readonly leastFee: Satoshi;
-  /** Refuse to pay more; undefined for the usual limit (build-transfer.ts). */
-  readonly maxFee: Satoshi | undefined;
-  /** An extra fee, taken from the change, so that two equal payments become two transactions. */
-  readonly salt: Satoshi;
-  /** A random number, which makes them differ if the fee limit leaves nothing for the salt (build-transfer.ts). */
-  readonly splitAt?: Satoshi;
-  /** Pins the network: nothing is drafted for a node of another one. */
-  readonly genesisHash?: string | undefined;
-  /** Coins that open payments spend, as TXID:INDEX. */
-  readonly reserved?: ReadonlySet<string>;
-  /** Pins the network, and the values of genesis outputs. */
-  readonly genesis: Genesis | undefined;
-  readonly validatorRequest?: AsyncValidatorRequest;
-  /** Only this many of the largest coins are considered. Default: 10,000. */
-  readonly mostCoins?: number;
-  /** Trust the node's values for coins whose transactions it has pruned. */
-  readonly isNodeTrusted: boolean;
-  /** If the final coins do not suffice, spend the change of pending payments too. */
-  readonly spendsPendingChange?: boolean;
+export interface FeeTerms {
+  /** Pay at least this fee. */
+  readonly leastFee?: Satoshi | undefined;
+  /** Refuse to pay more. Default: the usual limit (build-transfer.ts). */
+  readonly maxFee?: Satoshi | undefined;
 }
 
-export interface DraftRequest extends DraftTerms {
-  /** The paying addresses on the node's network. */
-  readonly from: (network: AddressNetwork) => readonly string[];
+/** What to draft, and at which fee. */
+export interface DraftOrder extends FeeTerms {
   readonly spending: Spending;
+  readonly validatorRequest?: AsyncValidatorRequest | undefined;
+  /** Under older rules, only this many of an address's largest coins are considered. Default: 1,000. */
+  readonly mostCoins?: number | undefined;
+}
+
+/** The node that drafts, and its network. */
+export interface DraftSource extends Patience {
+  readonly client: RpcClient;
+  readonly genesisHash: string;
+  readonly network: AddressNetwork;
+  /** Proves the values of genesis outputs. */
+  readonly genesis: Genesis | undefined;
+  /** Trust the node's values for coins whose transactions it has pruned. */
+  readonly isNodeTrusted: boolean;
+  /** Shared by the concurrent payments of a client. */
+  readonly coins: CoinQueue;
+}
+
+export type PaymentIdentity = Omit<PaymentTerms, "fee" | "references">;
+
+export interface DraftRequest extends Omit<DraftOrder, "spending"> {
+  readonly addresses: readonly string[];
+  /** A cancellation pays a coin, or these coins, back to `to`. */
+  readonly spending:
+    | Spending
+    | { readonly kind: "cancel"; readonly to: string; readonly coins?: readonly OwnedCoin[] };
+  /** Gets the time of the node's newest block. It is not called under older rules. */
+  readonly identify: (headTimeMs: UnixMs) => PaymentIdentity;
+  /** If set, older rules are refused, and the error names this as what needs the newer ones. */
+  readonly needsTerms?: string | undefined;
+  /** The name of its hold. */
+  readonly name: unknown;
+  /** A pending transaction of the same payment, which this one must outbid. */
+  readonly replaces?: { readonly txid: string; readonly fee: Satoshi } | undefined;
+  /** Whether it also spends small coins that it does not need. */
+  readonly tidies?: boolean;
 }
 
 export interface DraftInput extends OwnedCoin {
-  /** The transaction that created it, as hex. Absent for a reward, a bond, a genesis coin, and one taken on trust. */
-  readonly maker: string | undefined;
+  /** For version 1: the transaction that created it, as hex. Absent for a reward, a bond, a genesis coin, and one taken on trust. */
+  readonly maker?: string | undefined;
 }
 
-/** A transaction without its signatures. */
-export interface Draft extends Pick<Transfer, "changeOutputs" | "isDistinct"> {
+/** What a signer needs of a draft. It works out the fee and the change itself. */
+export interface ProvenBody {
   readonly genesisHash: Uint8Array;
   readonly network: AddressNetwork;
   readonly body: TransactionBody;
   /** In the order of the body's inputs. */
   readonly inputs: readonly DraftInput[];
+}
+
+/** A transaction without its signatures. */
+export interface Draft extends ProvenBody {
   readonly fee: Satoshi;
-  /** The value of the outputs at the end that are change; 0 if there are none. */
+  /** The value of the last output if that is change; otherwise 0. */
   readonly change: Satoshi;
   /** The bond that it locks. */
   readonly locked: Satoshi;
 }
 
-/**
- * If a block commits a pending payment while the node reads the coins, the list shows that payment's coins as spent,
- * and lacks its change. The next list then differs. So a list counts as complete only if the next one agrees with it.
- * This limit ends the search if other processes keep paying from the same address.
- */
-const MAX_PENDING_LOOKS = 8;
-/** Ends the search for provable coins at a node that keeps losing them. */
-const MAX_CHOICES = 8;
+/** A payment spends at most this many small coins that it does not need. */
+const MAX_SMALL_COINS = 4;
 
 export const keyHashIn = (address: string, network: AddressNetwork): Uint8Array =>
   orThrow(decodeAddress(address, network), `address ${address} `);
 
-type Pin = Pick<DraftTerms, "client" | "genesis" | "genesisHash">;
-
-async function chainOf({ client, genesis, genesisHash }: Pin): Promise<z.output<typeof ChainInfo>> {
-  const chain = await ask(client, "getblockchaininfo", {}, ChainInfo);
-  const pinned = genesis === undefined ? genesisHash : toHex(genesisHashOf(genesis));
-  if (pinned !== undefined && pinned !== chain.genesisHash) {
-    throw new CodedError(
-      "CLI_CHAIN_MISMATCH",
-      `${client.url} serves ${chain.chainId} with genesis ${chain.genesisHash}, not ${genesis?.chainId ?? pinned}`,
-    );
-  }
-  if (chain.caughtUp) return chain;
-  throw new CodedError(
-    "NODE_BEHIND",
-    `${client.url} is still catching up at block ${chain.blocks}`,
-  );
-}
-
-type Builder = (
-  coins: readonly Coin[],
-  rules: TransferRequest["rules"],
-  changeTo: Uint8Array,
-) => Result<Transfer>;
-
-/** @throws CodedError ADDRESS_… */
-function builderOf(request: DraftRequest, { addresses, network }: Payers): Builder {
-  const { spending, validatorRequest, leastFee, maxFee, salt, splitAt } = request;
-  if (spending.kind === "all") {
-    const to = keyHashIn(spending.to, network);
-    return (coins, rules) => {
-      const sweep = { coins, to, leastFee, maxFee, rules };
-      const plain = buildSweep(sweep);
-      if (!plain.ok || !addresses.includes(spending.to)) return plain;
-      // This excludes what a restore has undone, so it must differ from an undone sweep of the same coins.
-      const salted = buildSweep({ ...sweep, leastFee: plain.value.fee + (salt ?? 0n) });
-      return salted.ok ? salted : plain;
-    };
-  }
-  if (spending.kind === "merge") {
-    const { minCoins = 2, maxCoins = MAX_COINS } = spending;
-    return (all, rules, changeTo) => {
-      if (all.length < minCoins)
-        return fail(
-          "NOTHING_TO_MERGE",
-          `a merge needs ${minCoins} coins, and ${all.length} can be spent`,
-        );
-      const coins = all.toSorted(byValue).slice(0, Math.min(maxCoins, MAX_COINS));
-      return buildSweep({ coins, to: changeTo, leastFee, maxFee, rules });
-    };
-  }
-  const outputOf = ({ to, amount }: Receiver) => ({
-    address: keyHashIn(to, network),
-    value: amount,
+/** What an order pays. An amount that it leaves open is 0, and a merge has no address. @throws CodedError ADDRESS_… */
+export function linesOf(
+  spending: DraftRequest["spending"],
+  network: AddressNetwork,
+): readonly OrderLine[] {
+  const lineOf = (to: string, value: Satoshi): OrderLine => ({
+    ...orThrow(decodeReceiver(to, network), `address ${to} `),
+    value,
   });
-  const { address: to, value } = outputOf(spending.receivers[0]);
-  const others = spending.receivers.slice(1).map(outputOf);
-  const terms = {
-    to,
-    others,
-    locked: validatorRequest?.locked ?? 0n,
-    leastFee,
-    maxFee,
-    salt,
-    splitAt,
-  };
-  return (coins, rules, changeTo) => {
-    // A request pays its sender, so any amount will do that the rules allow.
-    const amount = validatorRequest !== undefined && value < rules.dust ? rules.dust : value;
-    return buildTransfer({ ...terms, coins, amount, rules, changeTo });
-  };
+  if (spending.kind === "pay")
+    return spending.receivers.map(({ to, amount }) => lineOf(to, amount));
+  return [
+    spending.kind === "merge"
+      ? { address: new Uint8Array(20), value: 0n }
+      : lineOf(spending.to, 0n),
+  ];
 }
 
-/** The listed coins that a transaction spends, in the order of its inputs. */
-function coinsOf({ inputs }: TransactionBody, list: CoinList): readonly OwnedCoin[] {
-  const listed = new Map(list.coins.map((coin) => [outPointText(coin.outPoint), coin]));
-  return inputs.map(outPointText).map((name) => {
-    const coin = listed.get(name);
-    if (coin !== undefined) return coin;
-    const reason = `${name} is not a coin that the paying addresses can spend${list.note}`;
-    throw new CodedError("TX_INPUT_MISSING", reason);
-  });
-}
-
-/** The chain, and who pays on it. */
-interface Payers {
-  readonly genesisHash: Uint8Array;
-  readonly headHash: Uint8Array;
-  readonly network: AddressNetwork;
-  readonly addresses: readonly [string, ...string[]];
-  /** The node's lowest block. */
-  readonly baseHeight?: number | undefined;
-}
-
-/** @throws CodedError CLI_CHAIN_MISMATCH or NODE_BEHIND */
-export async function payersOf(request: Pin & Pick<DraftRequest, "from">): Promise<Payers> {
-  const chain = await chainOf(request);
-  const network = addressNetworkOf(chain.profile);
-  const [first, ...others] = new Set(request.from(network));
-  if (first === undefined) throw new CodedError("FUNDS_INSUFFICIENT", "no address pays");
-  return {
-    genesisHash: fromHex(chain.genesisHash, 32),
-    headHash: fromHex(chain.readyblockhash, 32),
-    network,
-    addresses: [first, ...others],
-    baseHeight: chain.baseHeight,
-  };
-}
-
-export async function feeRulesOf(client: RpcClient): Promise<TransferRequest["rules"]> {
-  const info = await ask(client, "getmempoolinfo", {}, MempoolInfo);
-  const { minFeeSatoshi: minFee, dustSatoshi: dust, feePermille, rulesVersion } = info;
-  return { minFee, dust, feePermille, rulesVersion };
+export function rulesTooOld(what: string, rulesVersion: number): CodedError {
+  const reason = `${what} needs rules version ${PAYMENT_ID_RULES}, and the chain has version ${rulesVersion}. Its validators must first vote for them: time-cli governance propose --rules-version ${PAYMENT_ID_RULES}`;
+  return new CodedError("RULES_TOO_OLD", reason);
 }
 
 type Choice = Omit<Transfer, "coins"> & {
   readonly coins: readonly OwnedCoin[];
-  /** Set if it spends coins of pruned blocks: why the other coins do not suffice. */
-  readonly shortfall: string | undefined;
+  readonly offer: CoinOffer;
 };
 
-/** The payment from the provable coins if they suffice, and otherwise from all. */
-function choiceAmong(
-  list: CoinList,
-  provable: readonly OwnedCoin[],
-  { addresses, network }: Payers,
-  build: (coins: readonly Coin[], changeTo: Uint8Array) => Result<Transfer>,
-): Choice {
-  const first = keyHashIn(addresses[0], network);
-  const preferred = build(provable, first);
-  const isShort = !preferred.ok && provable.length < list.coins.length;
-  const offered = isShort ? list.coins : provable;
-  const payer = addresses.length === 1 ? addresses[0] : `${addresses.length} addresses`;
-  const made = orThrow(isShort ? build(offered, first) : preferred, `from ${payer}${list.note}: `);
-  const chosen = {
-    coins: coinsOf(made.body, list),
-    shortfall: isShort ? preferred.reason : undefined,
-  };
-  // A node finds pending change through the spent coins of the same address, and no other.
-  const owners = new Set(chosen.coins.map(({ address }) => address));
-  const keeper = addresses.find((address) => owners.has(address));
-  if (keeper === undefined || keeper === addresses[0]) return { ...made, ...chosen };
-  return { ...orThrow(build(offered, keyHashIn(keeper, network))), ...chosen };
-}
+/** Chooses coins for one request. */
+class Chooser {
+  readonly #source: DraftSource;
+  readonly #request: DraftRequest;
+  readonly lines: readonly OrderLine[];
 
-/**
- * Final coins come first: a payment that spends pending change is lost if the earlier one is. Coins of pruned blocks
- * come last, but a payment of all coins never leaves them behind.
- */
-async function choose(request: DraftRequest, payers: Payers): Promise<Choice> {
-  const { client, mostCoins: limit, spending, reserved, spendsPendingChange = false } = request;
-  const { addresses, network } = payers;
-  const builder = builderOf(request, payers);
-  const first = keyHashIn(addresses[0], network);
-  const rules = await feeRulesOf(client);
-  const build = (coins: readonly Coin[], changeTo: Uint8Array) => builder(coins, rules, changeTo);
-  const takesAny = request.isNodeTrusted || spending.kind === "all";
-  let previousState: string | undefined;
-  for (let look = 0; ; look++) {
-    const list = await listCoins({ client, addresses, limit, pendingChange: look > 0, reserved });
-    const provable = takesAny ? list.coins : provableAmong(list.coins, payers);
-    const built = build(provable, first);
-    const needsAll = built.ok
-      ? spending.kind === "all"
-      : built.code === "FUNDS_INSUFFICIENT" || built.code === "FUNDS_FRAGMENTED";
-    const isComplete = !list.isAnyHeld || (look > 1 && list.pendingState === previousState);
-    previousState = list.pendingState;
-    if (needsAll && spendsPendingChange && !isComplete && look < MAX_PENDING_LOOKS) continue;
-    if (needsAll && list.lacksOpenPayment) {
-      const reason = `${client.url} lacks an earlier payment from ${addresses[0]}, whose change this one needs`;
-      throw new CodedError("NODE_BEHIND", reason);
+  constructor(source: DraftSource, request: DraftRequest) {
+    this.#source = source;
+    this.#request = request;
+    this.lines = linesOf(request.spending, source.network);
+  }
+
+  /** What the payment needs besides the rules' fee. */
+  get satoshi(): Satoshi {
+    const { validatorRequest, leastFee = 0n, replaces } = this.#request;
+    return sumOf(this.lines) + (validatorRequest?.locked ?? 0n) + leastFee + (replaces?.fee ?? 0n);
+  }
+
+  choose(offer: CoinOffer): Result<Choice> {
+    const { needsTerms, addresses, tidies } = this.#request;
+    const needs = this.lines.some(({ reference }) => reference)
+      ? "an address with a reference"
+      : needsTerms;
+    const { rulesVersion } = offer.rules;
+    if (needs !== undefined && rulesVersion < PAYMENT_ID_RULES)
+      throw rulesTooOld(needs, rulesVersion);
+    const built = this.#listChoices(offer).reduce<Result<Transfer>>(
+      (best, coins) => (best.ok ? best : this.#build(offer, coins, addresses[0])),
+      fail("FUNDS_INSUFFICIENT", ""),
+    );
+    if (!built.ok) return this.#explain(built, offer);
+    // A node finds pending change through the spent coins of the same address, and no other.
+    const coins = built.value.coins as readonly OwnedCoin[];
+    const owners = new Set(coins.map(({ address }) => address));
+    const small = offer.smallCoins.filter((coin) => tidies && owners.has(coin.address));
+    const keeper = addresses.find((address) => owners.has(address));
+    const made = this.#build(offer, coins, keeper, small.slice(0, MAX_SMALL_COINS));
+    return made.ok
+      ? ok({ ...made.value, coins: made.value.coins as readonly OwnedCoin[], offer })
+      : made;
+  }
+
+  /**
+   * The coins to try, in this order. A payment that spends pending change is lost if the earlier one is, and version 1
+   * needs a proof that a node lacks for a coin of a pruned block.
+   */
+  #listChoices({ coins, baseHeight = 1 }: CoinOffer): readonly (readonly OwnedCoin[])[] {
+    const { spending } = this.#request;
+    const { network, isNodeTrusted } = this.#source;
+    if (spending.kind === "all") return [coins];
+    if (spending.kind === "cancel" && spending.coins !== undefined) return [spending.coins];
+    const provable = coins.filter(({ outPoint, value, height = 0, address }) => {
+      if (isNodeTrusted || height === 0 || height >= baseHeight) return true;
+      return equalBytes(
+        outPoint.txid,
+        payoutIdOf({ height, value, address: keyHashIn(address, network) }),
+      );
+    });
+    const final = (some: readonly OwnedCoin[]) => some.filter(({ isPending }) => !isPending);
+    return spending.kind === "merge"
+      ? [final(provable), final(coins)]
+      : [final(provable), provable, coins];
+  }
+
+  #build(
+    { rules }: CoinOffer,
+    coins: readonly OwnedCoin[],
+    keeper = "",
+    extra: readonly OwnedCoin[] = [],
+  ): Result<Transfer> {
+    const { spending, validatorRequest, leastFee: least = 0n, maxFee, replaces } = this.#request;
+    const outbid = replaces === undefined ? 0n : replaces.fee + (rules.minFee || 1n);
+    const terms = { coins, rules, maxFee, leastFee: outbid > least ? outbid : least };
+    const [first, ...others] = this.lines.map(({ address, value }) => ({ address, value }));
+    invariant(first !== undefined, "an order has a line");
+    const [to, changeTo] = [first.address, keyHashIn(keeper, this.#source.network)];
+    if (spending.kind === "merge") {
+      const { minCoins = 2, maxCoins = MAX_COINS } = spending;
+      if (coins.length < minCoins)
+        return fail(
+          "NOTHING_TO_MERGE",
+          `a merge needs ${minCoins} coins, and ${coins.length} can be spent`,
+        );
+      const smallest = coins.toSorted(byValue).slice(0, Math.min(maxCoins, MAX_COINS));
+      return buildSweep({
+        ...terms,
+        coins: smallest,
+        to: keyHashIn(spending.to ?? keeper, this.#source.network),
+      });
     }
-    return choiceAmong(list, provable, payers, build);
+    if (spending.kind === "all" || "coins" in spending) return buildSweep({ ...terms, to });
+    if (spending.kind === "cancel") {
+      // Any coins do that pay the fee.
+      const cheapest = buildTransfer({ ...terms, to, changeTo, amount: rules.dust || 1n });
+      return cheapest.ok ? buildSweep({ ...terms, to, coins: cheapest.value.coins }) : cheapest;
+    }
+    // A request pays its sender, so any amount will do that the rules allow.
+    const amount = validatorRequest && first.value < rules.dust ? rules.dust : first.value;
+    const locked = validatorRequest?.locked ?? 0n;
+    return buildTransfer({ ...terms, to, changeTo, amount, others, locked, extra });
+  }
+
+  #explain(
+    { code, reason }: Result<Transfer> & { readonly ok: false },
+    offer: CoinOffer,
+  ): Result<never> {
+    const { addresses } = this.#request;
+    const { coins, held, isCut, balance = this.satoshi } = offer;
+    const payer = addresses.length === 1 ? addresses[0] : `${addresses.length} addresses`;
+    const note = held === 0n ? "" : ` (pending payments spend coins of ${formatTime(held)} TIME)`;
+    if (!isCut || code !== "FUNDS_INSUFFICIENT")
+      return fail(code, `from ${payer}${note}: ${reason}`);
+    return balance < this.satoshi
+      ? fail(code, `from ${payer}: the balance is only ${formatTime(balance)} TIME`)
+      : fail(
+          "FUNDS_FRAGMENTED",
+          `from ${payer}${note}: of the ${coins.length} largest coins, ${reason}`,
+        );
   }
 }
 
 /** Verifies each coin's value, and adds its proof. */
-export async function proven(
+async function prove(
   coins: readonly OwnedCoin[],
-  terms: Pick<DraftTerms, "client" | "genesis" | "isNodeTrusted">,
-  { genesisHash, network }: Payers,
+  source: DraftSource,
 ): Promise<readonly DraftInput[]> {
   const makers: InputTrust["makers"] = new Map();
+  const genesisHash = fromHex(source.genesisHash, 32);
   const inputs: DraftInput[] = [];
   for (const coin of coins) {
-    const trust = { ...terms, genesisHash, makers, address: keyHashIn(coin.address, network) };
+    const trust = {
+      ...source,
+      genesisHash,
+      makers,
+      address: keyHashIn(coin.address, source.network),
+    };
     inputs.push({ ...coin, maker: await checkInput(coin, trust) });
   }
   return inputs;
 }
 
-/** A node may prune a chosen coin's block before it is asked for the proof. The coins are then chosen again. */
-async function chooseProven(
+const Ready = z.object({ readyblockhash: z.string().regex(/^[0-9a-f]{64}$/) });
+
+async function withPayload(
+  body: TransactionBody,
+  source: DraftSource,
+  request: AsyncValidatorRequest | undefined,
+) {
+  const [firstInput] = body.inputs;
+  if (request === undefined || firstInput === undefined) return body;
+  const { readyblockhash } = await ask(source.client, "getblockchaininfo", {}, Ready);
+  const [genesisHash, headHash] = [fromHex(source.genesisHash, 32), fromHex(readyblockhash, 32)];
+  return { ...body, payload: await request.payloadFor({ genesisHash, headHash, firstInput }) };
+}
+
+function withTerms(
+  { body, fee, offer }: Choice,
   request: DraftRequest,
-  payers: Payers,
-): Promise<Omit<Transfer, "coins"> & Pick<Draft, "inputs">> {
-  let { baseHeight = 1 } = payers;
-  for (let choices = 1; ; choices++) {
-    const { coins, shortfall, ...made } = await choose(request, { ...payers, baseHeight });
-    try {
-      return { ...made, inputs: await proven(coins, request, payers) };
-    } catch (cause) {
-      if (!(cause instanceof CodedError) || cause.code !== "COIN_UNPROVEN") throw cause;
-      const { code, message, details } = cause;
-      if (shortfall !== undefined) {
-        const reason = `${message}. Without the coins of pruned blocks, ${shortfall}`;
-        throw new CodedError(code, reason, { cause, details });
-      }
-      const height = Number(details["coinHeight"]);
-      if (height < baseHeight || choices === MAX_CHOICES) throw cause;
-      baseHeight = height + 1;
-    }
+  lines: readonly OrderLine[],
+): TransactionBody {
+  if (offer.rules.rulesVersion < PAYMENT_ID_RULES) return body;
+  const identity = request.identify(offer.timeMs);
+  const references =
+    request.spending.kind === "cancel" && !isNamed(identity)
+      ? [{ index: 0, reference: CANCELLATION_REFERENCE }]
+      : lines.flatMap(({ reference }, index) => (reference ? [{ index, reference }] : []));
+  return { ...body, version: TX_VERSION_WITH_TERMS, terms: { ...identity, fee, references } };
+}
+
+/** Nothing is signed or submitted. The caller must release the hold. */
+export async function draftTransfer(
+  source: DraftSource,
+  request: DraftRequest,
+): Promise<Draft & { readonly hold: Hold }> {
+  const { spending, validatorRequest } = request;
+  const chooser = new Chooser(source, request);
+  const choice = await source.coins.choose({
+    ...request,
+    source,
+    satoshi: spending.kind === "all" || spending.kind === "merge" ? undefined : chooser.satoshi,
+    outputs: chooser.lines.length + 1,
+    replaces: request.replaces?.txid,
+    takesAll: spending.kind === "all",
+    isUrgent: spending.kind === "cancel",
+    build: (offer) => chooser.choose(offer),
+  });
+  const { coins, fee, change, hold } = choice;
+  try {
+    const plain = withTerms(choice, request, chooser.lines);
+    const inputs = plain.terms === undefined ? await prove(coins, source) : coins;
+    const body = await withPayload(plain, source, validatorRequest);
+    const [genesisHash, locked] = [fromHex(source.genesisHash, 32), validatorRequest?.locked ?? 0n];
+    return { genesisHash, network: source.network, body, inputs, fee, change, locked, hold };
+  } catch (error) {
+    source.coins.release(hold);
+    throw error;
   }
 }
 
-/** Nothing is signed or submitted. */
-export async function draftTransfer(request: DraftRequest): Promise<Draft> {
-  const { validatorRequest } = request;
-  const payers = await payersOf(request);
-  const { genesisHash, headHash, network } = payers;
-  const made = await chooseProven(request, payers);
-  const [firstInput] = made.body.inputs;
-  invariant(firstInput !== undefined, "a payment spends something");
-  const payload = await validatorRequest?.payloadFor({ genesisHash, headHash, firstInput });
-  const body = payload === undefined ? made.body : { ...made.body, payload };
-  return { ...made, genesisHash, network, body, locked: validatorRequest?.locked ?? 0n };
-}
-
-/** What a signer needs of a draft. It works out the fee and the change itself. */
-export type ProvenBody = Pick<Draft, "genesisHash" | "network" | "body" | "inputs">;
-
 /** Finds the owners and proofs of the coins of a transaction that was built elsewhere. */
 export async function proveBody(
+  source: DraftSource,
   body: TransactionBody,
-  request: Omit<DraftRequest, "spending">,
+  addresses: readonly string[],
 ): Promise<ProvenBody> {
-  const payers = await payersOf(request);
-  const { genesisHash, network, addresses } = payers;
-  const { client, mostCoins: limit, spendsPendingChange: pendingChange = false } = request;
-  const list = await listCoins({ client, addresses, limit, pendingChange });
-  return { genesisHash, network, body, inputs: await proven(coinsOf(body, list), request, payers) };
+  const { client, network } = source;
+  const list = await listCoins({ client, addresses, limit: MAX_UNSPENT, pendingChange: true });
+  const listed = new Map(list.coins.map((coin) => [outPointText(coin.outPoint), coin]));
+  const coins = body.inputs.map(outPointText).map((name) => {
+    const coin = listed.get(name);
+    if (coin !== undefined) return coin;
+    throw new CodedError(
+      "TX_INPUT_MISSING",
+      `${name} is not a coin that the paying addresses can spend`,
+    );
+  });
+  const inputs = body.terms === undefined ? await prove(coins, source) : coins;
+  return { genesisHash: fromHex(source.genesisHash, 32), network, body, inputs };
 }

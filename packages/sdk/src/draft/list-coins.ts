@@ -1,83 +1,84 @@
-// The coins that some addresses can spend, as a node reports them. check-inputs.ts verifies their values.
+// The largest coins of some addresses, from listunspent, which a node of every release has.
 
-import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex } from "@timecoin/protocol/codec/hex";
-import { outPointText } from "@timecoin/protocol/codec/out-point";
 import * as z from "zod";
 import { ask, boundedArray, type RpcClient } from "../client/rpc-client.ts";
 import type { Coin } from "./build-transfer.ts";
 
-const MAX_UNSPENT = 10_000;
+export const MAX_UNSPENT = 10_000;
+/** Ends the wait for two equal lists if other processes keep paying from the address. */
+const MAX_LOOKS = 8;
+
+export const SatoshiText = z
+  .string()
+  .regex(/^\d{1,20}$/)
+  .transform(BigInt);
+
+export const CoinRow = z.object({
+  txid: z.string().regex(/^[0-9a-f]{64}$/),
+  vout: z.int().min(0),
+  satoshi: SatoshiText,
+  height: z.int().min(0),
+  confirmations: z.int().optional(),
+});
+
 /** Final outputs, and as many pending ones. */
-const Unspent = boundedArray(
-  z.object({
-    txid: z.string().regex(/^[0-9a-f]{64}$/),
-    vout: z.int().min(0),
-    satoshi: z
-      .string()
-      .regex(/^\d{1,20}$/)
-      .transform(BigInt),
-    height: z.int().min(0),
-    spentByPending: z.boolean(),
-  }),
-  2 * MAX_UNSPENT,
-);
+const Unspent = boundedArray(CoinRow.extend({ spentByPending: z.boolean() }), 2 * MAX_UNSPENT);
 
 export interface OwnedCoin extends Coin {
   readonly address: string;
+  /** Set for the change of a pending payment. */
+  readonly isPending?: boolean;
 }
+
+export const coinIn = (row: z.output<typeof CoinRow>, address: string): OwnedCoin => ({
+  outPoint: { txid: fromHex(row.txid, 32), index: row.vout },
+  value: row.satoshi,
+  height: row.height,
+  address,
+  isPending: row.confirmations === 0,
+});
 
 export interface CoinQuery {
   readonly client: RpcClient;
   readonly addresses: readonly string[];
-  /** Only this many of each address's largest coins are considered. */
-  readonly limit: number | undefined;
+  /** Only this many of each address's largest coins are listed. */
+  readonly limit: number;
   /** Also the change of pending payments. */
   readonly pendingChange: boolean;
-  /** Coins that open payments spend, as TXID:INDEX. They are left out, even if the node lacks those payments. */
-  readonly reserved?: ReadonlySet<string> | undefined;
-  /** Also the coins that pending payments spend. */
-  readonly listsHeld?: boolean;
 }
 
 export interface CoinList {
+  /** Those that can be spent. */
   readonly coins: readonly OwnedCoin[];
-  /** True if pending payments spend further coins. */
-  readonly isAnyHeld: boolean;
-  /** True if the node offers a reserved coin: it lacks an open payment, and so that payment's change. */
-  readonly lacksOpenPayment: boolean;
-  /** Names the coins that the node shows as spent or created by pending payments, so that two lists can be compared. */
-  readonly pendingState?: string;
-  /** What an error about funds should add; "" if the list is all that the addresses own. */
-  readonly note: string;
+  /** Those that pending payments spend. */
+  readonly held: readonly OwnedCoin[];
+  /** True if an address may have further coins. */
+  readonly isCut: boolean;
+}
+
+/**
+ * If a block commits a pending payment while the node reads the coins, the list shows that payment's coins as spent,
+ * and lacks its change. So a list with spent coins counts only if the next one agrees with it.
+ */
+async function listOf(address: string, { client, limit, pendingChange }: CoinQuery) {
+  for (let looks = 1, before = ""; ; looks++) {
+    const rows = await ask(client, "listunspent", { address, limit, pendingChange }, Unspent);
+    const spent = rows
+      .flatMap((row) => (row.spentByPending ? `${row.txid}:${row.vout}` : []))
+      .join();
+    if (!pendingChange || spent === "" || spent === before || looks === MAX_LOOKS) return rows;
+    before = spent;
+  }
 }
 
 export async function listCoins(query: CoinQuery): Promise<CoinList> {
-  const { client, limit = MAX_UNSPENT, pendingChange } = query;
-  const coins: OwnedCoin[] = [];
-  const notes = new Set<string>();
-  const pending: string[] = [];
-  let held = 0n;
-  let lacksOpenPayment = false;
+  const list = { coins: [] as OwnedCoin[], held: [] as OwnedCoin[], isCut: false };
   for (const address of query.addresses) {
-    const unspent = await ask(client, "listunspent", { address, limit, pendingChange }, Unspent);
-    if (unspent.length >= limit)
-      notes.add(`only the largest ${limit} of its outputs are considered: merge small ones first`);
-    for (const { txid, vout: index, satoshi: value, height, spentByPending } of unspent) {
-      const outPoint = { txid: fromHex(txid, 32), index };
-      const isReserved = query.reserved?.has(outPointText(outPoint)) === true;
-      if (spentByPending || height === 0) pending.push(`${txid}:${index}:${spentByPending}`);
-      lacksOpenPayment ||= isReserved && !spentByPending;
-      if ((spentByPending || isReserved) && query.listsHeld !== true) held += value;
-      else coins.push({ outPoint, value, height, address });
-    }
+    const rows = await listOf(address, query);
+    list.isCut ||= rows.length >= query.limit;
+    for (const row of rows)
+      (row.spentByPending ? list.held : list.coins).push(coinIn(row, address));
   }
-  if (held > 0n) notes.add(`pending payments spend coins of ${formatTime(held)} TIME`);
-  return {
-    coins,
-    isAnyHeld: held > 0n,
-    lacksOpenPayment,
-    pendingState: pending.join(),
-    note: notes.size === 0 ? "" : ` (${[...notes].join("; ")})`,
-  };
+  return list;
 }

@@ -1,21 +1,15 @@
-// Prepares a payment: drafts it with a node, and signs it. The keys never leave this process.
+// A signed transaction with its facts, as programs report it, and who must sign it. Pure.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
-import { addressOf, encodeAddress } from "@timecoin/protocol/crypto/address";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
-import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
+import { referenceOf } from "@timecoin/protocol/ledger/payment-terms";
 import type { Satoshi, Witness } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
-import {
-  type AsyncValidatorRequest,
-  type Draft,
-  type DraftTerms,
-  draftTransfer,
-  type Spending,
-} from "./draft-transfer.ts";
+import { sumOf } from "./build-transfer.ts";
+import type { AsyncValidatorRequest, Draft, ProvenBody } from "./draft-transfer.ts";
 
 export type { ValidatorRequest } from "./draft-transfer.ts";
 
@@ -24,27 +18,16 @@ export type { ValidatorRequest } from "./draft-transfer.ts";
  * creates a small coin for later requests: under rules version 1, the fee for spending a large coin is a share of all
  * its change.
  */
-export const refundAmount = ({ locked }: AsyncValidatorRequest): Satoshi =>
+export const refundAmount = ({ locked }: Pick<AsyncValidatorRequest, "locked">): Satoshi =>
   locked > 0n ? 1_000_000n : 10_000n;
 
-export interface SendRequest extends DraftTerms {
-  readonly key: KeyPair;
-  readonly to: string;
-  readonly amount: Satoshi;
-}
-
-export interface SpendRequest extends DraftTerms {
-  /** The change goes to the first whose coins are spent. */
-  readonly keys: readonly KeyPair[];
-  readonly spending: Spending;
-}
-
+/** In the receipt of a transaction that its node no longer has, a text that is not known is empty. */
 export interface PreparedTransfer {
   readonly txid: string;
   readonly hex: string;
-  /** The address of the first coin. */
+  /** The payer. Under rules before version 4, the address of the first coin. */
   readonly from: string;
-  /** The first receiver. */
+  /** The first receiver, with its reference. */
   readonly to: string;
   /** What all receivers get, in TIME. */
   readonly amount: string;
@@ -54,78 +37,39 @@ export interface PreparedTransfer {
   readonly change: string;
   /** The bond that the transaction locks, if any. */
   readonly bond?: string;
-  readonly inputs: number;
-  /** The hex of the pending transactions whose change it spends, if any. Store them with it. */
-  readonly ancestors?: readonly string[];
+  /** The number of coins that it spends. */
+  readonly inputs?: number;
+  /** 32 hex digits. Both are absent under rules before version 4. */
+  readonly paymentId?: string;
+  readonly expiresAtMs?: number;
 }
 
-/** The key of each input. @throws CodedError KEY_NOT_OWNER */
-export function ownersOf<K extends Pick<KeyPair, "publicKey">>(
-  draft: Draft,
-  keys: readonly K[],
-): readonly K[] {
-  const byAddress = new Map(keys.map((key) => [addressOf(key.publicKey, draft.network), key]));
-  return draft.inputs.map(({ address }) => {
-    const key = byAddress.get(address);
-    if (key !== undefined) return key;
-    throw new CodedError("KEY_NOT_OWNER", `none of the keys owns the coins of ${address}`);
-  });
-}
+export const notOwner = (address: string): CodedError =>
+  new CodedError("KEY_NOT_OWNER", `none of the keys owns the address ${address}`);
 
-/** @throws CodedError KEY_NOT_OWNER */
-export function signDraft(draft: Draft, keys: readonly KeyPair[]): PreparedTransfer {
-  const message = txSignBytes(draft.genesisHash, txidOf(draft.body));
-  const signatures = new Map<KeyPair, Uint8Array>();
-  const witnesses = ownersOf(draft, keys).map((key) => {
-    const signature = signatures.get(key) ?? signWithSeed(key.seed, message);
-    signatures.set(key, signature);
-    return { publicKey: key.publicKey, signature };
-  });
-  return transferOf(draft, witnesses);
+/** In the order of the witnesses. */
+export function listSigningAddresses({ body, inputs, network }: ProvenBody): readonly string[] {
+  const owners = inputs.map(({ address }) => address);
+  return body.terms ? [...new Set([encodeAddress(body.terms.payer, network), ...owners])] : owners;
 }
 
 export function transferOf(draft: Draft, witnesses: readonly Witness[]): PreparedTransfer {
-  const { body, inputs, network, fee, change, changeOutputs = 1, locked } = draft;
-  const paid = change === 0n ? body.outputs : body.outputs.slice(0, -changeOutputs);
-  invariant(
-    paid[0] !== undefined && inputs[0] !== undefined,
-    "a payment has a coin and a receiver",
-  );
+  const { body, inputs, network, fee, change, locked } = draft;
+  const paid = change === 0n ? body.outputs : body.outputs.slice(0, -1);
+  const [from] = listSigningAddresses(draft);
+  invariant(paid[0] !== undefined && from !== undefined, "a payment has a coin and a receiver");
+  const { terms } = body;
   return {
     txid: toHex(txidOf(body)),
     hex: toHex(encodeTransaction({ body, witnesses })),
-    from: inputs[0].address,
-    to: encodeAddress(paid[0].address, network),
-    amount: formatTime(paid.reduce((sum, { value }) => sum + value, 0n)),
+    from,
+    to: encodeAddress(paid[0].address, network, referenceOf(body, 0)),
+    amount: formatTime(sumOf(paid)),
     ...(paid.length === 1 ? {} : { receivers: paid.length }),
     fee: formatTime(fee),
     change: formatTime(change),
     ...(locked === 0n ? {} : { bond: formatTime(locked) }),
     inputs: inputs.length,
+    ...(terms && { paymentId: toHex(terms.paymentId), expiresAtMs: terms.expiresAtMs }),
   };
 }
-
-/** Builds and signs; nothing is submitted yet. */
-export async function prepareSpending({
-  keys,
-  ...request
-}: SpendRequest): Promise<PreparedTransfer> {
-  const draft = await draftTransfer({
-    ...request,
-    from: (network) => keys.map(({ publicKey }) => addressOf(publicKey, network)),
-  });
-  return signDraft(draft, keys);
-}
-
-/** prepareSpending for one key and one receiver. */
-export const prepareTransfer = ({
-  key,
-  to,
-  amount,
-  ...terms
-}: SendRequest): Promise<PreparedTransfer> =>
-  prepareSpending({
-    ...terms,
-    keys: [key],
-    spending: { kind: "pay", receivers: [{ to, amount }] },
-  });

@@ -11,13 +11,18 @@ import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { unlessAborted } from "../client/pause.ts";
 import { formatDraft } from "../draft/draft-file.ts";
 import type { Draft } from "../draft/draft-transfer.ts";
-import { ownersOf, type PreparedTransfer, transferOf } from "../draft/send-transfer.ts";
+import {
+  listSigningAddresses,
+  notOwner,
+  type PreparedTransfer,
+  transferOf,
+} from "../draft/send-transfer.ts";
 
 /** What a signer may check before it signs. */
 export interface SigningRequest {
   readonly genesisHash: string;
   readonly txid: string;
-  /** The transaction with the proofs of its coins, as a draft file. `time-cli sign-payment --dry-run` verifies one. */
+  /** The transaction with its terms, outputs and references, as a draft file. `time-cli sign-payment --dry-run` verifies one. */
   readonly draft: string;
   /** Aborted when the payment's time is over. A signature that comes later is not used. */
   readonly signal: AbortSignal | undefined;
@@ -35,6 +40,18 @@ export interface Signer {
 }
 
 export type PayingKey = KeyPair | Signer;
+
+/** The keys of a payer. The first names its payments. */
+export interface Keyring {
+  readonly publicKeys: readonly Uint8Array[];
+  /** Called only if something must be signed, before it is drafted. */
+  unlock(): Promise<readonly PayingKey[]> | readonly PayingKey[];
+}
+
+export const keyringOf = (keys: readonly PayingKey[]): Keyring => ({
+  publicKeys: keys.map(({ publicKey }) => publicKey),
+  unlock: () => keys,
+});
 
 async function signatureOf(
   signer: Signer,
@@ -61,7 +78,7 @@ async function signatureOf(
 }
 
 /**
- * Asks each key that owns a coin once.
+ * Asks the payer, and each other key that owns a coin, once.
  * @throws CodedError KEY_NOT_OWNER or SIGNER_FAILED; the signal's reason.
  */
 export async function signWithKeys(
@@ -72,7 +89,10 @@ export async function signWithKeys(
   const message = txSignBytes(draft.genesisHash, txidOf(draft.body));
   const signatures = new Map<PayingKey, Uint8Array>();
   const witnesses: Witness[] = [];
-  for (const key of ownersOf(draft, keys)) {
+  const byAddress = new Map(keys.map((key) => [addressOf(key.publicKey, draft.network), key]));
+  for (const address of listSigningAddresses(draft)) {
+    const key = byAddress.get(address);
+    if (key === undefined) throw notOwner(address);
     const signature =
       signatures.get(key) ??
       ("sign" in key ? await signatureOf(key, draft, signal) : signWithSeed(key.seed, message));

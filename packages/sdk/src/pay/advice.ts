@@ -25,14 +25,10 @@ const ACTIONS: Readonly<Partial<Record<ErrorCode, string>>> = {
   PAYMENT_CONFLICT:
     "Nothing was paid. To pay, call send again, with the same idempotencyKey if it had one.",
   PAYMENT_CANCELLED: "Nothing was paid. To pay after all, call send with a new idempotencyKey.",
-  PAYMENT_KNOWN:
-    "Resume the earlier payment with submit(), or wait until it is final. A maxFee above fee lets equal payments differ.",
   PAYMENT_STORE:
     "Repair the store, and repeat the call with the same idempotencyKey. An earlier call may have paid, so do not use another key.",
   IDEMPOTENCY_MISMATCH:
     "This call paid nothing. A new idempotencyKey would pay every receiver again, so use one only for what the earlier payment does not pay.",
-  IDEMPOTENCY_UNKNOWN:
-    "Check the idempotencyKey, and the store given to connect(). A send of another connection has no record until it has signed: stop it, and cancel again.",
   CURSOR_UNDONE:
     "Take back the recorded payments for whose cursors isUndone() is true, and continue after the newest other one (docs/incidents/applications.md).",
   TRUST_MISMATCH: "Check the trusted height and hash. If they are right, do not use this node.",

@@ -1,63 +1,167 @@
-// Asks a node whether a payment is final. A node that is busy, stopping or unreachable says nothing about the payment,
-// so a failed request is a result here, and never means a failed payment.
+// Asks a node what has become of a payment or of one transaction, and proves a final one.
 
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { paymentIdOf } from "@timecoin/protocol/crypto/payment-id";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
-import { codeOf, isNotShown } from "../client/error-code.ts";
+import { codeOf } from "../client/error-code.ts";
+import { unlessAborted } from "../client/pause.ts";
 import { ask, RemoteError, type RpcClient } from "../client/rpc-client.ts";
+import { inChunks } from "../draft/coin-offer.ts";
+import { keyHashIn } from "../draft/draft-transfer.ts";
+import { blockHashAt } from "../prove/check-block.ts";
+import { decodeShown } from "../prove/follow-chain.ts";
+import { proverOf } from "../prove/payment-prover.ts";
+import type { FinalTransfer } from "./payment-result.ts";
+import type { PaymentRoute } from "./payment-route.ts";
+import {
+  type DecodedPayment,
+  decodePayment,
+  isCancellation,
+  isSamePayment,
+} from "./signed-payment.ts";
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
-const Finality = z.object({ height: z.int(), blockhash: hash });
-const Found = z.discriminatedUnion("status", [
-  z.object({ status: z.literal("pending"), txid: hash }),
-  z.object({ status: z.literal("final"), txid: hash, finality: Finality }),
-]);
-const Inferred = z.object({ txid: hash, height: z.int().optional() });
+const height = z.int().min(0);
 
-export type FinalTransfer = z.output<typeof Finality>;
+const State = z.object({
+  status: z.enum(["final", "pending", "unknown"]),
+  payer: z.string(),
+  paymentId: z.string(),
+  txid: hash.optional(),
+  orderHash: z.string().optional(),
+  hex: z.string().optional(),
+  height: height.default(0),
+  blockhash: hash.default(""),
+  cancelled: z.boolean().default(false),
+  head: z.object({ height, timeMs: z.int() }),
+  completeFromMs: z.int(),
+});
 
-/** "absent": the node does not know the payment. "unknown": it returned another error. */
-type Seen = "absent" | "unknown" | "pending" | FinalTransfer | CodedError;
+/** The result of getpayment. If the node has shown the transaction, `txid`, `orderHash` and `cancelled` are from its bytes. */
+export type PaymentState = Omit<z.output<typeof State>, "hex"> & {
+  readonly shown?: DecodedPayment;
+};
 
-/** A CodedError if the node did not respond; undefined if it returned an error. Anything else is rethrown. */
-function noResponse(error: unknown): CodedError | undefined {
-  if (error instanceof CodedError) return error;
-  if (error instanceof RemoteError) return undefined;
-  throw error;
+/** A payment of any of these payers. */
+export type PaymentQuery = { readonly payers: readonly string[] } & (
+  | { readonly idempotencyKey: string }
+  | { readonly paymentId: string }
+);
+
+/** A node without a free slot for a wait can still look. */
+function unlessRefused(error: unknown): undefined {
+  if (!(error instanceof RemoteError) && codeOf(error) !== "RPC_TIMEOUT") throw error;
 }
 
-/** A response about another transaction is no response. */
-const about = <T extends { readonly txid: string }>(txid: string, schema: z.ZodType<T>) =>
-  schema.refine((found) => found.txid === txid, "it is about another transaction");
+export const decodeShownPayment = (client: RpcClient, hex: string): DecodedPayment =>
+  decodeShown(client, hex, (bytes) => decodePayment(toHex(bytes)));
 
-/** Long-polls, and falls back to a plain lookup if that fails. */
-export async function pollOnce(client: RpcClient, txid: string, waitMs: number): Promise<Seen> {
-  const schema = about(txid, Found);
-  if (waitMs > 0) {
-    const params = { txid, timeoutMs: Math.ceil(waitMs) };
-    const waited = await ask(client, "waitfortransaction", params, schema).catch(noResponse);
-    if (waited !== undefined && "finality" in waited) return waited.finality;
-  }
-  const found = await ask(client, "gettransaction", { txid }, schema).catch((error: unknown) =>
-    isNotShown(error) ? ("absent" as const) : noResponse(error),
+async function askForPayment(
+  { client, network }: PaymentRoute,
+  { payers, ...name }: PaymentQuery,
+  waitMs: number,
+): Promise<PaymentState> {
+  const look = (more = {}) => ask(client, "getpayment", { payer: payers, ...name, ...more }, State);
+  const waited =
+    waitMs > 0 ? await look({ timeoutMs: Math.ceil(waitMs) }).catch(unlessRefused) : undefined;
+  const { hex, ...state } = waited ?? (await look());
+  const other = new CodedError(
+    "RPC_BAD_ANSWER",
+    `${client.url} shows another payment than the requested one`,
   );
-  if (found === undefined) return "unknown";
-  if (found === "absent" || found instanceof CodedError) return found;
-  return found.status === "final" ? found.finality : "pending";
+  if (!payers.includes(state.payer)) throw other;
+  const payer = keyHashIn(state.payer, network);
+  const paymentId =
+    "paymentId" in name ? fromHex(name.paymentId) : paymentIdOf(payer, name.idempotencyKey);
+  if (toHex(paymentId) !== state.paymentId || (state.status === "pending" && hex === undefined))
+    throw other;
+  if (hex === undefined) return state;
+  const shown = decodeShownPayment(client, hex);
+  const { terms } = shown.body;
+  if (terms === undefined || !isSamePayment(terms, { payer, paymentId })) throw other;
+  const orderHash = toHex(terms.orderHash);
+  return { ...state, shown, txid: shown.txid, orderHash, cancelled: isCancellation(shown.body) };
 }
 
-/** A node that has pruned a transaction's block still knows its height from an unspent output. The hash is then "". */
-export async function finalIfPruned(
+/** Waits up to `waitMs` for the payment to become final. @throws what the client throws. */
+export async function getPayment(
+  route: PaymentRoute,
+  query: PaymentQuery,
+  waitMs = 0,
+): Promise<PaymentState> {
+  const [first = [], ...more] = inChunks(query.payers);
+  let state = await askForPayment(route, { ...query, payers: first }, waitMs);
+  for (const payers of more) {
+    if (state.status === "final") break;
+    const next = await askForPayment(route, { ...query, payers }, 0);
+    if (next.status !== "unknown") state = next;
+  }
+  return state;
+}
+
+const Waited = z.object({ txid: hash, finality: z.object({ height, blockhash: hash }) });
+const Finality = z.object({ txid: hash, height: height.optional() });
+
+/**
+ * "absent": the node has all blocks, and none has the transaction. "unsure": it has found none, and lacks blocks.
+ * @throws what the client throws.
+ */
+export async function getTransactionState(
   client: RpcClient,
   txid: string,
-): Promise<FinalTransfer | undefined> {
-  const schema = about(txid, Inferred);
-  const found = await ask(client, "gettransactionfinality", { txid }, schema).catch(noResponse);
-  if (found === undefined || found instanceof CodedError || found.height === undefined)
-    return undefined;
-  const { height } = found;
-  const blockhash = await ask(client, "getblockhash", { height }, hash).catch((error: unknown) =>
-    codeOf(error) === "RPC_NOT_FOUND" ? "" : noResponse(error),
-  );
-  return typeof blockhash === "string" ? { height, blockhash } : undefined;
+  waitMs = 0,
+): Promise<FinalTransfer | "pending" | "absent" | "unsure"> {
+  const about = <T extends { readonly txid: string }>(schema: z.ZodType<T>) =>
+    schema.refine((found) => found.txid === txid, "it is about another transaction");
+  if (waitMs > 0) {
+    const params = { txid, timeoutMs: Math.ceil(waitMs) };
+    const waited = await ask(client, "waitfortransaction", params, about(Waited)).catch(
+      unlessRefused,
+    );
+    if (waited !== undefined) return waited.finality;
+  }
+  try {
+    const found = await ask(client, "gettransactionfinality", { txid }, about(Finality));
+    if (found.height === undefined) return "pending";
+    return { height: found.height, blockhash: (await blockHashAt(client, found.height)) ?? "" };
+  } catch (error) {
+    if (codeOf(error) === "RPC_NOT_FOUND") return "absent";
+    if (codeOf(error) === "HISTORY_INCOMPLETE") return "unsure";
+    throw error;
+  }
+}
+
+/** @throws CodedError CHAIN_UNPROVEN if results are proven. */
+export function refuseUnprovable(route: PaymentRoute, claim: string): void {
+  if (proverOf(route) === undefined) return;
+  const reason = `${route.client.url} reports ${claim}, which no signature proves. If you trust that node, repeat the call with trustNode or --trust-node`;
+  throw new CodedError("CHAIN_UNPROVEN", reason);
+}
+
+/** Proves the block if the route has a genesis, and makes later reads include it. @throws CodedError CHAIN_UNPROVEN */
+export async function confirmFinal(
+  route: PaymentRoute,
+  txid: string,
+  claimed: FinalTransfer,
+): Promise<FinalTransfer> {
+  if (claimed.height === 0) refuseUnprovable(route, `that ${txid} is final on an earlier chain`);
+  const claim = { height: claimed.height, blockhash: claimed.blockhash };
+  const proof = proverOf(route)?.prove(route.client, { txid, ...claim });
+  const final = proof ? await unlessAborted(proof, route.signal) : claim;
+  route.onFinal?.(final.height);
+  return final;
+}
+
+/** The same for a final payment. Only its transaction shows which payment the proven txid belongs to. */
+export async function confirmPayment(
+  route: PaymentRoute,
+  state: PaymentState & { readonly txid: string },
+): Promise<FinalTransfer> {
+  if (state.shown === undefined) {
+    const place =
+      state.height === 0 ? "on an earlier chain" : `in block ${state.height}, which it has pruned`;
+    refuseUnprovable(route, `that the payment is final as ${state.txid} ${place}`);
+  }
+  return await confirmFinal(route, state.txid, state);
 }

@@ -1,271 +1,308 @@
-// The life of a payment, for the SDK, time-cli, the node's wallet and the faucet (docs/design/payments.md#paying-once).
-// Three invariants make at most one of its transactions final, whatever nodes, proxies and browsers do:
-// - A transaction is saved before it is sent, and only if no other run of the payment has saved one first.
-// - The next transaction is signed only when a final transaction excludes the last one. A cancellation is signed
-//   earlier, but spends the last one's coins, and pays no receiver.
-// - A restore can undo any block, so a saved result counts only if the chain shows it now. A transaction is sent only
-//   once the chain excludes all others of its payment (docs/design/payments.md#restores).
+// How every program pays: the SDK, time-cli, the node's wallet, the faucet and the operator (docs/design/payments.md).
+// Each function here either returns one of the three results, or throws, and then this call has paid nothing.
+//
+// If a store has transactions that 0.3.0 signed for an idempotency key, they are decided first. Only when the chain
+// excludes them all does the ledger's payment begin.
 
-import { isOperatingError, isPassing } from "../client/node-pool.ts";
-import { blockHashAt } from "../prove/check-block.ts";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf, encodeAddress } from "@timecoin/protocol/crypto/address";
+import { UNNAMED } from "@timecoin/protocol/crypto/payment-id";
+import type { UnixMs } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { NAMED_MARKER_MS } from "@timecoin/protocol/types/limits";
+import { codeOf } from "../client/error-code.ts";
 import {
-  type Delivered,
-  type DeliveryTerms,
-  deliverTransfer,
-  type OpenDelivery,
-  type PaymentRoute,
-} from "./deliver-transfer.ts";
-import type { Conflict } from "./find-conflict.ts";
-import { type FinalTransfer, pollOnce } from "./follow-transfer.ts";
-import type { Ancestry } from "./lost-ancestors.ts";
+  type Draft,
+  type DraftOrder,
+  draftTransfer,
+  type FeeTerms,
+  keyHashIn,
+} from "../draft/draft-transfer.ts";
+import { notOwner, type PreparedTransfer } from "../draft/send-transfer.ts";
+import { type Keyring, signWithKeys } from "../keys/signer.ts";
+import { chainAt } from "../prove/check-block.ts";
+import {
+  claimKey,
+  findKeyOf,
+  type PaymentRecord,
+  readRecord,
+  refuseOtherOrder,
+} from "../records/payment-records.ts";
+import { Delivery } from "./delivery.ts";
+import { getTransactionState, type PaymentState } from "./follow-transfer.ts";
+import {
+  getNamedPayment,
+  LedgerPayment,
+  type LedgerPlan,
+  type NamedPlan,
+} from "./ledger-payment.ts";
+import { createSingleId, expiryAfter, PREPARED_LIFETIME_MS } from "./payment-ids.ts";
 import type { PaymentResult } from "./payment-result.ts";
-import type { SignedPayment } from "./signed-payment.ts";
+import type { PaymentRoute } from "./payment-route.ts";
+import { type PlainAttempt, PlainPayment } from "./plain-payment.ts";
+import {
+  checkSigned,
+  decodePayment,
+  describeSigned,
+  type SignedBytes,
+  signersOf,
+} from "./signed-payment.ts";
 
-export interface PaymentState<T extends SignedPayment> {
-  /** The newest transaction. Every earlier one was excluded by a final transaction. */
-  readonly transfer: T;
-  /** If true, it is not submitted again, and none follows it. */
-  readonly isCancelled: boolean;
-  /** The result that a run has seen. A restore may have undone it since. */
-  readonly end?: FinalTransfer | Conflict | undefined;
+interface Waiting {
+  /** With "accepted", the result is "open" with `wasSeen` once a node has the payment. Default: "final". */
+  readonly until?: "accepted" | "final" | undefined;
 }
 
-/** Where the state of one payment is kept. */
-export interface PaymentJournal<T extends SignedPayment> {
-  load(): Promise<PaymentState<T> | undefined>;
-  /** False, and nothing is saved, if another run has saved since this one loaded or saved. */
-  save(state: PaymentState<T>): Promise<boolean>;
-  /** The last state of each transaction that the payment has had, up to the last load or save. */
-  attempts?(): Promise<readonly PaymentState<T>[]>;
-  /** Keeps the `makers` of an attempt, for `ancestry`. */
-  saveMakers?(txid: string, makers: readonly string[]): Promise<void>;
-  readonly ancestry?: Ancestry;
-  /** Called if a run ends before the payment is final or cancelled. It must not throw. */
-  onUnpaid?(): Promise<void>;
+export interface PaymentPlan extends DraftOrder, Waiting, Pick<LedgerPlan, "isWithdrawn"> {
+  readonly keyring: Keyring;
+  readonly idempotencyKey?: string | undefined;
+  /** No call with this idempotency key was made before this time. */
+  readonly createdAtMs?: UnixMs | undefined;
 }
 
-export function memoryJournal<T extends SignedPayment>(transfer?: T): PaymentJournal<T> {
-  let kept: PaymentState<T> | undefined = transfer && { transfer, isCancelled: false };
+/** An idempotency key, or the bytes of one attempt. */
+export type PaymentName = { readonly idempotencyKey: string } | SignedBytes;
+
+type Call = Partial<PaymentPlan>;
+
+/** Another run has added an entry to the record, so the call begins again. */
+const OVERTAKEN = new Error("the record has changed");
+
+const addressesOf = ({ keyring }: Call, { network }: PaymentRoute): readonly string[] => [
+  ...new Set(keyring?.publicKeys.map((publicKey) => addressOf(publicKey, network))),
+];
+
+function runLedger(
+  route: PaymentRoute,
+  call: Call,
+  more: Pick<LedgerPlan, "given" | "named">,
+): Promise<PaymentResult> {
+  const { spending, until = "final" } = call;
+  const delivery = new Delivery(route, more.named?.idempotencyKey ?? more.given?.paymentId);
+  const order = spending && { ...call, spending };
+  const plan = { ...call, ...more, order, addresses: addressesOf(call, route) };
+  return delivery.run(new LedgerPayment(route, delivery, plan), until);
+}
+
+/** The claim's payer comes first, because an attempt under its id may be open. */
+export function listPayers(
+  route: PaymentRoute,
+  addresses: readonly string[],
+  record: PaymentRecord | undefined,
+) {
+  const claimed = record?.claim && encodeAddress(fromHex(record.claim.payer), route.network);
+  return [...new Set([claimed ?? [], addresses].flat())];
+}
+
+/** @throws CodedError HISTORY_INCOMPLETE if the key may have been paid before what the node remembers. */
+async function refuseForgotten(
+  route: PaymentRoute,
+  state: PaymentState,
+  call: Call,
+  record?: PaymentRecord,
+) {
+  const { client, genesisHash } = route;
+  const claim = record?.claim;
+  const sinceMs = Math.min(call.createdAtMs ?? Infinity, claim?.createdAtMs ?? Infinity);
+  if (sinceMs > state.head.timeMs - NAMED_MARKER_MS) return;
+  const mayBeEarlier = claim?.createdAtMs !== sinceMs || claim.genesisHash !== genesisHash;
+  const isInherited = mayBeEarlier && (await chainAt(client)).inheritsState === true;
+  if (sinceMs >= state.completeFromMs && !isInherited) return;
+  const lacking = isInherited ? "those of the earlier chain" : "older ones";
+  const reason = `the payment may have been made since ${new Date(sinceMs).toISOString()}. ${client.url} knows the payments of the last 35 days, and lacks ${lacking}`;
+  const action =
+    "This call paid nothing. Repeat it at a node that has the whole history. If there is none, ask the receiver, and only then pay with a new idempotency key.";
+  throw new CodedError("HISTORY_INCOMPLETE", reason, { action });
+}
+
+function planNamed(
+  route: PaymentRoute,
+  call: Call,
+  idempotencyKey: string,
+  record?: PaymentRecord,
+): NamedPlan {
+  const { store, genesisHash, network, nowMs } = route;
+  let isClaimed = record?.claim !== undefined;
   return {
-    load: () => Promise.resolve(kept),
-    save(state) {
-      kept = state;
-      return Promise.resolve(true);
+    idempotencyKey,
+    payers: listPayers(route, addressesOf(call, route), record),
+    refuseForgotten: (state) => refuseForgotten(route, state, call, record),
+    async claim(address) {
+      if (isClaimed || store === undefined || record === undefined) return undefined;
+      const payer = toHex(keyHashIn(address, network));
+      isClaimed = await claimKey(store, record, {
+        genesisHash,
+        payer,
+        createdAtMs: Math.floor(nowMs()),
+      });
+      return isClaimed ? undefined : OVERTAKEN;
     },
   };
 }
 
-export interface Attempt<T> {
-  readonly transfer: T;
-  /** False if an equal payment from the same coins would be the same transaction. */
-  readonly isDistinct: boolean;
-  /** The hex of the final transactions that created its coins. */
-  readonly makers?: readonly string[];
-}
-
-export interface PaymentPlan<T extends SignedPayment> extends Pick<DeliveryTerms, "until"> {
-  readonly journal: PaymentJournal<T>;
-  /** Builds and signs a transaction, and sends nothing. Without it, the journal must have one. */
-  readonly sign?: (() => Promise<Attempt<T>>) | undefined;
-  readonly signCancellation?: ((transfer: T) => Promise<SignedPayment | undefined>) | undefined;
-  /** Cancels the payment. */
-  readonly cancels?: boolean;
-  /** Whether the payment was cancelled while `sign` ran. Its transaction is then never sent. */
-  readonly isWithdrawn?: () => boolean;
-  /** Called before a transaction may leave this process. */
-  readonly onDelivery?: (transfer: T) => void;
-}
-
-export type { PaymentResult };
-
-/** Before a payment that has lost its coin again is built once more. */
-const REBUILD_MS = 100;
-
-type End = FinalTransfer | Conflict;
-
-const heightOf = (end: End): number => ("height" in end ? end.height : end.conflictHeight);
-
-const isSame = (end: End, other: End | undefined): boolean =>
-  JSON.stringify(end) === JSON.stringify(other);
-
-function endOf(delivered: Exclude<Delivered, OpenDelivery>): End {
-  return delivered.status === "final"
-    ? { height: delivered.height, blockhash: delivered.blockhash }
-    : { conflictTxid: delivered.conflictTxid, conflictHeight: delivered.conflictHeight };
-}
-
-class PaymentRun<T extends SignedPayment> {
-  readonly #route: PaymentRoute;
-  readonly #plan: PaymentPlan<T>;
-  #state: PaymentState<T> | undefined;
-  /** The newest transaction that this run has signed and saved. */
-  #own: Attempt<T> | undefined;
-  /** The results that this run has seen on the chain, by txid. */
-  readonly #ends = new Map<string, End>();
-
-  constructor(route: PaymentRoute, plan: PaymentPlan<T>) {
-    this.#route = route;
-    this.#plan = plan;
-  }
-
-  async run(): Promise<PaymentResult<T>> {
-    this.#state = await this.#plan.journal.load();
-    for (;;) {
-      const state = this.#state;
-      const result = state === undefined ? await this.#attempt() : await this.#advance(state);
-      if (result !== undefined) return result;
-    }
-  }
-
-  /** Undefined if the state has changed, and the payment goes on. */
-  async #advance(state: PaymentState<T>): Promise<PaymentResult<T> | undefined> {
-    const { cancels = false, sign } = this.#plan;
-    const { isCancelled } = state;
-    const end = this.#ends.get(state.transfer.txid) ?? (await this.#stillFinal(state));
-    if (end !== undefined) this.#route.onFinal?.(heightOf(end));
-    if (end !== undefined && !("conflictTxid" in end))
-      return this.#result(state, { status: "final", wasKnown: false, ...end });
-    if (cancels && !isCancelled) return await this.#cancel(state);
-    if (end === undefined)
-      return (await this.#excludeOthers(state)) ?? (await this.#deliver(state));
-    const excluded = this.#result(state, { status: "conflict", ...end });
-    if (isCancelled || sign === undefined) return excluded;
-    if (this.#own !== undefined) await this.#route.pause(REBUILD_MS);
-    if (this.#own !== undefined && this.#route.leftMs() <= 0) return excluded;
-    return await this.#attempt().catch((error: unknown) => {
-      // Such as a lack of funds, which the caller must fix before it pays again.
-      if (isOperatingError(error) && !isPassing(error) && this.#route.leftMs() > 0) throw error;
-      return excluded;
-    });
-  }
-
-  /** Undefined in any doubt. The delivery then finds the result, and it reports a failure as an open payment. */
-  async #stillFinal({ transfer, end }: PaymentState<T>): Promise<FinalTransfer | undefined> {
-    if (end === undefined || "conflictTxid" in end) return undefined;
-    this.#plan.onDelivery?.(transfer);
-    const hash = await blockHashAt(this.#route.client, end.height).catch(() => undefined);
-    return hash === end.blockhash ? end : undefined;
-  }
-
-  /**
-   * If a restore has undone the conflict of an earlier transaction, that transaction is valid again, and is cancelled.
-   * Undefined if the chain excludes all others, so that the state's transaction may be sent.
-   */
-  async #excludeOthers(state: PaymentState<T>): Promise<PaymentResult<T> | undefined> {
-    const { journal, onDelivery } = this.#plan;
-    const { txid } = state.transfer;
-    if (this.#own?.transfer === state.transfer) return undefined;
-    const attempts = (await journal.attempts?.()) ?? [];
-    const others = attempts.filter(
-      ({ transfer }) => transfer.txid !== txid && !this.#ends.has(transfer.txid),
+/** Of the attempts that were excluded when their key was claimed, those that a restore has made valid or final. */
+async function listRevived({ client }: PaymentRoute, attempts: readonly PlainAttempt[]) {
+  const revived: PlainAttempt[] = [];
+  for (const attempt of attempts) {
+    const { txid, body } = decodePayment(attempt.transfer.hex);
+    const coins = await Promise.all(
+      body.inputs.map(({ txid: maker, index: n }) =>
+        client.call("gettxout", { txid: toHex(maker), n, includeMempool: false }),
+      ),
     );
-    if (others.length === 0) return undefined;
-    onDelivery?.(state.transfer);
-    const seen = await pollOnce(this.#route.client, txid, 0).catch(() => undefined);
-    if (typeof seen === "object" && !(seen instanceof Error)) return undefined;
-    for (const [index, other] of others.entries()) {
-      const delivered = await this.#take({ ...other, isCancelled: true });
-      if (delivered.status === "open") return this.#result(state, { ...delivered, wasSeen: false });
-      if (delivered.status === "conflict") continue;
-      // Someone has submitted it, so it is the payment now, and the rest must go.
-      const paid = { ...other, isCancelled: state.isCancelled };
-      for (const rest of [...others.slice(index + 1), state]) {
-        const left = await this.#take({ ...rest, isCancelled: true });
-        if (left.status === "open") return this.#result(paid, delivered);
-      }
-      return await this.#finish(paid, delivered);
-    }
-    return undefined;
+    if (!coins.includes(null) || typeof (await getTransactionState(client, txid)) === "object")
+      revived.push(attempt);
   }
+  return revived;
+}
 
-  #result({ transfer, isCancelled }: PaymentState<T>, delivered: Delivered): PaymentResult<T> {
-    const isResumed = this.#own?.transfer.txid !== transfer.txid;
-    return { ...delivered, transfer, isCancelled, isResumed };
-  }
+function runPlain(
+  route: PaymentRoute,
+  call: Call,
+  plan: {
+    readonly attempts: readonly PlainAttempt[];
+    readonly isCancelled?: boolean;
+    readonly maySubmit: () => Promise<boolean> | boolean;
+  },
+): Promise<PaymentResult> {
+  const { keyring, leastFee, maxFee, spending, until = "final" } = call;
+  const isCancelled =
+    plan.isCancelled === true || (keyring !== undefined && spending === undefined);
+  const delivery = new Delivery(route, call.idempotencyKey ?? plan.attempts[0]?.transfer.txid);
+  const steps = new PlainPayment(route, delivery, {
+    ...plan,
+    isCancelled,
+    isResumed: true,
+    maySubmit: () => !isCancelled && call.isWithdrawn?.() !== true && plan.maySubmit(),
+    cancelWith: keyring && { keyring, leastFee, maxFee },
+  });
+  return delivery.run(steps, until);
+}
 
-  async #save(state: PaymentState<T>): Promise<boolean> {
-    const { journal } = this.#plan;
-    const isSaved = await journal.save(state);
-    this.#state = isSaved ? state : await journal.load();
-    return isSaved;
-  }
+/** Undefined if the record has no transaction that is final or can still be. */
+async function runRecorded(
+  route: PaymentRoute,
+  call: Call,
+  record: PaymentRecord,
+): Promise<PaymentResult | undefined> {
+  const { idempotencyKey, plain, claim } = record;
+  const newest = plain.at(-1);
+  if (newest === undefined) return undefined;
+  refuseOtherOrder(newest, route.genesisHash, call.spending);
+  const attempts = claim === undefined ? plain : await listRevived(route, plain);
+  if (attempts.length === 0) return undefined;
+  // A call without the store may have paid the key since.
+  const payers = [...new Set([...addressesOf(call, route), newest.transfer.from])];
+  const isUnknown = () =>
+    getNamedPayment(route, { payers, idempotencyKey }).then(
+      ({ status }) => status === "unknown",
+      (error: unknown) => codeOf(error) === "RULES_TOO_OLD" || Promise.reject(error),
+    );
+  const maySubmit = () => claim === undefined && plain.length === 1 && isUnknown();
+  const result = await runPlain(route, call, {
+    attempts,
+    isCancelled: newest.isCancelled,
+    maySubmit,
+  });
+  const goesOn =
+    result.status === "conflict" && !newest.isCancelled && (call.keyring ?? claim) !== undefined;
+  return goesOn ? undefined : result;
+}
 
-  async #attempt(): Promise<undefined> {
-    const { sign, journal } = this.#plan;
-    const before = this.#state;
-    if (sign === undefined)
-      throw new TypeError("a payment needs a transaction, or a way to sign one");
-    let attempt: Attempt<T>;
+async function runNamed(
+  route: PaymentRoute,
+  call: Call,
+  idempotencyKey: string,
+): Promise<PaymentResult> {
+  for (;;) {
+    const record = route.store && (await readRecord(route.store, idempotencyKey));
+    const recorded = record && (await runRecorded(route, { ...call, idempotencyKey }, record));
+    if (recorded !== undefined) return recorded;
+    const named = planNamed(route, call, idempotencyKey, record);
+    if (named.payers.length === 0)
+      throw new CodedError(
+        "IDEMPOTENCY_UNKNOWN",
+        `no payment with the key ${idempotencyKey} is on record`,
+      );
     try {
-      attempt = await sign();
+      return await runLedger(route, call, { named });
     } catch (error) {
-      // The coins may be gone because another run of this payment has spent them.
-      this.#state = await journal.load();
-      if (this.#state?.transfer.txid === before?.transfer.txid) throw error;
-      return undefined;
+      if (error !== OVERTAKEN) throw error;
     }
-    const { transfer, makers = [] } = attempt;
-    if (makers.length > 0) await journal.saveMakers?.(transfer.txid, makers);
-    const isCancelled = this.#plan.isWithdrawn?.() ?? false;
-    if (await this.#save({ transfer, isCancelled })) this.#own = attempt;
-    return undefined;
-  }
-
-  async #cancel(state: PaymentState<T>): Promise<undefined> {
-    await this.#save({ ...state, isCancelled: true });
-    return undefined;
-  }
-
-  /** Delivers the state's transaction, or its cancellation. */
-  async #take({ transfer, isCancelled, end }: PaymentState<T>): Promise<Delivered> {
-    const { until, signCancellation, journal } = this.#plan;
-    const isOwn = this.#own?.transfer === transfer;
-    const delivered = await deliverTransfer(this.#route, transfer, {
-      until: isCancelled ? "final" : until,
-      isResumed: !isOwn,
-      checksNovelty: isOwn && this.#own?.isDistinct === false,
-      signCancellation: isCancelled
-        ? async ({ ancestors }) => await signCancellation?.({ ...transfer, ancestors })
-        : undefined,
-      ancestry: journal.ancestry,
-      decidedHeight: end && heightOf(end),
-    });
-    if (delivered.status === "conflict") this.#ends.set(transfer.txid, endOf(delivered));
-    return delivered;
-  }
-
-  async #deliver(state: PaymentState<T>): Promise<PaymentResult<T> | undefined> {
-    this.#plan.onDelivery?.(state.transfer);
-    const delivered = await this.#take(state);
-    if (delivered.status === "open") return this.#result(state, delivered);
-    if (delivered.status === "final") return await this.#finish(state, delivered);
-    const end = endOf(delivered);
-    if (!isSame(end, state.end)) await this.#save({ ...state, end });
-    return undefined;
-  }
-
-  async #finish(
-    state: PaymentState<T>,
-    delivered: Delivered & { readonly status: "final" },
-  ): Promise<PaymentResult<T>> {
-    const end = endOf(delivered);
-    this.#route.onFinal?.(delivered.height);
-    // The chain has the result too, so a journal that fails here must not hide it.
-    if (!isSame(end, this.#state?.end))
-      await this.#plan.journal.save({ ...state, end }).catch(() => false);
-    return this.#result(state, delivered);
   }
 }
 
-/**
- * Makes a payment, or continues the one in the journal.
- * @throws what the journal throws; what `sign` throws, and then no transaction of the payment can become final.
- */
-export const makePayment = async <T extends SignedPayment>(
+async function runExisting(
   route: PaymentRoute,
-  plan: PaymentPlan<T>,
-): Promise<PaymentResult<T>> => {
-  const result = await new PaymentRun(route, plan).run();
-  if (result.status !== "final" && !result.isCancelled) await plan.journal.onUnpaid?.();
-  return result;
-};
+  call: Call,
+  name: PaymentName,
+): Promise<PaymentResult> {
+  if (!("hex" in name)) return await runNamed(route, call, name.idempotencyKey);
+  const { store, network, genesisHash } = route;
+  const signed = checkSigned(genesisHash, name.hex);
+  const [signers, addresses] = [signersOf(signed, network), addressesOf(call, route)];
+  const needed = signed.body.terms ? signers.slice(0, 1) : signers;
+  if (call.keyring && !needed.some((one) => addresses.includes(one)))
+    throw notOwner(signers[0] ?? "");
+  const described = describeSigned(signed, network);
+  const given = { ...described, fee: described.fee || (name.fee ?? "") };
+  if (signed.body.terms !== undefined) return await runLedger(route, call, { given });
+  const idempotencyKey = store && (await findKeyOf(store, signed.txid));
+  const isRecorded =
+    store && idempotencyKey && (await readRecord(store, idempotencyKey)).plain.length > 0;
+  if (isRecorded) return await runNamed(route, call, idempotencyKey);
+  return await runPlain(route, call, { attempts: [{ transfer: given }], maySubmit: () => true });
+}
+
+/** Makes a payment. With an idempotency key, all calls together pay once, and each returns that payment's result. */
+export const makePayment = async (route: PaymentRoute, plan: PaymentPlan): Promise<PaymentResult> =>
+  await (plan.idempotencyKey === undefined
+    ? runLedger(route, plan, {})
+    : runNamed(route, plan, plan.idempotencyKey));
+
+/** Submits an attempt again, and signs nothing. By its idempotency key alone, it finds only what the store has. */
+export const resumePayment = (
+  route: PaymentRoute,
+  name: PaymentName,
+  waiting: Waiting = {},
+): Promise<PaymentResult> => runExisting(route, waiting, name);
+
+/** "final" means that the payment has won, and "conflict" that it can never be final. */
+export const cancelPayment = (
+  route: PaymentRoute,
+  name: PaymentName,
+  { keyring, leastFee, maxFee }: FeeTerms & { readonly keyring: Keyring },
+): Promise<PaymentResult> => runExisting(route, { keyring, leastFee, maxFee }, name);
+
+/** Drafts a payment of one attempt, to be signed and submitted later. The first address is its payer. */
+export async function draftPayment(
+  route: PaymentRoute,
+  order: DraftOrder & { readonly addresses: readonly string[] },
+): Promise<Draft> {
+  const addresses = [...new Set(order.addresses)];
+  const [payer] = addresses.map((address) => keyHashIn(address, route.network));
+  if (payer === undefined) throw new CodedError("FUNDS_INSUFFICIENT", "no address pays");
+  const { hold, ...draft } = await draftTransfer(route, {
+    ...order,
+    addresses,
+    name: Symbol(),
+    identify: (headTimeMs) => ({
+      payer,
+      paymentId: createSingleId(),
+      expiresAtMs: expiryAfter(headTimeMs, route.nowMs(), PREPARED_LIFETIME_MS),
+      orderHash: UNNAMED,
+    }),
+  });
+  route.coins.release(hold);
+  return draft;
+}
+
+/** Drafts and signs such a payment, and sends nothing. */
+export async function preparePayment(
+  route: PaymentRoute,
+  order: DraftOrder & { readonly keyring: Keyring },
+): Promise<PreparedTransfer> {
+  const keys = await order.keyring.unlock();
+  const draft = await draftPayment(route, { ...order, addresses: addressesOf(order, route) });
+  return await signWithKeys(draft, keys, route.signal);
+}

@@ -4,9 +4,6 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { codeOf } from "../client/error-code.ts";
 import { RemoteError } from "../client/rpc-client.ts";
 import type { PaymentResult } from "./payment-result.ts";
-import type { SignedPayment } from "./signed-payment.ts";
-
-type Result = PaymentResult<SignedPayment>;
 
 /** What resumes or cancels an open payment. */
 export interface OpenPayment {
@@ -14,8 +11,9 @@ export interface OpenPayment {
   readonly hex: string;
   /** In TIME, if it is known. */
   readonly fee?: string;
-  /** The hex of the pending transactions whose change it spends, divided by spaces. */
-  readonly ancestors?: string;
+  /** Both are absent under rules before version 4. */
+  readonly paymentId?: string;
+  readonly expiresAtMs?: number;
   /** Set if the payment has one. Calling send() again with it resumes the payment. */
   readonly idempotencyKey?: string;
   /** The code of the last error that a node returned, or that kept it from responding. */
@@ -34,12 +32,12 @@ export const isPaymentOpen = (
 ): error is CodedError & { readonly details: OpenPayment } =>
   error instanceof CodedError && typeof error.details["hex"] === "string";
 
-/** Whether the payment of a failed call can never be final, because another transaction has spent one of its coins. */
+/** Whether the payment of a failed call can never be final. If it has expired, there is no `conflictTxid`. */
 export const isPaymentConflict = (
   error: unknown,
 ): error is CodedError & {
-  readonly details: { readonly txid: string; readonly conflictTxid: string };
-} => error instanceof CodedError && typeof error.details["conflictTxid"] === "string";
+  readonly details: { readonly txid: string; readonly conflictTxid?: string };
+} => error instanceof CodedError && /^PAYMENT_(CONFLICT|CANCELLED)$/.test(error.code);
 
 interface Context {
   readonly idempotencyKey?: string | undefined;
@@ -48,23 +46,17 @@ interface Context {
 }
 
 function openError(
-  {
-    transfer,
-    wasSeen,
-    problem,
-    isStuck,
-    isCancelled,
-    prunedBelow,
-  }: Result & { readonly status: "open" },
+  { transfer, wasSeen, problem, isStuck, isCancelled }: PaymentResult & { readonly status: "open" },
   { idempotencyKey, when }: Context,
 ): CodedError {
-  const { txid, hex, fee, ancestors = [] } = transfer;
+  const { txid, hex, fee, paymentId, expiresAtMs } = transfer;
+  const prunedBelow = problem instanceof CodedError ? problem.details["prunedBelow"] : undefined;
   const lastError = codeOf(problem);
   const details = {
     txid,
     hex,
-    ...(fee === undefined ? {} : { fee }),
-    ...(ancestors.length === 0 ? {} : { ancestors: ancestors.join(" ") }),
+    ...(fee !== "" && { fee }),
+    ...(paymentId !== undefined && expiresAtMs !== undefined && { paymentId, expiresAtMs }),
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
     ...(lastError === undefined ? {} : { lastError }),
     ...(!wasSeen && problem instanceof RemoteError && { replacedCode: problem.code }),
@@ -89,17 +81,26 @@ function openError(
 
 /** PAYMENT_PENDING or PAYMENT_UNKNOWN if the payment is open; otherwise PAYMENT_CONFLICT or PAYMENT_CANCELLED. */
 export function errorOfPayment(
-  result: Exclude<Result, { readonly status: "final" }>,
+  result: Exclude<PaymentResult, { readonly status: "final" }>,
   context: Context,
 ): CodedError {
   if (result.status === "open") return openError(result, context);
   const { transfer, conflictTxid, isCancelled } = result;
   const { txid } = transfer;
-  const why = `the final transaction ${conflictTxid} spends a coin that it needs. Nothing was paid`;
-  const details = { txid, conflictTxid };
+  const [name, details] = [
+    `payment ${txid}`.trim(),
+    { txid, ...(conflictTxid && { conflictTxid }) },
+  ];
+  const why =
+    conflictTxid === undefined
+      ? "it has expired"
+      : `the final transaction ${conflictTxid} excludes it`;
+  const replacedCode = conflictTxid === undefined ? "TX_EXPIRED" : "TX_INPUT_MISSING";
   return isCancelled
-    ? new CodedError("PAYMENT_CANCELLED", `payment ${txid} is cancelled: ${why}`, { details })
-    : new CodedError("PAYMENT_CONFLICT", `payment ${txid} can never be final: ${why}`, {
-        details: { ...details, replacedCode: "TX_INPUT_MISSING" },
+    ? new CodedError("PAYMENT_CANCELLED", `${name} is cancelled: ${why}. Nothing was paid`, {
+        details,
+      })
+    : new CodedError("PAYMENT_CONFLICT", `${name} can never be final: ${why}. Nothing was paid`, {
+        details: { ...details, replacedCode },
       });
 }

@@ -1,15 +1,14 @@
 // What an application asks to be paid, submitted or cancelled, and its checked form.
 
 import { parseTime } from "@timecoin/protocol/codec/amount";
-import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import { type Amount, AmountArgument, checked, KeyArgument, WAIT_FIELDS } from "../arguments.ts";
-import type { Spending } from "../draft/draft-transfer.ts";
-import type { PayingKey } from "../keys/signer.ts";
+import type { FeeTerms, Spending } from "../draft/draft-transfer.ts";
+import { type Keyring, keyringOf, type PayingKey } from "../keys/signer.ts";
 import { IdempotencyKey } from "../records/payment-store.ts";
-import { MAX_ANCESTORS, type SignedPayment } from "./signed-payment.ts";
+import { decodePayment, type SignedBytes } from "./signed-payment.ts";
 
 export interface Wait {
   /** How long to keep trying. Default: that of connect(). */
@@ -18,14 +17,16 @@ export interface Wait {
 }
 
 export interface OrderTerms extends Wait {
-  /** The keys or signers whose coins pay. The change goes to the first whose coins are spent. */
+  /** The keys or signers whose coins pay. The first is the payer. The change goes to the first whose coins are spent. */
   readonly from: PayingKey | readonly PayingKey[];
   /** Pay at least this fee. A higher one gets in sooner if the network is busy. */
   readonly fee?: Amount;
   /** Refuse a higher fee. Default: 1 % of the amount, or 0.1 TIME if that is more. */
   readonly maxFee?: Amount;
-  /** Names the payment in the `store` of connect(). All calls with one key together pay once. */
+  /** Names the payment among those of its payer. All calls with one key together pay once. */
   readonly idempotencyKey?: string | undefined;
+  /** When the order was created. If it is older than 35 days, only a node whose history reaches back to it may pay it. */
+  readonly createdAtMs?: number | undefined;
 }
 
 export type PaymentOrder = OrderTerms &
@@ -50,7 +51,6 @@ export type SignedInput =
       readonly hex: string;
       /** The fee in TIME that you accept, if it is above a node's default limit. */
       readonly fee?: string | undefined;
-      readonly ancestors?: string | readonly string[] | undefined;
       readonly idempotencyKey?: string | undefined;
     };
 
@@ -59,24 +59,28 @@ export interface CancelOrder extends OrderTerms {
   readonly payment?: SignedInput;
 }
 
-export interface CheckedTerms extends Wait {
-  readonly keys: readonly PayingKey[];
-  readonly leastFee: Satoshi;
-  readonly maxFee: Satoshi | undefined;
+interface CheckedTerms extends Wait, FeeTerms {
+  readonly keyring: Keyring;
 }
 
 export interface CheckedOrder extends CheckedTerms {
   readonly spending: Spending;
   readonly idempotencyKey: string | undefined;
+  readonly createdAtMs: number | undefined;
 }
 
-export interface SignedBytes extends Omit<SignedPayment, "txid"> {
+export interface CheckedSigned extends SignedBytes {
   readonly idempotencyKey?: string | undefined;
 }
 
 export interface CheckedCancel extends CheckedTerms {
-  /** Its idempotency key, or its bytes. */
-  readonly payment: string | SignedBytes;
+  readonly payment: { readonly idempotencyKey: string } | CheckedSigned;
+}
+
+export interface FindOptions extends Wait {
+  /** The address of the payment's first key, or those of all its keys. */
+  readonly payer: string | readonly string[];
+  readonly idempotencyKey: string;
 }
 
 const Terms = z.strictObject({
@@ -84,6 +88,7 @@ const Terms = z.strictObject({
   fee: AmountArgument.optional(),
   maxFee: AmountArgument.optional(),
   idempotencyKey: IdempotencyKey.optional(),
+  createdAtMs: z.int().min(0).optional(),
   ...WAIT_FIELDS,
 });
 const to = z.string("expected an address").trim();
@@ -94,8 +99,6 @@ const ToMany = Terms.extend({ receivers: z.tuple([Receiver], Receiver) });
 const Merge = Terms.extend({ maxCoins: z.int().min(2).optional() });
 
 const Hex = z.string().overwrite(plainHex);
-const wordsIn = (value: unknown): unknown =>
-  typeof value === "string" ? (value.match(/\S+/g) ?? []) : value;
 export const Signed = z.preprocess(
   (value) => (typeof value === "string" ? { hex: value } : value),
   z.object(
@@ -106,7 +109,6 @@ export const Signed = z.preprocess(
         .refine((text) => parseTime(text).ok)
         .optional()
         .catch(undefined),
-      ancestors: z.preprocess(wordsIn, z.array(Hex).max(MAX_ANCESTORS)).optional(),
       idempotencyKey: IdempotencyKey.optional(),
     },
     "expected its hex, or the result of prepare()",
@@ -114,9 +116,15 @@ export const Signed = z.preprocess(
 );
 const Cancel = Terms.extend({ payment: Signed.optional() });
 
+export const Find = z.strictObject({
+  payer: z.preprocess((payers) => [payers].flat(), z.array(to).min(1)),
+  idempotencyKey: IdempotencyKey,
+  ...WAIT_FIELDS,
+});
+
 const termsOf = (terms: z.output<typeof Terms>): CheckedTerms => ({
-  keys: terms.from,
-  leastFee: terms.fee ?? 0n,
+  keyring: keyringOf(terms.from),
+  leastFee: terms.fee,
   maxFee: terms.maxFee,
   timeoutMs: terms.timeoutMs,
   signal: terms.signal,
@@ -126,6 +134,7 @@ const orderOf = (terms: z.output<typeof Terms>, spending: Spending): CheckedOrde
   ...termsOf(terms),
   spending,
   idempotencyKey: terms.idempotencyKey,
+  createdAtMs: terms.createdAtMs,
 });
 
 /** Other methods take their options last, so a caller may put these there. To ignore a key would pay twice. */
@@ -162,8 +171,11 @@ export function checkMerge(order: MergeOrder): CheckedOrder {
 
 export function checkCancel(order: CancelOrder): CheckedCancel {
   const cancel = checked("the cancellation", Cancel, order);
-  // By its bytes alone, a payment with a key would be cancelled and then made again by the next send().
-  const payment = cancel.idempotencyKey ?? cancel.payment?.idempotencyKey ?? cancel.payment;
+  const { idempotencyKey = cancel.payment?.idempotencyKey, payment: signed } = cancel;
+  const named = idempotencyKey === undefined ? undefined : { idempotencyKey };
+  // The bytes name their payer. But those of 0.3.0 lack the id, so they would not keep the next send() from paying.
+  const payment =
+    signed && decodePayment(signed.hex).body.terms ? { ...signed, ...named } : (named ?? signed);
   if (payment !== undefined) return { ...termsOf(cancel), payment };
   throw new CodedError("SDK_USAGE", "cancel() needs payment or idempotencyKey");
 }

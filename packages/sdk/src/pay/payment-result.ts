@@ -1,7 +1,14 @@
-// The three results of a payment: final, excluded by another final transaction, or still open.
+// The three results of a payment: final, never final, or still open.
 
-import type { Conflict } from "./find-conflict.ts";
-import type { FinalTransfer } from "./follow-transfer.ts";
+import type { PreparedTransfer } from "../draft/send-transfer.ts";
+
+/** The block of a final transaction. */
+export interface FinalTransfer {
+  /** 0 if the chain has inherited the payment from an earlier one. */
+  readonly height: number;
+  /** Empty if the node does not know it. */
+  readonly blockhash: string;
+}
 
 export interface OpenDelivery {
   readonly status: "open";
@@ -11,18 +18,20 @@ export interface OpenDelivery {
   readonly problem: Error | undefined;
   /** Whether it ended before its time, because the problem kept recurring and waiting does not help. */
   readonly isStuck: boolean;
-  /** Set if the node lacks the payment's coins, and has pruned the blocks below this height, which may hold the result. */
-  readonly prunedBelow?: number;
 }
 
-export type Delivered =
-  | ({ readonly status: "final"; readonly wasKnown: boolean } & FinalTransfer)
-  | ({ readonly status: "conflict" } & Conflict)
-  | OpenDelivery;
+export type PaymentEnd =
+  | ({ readonly status: "final" } & FinalTransfer)
+  /** `conflictTxid` is the cancellation, or has spent one of its coins. It is undefined if the payment has expired. */
+  | { readonly status: "conflict"; readonly conflictTxid: string | undefined };
 
-export type PaymentResult<T> = Delivered & {
-  readonly transfer: T;
+export interface PaymentFacts {
+  /** The final transaction, or else the newest attempt. Its txid is empty if a cancellation has seen none. */
+  readonly transfer: PreparedTransfer;
+  /** Whether a cancellation has ended the payment, or is under way. */
   readonly isCancelled: boolean;
-  /** Whether the journal had this transaction before this run. */
+  /** Whether another call has signed this transaction. */
   readonly isResumed: boolean;
-};
+}
+
+export type PaymentResult = (PaymentEnd | OpenDelivery) & PaymentFacts;

@@ -11,7 +11,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { codeOf } from "../client/error-code.ts";
 import { isOperatingError, isPassing } from "../client/node-pool.ts";
 import type { RpcClient } from "../client/rpc-client.ts";
-import type { FinalTransfer } from "../pay/follow-transfer.ts";
+import type { FinalTransfer } from "../pay/payment-result.ts";
 import {
   type Anchor,
   anchorOfGenesis,

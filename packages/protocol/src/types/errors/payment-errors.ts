@@ -3,7 +3,7 @@
 import { entry } from "./error-entry.ts";
 
 const RESUME =
-  "Do not pay again. Give the hex that send printed, and its ancestors if it printed any, to time-cli resume-payment, which waits for the same payment and cannot pay twice, or to time-cli cancel-payment.";
+  "Do not pay again. Give the hex that send printed to time-cli resume-payment, which waits for the same payment and cannot pay twice, or to time-cli cancel-payment.";
 
 export const PAYMENT_ERRORS = {
   PAYMENT_PENDING: entry(
@@ -15,11 +15,11 @@ export const PAYMENT_ERRORS = {
     RESUME,
   ),
   PAYMENT_CONFLICT: entry(
-    "The payment can never be final, because another final transaction has spent a coin that it needs. The message names that transaction.",
+    "The payment can never be final. It has expired, or another final transaction has spent a coin that it needs. The message says which.",
     "Nothing was paid. To pay, run send again, with the same --idempotency-key if it had one.",
   ),
   PAYMENT_CANCELLED: entry(
-    "The payment with this idempotency key was cancelled, and can never be final.",
+    "The payment was cancelled, and can never be final.",
     "Nothing was paid. To pay after all, use a new --idempotency-key.",
   ),
   PAYMENT_FINAL: entry(
@@ -30,21 +30,21 @@ export const PAYMENT_ERRORS = {
     "The time was over while the payment waited for earlier ones of its key, for a node or for its signer.",
     "Nothing was paid. Check that the nodes respond, and pay again or allow more time.",
   ),
-  PAYMENT_KNOWN: entry(
-    "This payment would be the same transaction as an earlier one: it has the same coins, receivers and fee, and nothing in it can vary. Nothing more was paid.",
-    "Resume the earlier payment, or wait until it is final. A --max-fee above --fee lets equal payments differ.",
+  RULES_TOO_OLD: entry(
+    "An idempotency key and an address with a reference need rules version 4, and the chain has older rules. Nothing was paid.",
+    "Upgrade all nodes, and let the validators vote: time-cli governance propose --rules-version 4, or spec.rules.version on Kubernetes. Until then, keep paying with the client of 0.3.0.",
   ),
   PAYMENT_STORE: entry(
     "The record of a payment with an idempotency key cannot be read or written, or is damaged.",
     "An earlier run may have paid, so do not delete the record or use another key. Restore the directory from a backup, or make it writable, and run the same command again (docs/guides/applications/payments.md#if-the-store-fails).",
   ),
   IDEMPOTENCY_MISMATCH: entry(
-    "The idempotency key belongs to a payment with other receivers or amounts, or on another network.",
+    "The idempotency key belongs to a payment with other receivers or amounts, or to one that 0.3.0 made on another network.",
     "This run paid nothing. A new --idempotency-key would pay every row again, so use one only for the rows that the earlier payment does not pay. On a successor chain, the earlier payment may be in the balances already (docs/incidents/applications.md#on-a-successor).",
   ),
   IDEMPOTENCY_UNKNOWN: entry(
-    "No payment is on record for this idempotency key, so there is nothing to cancel.",
-    "Check the key, and that --key and --payments-dir are those of the payment. Name a payment of the node's wallet by its txid. A run that waits for its signer has no record yet: stop it, and cancel again.",
+    "The store has no payment with this idempotency key, so its payer is not known.",
+    "Repeat the command that made the payment, with the same idempotency key.",
   ),
   SIGNER_FAILED: entry(
     "A signer callback failed, or returned no valid signature.",

@@ -1,5 +1,5 @@
-// Lets the payments of one address be built one at a time, in the order of the calls, so that each can spend the change
-// of the one before it. Payments that share no address do not wait for each other.
+// Lets the payments of one address choose their coins one at a time, in the order of the calls. Payments that share no
+// address do not wait for each other.
 
 export interface Turn {
   /** Resolves when every earlier turn of these addresses has ended. */

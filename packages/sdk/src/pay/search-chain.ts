@@ -1,0 +1,213 @@
+// Searches final transactions for what a marker does not show: who has spent a payment's coin, and which attempt of a
+// payment became final before its marker ended.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { outPointText } from "@timecoin/protocol/codec/out-point";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import type { OutPoint, PaymentTerms, Transaction } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import { codeOf, isUnknownMethod } from "../client/error-code.ts";
+import { ask, boundedArray, type RpcClient } from "../client/rpc-client.ts";
+import { sumOf } from "../draft/build-transfer.ts";
+import { MAX_PARTIES } from "../node/payment-schema.ts";
+import { chainAt } from "../prove/check-block.ts";
+import { blockAt } from "../prove/follow-chain.ts";
+import { confirmFinal, decodeShownPayment } from "./follow-transfer.ts";
+import { earliestTimeOf } from "./payment-ids.ts";
+import type { PaymentRoute } from "./payment-route.ts";
+import { type DecodedPayment, isSamePayment, isSignedFor, signersOf } from "./signed-payment.ts";
+
+const PAGE_SIZE = 1_000;
+const MAX_PAGES = 100;
+/** How far back blocks are read at a node that keeps no history. */
+const MAX_BLOCKS = 10_000;
+/** A search gets so long even if the time is over. */
+const MIN_SEARCH_MS = 500;
+
+const Entry = z.object({
+  txid: z.string(),
+  kind: z.string(),
+  height: z.int().min(0),
+  timeMs: z.int(),
+  satoshi: z.string(),
+  from: z.array(z.string()),
+});
+type Entry = z.output<typeof Entry>;
+const Page = z.object({
+  payments: boundedArray(Entry, PAGE_SIZE),
+  next: z.string().nullable(),
+  completeFrom: z.int(),
+});
+
+interface History {
+  /** The newest first. */
+  readonly entries: readonly Entry[];
+  /** "found": it ends before the wanted entry. "whole": the address has no older ones. */
+  readonly end: "found" | "whole" | "cut";
+}
+
+/** Undefined if the node keeps no history. */
+async function listBackTo(
+  client: RpcClient,
+  address: string,
+  isEnd: (entry: Entry) => boolean,
+): Promise<History | undefined> {
+  const entries: Entry[] = [];
+  let after: string | undefined;
+  for (let pages = 0; pages < MAX_PAGES; pages++) {
+    const params = { address, order: "desc", limit: PAGE_SIZE, after };
+    const page = await ask(client, "listpayments", params, Page).catch((error: unknown) => {
+      if (!codeOf(error)?.startsWith("HISTORY_") && !isUnknownMethod(error)) throw error;
+    });
+    if (page === undefined) return undefined;
+    for (const entry of page.payments) {
+      if (isEnd(entry)) return { entries, end: "found" };
+      if (entry.kind === "transaction") entries.push(entry);
+    }
+    if (page.next === null) return { entries, end: page.completeFrom === 0 ? "whole" : "cut" };
+    after = page.next;
+  }
+  return { entries, end: "cut" };
+}
+
+const maySpendOf = ({ from }: Entry, addresses: readonly string[]): boolean =>
+  from.length >= MAX_PARTIES || from.some((sender) => addresses.includes(sender));
+
+/** The searches for one payment. Each throws what the client throws. */
+export class ChainSearch {
+  readonly #route: PaymentRoute;
+  /** Final transactions never change, so each is fetched once. */
+  readonly #fetched = new Map<string, DecodedPayment>();
+  #leastUntilMs = 0;
+
+  constructor(route: PaymentRoute) {
+    this.#route = route;
+  }
+
+  get #hasTime(): boolean {
+    return this.#route.leftMs() > 0 || this.#route.monotonicMs() < this.#leastUntilMs;
+  }
+
+  async #fetch(txid: string): Promise<DecodedPayment> {
+    const { client } = this.#route;
+    const found =
+      this.#fetched.get(txid) ??
+      decodeShownPayment(client, await ask(client, "getrawtransaction", { txid }, z.string()));
+    if (found.txid !== txid)
+      throw new CodedError(
+        "RPC_BAD_ANSWER",
+        `${client.url} shows another transaction than ${txid}`,
+      );
+    this.#fetched.set(txid, found);
+    return found;
+  }
+
+  /** The final transactions that may have spent a coin of one of these owners. */
+  async *#listSpends(
+    coin: OutPoint,
+    owners: readonly string[],
+  ): AsyncGenerator<[Transaction, number]> {
+    const { client } = this.#route;
+    for (const owner of owners) {
+      const history = await listBackTo(client, owner, ({ txid }) => txid === toHex(coin.txid));
+      if (history === undefined) return yield* this.#listRecent();
+      // The coin is another owner's, or its transaction is not final.
+      if (history.end === "whole") continue;
+      for (const entry of history.entries.toReversed())
+        if (maySpendOf(entry, [owner])) yield [await this.#fetch(entry.txid), entry.height];
+    }
+  }
+
+  async *#listRecent(): AsyncGenerator<[Transaction, number]> {
+    const { client } = this.#route;
+    const { blocks, baseHeight } = await chainAt(client);
+    for (
+      let height = blocks;
+      height >= Math.max(1, baseHeight, blocks - MAX_BLOCKS) && this.#hasTime;
+      height--
+    )
+      for (const transaction of (await blockAt(client, height)).transactions)
+        yield [transaction, height];
+  }
+
+  /**
+   * The txid of a final transaction of another payment that spends one of this attempt's coins. It must have a signature
+   * by one of the attempt's keys, so no node or proxy can invent it.
+   * @param own the txids of the payment's attempts.
+   */
+  async findConflict(attempt: DecodedPayment, own: readonly string[]): Promise<string | undefined> {
+    const route = this.#route;
+    this.#leastUntilMs = route.monotonicMs() + MIN_SEARCH_MS;
+    const keys = new Set(attempt.witnesses.map(({ publicKey }) => toHex(publicKey)));
+    for (const coin of attempt.body.inputs) {
+      const params = { txid: toHex(coin.txid), n: coin.index, includeMempool: false };
+      if ((await route.client.call("gettxout", params)) !== null) continue;
+      for await (const [{ body, witnesses }, height] of this.#listSpends(
+        coin,
+        signersOf(attempt, route.network),
+      )) {
+        if (!body.inputs.map(outPointText).includes(outPointText(coin))) {
+          if (this.#hasTime) continue;
+          return undefined;
+        }
+        const txid = toHex(txidOf(body));
+        const isSigned = witnesses.some(
+          (one) => keys.has(toHex(one.publicKey)) && isSignedFor(route.genesisHash, txid, one),
+        );
+        if (!isSigned || own.includes(txid) || isSamePayment(body.terms, attempt.body.terms))
+          return undefined;
+        await confirmFinal(route, txid, { height, blockhash: "" });
+        return txid;
+      }
+    }
+    return undefined;
+  }
+
+  /**
+   * The final attempt of an unnamed payment that has expired, from the history of the first receiver, whom every
+   * attempt pays. "unsure" if that history is not complete, or the time is over.
+   */
+  async findAttempt(
+    attempt: DecodedPayment,
+    terms: PaymentTerms,
+  ): Promise<DecodedPayment | "absent" | "unsure"> {
+    const { client, network, monotonicMs } = this.#route;
+    this.#leastUntilMs = monotonicMs() + MIN_SEARCH_MS;
+    const { outputs } = attempt.body;
+    const keyHash = outputs[0]?.address ?? terms.payer;
+    const receiver = encodeAddress(keyHash, network);
+    const history = await listBackTo(
+      client,
+      receiver,
+      ({ timeMs }) => timeMs < earliestTimeOf(terms),
+    );
+    const satoshi = sumOf(outputs.filter(({ address }) => equalBytes(address, keyHash))).toString();
+    const senders = [receiver, ...signersOf(attempt, network)];
+    // Another attempt may spend the coins of other keys, and one without change may pay another amount.
+    const mayBeAttempt = (entry: Entry): boolean =>
+      entry.timeMs <= terms.expiresAtMs &&
+      (outputs.length === 1 || entry.satoshi === satoshi || maySpendOf(entry, senders));
+    for (const { txid } of history?.entries.filter(mayBeAttempt) ?? []) {
+      if (!this.#hasTime) return "unsure";
+      const found = await this.#fetch(txid);
+      if (isSamePayment(found.body.terms, terms)) return found;
+    }
+    return history === undefined || history.end === "cut" ? "unsure" : "absent";
+  }
+}
+
+/** The error for a result that may be in a block which the node lacks. */
+export async function lacksBlocks(client: RpcClient, what: string): Promise<CodedError> {
+  const { baseHeight } = await chainAt(client);
+  const why =
+    baseHeight > 1
+      ? `it has pruned the blocks below ${baseHeight}`
+      : "its history is off or not complete";
+  const details = baseHeight > 1 ? { prunedBelow: baseHeight } : {};
+  return new CodedError("HISTORY_INCOMPLETE", `${client.url} cannot show ${what}, because ${why}`, {
+    details,
+  });
+}
