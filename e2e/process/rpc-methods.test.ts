@@ -95,7 +95,7 @@ function coinCalls({ admin, wallet, payer, shop, final, pending, height, finalHe
   const walletCoins = network.genesis.allocations.slice(network.genesis.allocations.length / 2).map(() => ({ address: wallet }));
   return [
     ["validateaddress", [shop], `validate-address ${shop}`, { isvalid: true }],
-    ["getbalance", [shop], `get-balance ${shop}`, { address: shop, amount: "1" }],
+    ["getbalance", [shop], `get-balance ${shop}`, { address: shop, amount: "1", height }],
     ["getbalance", [], "get-balance", { address: wallet, amount: "1000000" }, admin],
     ["listunspent", { address: shop }, `list-unspent ${shop}`, [paid]],
     ["listunspent", [], "list-unspent", walletCoins, admin],
@@ -104,6 +104,7 @@ function coinCalls({ admin, wallet, payer, shop, final, pending, height, finalHe
     ["listunspent", { minconf: confirmations + 1, addresses: [shop] }, undefined, []],
     ["listunspent", [0, confirmations, [shop, payer]], `list-unspent 0 ${confirmations} ${shop} ${payer}`, [paid, { ...final.change, spentByPending: true }, { ...pending.change, confirmations: 0 }]],
     ["listpayments", [shop], `list-payments ${shop}`, { payments: [{ txid: final.txid, from: [payer], fee }] }],
+    ["findreference", [UNKNOWN.slice(32)], `find-reference ${UNKNOWN.slice(32)}`, { addresses: [], hasMore: false }],
     ["gettxout", [final.txid, 0], `get-tx-out ${final.txid} 0`, { address: shop, amount: "1", confirmations }],
     ["gettxout", [final.txid, 1], `get-tx-out ${final.txid} 1`, null],
     ["gettxout", [final.txid, 1, false], undefined, { satoshi: final.change.satoshi }],

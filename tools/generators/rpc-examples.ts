@@ -47,7 +47,7 @@ const PAYING: Codes = [
 const REQUEST: Codes = [...SPENDING, "KEY_IN_SIGNER", "VALIDATOR_KEY_WAITS"];
 
 // biome-ignore format: a table
-const rowsFor = ({ api, final: { txid, hex }, unsent, finalHeight: height, payer, shop, orderAddress }: ExampleNode): Readonly<Record<string, Row>> => ({
+const rowsFor = ({ api, final: { txid, hex }, unsent, finalHeight: height, payer, shop, orderAddress, reference }: ExampleNode): Readonly<Record<string, Row>> => ({
   getblockchaininfo: [{}],
   getblockcount: [{}],
   getbestblockhash: [{}],
@@ -61,6 +61,7 @@ const rowsFor = ({ api, final: { txid, hex }, unsent, finalHeight: height, payer
   gettxout: [{ txid, n: 0 }],
   gettxoutsetinfo: [{}],
   listpayments: [{ address: shop }, ...ADDRESS, ...HISTORY, "CURSOR_NETWORK", "CURSOR_UNDONE", "NODE_BEHIND"],
+  findreference: [{ reference }, "HISTORY_OFF"],
   sendrawtransaction: [{ hex }, ...HEX, ...SUBMISSION],
   gettransaction: [{ txid }, ...LOOKUP],
   getrawtransaction: [{ txid }, ...LOOKUP],

@@ -170,6 +170,8 @@ async function takePayments(chain: Chain): Promise<void> {
     `get-transaction-finality: ${txid}`,
     `decode-raw-transaction: ${hex}`,
     `list-payments: ${address}`,
+    `order-address: ${address}`,
+    `find-reference: ${"ab".repeat(16)}`,
   ]);
   await takeWallet(chain, cli, address);
   await relayingCliOf(chain, rpcUrl, 0)("get-peer-info");

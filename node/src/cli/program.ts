@@ -16,7 +16,7 @@ import { addFaucetCommand } from "./commands/faucet-command.ts";
 import { addFaultCommands } from "./commands/fault-commands.ts";
 import { addGenesisCommands } from "./commands/genesis-commands.ts";
 import { addGovernanceCommands } from "./commands/governance-commands.ts";
-import { addHistoryCommand } from "./commands/history-command.ts";
+import { addHistoryCommands } from "./commands/history-command.ts";
 import { addKeyCommands } from "./commands/key-commands.ts";
 import { addLoadCommand } from "./commands/load-command.ts";
 import { addOfflineCommands } from "./commands/offline-commands.ts";
@@ -71,7 +71,7 @@ export function createProgram(
   addStatusCommand(program, io);
   addFaucetCommand(program, io);
   addQueryCommands(program, io);
-  addHistoryCommand(program, io);
+  addHistoryCommands(program, io);
   addTrustCommand(program, io);
   addVerifyCommand(program, io);
   addValidatorCommands(program, io);

@@ -2,6 +2,7 @@
 
 import type { Height, OutPoint, Satoshi, UnixMs } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 
 export const PAYMENT_KINDS = ["transaction", "payout", "genesis"] as const;
 export type PaymentKind = (typeof PAYMENT_KINDS)[number];
@@ -98,9 +99,14 @@ export interface Page extends HistoryRange {
   readonly hasMore: boolean;
 }
 
+/** What a cursor shows of a block. */
+export type KnownBlock = Pick<ChainHead, "height" | "blockHash" | "timestampMs">;
+
 export interface PaymentHistory {
   /** Undefined while the index is being opened, and after a failure. */
   readonly range: HistoryRange | undefined;
+  /** The block at which the range ends. */
+  readonly lastBlock: KnownBlock | undefined;
   /** @throws CodedError HISTORY_INCOMPLETE if it starts below the range, RPC_BUSY if there is no range. */
   read(request: PageRequest): Promise<Page>;
   /** The first positions of an address from `start` up to the height `to`. @throws as read(), also above the range. */

@@ -20,6 +20,7 @@ import {
   addressName,
   type ChainPosition,
   type HistoryRange,
+  type KnownBlock,
   type NamedPaymentAt,
   type Page,
   type PageRequest,
@@ -106,6 +107,10 @@ export class HistoryIndex implements PaymentHistory {
   get range(): HistoryRange | undefined {
     const checkpoint = this.#open?.checkpoint;
     return checkpoint && { from: checkpoint.from, to: checkpoint.head.height };
+  }
+
+  get lastBlock(): KnownBlock | undefined {
+    return this.#open?.checkpoint.head;
   }
 
   /** These blocks are durable. */

@@ -139,5 +139,5 @@ export async function readPage(
   const kept = payments.filter(({ height }) => height >= from);
   if (kept.length === 0 && positions.length > 0)
     return await readPage(db, request, { ...range, from }, currentFrom);
-  return { from, to, payments: kept, hasMore: positions.length > taken };
+  return { from, to: range.to, payments: kept, hasMore: positions.length > taken };
 }

@@ -373,6 +373,9 @@ describe("methods", () => {
       address: RICH_ADDRESS,
       amount: "1.2345679",
       satoshi: "123456790",
+      height: node.api.head().height,
+      timeMs: node.api.head().timestampMs,
+      cursor: expect.stringMatching(/^\d+:65535@/),
     });
     node.submit(transfer(2));
     const unspent = await call("listunspent", [RICH_ADDRESS]);

@@ -1,10 +1,13 @@
 // Payments and cursors as clients see them, for listpayments and for subscriptions to addresses.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { decodeReceiver, type Receiver } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { Height } from "@timecoin/protocol/types/chain";
-import { CodedError } from "@timecoin/protocol/types/errors";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import {
   blockCursorOf,
+  END_OF_BLOCK,
   markOf,
   networkCursorOf,
   type Payment,
@@ -12,10 +15,10 @@ import {
   refuseOtherNetwork,
   refuseUndone,
 } from "@timecoin/sdk/node/payment-schema";
-import type { AddressPayment, ChainPosition, PaymentHistory } from "../history/api.ts";
+import type { AddressPayment, ChainPosition, KnownBlock, PaymentHistory } from "../history/api.ts";
 import type { NodeApi } from "./node-api.ts";
 import { keptFrom } from "./stored-block.ts";
-import { addressText, amounts, keyHashIn } from "./views.ts";
+import { addressText, amounts } from "./views.ts";
 
 export const networkOf = (api: NodeApi): string => toHex(api.genesisHash);
 
@@ -33,18 +36,30 @@ export function cursorsOf(
   return { networkCursor, blockCursor: blockCursorOf(networkCursor, { height, hash, timeMs }) };
 }
 
+/** The cursor that continues with the block after this one. */
+export function endCursorOf(api: NodeApi, { height, blockHash, timestampMs }: KnownBlock): string {
+  const cursor = networkCursorOf(`${height}:${END_OF_BLOCK}`, networkOf(api));
+  return blockCursorOf(cursor, { height, hash: toHex(blockHash), timeMs: timestampMs });
+}
+
 /** What a payment means to one address. */
 export function amountsOf({
   kind,
   change,
   isSender,
-}: Pick<AddressPayment, "kind" | "change" | "isSender">): Pick<
+  references,
+}: Pick<AddressPayment, "kind" | "change" | "isSender" | "references">): Pick<
   Payment,
-  "amount" | "satoshi" | "receivedFromOthers"
+  "amount" | "satoshi" | "receivedFromOthers" | "references"
 > {
   const { amount, satoshi } = amounts(change);
-  const isFromOthers = kind === "transaction" && !isSender;
-  return { amount, satoshi, receivedFromOthers: isFromOthers ? amount : "0" };
+  if (kind !== "transaction" || isSender)
+    return { amount, satoshi, receivedFromOthers: "0", references: [] };
+  const paid = references.map((one) => ({
+    reference: toHex(one.reference),
+    ...amounts(one.value),
+  }));
+  return { amount, satoshi, receivedFromOthers: amount, references: paid };
 }
 
 export function paymentView(api: NodeApi, payment: AddressPayment): Payment {
@@ -76,7 +91,7 @@ export interface StreamPosition extends ChainPosition {
 
 export interface HistoryQuery {
   readonly history: PaymentHistory;
-  readonly address: Uint8Array;
+  readonly receiver: Receiver;
   /** Undefined if the parameters name none. */
   readonly start: ChainPosition | undefined;
   /** The cursor, if it names no block. requireOwnPayment() checks it. */
@@ -106,13 +121,14 @@ export function historyQueryOf(
   params: StartParams & { readonly address: string },
   isDescending = false,
 ): HistoryQuery {
-  const address = keyHashIn(api, params.address);
+  const network = addressNetworkOf(api.genesis.profile);
+  const receiver = orThrow(decodeReceiver(params.address, network), "address ");
   const start = startOf(api, params, isDescending);
   const history = historyOf(api);
   requireOnChain(api, params);
   const after = params.after ?? "0:0";
   const { height, hash } = markOf(after);
-  return { history, address, start, looseCursor: height > 0 && hash === "" ? after : undefined };
+  return { history, receiver, start, looseCursor: height > 0 && hash === "" ? after : undefined };
 }
 
 /**
@@ -123,11 +139,16 @@ export function historyQueryOf(
  */
 export async function requireOwnPayment(
   api: NodeApi,
-  { history, address, looseCursor }: HistoryQuery,
+  { history, receiver, looseCursor }: HistoryQuery,
 ): Promise<boolean> {
   if (looseCursor === undefined) return true;
   const start = partsOf(looseCursor);
-  const { to, payments } = await history.read({ address, start, isDescending: false, limit: 1 });
+  const { to, payments } = await history.read({
+    ...receiver,
+    start,
+    isDescending: false,
+    limit: 1,
+  });
   if (to < start.height) return false;
   if (payments[0]?.height === start.height && payments[0].position === start.position) return true;
   const reason = `the address has no payment at the cursor ${looseCursor}`;
@@ -157,5 +178,8 @@ export function startOf(
   refuseOtherNetwork(after, networkOf(api));
   const { height, position, party } = partsOf(after);
   if (party !== undefined) return { height, position, party: party + 1 };
+  // The history may begin with the next block.
+  if (position === END_OF_BLOCK && !isDescending)
+    return { height: height + 1, position: 0, party: 0 };
   return { height, position: position + (isDescending ? -1 : 1), party: 0 };
 }

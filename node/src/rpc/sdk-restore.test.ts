@@ -284,7 +284,7 @@ const paymentsOfChain = (): readonly Payment[] =>
     transactions.slice(0, 1).map(({ body }) => {
       const place = { height: header.height, position: 0, timeMs: header.timestampMs };
       const facts = { txid: txidOf(body), change: 1n, isSender: false, fee: 0n, from: [], to: [] };
-      return paymentView(node.api, { kind: "transaction", ...place, ...facts });
+      return paymentView(node.api, { kind: "transaction", ...place, ...facts, references: [] });
     }),
   );
 

@@ -7,16 +7,11 @@ import type { Genesis } from "@timecoin/protocol/genesis";
 import { GENESIS_HASH, payAll, transfer } from "@timecoin/protocol/test/ledger-fixtures";
 import { connect, type Payment } from "@timecoin/sdk";
 import { createRpcClient } from "@timecoin/sdk/client/rpc-client";
-import { classifyPayment } from "@timecoin/sdk/pay/report-payment";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { classifyPayment } from "@timecoin/sdk/follow/report-payment";
+import { describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { FakeNode } from "../../test/fake-node.ts";
 import { addressOf, chainOf, FEE } from "../../test/history-chain.ts";
-import { RecordedMetrics } from "../../test/recorded-metrics.ts";
-import { listenHttp } from "../adapters/http/http-server.ts";
-import { blockHashesOf } from "./block-hashes.ts";
-import { createRpcApp } from "./rpc-app.ts";
-import { SubscriptionServer } from "./subscriptions/subscription-server.ts";
+import { serveHistory, take } from "../../test/history-rpc.ts";
 
 const PRICE = 100_000n;
 /** More orders than `from` has room for. */
@@ -27,30 +22,7 @@ const textOf = (wallet: number): string => encodeAddress(addressOf(wallet), "tes
 async function openShop(state?: Genesis["state"]) {
   const chain = await chainOf();
   const history = await chain.open();
-  const { api } = new FakeNode();
-  const ignore = (): void => {};
-  const options = {
-    api: {
-      ...api,
-      history,
-      genesis: { ...api.genesis, ...(state && { state }) },
-      genesisHash: GENESIS_HASH,
-      store: chain.store,
-      head: () => chain.store.head() ?? api.head(),
-      blockHashAt: blockHashesOf(chain.store),
-    },
-    log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
-    metrics: new RecordedMetrics(),
-    corsOrigins: [],
-    monotonicMs: () => performance.now(),
-    cpuMs: () => 0,
-    crash: expect.unreachable as (error: unknown) => void,
-  };
-  const limits = { maxSubscribers: 9, maxSubscribedAddresses: 99, maxBatch: 2, maxBodyBytes: 4096 };
-  const webSockets = new SubscriptionServer({ ...options, ...limits });
-  const app = createRpcApp({ ...options, ...limits, isReady: () => true });
-  const listener = await listenHttp(app, { what: "RPC", host: "127.0.0.1", port: 0, webSockets });
-  onTestFinished(() => listener.close(0));
+  const url = await serveHistory(chain.store, history, state);
 
   const coinsOf = async (wallets: readonly number[]) =>
     (await Promise.all(wallets.map((one) => chain.coinsOf(addressOf(one))))).flat();
@@ -61,18 +33,12 @@ async function openShop(state?: Genesis["state"]) {
   await chain.add(payAll(await coinsOf(ORDERS), LAST, FEE));
   await chain.add(payAll(await coinsOf([LAST]), TREASURY, FEE));
   await chain.caughtUp(history);
-  const client = createRpcClient(listener.url, { timeoutMs: 60_000 });
+  const client = createRpcClient(url, { timeoutMs: 60_000 });
   const listAtNode = (wallet: number, after?: string) =>
     client.call("listpayments", { address: textOf(wallet), after }) as Promise<{
       payments: Payment[];
     }>;
-  return { url: listener.url, network: await connect(listener.url), listAtNode };
-}
-
-async function take<T>(events: AsyncIterable<T>, count: number): Promise<T[]> {
-  const taken: T[] = [];
-  for await (const event of events) if (taken.push(event) === count) break;
-  return taken;
+  return { url, network: await connect(url), listAtNode };
 }
 
 const arrivalsIn = (payments: readonly Payment[]) =>
@@ -107,7 +73,7 @@ describe("a shop's own coins", () => {
     // Clients of 0.3.0 know no other kind, and nodes of 0.3.0 send no receivedFromOthers.
     const sent = (await listAtNode(LAST)).payments;
     expect(arrivalsIn(sent)).toEqual([SALE, ["transaction", "0"]]);
-    const older = sent.map(({ receivedFromOthers: _omitted, ...rest }) =>
+    const older = sent.map(({ receivedFromOthers: _omitted, references: _too, ...rest }) =>
       classifyPayment(rest, address),
     );
     expect(arrivalsIn(older)).toEqual([SALE, TRANSFER]);

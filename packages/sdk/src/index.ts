@@ -8,12 +8,15 @@ export type { Funding } from "./client/faucet-client.ts";
 export { isOperatingError as isTimeCoinError } from "./client/node-pool.ts";
 export { RemoteError } from "./client/rpc-client.ts";
 export type { PreparedTransfer } from "./draft/send-transfer.ts";
+export { generateReference } from "./follow/references.ts";
+export type { Progress } from "./follow/subscribe.ts";
 export { formatKey, generateKey, parseKey } from "./keys/keys.ts";
 export { generatePhrase, keyFromPhrase } from "./keys/phrase.ts";
 export type { Signer, SigningRequest } from "./keys/signer.ts";
 export { keysFromWallet } from "./keys/wallet-keys.ts";
 export type { Methods } from "./methods.ts";
 export {
+  type Balance,
   type BlocksOptions,
   type ConnectOptions,
   connect,
@@ -22,7 +25,7 @@ export {
   type PaymentsOptions,
   type VerifyOptions,
 } from "./network.ts";
-export type { ListedPayment, Payment } from "./node/payment-schema.ts";
+export type { ListedPayment, PaidReference, Payment } from "./node/payment-schema.ts";
 export type { EventOf } from "./node/subscription-schema.ts";
 export type { FoundPayment } from "./pay/find-payment.ts";
 export type { Cancellation, Receipt } from "./pay/payer.ts";

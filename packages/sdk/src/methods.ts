@@ -419,7 +419,7 @@ export interface Methods {
     /** Block hash */
     result: string;
   };
-  /** Sum of the unspent outputs of an address. */
+  /** Sum of the unspent outputs of an address, after the newest block. A reference has no balance of its own: listpayments shows what it got. */
   getbalance: {
     params: {
       /** If absent, that of the node's wallet, which needs the admin token */
@@ -432,6 +432,12 @@ export interface Methods {
       amount: string;
       /** The same in satoshi (1 TIME = 100000000) */
       satoshi: SatoshiText;
+      /** The block after which the address has this balance */
+      height: number;
+      /** Time of that block */
+      timeMs: number;
+      /** Pass it as `after` to get exactly the payments that the balance does not include */
+      cursor: string;
     };
   };
   /** Unspent outputs of an address, the largest first. */
@@ -486,6 +492,65 @@ export interface Methods {
       reason?: string;
     };
   };
+  /** A few coins that pay an amount and its fee, with the rules that price the payment. No pending transaction spends them. They are chosen at random, and are not reserved. If the addresses cannot pay, the result has their largest coins. */
+  selectcoins: {
+    params: {
+      /** The paying addresses, at most 1000 */
+      addresses: string[];
+      /** What the payment needs besides the lowest fee. If absent, the result has the smallest coins */
+      satoshi?: SatoshiText;
+      /** The outputs of the payment, with its change */
+      outputs?: number;
+      /** For how many such payments. Without `satoshi`: how many coins */
+      count?: number;
+      /** A pending transaction that the payment replaces. Its coins may be offered, and its change is not */
+      replaces?: string;
+    };
+    result: {
+      /** At most 512. They include pending change only if the final coins are too few or too small */
+      coins: {
+        /** Transaction that created it */
+        txid: string;
+        /** Index of the output */
+        vout: number;
+        /** The owner */
+        address: string;
+        /** Its value */
+        satoshi: SatoshiText;
+        /** Block that created it; 0 for the genesis and for pending change */
+        height: number;
+        /** 0 if it is the change of a pending payment */
+        confirmations: number;
+      }[];
+      /** A few further coins, if their address has well over 100. Spending them too costs no fee, and keeps small coins from piling up */
+      smallCoins: {
+        /** Transaction that created it */
+        txid: string;
+        /** Index of the output */
+        vout: number;
+        /** The owner */
+        address: string;
+        /** Its value */
+        satoshi: SatoshiText;
+        /** Block that created it; 0 for the genesis and for pending change */
+        height: number;
+        /** 0 if it is the change of a pending payment */
+        confirmations: number;
+      }[];
+      /** The sum of all final coins of the addresses */
+      balanceSatoshi: SatoshiText;
+      /** What pending transactions spend of the coins that were read */
+      heldSatoshi: SatoshiText;
+      /** Minimum fee of a transaction */
+      minFeeSatoshi: SatoshiText;
+      /** Minimum value of an output */
+      dustSatoshi: SatoshiText;
+      /** From 4 on, a transaction may have version 2 */
+      rulesVersion: number;
+      /** Time of the newest block */
+      timeMs: number;
+    };
+  };
   /** An unspent output, or null if it is spent or unknown. */
   gettxout: {
     params: {
@@ -532,9 +597,9 @@ export interface Methods {
   /** A page of the final payments to and from an address. */
   listpayments: {
     params: {
-      /** TIME0… on testnets, TIME1… on mainnet */
+      /** TIME0… on testnets, TIME1… on mainnet. With a reference, only the outputs that carry it count */
       address: string;
-      /** Maximum payments to return */
+      /** Maximum payments to return. A page with many references may have fewer */
       limit?: number;
       /** Continue behind this `blockCursor`, or the last page's `next`. A cursor without a block must be that of a payment of this address */
       after?: string | null;
@@ -542,6 +607,10 @@ export interface Methods {
       order?: "asc" | "desc";
       /** Instead of `after`: begin with this block, and go up or down from it */
       fromHeight?: number | null;
+      /** Leave out all higher blocks. The call fails with NODE_BEHIND until the node has this block */
+      toHeight?: number | null;
+      /** Instead of `toHeight`: leave out all blocks with a later time. The call fails with NODE_BEHIND until the chain has reached this time */
+      toTimeMs?: number | null;
     };
     result: {
       /** The page, in the requested order */
@@ -560,12 +629,21 @@ export interface Methods {
         height: number;
         /** Time of its block */
         timeMs: number;
-        /** Change of the address's balance in TIME: negative if it paid, fee included */
+        /** Change of the address's balance in TIME: negative if it paid, fee included. For an address with a reference, what that reference got */
         amount: string;
         /** The same in satoshi (1 TIME = 100000000) */
         satoshi: SatoshiText;
-        /** What a shop credits, in TIME: `amount` of a transaction that spends no coin of the address, and otherwise 0 */
+        /** Income in TIME: `amount` of a transaction that the address has not signed, and otherwise 0 */
         receivedFromOthers: string;
+        /** What a shop credits to its orders: the parts of `receivedFromOthers` that carry a reference, each reference once */
+        references: {
+          /** 32 hex digits */
+          reference: string;
+          /** The sum of the outputs with this reference, in TIME */
+          amount: string;
+          /** The same in satoshi */
+          satoshi: SatoshiText;
+        }[];
         /** The first 16 addresses whose coins it spends */
         from: string[];
         /** The first 16 other addresses that it pays */
@@ -580,12 +658,33 @@ export interface Methods {
       }[];
       /** The `after` of the next page; null on the last page */
       next: string | null;
+      /** On the last page of an ascending list: the `after` that continues with the next block, even if the page is empty. Absent if the list starts after its last block */
+      endCursor?: string;
+      /** With toHeight or toTimeMs: the highest block that the list covers */
+      endHeight?: number;
       /** The node has no payments below this height; 0 if it has all */
       completeFrom: number;
       /** Nor above this one. It is below `height` while the history is built */
       completeTo: number;
       /** Height of the newest block */
       height: number;
+    };
+  };
+  /** The addresses that were paid with a reference. Anyone can pay any address with any reference. */
+  findreference: {
+    params: {
+      /** 32 hex digits, or a UUID */
+      reference: string;
+    };
+    result: {
+      /** Up to 100, each with the reference. listpayments takes them */
+      addresses: string[];
+      /** Whether further addresses were paid with it */
+      hasMore: boolean;
+      /** The node has no payments below this height; 0 if it has all */
+      completeFrom: number;
+      /** Nor above this one */
+      completeTo: number;
     };
   };
   /** Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent, or by the marker of a named payment; after that it returns TX_INPUT_MISSING or TX_PAYMENT_ID_USED. Another transaction of a final payment gets TX_PAYMENT_ID_USED. One of a pending payment replaces it if its fee is higher by the minimum fee, and otherwise gets TX_PAYMENT_PENDING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../guides/applications/own-client.md#retry-on-a-busy-network). */
@@ -1332,7 +1431,7 @@ export interface Methods {
     params: {
       /** Fail if there are fewer coins */
       min_count?: number;
-      /** Most coins to merge; one transaction takes 492 */
+      /** Most coins to merge; one transaction takes 488 */
       max_count?: number;
       /** Fail unless this is the wallet's address */
       address?: string | null;

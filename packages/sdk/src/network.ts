@@ -3,7 +3,13 @@
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
+import {
+  addressOf,
+  decodeAddress,
+  decodeReceiver,
+  encodeAddress,
+  type Receiver,
+} from "@timecoin/protocol/crypto/address";
 import {
   addressNetworkOf,
   type Genesis,
@@ -36,11 +42,13 @@ import {
   headMarkOf,
   type Origin,
 } from "./follow/anchored-position.ts";
+import { listPayments, refuseAmbiguous } from "./follow/report-payment.ts";
 import {
   blocksFrom,
   interruptible,
   type PaymentsStart,
   type Position,
+  type Progress,
   paymentsFrom,
   ROUNDS,
   subscribe,
@@ -54,6 +62,7 @@ import {
   type ListedPayment,
   markOf,
   type Payment,
+  ReferenceText,
   refuseOtherNetwork,
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
@@ -76,7 +85,6 @@ import {
   withOptions,
 } from "./pay/payment-order.ts";
 import type { FinalTransfer } from "./pay/payment-result.ts";
-import { listPayments, refuseAmbiguous } from "./pay/report-payment.ts";
 import { checkMark } from "./prove/check-block.ts";
 import { PaymentProver } from "./prove/payment-prover.ts";
 import {
@@ -117,8 +125,16 @@ export interface PaymentsOptions extends BlocksOptions {
   readonly after?: string | undefined;
 }
 
+interface ProgressOptions extends PaymentsOptions {
+  /** Also yields a Progress every few seconds. Its cursor stays recent while no payment arrives. */
+  readonly progress: boolean;
+}
+
+/** A final balance, and the block after which it holds. */
+export type Balance = Methods["getbalance"]["result"];
+
 /** The payments of a list of addresses. */
-export interface ListedPayments extends AsyncGenerator<ListedPayment, void> {
+export interface ListedPayments<Event = ListedPayment> extends AsyncGenerator<Event, void> {
   /** Follows further addresses. Every payment to them that is made after this resolves is reported. */
   add(addresses: string | readonly string[]): Promise<void>;
 }
@@ -126,9 +142,9 @@ export interface ListedPayments extends AsyncGenerator<ListedPayment, void> {
 export interface VerifyOptions extends Wait {
   /** Proves that this transaction is final. */
   readonly txid?: string | undefined;
-  /** Also proves what the transaction pays to this address. */
+  /** Also proves what the transaction pays to this address. With a reference, only the outputs that carry it count. */
   readonly address?: string | undefined;
-  /** Your other addresses. If the transaction spends a coin of one, `receivedFromOthers` is 0. */
+  /** Your other addresses. If one has signed the transaction, `receivedFromOthers` is 0. */
   readonly ownAddresses?: readonly string[] | undefined;
   /** Without a txid, proves this block. Default: the newest. */
   readonly height?: number | undefined;
@@ -184,11 +200,14 @@ const Settings = z.strictObject({
 const Waiting = z.strictObject(WAIT_FIELDS);
 const Blocks = Waiting.extend({ fromHeight: z.int().min(0).optional() });
 const paymentsAfter = (cursor: z.ZodString) =>
-  Blocks.extend({ after: cursor.optional() }).refine(
+  Blocks.extend({ after: cursor.optional(), progress: z.boolean().default(false) }).refine(
     ({ fromHeight, after }) => fromHeight === undefined || after === undefined,
     "give fromHeight or after, not both",
   );
 const [Payments, PaymentsOfList] = [paymentsAfter(AddressCursor), paymentsAfter(ListCursor)];
+
+const AddressText = z.string("expected an address; addressOf() gives that of a key").trim();
+const Order = z.strictObject({ reference: ReferenceText }).optional();
 
 const Verify = Waiting.extend({
   txid: HashArgument.optional(),
@@ -293,9 +312,13 @@ export class Network {
   }
 
   #keyHashOf(text: string): Uint8Array {
-    const Text = z.string("expected an address; addressOf() gives that of a key").trim();
-    const address = checked("the address", Text, text);
+    const address = checked("the address", AddressText, text);
     return orThrow(decodeAddress(address, addressNetworkOf(this.profile)), "the address ");
+  }
+
+  #receiverOf(text: string): Receiver {
+    const address = checked("the address", AddressText, text);
+    return orThrow(decodeReceiver(address, addressNetworkOf(this.profile)), "the address ");
   }
 
   #address(text: string): string {
@@ -304,12 +327,19 @@ export class Network {
     return text.trim();
   }
 
-  /** The address of a key on this network. */
-  addressOf(key: PayingKey): string {
-    return addressOf(
-      checked("the key", KeyArgument, key).publicKey,
-      addressNetworkOf(this.profile),
-    );
+  /**
+   * The address of a key on this network. With a reference, the address for one order, whose coins belong to the same
+   * key. That needs no secret: `owner` may be the key's address.
+   */
+  addressOf(owner: PayingKey | string, order?: { readonly reference: string }): string {
+    const network = addressNetworkOf(this.profile);
+    const plain =
+      typeof owner === "string"
+        ? this.#address(owner)
+        : addressOf(checked("the key", KeyArgument, owner).publicKey, network);
+    const reference = checked("the options", Order, order)?.reference;
+    if (reference === undefined) return plain;
+    return encodeAddress(this.#keyHashOf(plain), network, fromHex(reference));
   }
 
   /** Calls a method of the RPC, with parameters by name. The result is what the node returned, but listpayments reports payments as payments() does. */
@@ -328,6 +358,13 @@ export class Network {
   /** The final balance, in TIME. */
   async balance(address: string, wait?: Wait): Promise<string> {
     return (await this.call("getbalance", { address: this.#address(address) }, wait)).amount;
+  }
+
+  /** The final balance with its block. payments() continues from there with `cursor` as `after`. */
+  async balanceWithHeight(address: string, wait?: Wait): Promise<Balance> {
+    const balance = await this.call("getbalance", { address: this.#address(address) }, wait);
+    if (typeof balance.cursor === "string") return balance;
+    throw new CodedError("SDK_USAGE", "balanceWithHeight() needs a node of 0.4.0 or newer");
   }
 
   /** Gets coins from the faucet, and resolves when they can be spent. */
@@ -452,19 +489,26 @@ export class Network {
   }
 
   /**
-   * Every final payment to or from an address, in order. It ends and fails as blocks() does.
+   * Every final payment to or from an address, in order. For an address with a reference, only the payments to that
+   * reference. It ends and fails as blocks() does.
    * @throws CodedError CURSOR_NETWORK if `after` is of another network, or may be.
    */
+  payments(address: string, options: ProgressOptions): AsyncGenerator<Payment | Progress, void>;
   payments(address: string, options?: PaymentsOptions): AsyncGenerator<Payment, void>;
   /** The same for a list, on one connection. A payment comes once for each address of the list that it touches. */
+  payments(
+    addresses: readonly string[],
+    options: ProgressOptions,
+  ): ListedPayments<ListedPayment | Progress>;
   payments(addresses: readonly string[], options?: PaymentsOptions): ListedPayments;
   payments(
     addresses: string | readonly string[],
     options: PaymentsOptions = {},
-  ): AsyncGenerator<Payment, void> {
+  ): AsyncGenerator<Payment | Progress, void> {
     if (!Array.isArray(addresses)) {
       const given = checked("the options", Payments, options);
-      const own = this.#address(addresses as string);
+      this.#receiverOf(addresses as string);
+      const own = (addresses as string).trim();
       return this.#followPayments(given, (start) => paymentsFrom(own, start));
     }
     const given = checked("the options", PaymentsOfList, options);
@@ -473,27 +517,29 @@ export class Network {
     const list = new AddressList(normal(addresses));
     const add: ListedPayments["add"] = async (more) => await list.add(normal(more));
     return Object.assign(
-      this.#followPayments(given, (start) => list.from(start)),
+      this.#followPayments<"addresses", ListedPayment | Progress>(given, (start) =>
+        list.from(start),
+      ),
       { add },
     );
   }
 
-  #followPayments<T extends "address" | "addresses", Event extends Payment>(
-    { after, ...options }: PaymentsOptions,
+  #followPayments<T extends "address" | "addresses", Event extends Payment | Progress>(
+    { after, progress, ...options }: ProgressOptions,
     from: (start: PaymentsStart) => Position<T, Event>,
   ): AsyncGenerator<Event, void> {
     const seen = (payment: Event): Event => this.#final(payment);
     if (after === undefined)
       return this.#follow(
         options,
-        (fromHeight, origin) => anchoredPayments(from({ fromHeight }), origin),
+        (fromHeight, origin) => anchoredPayments(from({ fromHeight }), origin, progress),
         seen,
       );
     refuseOtherNetwork(after, this.genesisHash);
     refuseAmbiguous(after, this.#inheritsState);
     return this.#follow(
       { ...options, fromHeight: 0 },
-      () => anchoredPayments(from({ after }), markOf(after)),
+      () => anchoredPayments(from({ after }), markOf(after), progress),
       seen,
     );
   }
@@ -540,8 +586,8 @@ export class Network {
       Verify,
       options,
     );
-    const receiver = address === undefined ? undefined : this.#keyHashOf(address);
-    const own = ownAddresses.map((text) => this.#keyHashOf(text));
+    const receiver = address === undefined ? undefined : this.#receiverOf(address);
+    const own = ownAddresses.map((text) => this.#receiverOf(text).address);
     const request = {
       anchor: this.#anchor(trust ?? this.#parts.trust, trustPeriodMs),
       txid,

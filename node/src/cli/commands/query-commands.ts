@@ -232,6 +232,7 @@ const QUERIES: readonly QueryRow[] = [
     ),
     paramsOf: ({ address, blocks }) => ({ address, limit: blocks }),
   },
+  row("find-reference", "the addresses that were paid with a reference", "<reference>"),
   row("get-commit", "the commit certificate of the block at a height", "<height>"),
   row("get-light-block", "the light block at a height, which `time-cli verify` checks", "<height>"),
   row("get-bonds", "the validators' bonds, and when they are released", "[address]"),

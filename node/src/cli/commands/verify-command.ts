@@ -2,7 +2,7 @@
 // genesis file and, if given, one block (docs/reference/protocol.md#light-clients).
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { decodeReceiver, type Receiver } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
@@ -59,10 +59,10 @@ async function verify(
   const { address, ownAddress = [], oldTrust } = options;
   if (address !== undefined && txid === undefined)
     throw new CodedError("CLI_USAGE", "--address needs the txid of a payment");
-  const keyHashOf = (text: string, flag: string): Uint8Array =>
-    orThrow(decodeAddress(text.trim(), addressNetworkOf(genesis.profile)), `${flag} `);
-  const receiver = address === undefined ? undefined : keyHashOf(address, "--address");
-  const own = ownAddress.map((text) => keyHashOf(text, "--own-address"));
+  const receiverOf = (text: string, flag: string): Receiver =>
+    orThrow(decodeReceiver(text.trim(), addressNetworkOf(genesis.profile)), `${flag} `);
+  const receiver = address === undefined ? undefined : receiverOf(address, "--address");
+  const own = ownAddress.map((text) => receiverOf(text, "--own-address").address);
   await refuseOtherChain(client, genesis);
   const anchor = anchorOfGenesis(genesis, trust);
   const request = { anchor, txid, receiver, own, oldTrust, nowMs: io.nowMs() };
@@ -82,7 +82,7 @@ export function addVerifyCommand(program: Command, io: CliIo): void {
     )
     .option(
       "--address <address>",
-      "also prove what the transaction pays to this address; receivedFromOthers leaves out change",
+      "also prove what the transaction pays to this address, or to its reference if it has one; receivedFromOthers and references leave out change",
     )
     .option(
       "--own-address <address>",

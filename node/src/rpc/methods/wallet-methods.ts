@@ -9,8 +9,16 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
-import { addressParam, amountFields, defineMethod, hash, withOriginalForm } from "../method.ts";
+import {
+  addressParam,
+  amountFields,
+  defineMethod,
+  hash,
+  height,
+  withOriginalForm,
+} from "../method.ts";
 import type { NodeApi } from "../node-api.ts";
+import { endCursorOf } from "../payment-view.ts";
 import { addressText, amounts, keyHashIn } from "../views.ts";
 
 const MAX_UNSPENT = 10_000;
@@ -28,7 +36,8 @@ function walletKeyHash({ wallet }: NodeApi, missing: string): Uint8Array {
 
 const getBalance = defineMethod({
   name: "getbalance",
-  summary: "Sum of the unspent outputs of an address.",
+  summary:
+    "Sum of the unspent outputs of an address, after the newest block. A reference has no balance of its own: listpayments shows what it got.",
   params: z.strictObject({
     address: ownAddress
       .optional()
@@ -37,11 +46,23 @@ const getBalance = defineMethod({
   result: z.strictObject({
     address: z.string().describe("The requested address"),
     ...amountFields,
+    height: height("The block after which the address has this balance"),
+    timeMs: z.int().describe("Time of that block"),
+    cursor: z
+      .string()
+      .describe("Pass it as `after` to get exactly the payments that the balance does not include"),
   }),
   handle(api, { address }) {
     const owner =
       address === undefined ? walletKeyHash(api, "an address") : keyHashIn(api, address);
-    return { address: addressText(api, owner), ...amounts(api.store.balanceOf(owner)) };
+    const head = api.head();
+    return {
+      address: addressText(api, owner),
+      ...amounts(api.store.balanceOf(owner)),
+      height: head.height,
+      timeMs: head.timestampMs,
+      cursor: endCursorOf(api, head),
+    };
   },
 });
 

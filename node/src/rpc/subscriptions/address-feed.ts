@@ -1,7 +1,12 @@
 // The topic `address`: pages of the history, one after the other. A block without a payment of the address costs no read.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { type AddressPayment, type ChainPosition, requireKept } from "../../history/api.ts";
+import {
+  type AddressPayment,
+  type ChainPosition,
+  type KnownBlock,
+  requireKept,
+} from "../../history/api.ts";
 import type { NodeApi } from "../node-api.ts";
 import { type HistoryQuery, paymentView, requireOwnPayment } from "../payment-view.ts";
 import type { Feed, Pulled } from "./feed.ts";
@@ -15,6 +20,8 @@ export class AddressFeed implements Feed {
   #loaded: string[] = [];
   /** Behind the loaded events. */
   #start: ChainPosition;
+  /** Set while the start is the beginning of the block after it. */
+  #lastBlock: KnownBlock | undefined;
   #isStartChecked: boolean;
 
   /** @throws CodedError HISTORY_INCOMPLETE. */
@@ -26,14 +33,20 @@ export class AddressFeed implements Feed {
     requireKept(query.history.range, this.#start);
   }
 
+  get passed(): KnownBlock | undefined {
+    return this.#loaded.length === 0 ? this.#lastBlock : undefined;
+  }
+
   pull(): Pulled {
     const data = this.#loaded.shift();
     if (data !== undefined) return { data };
-    const { history, address } = this.#query;
+    const { history, receiver } = this.#query;
     requireKept(history.range, this.#start);
     const to = history.range?.to ?? -1;
     if (this.#start.height > to) return "wait";
-    if (!this.#isStartChecked || !history.isQuiet(address, this.#start.height)) return "load";
+    if (!this.#isStartChecked || !history.isQuiet(receiver.address, this.#start.height))
+      return "load";
+    this.#lastBlock = history.lastBlock;
     this.#start = { height: to + 1, position: 0 };
     return "wait";
   }
@@ -49,14 +62,16 @@ export class AddressFeed implements Feed {
   }
 
   async #loadPage(): Promise<void> {
-    const { history, address } = this.#query;
-    const request = { address, start: this.#start, isDescending: false, limit: LOAD_PAYMENTS };
+    const { history, receiver } = this.#query;
+    const { lastBlock } = history;
+    const request = { ...receiver, start: this.#start, isDescending: false, limit: LOAD_PAYMENTS };
     const page = await history.read(request);
     // It may have been emptied since pull().
     if (page.to < this.#start.height) return;
     const textOf = (one: AddressPayment): string => JSON.stringify(paymentView(this.#api, one));
     this.#loaded = page.payments.map(textOf);
     const last = page.hasMore ? page.payments.at(-1) : undefined;
+    this.#lastBlock = last === undefined ? lastBlock : undefined;
     this.#start =
       last === undefined
         ? { height: page.to + 1, position: 0 }

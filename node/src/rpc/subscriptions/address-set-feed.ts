@@ -10,6 +10,7 @@ import {
   addressName,
   addressNamed,
   type ChainPosition,
+  type KnownBlock,
   type PaymentHistory,
   requireKept,
 } from "../../history/api.ts";
@@ -53,6 +54,8 @@ export class AddressSetFeed implements Feed, Watcher {
   #pass: PositionMerge | undefined;
   /** Behind the loaded events. */
   #start: StreamPosition;
+  /** The end of the running pass, or else of the last one. */
+  #lastBlock: KnownBlock | undefined;
   /** The client has not yet sent its whole list. */
   #isHeld = true;
 
@@ -83,6 +86,13 @@ export class AddressSetFeed implements Feed, Watcher {
     else if (this.#paid !== "all") this.#paid.add(name);
   }
 
+  get passed(): KnownBlock | undefined {
+    const isBehind = this.#start.height - 1 === this.#lastBlock?.height;
+    return isBehind && this.#start.position === 0 && this.#loaded.length === 0
+      ? this.#lastBlock
+      : undefined;
+  }
+
   pull(): Pulled {
     const loaded = this.#loaded.shift();
     if (loaded !== undefined) return { data: JSON.stringify(this.#eventOf(loaded)) };
@@ -91,6 +101,7 @@ export class AddressSetFeed implements Feed, Watcher {
     const to = history.range?.to ?? -1;
     if (this.#isHeld || to < (this.#pass?.to ?? this.#start.height)) return "wait";
     if (this.#pass !== undefined) return "load";
+    this.#lastBlock = history.lastBlock;
     const names = this.#paid === "all" ? this.#names : this.#paid;
     if (names.size === 0) {
       this.#start = startOfBlock(to + 1);
@@ -135,13 +146,18 @@ export class AddressSetFeed implements Feed, Watcher {
     const { api, history } = this.#options;
     const order = at.height - this.#start.height || at.position - this.#start.position;
     if (order < 0) return 0;
-    const { changes, senders, references: _references, ...payment } = history.paymentAt(at);
+    const { changes, senders, references, ...payment } = history.paymentAt(at);
     const isSender = senders.some((name) => this.#names.has(name));
     const view = paymentView(api, { ...payment, change: 0n, isSender, references: [] });
     const first = order === 0 ? this.#start.party : 0;
     [...changes].forEach(([name, change], party) => {
       if (party < first || !this.#names.has(name)) return;
-      const amounts = amountsOf({ kind: payment.kind, change, isSender });
+      const amounts = amountsOf({
+        kind: payment.kind,
+        change,
+        isSender,
+        references: references.get(name) ?? [],
+      });
       this.#loaded.push({ view, name, party, amounts });
     });
     this.#start = { height: at.height, position: at.position + 1, party: 0 };

@@ -10,6 +10,7 @@ import {
 } from "@timecoin/sdk/node/subscription-schema";
 import type { WebSocket } from "ws";
 import * as z from "zod";
+import type { KnownBlock } from "../../history/api.ts";
 import type { Log } from "../../ports.ts";
 import { errorObject, type RpcErrorObject } from "../error-numbers.ts";
 import { type Request, readBody, readRequest } from "../request.ts";
@@ -23,10 +24,16 @@ export interface SubscriberOptions extends ConnectionOptions {
   readonly crash: (error: InvariantError) => void;
   /** @throws CodedError. */
   readonly openFeed: (params: SubscribeParams, subscriber: Subscriber) => Feed;
+  readonly endCursorOf: (block: KnownBlock) => string;
   /** Asks for a call of serve(). */
   readonly schedule: (subscriber: Subscriber) => void;
   /** Runs a read from disk in this client's turn. */
   readonly inTurn: (client: string, load: () => Promise<void> | void) => Promise<void>;
+}
+
+interface Heartbeat {
+  readonly height: number;
+  readonly caughtUp: boolean;
 }
 
 interface Subscribed {
@@ -63,7 +70,7 @@ export class Subscriber {
   readonly #subscriptions = new Map<number, Subscription>();
   #lastId = 0;
   #isAdding = false;
-  #heartbeat: string | undefined;
+  #heartbeat: Heartbeat | undefined;
 
   constructor(ws: WebSocket, stream: Duplex, client: string, options: SubscriberOptions) {
     this.client = client;
@@ -81,7 +88,7 @@ export class Subscriber {
   }
 
   /** The next serve() sends this message, and checks that the client reads. */
-  beat(heartbeat: string): void {
+  beat(heartbeat: Heartbeat): void {
     this.#heartbeat = heartbeat;
     this.#options.schedule(this);
   }
@@ -91,10 +98,20 @@ export class Subscriber {
     this.connection.together(() => {
       for (const subscription of Array.from(this.#subscriptions.values())) this.#pull(subscription);
       if (this.#heartbeat === undefined) return;
-      this.connection.send(this.#heartbeat);
+      this.#send({ method: "heartbeat", params: { ...this.#heartbeat, ...this.#progress() } });
       this.#heartbeat = undefined;
       this.connection.checkReader();
     });
+  }
+
+  #progress(): { readonly progress?: readonly object[] } {
+    const progress = Array.from(this.#subscriptions.values()).flatMap(({ id, feed: { passed } }) =>
+      // A cursor of the genesis has no time.
+      passed === undefined || passed.height === 0
+        ? []
+        : [{ subscription: id, cursor: this.#options.endCursorOf(passed) }],
+    );
+    return progress.length === 0 ? {} : { progress };
   }
 
   #pull(subscription: Subscription): void {

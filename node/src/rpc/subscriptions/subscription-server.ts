@@ -17,7 +17,13 @@ import type { Log, Metrics } from "../../ports.ts";
 import { CallScheduler, sampled } from "../call-scheduler.ts";
 import { errorObject } from "../error-numbers.ts";
 import type { NodeApi } from "../node-api.ts";
-import { historyOf, historyQueryOf, requireOnChain, startOf } from "../payment-view.ts";
+import {
+  endCursorOf,
+  historyOf,
+  historyQueryOf,
+  requireOnChain,
+  startOf,
+} from "../payment-view.ts";
 import { AddressFeed } from "./address-feed.ts";
 import { AddressSetFeed } from "./address-set-feed.ts";
 import { AddressWatch } from "./address-watch.ts";
@@ -91,6 +97,7 @@ export class SubscriptionServer {
       limits,
       genesisHash: toHex(api.genesisHash),
       openFeed: (params, subscriber) => this.#openFeed(params, subscriber),
+      endCursorOf: (block) => endCursorOf(api, block),
       schedule: (subscriber) => this.#fanOut.add(subscriber),
       inTurn: (client, load) => turns.run(client, load, false),
     };
@@ -183,8 +190,7 @@ export class SubscriptionServer {
 
   #beat(): void {
     const { api } = this.#options;
-    const params = { height: api.head().height, caughtUp: api.isCaughtUp() };
-    const heartbeat = JSON.stringify({ jsonrpc: "2.0", method: "heartbeat", params });
+    const heartbeat = { height: api.head().height, caughtUp: api.isCaughtUp() };
     for (const subscriber of this.#all) subscriber.beat(heartbeat);
   }
 

@@ -19,6 +19,7 @@ export const READ_METHODS = [
   "getmempoolinfo",
   "getbalance",
   "listpayments",
+  "findreference",
   "getvalidators",
   "getevidence",
   "getrules",

@@ -180,7 +180,9 @@ function lagOf(chain: Chain, method: string, outcome: Outcome, height: number): 
   if (!chain.caughtUp) return `is still catching up at block ${chain.blocks}`;
   if (chain.blocks < height) return `is at block ${chain.blocks}, and block ${height} is final`;
   const page =
-    method === "listpayments" && !isError ? Indexed.safeParse(outcome.result) : undefined;
+    ["listpayments", "findreference"].includes(method) && !isError
+      ? Indexed.safeParse(outcome.result)
+      : undefined;
   const indexed = page?.data?.completeTo ?? height;
   return indexed < height
     ? `has a history up to block ${indexed}, and block ${height} is final`

@@ -9,9 +9,15 @@ import {
   MAX_ADDRESSES,
   type SubscribeParams,
 } from "../node/subscription-schema.ts";
-import { classifyPayment } from "../pay/report-payment.ts";
 import type { EventStream } from "./event-stream.ts";
-import { isBeyond, type PaymentsStart, type Position } from "./subscribe.ts";
+import { classifyPayment } from "./report-payment.ts";
+import {
+  isBeyond,
+  type PaymentsStart,
+  type Position,
+  type Progress,
+  progressTo,
+} from "./subscribe.ts";
 
 type Stream = EventStream<"addresses">;
 
@@ -23,7 +29,7 @@ interface Upload {
   last: Promise<void>;
 }
 
-export class AddressList implements Position<"addresses", ListedPayment> {
+export class AddressList implements Position<"addresses", ListedPayment | Progress> {
   readonly #addresses: string[] = [];
   readonly #known = new Set<string>();
   #start: PaymentsStart = { fromHeight: 0 };
@@ -70,6 +76,12 @@ export class AddressList implements Position<"addresses", ListedPayment> {
     if (!isBeyond(event, this.#start) || !this.#known.has(event.address)) return undefined;
     this.#start = { after: event.cursor };
     return classifyPayment(event, event.address, this.#known);
+  }
+
+  pass(cursor: string): Progress | undefined {
+    const progress = progressTo(cursor, this.#start);
+    if (progress !== undefined) this.#start = { after: cursor };
+    return progress;
   }
 
   #append(addresses: readonly string[]): void {

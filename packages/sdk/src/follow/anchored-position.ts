@@ -5,11 +5,11 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RpcClient } from "../client/rpc-client.ts";
-import { type BlockMark, blockCursorOf, markOf, type Payment } from "../node/payment-schema.ts";
+import { type BlockMark, blockCursorOf, markOf } from "../node/payment-schema.ts";
 import type { EventOf, Topic } from "../node/subscription-schema.ts";
-import { withCursor } from "../pay/report-payment.ts";
 import { chainAt, checkMark } from "../prove/check-block.ts";
 import { lightBlockAt } from "../prove/follow-chain.ts";
+import { withCursor } from "./report-payment.ts";
 import type { Position } from "./subscribe.ts";
 
 /** Where a reader starts: after a block or a payment that it has seen, or at a height, which may be a future one. */
@@ -65,11 +65,15 @@ async function blockOf(
   throw new CodedError("NODE_BEHIND", `${client.url} has shown two blocks of height ${height}`);
 }
 
-/** The position and the reader get each event with its block in every cursor. */
-export function anchoredPayments<
-  T extends Extract<Topic, "address" | "addresses">,
-  Event extends Payment,
->(position: Position<T, Event>, origin: Origin): Position<T, Event> {
+/**
+ * The position and the reader get each event with its block in every cursor.
+ * @param hasProgress without it the reader stays at its last payment, so a restore of later blocks does not concern it.
+ */
+export function anchoredPayments<T extends Extract<Topic, "address" | "addresses">, Event>(
+  position: Position<T, Event>,
+  origin: Origin,
+  hasProgress: boolean,
+): Position<T, Event> {
   const anchor = new Anchor(origin);
   /** Of the next event. */
   let block: BlockMark = { height: 0, hash: "", timeMs: 0 };
@@ -89,6 +93,11 @@ export function anchoredPayments<
       const payment = position.advance(withCursor({ ...event, blockCursor }, blockCursor));
       if (payment !== undefined) anchor.move(block);
       return payment;
+    },
+    pass(cursor) {
+      const progress = hasProgress ? position.pass?.(cursor) : undefined;
+      if (progress !== undefined) anchor.move(markOf(cursor));
+      return progress;
     },
   };
 }

@@ -25,6 +25,9 @@ const MAX_SILENCE_MS = 3 * HEARTBEAT_MS;
 /** "complete": the node has sent all events. "overflow": subscribe again to get the rest. */
 export type StreamEnd = "complete" | "overflow" | Error;
 
+/** `passed`: the node has sent every event up to this cursor. */
+type Received<T extends Topic> = { readonly event: EventOf<T> } | { readonly passed: string };
+
 export interface StreamOptions {
   readonly endpoint: Endpoint;
   /** The network that the socket must serve. */
@@ -47,7 +50,7 @@ type ParamsOf<T extends Topic> = SubscribeParams & { readonly topic: T };
 export class EventStream<T extends Topic> {
   readonly #options: StreamOptions;
   readonly #schema: z.ZodType;
-  readonly #queue: EventOf<T>[] = [];
+  readonly #queue: Received<T>[] = [];
   #socket: WebSocket | undefined;
   #silence: ReturnType<typeof setTimeout> | undefined;
   #wake: (() => void) | undefined;
@@ -79,10 +82,10 @@ export class EventStream<T extends Topic> {
     throw this.#errorOf("RPC_BAD_ANSWER", "the subscription ended before it began");
   }
 
-  async next(): Promise<{ readonly event: EventOf<T> } | { readonly end: StreamEnd }> {
+  async next(): Promise<Received<T> | { readonly end: StreamEnd }> {
     for (;;) {
-      const event = this.#queue.shift();
-      if (event !== undefined) return { event };
+      const received = this.#queue.shift();
+      if (received !== undefined) return received;
       if (this.#end !== undefined) return { end: this.#end };
       await this.#change();
     }
@@ -188,13 +191,21 @@ export class EventStream<T extends Topic> {
     this.#finish(new RemoteError(data.code, message, data.action));
   }
 
-  #onHeartbeat({ caughtUp }: { readonly caughtUp: boolean }): void {
-    if (!caughtUp) this.#fail("NODE_BEHIND", "the node has fallen behind");
+  #onHeartbeat({ caughtUp, progress }: Extract<Message, { method: "heartbeat" }>["params"]): void {
+    if (!caughtUp) return this.#fail("NODE_BEHIND", "the node has fallen behind");
+    const passed = progress?.find(
+      ({ subscription }) => subscription === this.#subscription,
+    )?.cursor;
+    if (passed === undefined) return;
+    // A slow reader needs only the newest.
+    if ("passed" in (this.#queue.at(-1) ?? {})) this.#queue.pop();
+    this.#queue.push({ passed });
   }
 
   #enqueue(data: unknown): void {
     const event = this.#schema.safeParse(data);
     if (!event.success) return this.#fail("RPC_BAD_ANSWER", `event: ${faultsOf(event.error)}`);
-    if (this.#queue.push(event.data as EventOf<T>) === MAX_QUEUED) this.#finish("overflow");
+    if (this.#queue.push({ event: event.data as EventOf<T> }) >= MAX_QUEUED)
+      this.#finish("overflow");
   }
 }

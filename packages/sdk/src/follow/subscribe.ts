@@ -11,10 +11,21 @@ import {
 } from "../client/node-pool.ts";
 import { pause } from "../client/pause.ts";
 import type { RpcClient } from "../client/rpc-client.ts";
-import { compareCursors, type Payment } from "../node/payment-schema.ts";
+import { compareCursors, markOf, type Payment } from "../node/payment-schema.ts";
 import type { EventOf, SubscribeParams, Topic } from "../node/subscription-schema.ts";
-import { classifyPayment } from "../pay/report-payment.ts";
 import { EventStream } from "./event-stream.ts";
+import { classifyPayment } from "./report-payment.ts";
+
+/** Every payment up to the end of this block has been reported. It credits nothing, so a shop handles it as a payment. */
+export interface Progress {
+  readonly kind: "progress";
+  /** Pass it as `after` to continue with the next block. */
+  readonly cursor: string;
+  readonly height: number;
+  readonly timeMs: number;
+  readonly receivedFromOthers: "0";
+  readonly references: readonly never[];
+}
 
 /** The position of a reader in a topic. */
 export interface Position<T extends Topic, Event = EventOf<T>> {
@@ -28,6 +39,8 @@ export interface Position<T extends Topic, Event = EventOf<T>> {
   prepare?(event: EventOf<T>, client: RpcClient): Promise<void>;
   /** Moves past the event, and returns it for the reader. Undefined, and no move, if it cannot be the next one. */
   advance(event: EventOf<T>): Event | undefined;
+  /** Moves to the end of a block up to which the node has sent all events. Undefined, and no move, if that is no step. */
+  pass?(cursor: string): Event | undefined;
 }
 
 export function blocksFrom(fromHeight: number): Position<"blocks"> {
@@ -52,7 +65,17 @@ export const isBeyond = (
 ): boolean =>
   "after" in start ? compareCursors(cursor, start.after) > 0 : height >= start.fromHeight;
 
-export function paymentsFrom(address: string, first: PaymentsStart): Position<"address", Payment> {
+/** Undefined unless the cursor is beyond the start. */
+export function progressTo(cursor: string, start: PaymentsStart): Progress | undefined {
+  const { height, timeMs } = markOf(cursor);
+  if (!isBeyond({ cursor, height }, start)) return undefined;
+  return { kind: "progress", cursor, height, timeMs, receivedFromOthers: "0", references: [] };
+}
+
+export function paymentsFrom(
+  address: string,
+  first: PaymentsStart,
+): Position<"address", Payment | Progress> {
   let start = first;
   return {
     params: () => ({ topic: "address", address, ...start }),
@@ -60,6 +83,11 @@ export function paymentsFrom(address: string, first: PaymentsStart): Position<"a
       if (!isBeyond(payment, start)) return undefined;
       start = { after: payment.cursor };
       return classifyPayment(payment, address);
+    },
+    pass(cursor) {
+      const progress = progressTo(cursor, start);
+      if (progress !== undefined) start = { after: cursor };
+      return progress;
     },
   };
 }
@@ -149,7 +177,7 @@ async function* eventsOf<T extends Topic, Event>(
 ): AsyncGenerator<Event, { readonly error: Error | undefined; readonly hasWorked: boolean }> {
   const broken = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${client.url}: ${reason}`);
   try {
-    for (let hasWorked = false; ; hasWorked = true) {
+    for (let hasWorked = false; ; ) {
       const next = await stream.next();
       const failure =
         "event" in next
@@ -160,7 +188,13 @@ async function* eventsOf<T extends Topic, Event>(
       if ("event" in next) {
         const event = position.advance(next.event);
         if (event === undefined) return { error: broken("an event is out of order"), hasWorked };
+        hasWorked = true;
         yield event;
+      } else if ("passed" in next) {
+        const progress = position.pass?.(next.passed);
+        if (progress === undefined) continue;
+        hasWorked = true;
+        yield progress;
       } else if (next.end === "overflow") return { error: undefined, hasWorked };
       else if (next.end === "complete")
         return { error: broken("the subscription ended"), hasWorked };

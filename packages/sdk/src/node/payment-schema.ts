@@ -2,6 +2,7 @@
 // payment with the same cursor, so a client may continue at another node.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 
 /** Most addresses in `from`, and in `to`. gettransaction has all of them. */
@@ -30,6 +31,11 @@ export const AddressCursor = cursorLike(
 );
 /** What continues those of a list. :PARTY counts the payment's addresses; without it, the whole payment is behind. */
 export const ListCursor = cursorLike(`${PLACE}(${PARTY})?(${CHAIN})?`);
+
+/** No payment has a higher position. A cursor that has this one is behind the whole block. */
+export const END_OF_BLOCK = 2 ** 16 - 1;
+/** It continues with the next block, for any address or list. */
+export const EndCursor = cursorLike(`(0|[1-9]\\d{0,14}):${END_OF_BLOCK}${CHAIN}`);
 
 export const networkCursorOf = (cursor: string, genesisHash: string): string =>
   `${cursor}@${genesisHash.slice(0, NETWORK_DIGITS)}`;
@@ -111,6 +117,24 @@ export type SatoshiText = string & { readonly unit?: "satoshi" };
 
 const Satoshi: z.ZodType<SatoshiText, string> = z.string().regex(/^-?\d{1,20}$/);
 
+/** A reference as people write it. The output is the 32 hex digits that results have. */
+export const ReferenceText = z
+  .string("expected 32 hex digits, or a UUID")
+  .overwrite((text) => plainHex(text).replace(/^(\w{8})-(\w{4})-(\w{4})-(\w{4})-/, "$1$2$3$4"))
+  .regex(/^[0-9a-f]{32}$/, "expected 32 hex digits, or a UUID")
+  .refine((text) => !/^f+$/.test(text), "32 times f marks a cancellation, and is no reference");
+
+const PaidReferenceSchema = z.object({
+  reference: z
+    .string()
+    .regex(/^[0-9a-f]{32}$/)
+    .describe("32 hex digits"),
+  amount: z.string().describe("The sum of the outputs with this reference, in TIME"),
+  satoshi: Satoshi.describe("The same in satoshi"),
+});
+
+export type PaidReference = z.output<typeof PaidReferenceSchema>;
+
 export const PaymentSchema = z.object({
   cursor: AddressCursor.describe(
     "Its position in the chain. The SDK and time-cli put `blockCursor` here",
@@ -136,12 +160,19 @@ export const PaymentSchema = z.object({
   timeMs: z.int().describe("Time of its block"),
   amount: z
     .string()
-    .describe("Change of the address's balance in TIME: negative if it paid, fee included"),
+    .describe(
+      "Change of the address's balance in TIME: negative if it paid, fee included. For an address with a reference, what that reference got",
+    ),
   satoshi: Satoshi.describe("The same in satoshi (1 TIME = 100000000)"),
   receivedFromOthers: z
     .string()
     .describe(
-      "What a shop credits, in TIME: `amount` of a transaction that spends no coin of the address, and otherwise 0",
+      "Income in TIME: `amount` of a transaction that the address has not signed, and otherwise 0",
+    ),
+  references: z
+    .array(PaidReferenceSchema)
+    .describe(
+      "What a shop credits to its orders: the parts of `receivedFromOthers` that carry a reference, each reference once",
     ),
   from: z
     .array(z.string())
@@ -161,8 +192,9 @@ export const PaymentSchema = z.object({
 
 export type Payment = z.output<typeof PaymentSchema>;
 
-/** A node before version 0.4.0 sends no `receivedFromOthers`. */
-export const AnyNodesPayment = PaymentSchema.partial({ receivedFromOthers: true });
+/** A node before version 0.4.0 sends neither. */
+export const NEW_FIELDS = { receivedFromOthers: true, references: true } as const;
+export const AnyNodesPayment = PaymentSchema.partial(NEW_FIELDS);
 
 const PartyCursor = cursorLike(PLACE + PARTY + NETWORK);
 

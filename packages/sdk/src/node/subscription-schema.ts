@@ -5,8 +5,10 @@ import * as z from "zod";
 import {
   AddressCursor,
   AnyNodesPayment,
+  EndCursor,
   ListCursor,
   ListedPaymentSchema,
+  NEW_FIELDS,
 } from "./payment-schema.ts";
 
 /** A node sends a heartbeat this often, because a browser cannot see pings. */
@@ -75,7 +77,7 @@ export const EVENTS = {
     validatorsHash: hash.describe("Changes with the validator set"),
   }),
   address: AnyNodesPayment,
-  addresses: ListedPaymentSchema.partial({ receivedFromOthers: true }),
+  addresses: ListedPaymentSchema.partial(NEW_FIELDS),
   transaction: z.object({ txid: hash, height, blockhash: hash }),
   rounds: z.object({ height, round: z.int(), step: z.string(), leader: hash }),
 } as const;
@@ -95,7 +97,15 @@ export const ServerMessage = z.union([
     method: z.literal("event"),
     params: z.object({ subscription: z.int(), data: z.unknown() }),
   }),
-  z.object({ method: z.literal("heartbeat"), params: z.object({ height, caughtUp: z.boolean() }) }),
+  z.object({
+    method: z.literal("heartbeat"),
+    params: z.object({
+      height,
+      caughtUp: z.boolean(),
+      /** The subscriptions to payments that have sent every event up to the end of a block. */
+      progress: z.array(z.object({ subscription: z.int(), cursor: EndCursor })).optional(),
+    }),
+  }),
   /** The subscription is over: by an error, or after the one event of a transaction. */
   z.object({
     method: z.literal("ended"),

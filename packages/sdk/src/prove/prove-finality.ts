@@ -4,6 +4,7 @@
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Receiver } from "@timecoin/protocol/crypto/address";
 import { verifyCertificate } from "@timecoin/protocol/crypto/certificate";
 import { blockHashOf, txidOf, validatorsHashOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
@@ -14,6 +15,7 @@ import {
   type TrustedHeader,
   trustPeriodOf,
 } from "@timecoin/protocol/ledger/light-client";
+import { referenceOf } from "@timecoin/protocol/ledger/payment-terms";
 import type {
   BlockHeader,
   Height,
@@ -24,6 +26,7 @@ import type {
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { ask, type RpcClient } from "../client/rpc-client.ts";
+import type { PaidReference } from "../node/payment-schema.ts";
 import { blockAt, followChain, followParents, lightBlockAt } from "./follow-chain.ts";
 
 /** A block whose hash comes from a source other than the node. */
@@ -61,8 +64,8 @@ export interface ProofRequest {
   readonly anchor: Anchor;
   /** Proves the block of this transaction, and that it holds it. */
   readonly txid: string | undefined;
-  /** Also proves what the transaction pays to this key hash. */
-  readonly receiver?: Uint8Array | undefined;
+  /** Also proves what the transaction pays to this receiver. With a reference, only the outputs that carry it count. */
+  readonly receiver?: Receiver | undefined;
   /** The key hashes of the receiver's other addresses. */
   readonly own?: readonly Uint8Array[] | undefined;
   /** Without a txid, proves this block. Default: the newest. */
@@ -76,8 +79,10 @@ export interface FinalityProof {
   readonly txid?: string;
   /** The sum of its outputs to the given address, in TIME. It includes that address's own change. */
   readonly received?: string;
-  /** The same without change: 0 if the transaction spends a coin of that address or of another own one, or pays out inherited coins. A shop compares it with the price. */
+  /** The same without change: 0 if that address or another own one has signed, or if the transaction pays out inherited coins. A shop compares it with the price. */
   readonly receivedFromOthers?: string;
+  /** The parts of receivedFromOthers that carry a reference, each reference once. */
+  readonly references?: readonly PaidReference[];
   readonly final: true;
   readonly height: Height;
   readonly hash: string;
@@ -165,21 +170,37 @@ async function findIn(client: RpcClient, header: BlockHeader, txid: string): Pro
 }
 
 /**
- * The block's hash covers the witnesses, whose keys own the inputs. It does not cover the inputs' values, so if the
- * receiver owns one of them, nothing proves that it has gained anything.
+ * The block's hash covers the witnesses, whose keys are the payer's and those of the inputs' owners. It covers neither
+ * the inputs' values nor who owns which, so if the receiver has signed, nothing proves that it has gained anything.
  */
 function paidTo(
-  receiver: Uint8Array,
+  receiver: Receiver,
   own: readonly Uint8Array[],
   { body, witnesses }: Transaction,
-): Pick<FinalityProof, "received" | "receivedFromOthers"> {
-  const paid = body.outputs.filter(({ address }) => equalBytes(address, receiver));
-  const received = formatTime(paid.reduce((sum, { value }) => sum + value, 0n));
+): Pick<FinalityProof, "received" | "receivedFromOthers" | "references"> {
+  const wanted = receiver.reference && toHex(receiver.reference);
+  const byReference = new Map<string, bigint>();
+  let sum = 0n;
+  for (const [index, { address, value }] of body.outputs.entries()) {
+    const bytes = referenceOf(body, index);
+    const reference = bytes && toHex(bytes);
+    if (!equalBytes(address, receiver.address) || reference !== (wanted ?? reference)) continue;
+    sum += value;
+    if (reference !== undefined)
+      byReference.set(reference, (byReference.get(reference) ?? 0n) + value);
+  }
+  const received = formatTime(sum);
   const payers = new Set(witnesses.map(({ publicKey }) => toHex(keyHashOf(publicKey))));
-  const isPayer = [receiver, ...own].some((keyHash) => payers.has(toHex(keyHash)));
+  const isPayer = [receiver.address, ...own].some((keyHash) => payers.has(toHex(keyHash)));
   // Nobody signs the payout of an inherited state, in which the receiver only keeps its old coins.
   const isInherited = witnesses.length === 0;
-  return { received, receivedFromOthers: isPayer || isInherited ? "0" : received };
+  if (isPayer || isInherited) return { received, receivedFromOthers: "0", references: [] };
+  const references = Array.from(byReference, ([reference, value]) => ({
+    reference,
+    amount: formatTime(value),
+    satoshi: value.toString(),
+  }));
+  return { received, receivedFromOthers: received, references };
 }
 
 interface Proof {

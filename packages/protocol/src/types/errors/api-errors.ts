@@ -180,8 +180,8 @@ export const API_ERRORS = {
     "`time-cli governance status` shows the active rules and the open proposals.",
   ),
   NODE_BEHIND: entry(
-    "The node is still catching up, so it does not know which coins are spent.",
-    "Use another node, or wait until time-cli status shows that it has caught up.",
+    "The node is still catching up, or has not reached the block or time that the call names.",
+    "Use another node, or wait until time-cli status shows that it has caught up. A list that ends in the future has to wait until then.",
   ),
   COIN_UNPROVEN: entry(
     "The node no longer has the transaction that created a coin, so the coin's value cannot be verified, and the payment needs that coin. This happens on nodes that joined by snapshot or prune blocks.",

@@ -10,15 +10,16 @@ import { AnyNodesPayment, Cursor, MAX_PARTIES, type Payment } from "../node/paym
 
 type SentPayment = z.output<typeof AnyNodesPayment>;
 
-/** `from` may be cut off, but `to` never has a sender. That decides it for a node that sends no `receivedFromOthers`. */
-const isPaidByOwner = (
+function isPaidByOwner(
   { receivedFromOthers, from, to }: SentPayment,
   address: string,
   own: ReadonlySet<string>,
-): boolean =>
-  receivedFromOthers === "0" ||
-  from.some((sender) => own.has(sender)) ||
-  (to.length < MAX_PARTIES && !to.includes(address));
+): boolean {
+  if (from.some((sender) => own.has(sender))) return true;
+  if (receivedFromOthers !== undefined) return receivedFromOthers === "0";
+  // `from` may be cut off, but `to` never has a sender.
+  return to.length < MAX_PARTIES && !to.includes(address);
+}
 
 /** @param own all addresses of the reader, `address` among them. */
 export function classifyPayment<Sent extends SentPayment>(
@@ -27,10 +28,10 @@ export function classifyPayment<Sent extends SentPayment>(
   own: ReadonlySet<string> = new Set([address]),
 ): Sent & Payment {
   if (sent.kind !== "transaction" || BigInt(sent.satoshi) <= 0n)
-    return { ...sent, receivedFromOthers: "0" };
+    return { ...sent, receivedFromOthers: "0", references: [] };
   return isPaidByOwner(sent, address, own)
-    ? { ...sent, kind: "transfer", receivedFromOthers: "0" }
-    : { ...sent, receivedFromOthers: sent.amount };
+    ? { ...sent, kind: "transfer", receivedFromOthers: "0", references: [] }
+    : { ...sent, receivedFromOthers: sent.amount, references: sent.references ?? [] };
 }
 
 export const withCursor = <Sent extends SentPayment>(sent: Sent, cursor: string): Sent => ({
