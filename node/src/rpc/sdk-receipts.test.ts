@@ -34,26 +34,30 @@ function open(options: ConnectOptions = {}) {
 const countOf = (method: string): number => calls.filter((one) => one === method).length;
 
 beforeEach(() => {
-  [node, intercept, calls] = [new LedgerNode(), () => undefined, []];
+  [node, intercept, calls] = [new LedgerNode(4), () => undefined, []];
   node.blockSigner = VALIDATOR;
   node.reward(RICH, 10n * TIME);
 });
 
 /** It accepts every payment, passes none on, and reports each as final in the real block 1. */
-function dropPayments(): void {
-  node.settle();
-  const finality = { height: 1, blockhash: toHex(node.api.head().blockHash) };
-  intercept = (method, { txid }) => {
-    if (method === "sendrawtransaction") return "00".repeat(32);
-    return method === "gettransaction" ? { status: "final", txid, finality } : undefined;
+function dropPayments(dropped: string): void {
+  if (node.blocks.length === 0) node.settle();
+  const place = { height: 1, blockhash: toHex(node.api.head().blockHash) };
+  const head = { height: 1, timeMs: node.api.head().timestampMs };
+  intercept = (method, { payer, paymentId, hex }) => {
+    if (method === "sendrawtransaction") return (dropped = String(hex)) && "00".repeat(32);
+    if (method !== "getpayment") return undefined;
+    const payment = { payer: [payer].flat()[0], paymentId, hex: dropped };
+    return { status: "final", ...payment, ...place, head, completeFromMs: 0 };
   };
 }
 
 it("returns no receipt for a payment that a gateway has dropped, and pays it once later", async () => {
   const network = await open({ timeoutMs: 0 });
   const prepared = await network.prepare(ORDER);
-  dropPayments();
+  dropPayments("");
   await expect(network.send(ORDER)).rejects.toMatchObject(UNPROVEN);
+  dropPayments(prepared.hex);
   await expect(network.submit(prepared)).rejects.toMatchObject(UNPROVEN);
   await expect(network.cancel({ from: RICH, payment: prepared })).rejects.toMatchObject({
     details: { lastError: "CHAIN_UNPROVEN" },
@@ -72,6 +76,23 @@ it("returns no receipt for a block that others have signed", async () => {
   await expect((await open()).submit(prepared, { timeoutMs: 0 })).rejects.toMatchObject(UNPROVEN);
   const trust = { height: 1, hash: toHex(node.api.head().blockHash) };
   expect(await (await open({ trust })).submit(prepared)).toMatchObject({ blockhash: trust.hash });
+});
+
+it("believes neither an expiry nor a payment without its block, which no signature proves", async () => {
+  const [network, trusting] = [await open({ timeoutMs: 0 }), await open({ trustNode: true })];
+  const named = { ...ORDER, idempotencyKey: "a" };
+  const { txid } = await trusting.send(named);
+  const prepared = await network.prepare(ORDER);
+  node.delayMs += 7 * 86_400_000;
+  node.settle();
+  await expect(network.submit(prepared)).rejects.toMatchObject({
+    code: "PAYMENT_UNKNOWN",
+    details: { lastError: "CHAIN_UNPROVEN" },
+  });
+  await expect(trusting.submit(prepared)).rejects.toMatchObject({ code: "PAYMENT_CONFLICT" });
+  Object.assign(node.api.store, { base: () => 2 });
+  await expect(network.send(named)).rejects.toMatchObject({ code: "CHAIN_UNPROVEN" });
+  expect(await trusting.send(named)).toMatchObject({ txid, repeated: true });
 });
 
 it("reads a block once for all its payments", async () => {

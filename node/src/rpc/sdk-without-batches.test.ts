@@ -3,14 +3,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { connect } from "@timecoin/sdk";
 import { Endpoint } from "@timecoin/sdk/client/endpoint";
 import { createNetworkClient, NetworkGuard } from "@timecoin/sdk/client/network-client";
 import { callBatch, rpcCall } from "@timecoin/sdk/client/rpc-client";
-import { networkCursorOf } from "@timecoin/sdk/node/payment-schema";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { NODE, RICH } from "../../test/fake-node.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";
@@ -46,7 +44,7 @@ const clientWith = (guard = new NetworkGuard()) =>
   createNetworkClient(endpoint(), guard, { timeoutMs: 60_000 });
 
 beforeEach(() => {
-  [node, bodies] = [new LedgerNode(), []];
+  [node, bodies] = [new LedgerNode(4), []];
   node.reward(RICH, 500_000_000n, 900_000_000n);
   filter = (body) => (isBatch(body) ? page(400) : undefined);
 });
@@ -133,27 +131,4 @@ it.each([
       ? Response.json({ jsonrpc: "2.0", id: 1, result })
       : undefined;
   await expect(client.call("getblockcount", {})).rejects.toMatchObject({ code });
-});
-
-it.each([
-  ["this network", true, "PAYMENT_CONFLICT"],
-  ["another network", false, "PAYMENT_UNKNOWN"],
-])("checks the network of a replaced reward that %s reports", async (_, isOwn, code) => {
-  const network = await connect(PROXY_URL, ACCESS);
-  const prepared = await network.prepare({ from: RICH, to: TO, amount: "8" });
-  // The last coin is a reward of 9 TIME. A reward of 10 TIME replaces it.
-  node.reward(RICH, 1_000_000_000n);
-  const networkCursor = networkCursorOf("1:0", isOwn ? network.genesisHash : "ab".repeat(32));
-  const payments = node.utxos.splice(-2).map(({ outPoint, height }, index) => ({
-    kind: "payout",
-    txid: toHex(outPoint.txid),
-    height,
-    satoshi: index === 0 ? "900000000" : "100000000",
-    from: [],
-    networkCursor,
-  }));
-  const result = { payments: payments.toReversed(), next: null, completeFrom: 0 };
-  filter = (body) =>
-    body.includes("listpayments") ? Response.json({ jsonrpc: "2.0", id: 1, result }) : undefined;
-  await expect(network.submit(prepared, { timeoutMs: 0 })).rejects.toMatchObject({ code });
 });

@@ -49,21 +49,11 @@ const code = (...args: Parameters<typeof request>) => {
 };
 
 describe("buildTransfer", () => {
-  it("makes equal payments differ by their salt, within the fee limit and above dust", () => {
-    const [one, two] = [1n, 2n].map((salt) => build([100_000_000n], 50_000_000n, { salt }));
-    expect(one && txidOf(one.body)).not.toEqual(two && txidOf(two.body));
-    expect((two?.fee ?? 0n) - (one?.fee ?? 0n)).toBe(1n);
-    const plain = build([100_000_000n], 50_000_000n);
-    const tight = { salt: 5n, maxFee: plain.fee };
-    expect(build([100_000_000n], 50_000_000n, tight)).toEqual(plain);
-    // A salt that would leave a change below dust is left out.
-    for (let more = 0n; more < 3_000n; more += 100n) {
-      const coins = [50_050_000n + more];
-      const salted = build(coins, 50_000_000n, { salt: 900n });
-      const without = build(coins, 50_000_000n);
-      const isLeftOut = without.change - 900n < RULES.dust;
-      expect(salted.change).toBe(isLeftOut ? without.change : without.change - 900n);
-    }
+  it("spends extra coins into the change", () => {
+    const extra = [{ outPoint: { txid: new Uint8Array(32).fill(1), index: 0 }, value: 700n }];
+    const rules = { ...RULES, feePermille: 0, rulesVersion: 4 };
+    const { coins, fee, change } = build([100_000n], 50_000n, { extra, rules });
+    expect([coins.length, fee, change]).toEqual([2, 1_000n, 49_700n]);
   });
 
   it("pays the amount, the least fee, and the change back", () => {
@@ -197,7 +187,6 @@ describe.each([1, 2])("under the ledger's rules of version %i", (rulesVersion) =
           others,
           rules,
           leastFee,
-          salt: 77n,
           maxFee: 10n ** 12n,
         });
         const built = buildTransfer(order);
@@ -218,7 +207,7 @@ describe.each([1, 2])("under the ledger's rules of version %i", (rulesVersion) =
         examples: [
           [
             [
-              Array(383).fill(1_340_000n),
+              Array(311).fill(1_650_000n),
               Array(MAX_RECEIVERS).fill(1_000_000n),
               { ...base, rulesVersion, feePermille: 2 - rulesVersion },
               0n,

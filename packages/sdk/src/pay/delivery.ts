@@ -142,7 +142,8 @@ export class Delivery {
     this.#wasSeen ||= pays;
     if (!isPending) return;
     this.#atNodeSinceMs ??= this.#route.monotonicMs();
-    [this.isLost, this.#isStuck, this.#failures] = [false, false, 0];
+    [this.#isStuck, this.#failures] = [false, 0];
+    this.isLost &&= !isOwn;
     if (isOwn) this.#route.coins.noteAccepted(this.#hold);
     else this.release();
   }
@@ -239,8 +240,16 @@ export class Delivery {
     if (result instanceof Error) throw result;
     if (result !== undefined) return result;
     const [facts, problem] = [steps.describeOpen(), this.#problem];
-    if (facts !== undefined)
-      return { ...facts, status: "open", wasSeen: this.#wasSeen, problem, isStuck: this.#isStuck };
+    if (facts !== undefined) {
+      const last = codeOf(problem) === "PAYMENT_NOT_STARTED" ? undefined : problem;
+      return {
+        ...facts,
+        status: "open",
+        wasSeen: this.#wasSeen,
+        problem: last,
+        isStuck: this.#isStuck,
+      };
+    }
     this.#route.signal?.throwIfAborted();
     throw problem ?? notStarted();
   }

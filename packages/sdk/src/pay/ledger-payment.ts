@@ -273,7 +273,7 @@ export class LedgerPayment implements PaymentSteps {
       return this.#delivery.giveUp(new CodedError("TX_EXPIRED", reason));
     }
     this.#delivery.isLost ||= isExpired;
-    if (!this.#delivery.isLost || signsAgain) return undefined;
+    if (signsAgain || (!this.#delivery.isLost && this.#lack === undefined)) return undefined;
     // With no attempt left, "this call has paid nothing" is true whatever other calls have signed.
     const endsWithLack = this.#lack !== undefined && !this.#cancels;
     if (!endsWithLack && !this.#knowsAllAttempts(terms)) return undefined;

@@ -225,7 +225,9 @@ async function runNamed(
         `no payment with the key ${idempotencyKey} is on record`,
       );
     try {
-      return await runLedger(route, call, { named });
+      const result = await runLedger(route, call, { named });
+      const earlier = result.transfer.txid === "" ? record?.plain.at(-1)?.transfer : undefined;
+      return earlier ? { ...result, transfer: earlier } : result;
     } catch (error) {
       if (error !== OVERTAKEN) throw error;
     }

@@ -10,7 +10,7 @@ import { CoinQueue, notStarted, waitInTime } from "../draft/coin-queue.ts";
 import type { PreparedTransfer } from "../draft/send-transfer.ts";
 import type { ProofTerms } from "../prove/payment-prover.ts";
 import type { PaymentStore } from "../records/payment-store.ts";
-import { rethrowAdvised } from "./advice.ts";
+import { advised } from "./advice.ts";
 import { type FoundPayment, findPayment } from "./find-payment.ts";
 import { cancelPayment, makePayment, preparePayment, resumePayment } from "./make-payment.ts";
 import { errorOfPayment } from "./payment-errors.ts";
@@ -98,7 +98,11 @@ export class Payer {
       ? setTimeout(() => late.abort(notStarted()), timeoutMs + GRACE_MS)
       : undefined;
     try {
-      return await work(this.#routeFor(timeoutMs, signal)).catch(rethrowAdvised);
+      return await work(this.#routeFor(timeoutMs, signal));
+    } catch (error) {
+      // The store has not failed if the call has only stopped waiting for it.
+      if (codeOf(error) === "PAYMENT_STORE") signal.throwIfAborted();
+      throw advised(error);
     } finally {
       clearTimeout(timer);
     }
