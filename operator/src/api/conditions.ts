@@ -297,6 +297,19 @@ export const NETWORK_CONDITIONS = {
         "Anyone with enough coins could take over the consortium's chain. The message has the spec.rules that adopt admission by vote.",
     },
   },
+  RulesOutdated: {
+    question: "Should the chain vote for a newer version of the rules?",
+    good: "False",
+    reasons: {
+      None: "The chain follows rules version 4 or later, or has not begun.",
+      UpgradeNeeded:
+        "The chain should vote for rules version 4, under which the ledger accepts each payment once. A member's image lacks that version, so upgrade it first.",
+      VoteNeeded:
+        "The members can follow rules version 4. The message has the spec.rules that start the vote. The operator never starts it by itself.",
+      VoteUnderWay:
+        "spec.rules name version 4, or a quorum has approved it. status.rules shows what the change waits for.",
+    },
+  },
   BackedUp: {
     question: "Does the bucket have the backups that spec.backup asks for?",
     good: "True",

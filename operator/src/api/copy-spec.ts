@@ -14,7 +14,7 @@ export const CopyOfSchema = z
   })
   .optional()
   .describe(
-    "A backup of another chain. The genesis takes its unspent outputs, in addition to allocations, and its active rules. No vote or payment of the copy is valid on the original",
+    "A backup of another chain. The genesis takes its unspent outputs, in addition to allocations, and its active parameters. No vote or payment of the copy is valid on the original",
   );
 
 export type CopyOf = NonNullable<z.output<typeof CopyOfSchema>>;

@@ -86,7 +86,7 @@ export const RulesSpecSchema = z
   )
   .optional()
   .describe(
-    "The rules that the chain should follow. A new genesis begins with them, except that of a copy. On a running chain the operator approves them with its validators, and the treasury pays. If unset, it starts no vote",
+    "The rules that the chain should follow. A new genesis begins with them, but a copy takes only a version above its original's, and votes on the rest. On a running chain the operator approves them with its validators, and the treasury pays. If unset, a new chain gets the newest version that its images have, and no vote starts",
   );
 
 export type RulesSpec = NonNullable<z.output<typeof RulesSpecSchema>>;

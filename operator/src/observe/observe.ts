@@ -41,7 +41,7 @@ import { awaitsCordons, cordonsOf } from "./drain/cordons.ts";
 import { additionsTo, hasEditedImage, isStray } from "./drift/drift.ts";
 import type { ProofTask } from "./health/block-prover.ts";
 import type { CollectedResponse, CollectorTarget, NodeCollector } from "./health/collector.ts";
-import { sourceFaultOf } from "./keys/genesis-source.ts";
+import { judgeSource } from "./keys/genesis-source.ts";
 import { type Identities, identitiesOf } from "./keys/identities.ts";
 import { reservationsOf } from "./keys/reservations.ts";
 import { bondOwnersOf } from "./membership/bond-owners.ts";
@@ -103,14 +103,14 @@ export async function observeForPlan(
   options.collector.track(key, targetsOf(observation), votesToFollow(facts));
   if (!options.collector.hasAsked(key) || awaitsCordons(options, network)) return undefined;
   const reservations = await reservationsOf(options, observation);
-  const sourceFault = await sourceFaultOf(options, facts);
+  const source = await judgeSource(options, facts);
   const cordons = await cordonsOf(options, observation);
   const zones = await options.workerZones.zonesOf(facts);
   const provenBlock = options.collector.proveBlocks(key, proofTaskOf(options, facts));
   const copy = await copyFactsOf(options, facts);
   const bondOwners = await bondOwnersOf(options, facts);
   const fixedClasses = await readFixedClasses(options.http, facts);
-  const more = { reservations, sourceFault, copy, bondOwners, zones, provenBlock, ...cordons };
+  const more = { reservations, ...source, copy, bondOwners, zones, provenBlock, ...cordons };
   return { ...observation, facts: { ...facts, ...more, fixedClasses } };
 }
 

@@ -100,6 +100,8 @@ export interface Findings {
   /** rules/: why the chain does not follow spec.rules, and an image of the spec that cannot run it. */
   readonly vote?: ConditionState | undefined;
   readonly imageTooOld?: ConditionState | undefined;
+  /** rules/outdated.ts: the condition RulesOutdated. */
+  readonly rulesOutdated?: ConditionState | undefined;
   /** signers/: a sentence for each signer that does not work. */
   readonly signerTroubles?: readonly string[];
   /** backup/: the condition BackedUp. */

@@ -379,6 +379,8 @@ export interface Facts {
   readonly refusal: string | undefined;
   /** Why the genesis or the last state that spec.chain.genesis names cannot be used. */
   readonly sourceFault?: string | undefined;
+  /** The rules version of the genesis that spec.chain.genesis.from names, until the network has copied it. */
+  readonly sourceRules?: number | undefined;
   /** Set while the network has or needs a state pod. Absent in the plugin and the task controller. */
   readonly copy?: CopyFacts | undefined;
   /** The members that the network should have, validators first. */

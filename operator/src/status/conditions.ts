@@ -131,6 +131,8 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
   ],
   // plan/votes/membership-risk.ts
   MembershipAtRisk: [({ membershipRisk }) => membershipRisk, () => none("no risk is known")],
+  // plan/rules/outdated.ts
+  RulesOutdated: [({ rulesOutdated }) => rulesOutdated, () => none("no vote is needed")],
 };
 
 export type Conditions = Readonly<Record<ConditionType, ConditionState>>;

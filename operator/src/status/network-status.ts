@@ -46,6 +46,7 @@ const CONDITION_ORDER: readonly (ConditionType | "BackedUp" | "KeysSaved")[] = [
   "DiskFull",
   "StorageAtRisk",
   "MembershipAtRisk",
+  "RulesOutdated",
   "BackedUp",
   "KeysSaved",
 ];

@@ -18,6 +18,7 @@ import type { BuildContext } from "../context.ts";
 import { pruneProtected } from "../keys/prune-protection.ts";
 import { GENESIS_HASH_ANNOTATION, LAST_BLOCK_ANNOTATION, networkLabels } from "../labels.ts";
 import { lastStateName, type Member } from "../names.ts";
+import { imageName } from "../upgrade/member-image.ts";
 
 export const LAST_STATE_KEY = "last-state.json";
 export const SUCCESSOR_KEY = "successor.yaml";
@@ -85,12 +86,20 @@ function fieldsOf(network: string, end: ChainEnd): Partial<GenesisFields> {
 const keyOf = (key: string | null): string | undefined =>
   key === null || key === ADMISSION_BY_VOTE ? undefined : key;
 
+/** The newest version that the spec's image has. The old chain's version is known to work if nothing else is. */
+function newestRulesOf({ spec, status }: BuildContext["network"], { summary }: ChainEnd): number {
+  const wanted = imageName(spec.image);
+  const known = status.rules?.images?.find(({ image }) => image === wanted)?.newest ?? 0;
+  return Math.max(summary.parameters.rulesVersion, Math.min(known, NEWEST_RULES));
+}
+
 /** The old spec, without what applied only to the old members or to a moment of the old chain. */
 export function successorSpec(
-  { name, spec }: BuildContext["network"],
+  network: BuildContext["network"],
   { chainId, treasury }: Successor,
   end: ChainEnd,
 ): NetworkSpec {
+  const { name, spec } = network;
   const {
     ttl: _ttl,
     restartedAt: _restartedAt,
@@ -114,7 +123,7 @@ export function successorSpec(
     paused: false,
     upgrade,
     ...(end.summary.admissionKey === ADMISSION_BY_VOTE && {
-      rules: { version: NEWEST_RULES, admitByVote: true },
+      rules: { version: newestRulesOf(network, end), admitByVote: true },
     }),
     ...(spec.discardOldBlocksOf === undefined ? {} : { discardOldBlocksOf: chainId }),
     chain: { id: chainId, profile: spec.chain.profile, genesis: { create } },

@@ -1,4 +1,4 @@
-/** What a new genesis takes from another chain. A copy takes all its rules, and a successor those that a vote can change. */
+/** What a new genesis takes from another chain. A copy takes all its parameters, and a successor those that a vote can change. */
 
 import type { GenesisPlan } from "@timecoin/protocol/genesis";
 import {
@@ -21,7 +21,7 @@ function ofSuccessor(own: Parameters, voted: LastState["parameters"]): Parameter
   return { ...rules, ...own, ...carried };
 }
 
-/** The copy keeps its pace, its admission key and its fault injection, and what must suit its number of validators. */
+/** The copy keeps a newer rules version, its pace, its admission key and its fault injection, and what must suit its number of validators. */
 function ofCopy(
   own: Parameters,
   { parameters: active }: StateSummary,
@@ -31,6 +31,7 @@ function ofCopy(
   const { minBlockMs = Math.min(active.minBlockMs, emptyBlockIntervalMs) } = own;
   const common = {
     ...active,
+    rulesVersion: Math.max(active.rulesVersion, own.rulesVersion ?? 0),
     minBlockMs,
     emptyBlockIntervalMs,
     messageDelayMs: Math.max(active.messageDelayMs, own.messageDelayMs ?? 0),

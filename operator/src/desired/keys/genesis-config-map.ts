@@ -94,7 +94,7 @@ export function genesisPlanOf(
   const { id, profile, genesis } = network.spec.chain;
   const { blockInterval, emptyBlockInterval, allocations, maxSilentBlocks } = genesis.create;
   const { openToAll = false, admissionKey: firstKey = treasury.publicKey } = genesis.create;
-  // A copy begins with the rules of its original, and then votes on those of the spec.
+  // A copy begins with the parameters of its original, and then votes on those of the spec.
   const rules = genesis.create.copyOf === undefined ? network.spec.rules : undefined;
   const admissionKey =
     admissionKeyOf(rules) ?? (openToAll ? undefined : firstKey) ?? NO_ADMISSION_KEY;

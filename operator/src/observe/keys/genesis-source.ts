@@ -80,17 +80,19 @@ export async function readSource(
   return { text: plain, hash: toHex(genesisHashOf(genesis)), genesis, ...checked };
 }
 
-/** Why a network without a genesis cannot use the one that its spec names; undefined if it can. */
-export async function sourceFaultOf(
+/** Whether a network without a genesis can use the source that its spec names. */
+export async function judgeSource(
   options: ObserveOptions,
   facts: Facts,
-): Promise<string | undefined> {
+): Promise<Pick<Facts, "sourceFault" | "sourceRules">> {
   const { from } = facts.network.spec.chain.genesis;
-  if (!hasNeverStarted(facts)) return undefined;
+  if (!hasNeverStarted(facts)) return {};
   if (from === undefined) {
     const { fault } = await readLastState(options, facts.network);
-    return fault ?? (await readSuccession(options, facts.network)).fault;
+    return { sourceFault: fault ?? (await readSuccession(options, facts.network)).fault };
   }
   const source = await readSource(options, facts, from);
-  return "fault" in source ? source.fault : undefined;
+  return "fault" in source
+    ? { sourceFault: source.fault }
+    : { sourceRules: source.genesis.parameters.rulesVersion };
 }

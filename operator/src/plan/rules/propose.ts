@@ -12,6 +12,7 @@ import { hasNeverStarted } from "../validation/spec-checks.ts";
 import { membershipRisk } from "../votes/membership-risk.ts";
 import { newestOf, observedRules, whyTooOld } from "./chain-rules.ts";
 import { rulesHistory } from "./history.ts";
+import { describeOutdatedRules } from "./outdated.ts";
 import { planVote, wantedRules } from "./vote.ts";
 
 /** A vote has one step for each block. */
@@ -27,6 +28,7 @@ export function proposeRules(situation: Situation): Proposal {
     findings: {
       vote: accepted.status === "True" ? firstRules?.progress : undefined,
       membershipRisk: membershipRisk(facts, status),
+      rulesOutdated: describeOutdatedRules(facts, status),
     },
   };
 }
@@ -51,6 +53,7 @@ function proposeApproval(situation: Situation, genesis: GenesisFacts): Proposal 
       // An upgrade in progress reports its own image.
       imageTooOld: situation.upgradeProgress === undefined ? findImageTooOld(facts) : undefined,
       membershipRisk: membershipRisk(facts, status),
+      rulesOutdated: describeOutdatedRules(facts, status),
     },
     requeueAfterMs: approver === undefined ? undefined : VOTING_MS,
   };

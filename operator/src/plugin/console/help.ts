@@ -89,7 +89,7 @@ export function helpFor(
   const conditions = Object.entries(NETWORK_CONDITIONS).flatMap(([type, { good }]) => {
     const condition = conditionIn(status, type);
     // Their messages have the next step.
-    if (type === "KeysSaved" || type === "MembershipAtRisk") return [];
+    if (["KeysSaved", "MembershipAtRisk", "RulesOutdated"].includes(type)) return [];
     if (type === "BackedUp" && condition?.status === "Unknown") return [];
     return condition === undefined ? [] : [{ ...condition, isGood: condition.status === good }];
   });

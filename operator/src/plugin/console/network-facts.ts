@@ -28,6 +28,7 @@ const NOT_FAILURES: ReadonlySet<string> = new Set([
   "DisruptionBlocked",
   "FaultTolerant",
   "StorageAtRisk",
+  "RulesOutdated",
   "BackedUp",
   "KeysSaved",
 ]);

@@ -121,6 +121,8 @@ export function copyManifestOf(view: Omit<View, "kubectl">, name: string, flags:
   const { spec } = network;
   const { blockInterval, emptyBlockInterval } = spec.chain.genesis.create;
   const copyOf = sourceOf(network, flags);
+  // Without it, the copy would begin with the newest version that the image has.
+  const { version = 0 } = network.status.rules ?? {};
   const template = mergeTrees(templateOf(spec.template), flags.template ?? {});
   return {
     apiVersion: API_VERSION,
@@ -146,6 +148,7 @@ export function copyManifestOf(view: Omit<View, "kubectl">, name: string, flags:
         profile: spec.chain.profile === "Mainnet" ? "Testnet" : spec.chain.profile,
         genesis: { create: { blockInterval, emptyBlockInterval, faultInjection: true, copyOf } },
       },
+      rules: version === 0 ? undefined : { version },
       validators: validatorsOf(spec),
       fullNodes: fullNodesOf(view),
       template: mergeTrees(template, { storage: { deletionPolicy: "Delete" } }),

@@ -33,6 +33,7 @@ const COPIED = {
 const STATUS = {
   chain: { genesisHash: HASH },
   upgrade: { stable: OLD },
+  rules: { version: 3, since: 0, hasVotes: true },
   backup: { bucket: "s3://backups", last: { ...LAST, verifiedAt: AT } },
 };
 const SHAPE = {
@@ -243,6 +244,7 @@ it("shapes the copy like the original, without anything that links the two", asy
     ttl: "120m",
     image: { repository: "registry.example:5000/timed", tag: "1.3.0" },
     chain: { profile: "Testnet", genesis: { create: { blockInterval: "500ms", copyOf } } },
+    rules: { version: 3 },
     validators: { replicas: 7, signer: {}, members: [], keys: { deletionPolicy: "Delete" } },
     fullNodes: [{ name: "archive", replicas: 1, archive: true }],
     upgrade: { canary: 3, observe: "30s", hold: false },

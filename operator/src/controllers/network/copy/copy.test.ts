@@ -3,6 +3,7 @@
 import { type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
 import { readSection } from "@timecoin/protocol/test/manual";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import type { Backup, BackupFailed } from "@timecoin/sdk/node/backup";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
@@ -66,7 +67,7 @@ async function reachUnsent(): Promise<void> {
   await world.until(() => world.state("Progressing").includes("with 1 to go"));
 }
 
-it("starts from the newest backup wherever the operator dies, with its rules and its own keys", async () => {
+it("starts from the newest backup wherever the operator dies, with its parameters and its own keys", async () => {
   const newest = addBackup(90);
   apply();
   await world.untilDying(() => world.bench.names("StatefulSet").length === 4);
@@ -84,6 +85,7 @@ it("starts from the newest backup wherever the operator dies, with its rules and
   expect(state).toMatchObject({ ...block, outputs: 3, supply: expect.stringMatching(/^4\.50*$/) });
   expect(parameters).toEqual({
     ...ACTIVE_PARAMETERS,
+    rulesVersion: NEWEST_RULES,
     minBlockMs: 1_000,
     emptyBlockIntervalMs: 1_000,
     messageDelayMs: 5_000,
@@ -247,13 +249,14 @@ it("starts with signers, and then votes on spec.rules", async () => {
   const rules = { version: 2, parameters: { minFee: "0.001" } };
   apply({}, { rules, validators: { replicas: 4, signer: { vault: VAULT } } });
   await world.until(() => world.status().rules?.parameters?.minFee?.startsWith("0.001") === true);
-  expect(genesis().parameters?.minFee).toBe(ACTIVE_PARAMETERS.minFee);
+  expect(genesis().parameters).toMatchObject({ rulesVersion: 2, minFee: ACTIVE_PARAMETERS.minFee });
 });
 
-it("of a chain that admits by vote admits by vote too", async () => {
+it("of a chain that admits by vote admits by vote too, under the newest rules of its image", async () => {
+  world.bench.cluster.newestRules.set("0.3.0", 3);
   pods.parameters = { ...ACTIVE_PARAMETERS, rulesVersion: 3 };
   pods.admissionKey = ADMISSION_BY_VOTE;
-  apply();
+  apply({}, { image: { repository: "registry.example/timed", tag: "0.3.0" } });
   await world.until(isCopied);
   expect(genesis().parameters).toMatchObject({ rulesVersion: 3, admissionKey: ADMISSION_BY_VOTE });
 });

@@ -78,6 +78,19 @@ function expectFirstStart(): void {
   expect(isFirstStart(north.bench, "val-0")).toBe(true);
 }
 
+it("takes no genesis whose rules its image lacks, until the spec names a newer image", async () => {
+  north.bench.cluster.newestRules.set("0.3.0", 3);
+  await north.apply({}, { image: { repository: "registry.example/timed", tag: "0.3.0" } });
+  await found();
+  expect(north.bench.condition("Stalled").message).toContain(
+    "timed:0.3.0 cannot run the genesis, which has rules version 4",
+  );
+  expect(north.bench.names("ConfigMap")).not.toContain("demo-genesis");
+  await north.patch({ image: { tag: "0.4.0" } });
+  await north.bench.converge();
+  expectFirstStart();
+});
+
 it("founds with a key in Vault, checks the genesis without it, and restarts its signer only in its turn", async () => {
   await north.apply({}, { validators: { replicas: 1, signer: { vault: VAULT } } });
   const file = await assembled(await north.entry());

@@ -22,6 +22,7 @@ beforeEach(async () => {
   bench.cluster.newestRules
     .set("old", 0)
     .set("0.2.0", 2)
+    .set("0.3.0", 3)
     .set("next", NEWEST_RULES + 1);
 });
 afterEach(() => bench.close());
@@ -113,6 +114,35 @@ describe("a new genesis", () => {
   });
 });
 
+it("keeps the genesis of version 3 that an image of 0.3.0 got, advises the vote, and votes only if asked", async () => {
+  const advice = () => bench.condition("RulesOutdated");
+  const V4 = { rules: { version: 4 } };
+  expect(await settle({ ...imageOf("0.3.0"), ...V4 })).toBe("RulesRefused");
+  expect([await settle(imageOf("0.3.0")), rules()?.version]).toEqual(["Complete", 3]);
+  expect(advice()).toMatchObject({
+    status: "True",
+    reason: "UpgradeNeeded",
+    message: expect.stringContaining(`replace ${repository}:0.3.0 with`),
+  });
+  apply({ ...imageOf("0.3.0"), ...V4 });
+  await bench.turns(3);
+  expect([bench.condition("Progressing").reason, paid()]).toEqual(["AwaitingSupport", 0]);
+
+  const first = genesis();
+  await settle({});
+  bench.remove("ConfigMap", "demo-genesis");
+  expect([await settle({}), genesis(), paid()]).toEqual(["Complete", first, 0]);
+  expect(advice()).toMatchObject({
+    reason: "VoteNeeded",
+    message: expect.stringContaining('set spec.rules to {"version":4}'),
+  });
+  const states = ["Ready", "Reconciling", "Stalled"].map((type) => bench.condition(type).status);
+  expect(states).toEqual(["True", "False", "False"]);
+
+  expect([await settle(V4), rules()?.version, paid()]).toEqual(["Complete", 4, 3]);
+  expect([advice().status, genesis()]).toEqual(["False", first]);
+});
+
 describe("a chain of version 1", () => {
   it("gets version 2 once every member can, for a quorum of fees, and never its old image again", async () => {
     const fullNodes = [{ name: "rpc", replicas: 1 }];
@@ -165,7 +195,7 @@ describe("a chain of version 1", () => {
 });
 
 describe("an old manifest of a Mainnet", () => {
-  const withRules = (more: object): Spec => ({ rules: { version: 3, ...more } });
+  const withRules = (more: object): Spec => ({ rules: { version: NEWEST_RULES, ...more } });
 
   async function rollBack(old: object, current: object): Promise<string> {
     await startFundedMainnet(bench, withRules(old));
