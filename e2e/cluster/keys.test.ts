@@ -136,7 +136,7 @@ describe("keys and chains from elsewhere", () => {
           profile: "Devnet",
           genesis: { create: { externalValidators: [entry] } },
         },
-        rules: { version: 3 },
+        rules: { version: 4 },
         validators: { replicas: 3 },
         expose: { p2p: { from: [{ namespaceSelector: {} }] } },
       }),

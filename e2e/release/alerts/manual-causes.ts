@@ -53,7 +53,7 @@ export function absentPartner(stage: Stage): Promise<void> {
     cause: () =>
       network.apply({
         chain: { id: "demo", profile: "Devnet", genesis: { create } },
-        rules: { version: 3 },
+        rules: { version: 4 },
         consortium: { party: "north" },
         validators: { replicas: 3 },
       }),

@@ -143,8 +143,8 @@ export const externalIdOf = (number: number): string =>
   nodeIdOf(publicKeyOf(seedsOf(number).nodeSeed));
 
 const RULES_SPECS = {
-  admitByKey: { version: 3 },
-  admitByVote: { version: 3, admitByVote: true },
+  admitByKey: { version: 4 },
+  admitByVote: { version: 4, admitByVote: true },
   version2: { version: 2 },
   oldImages: { version: 2 },
 } as const satisfies Record<Features["rules"], NetworkSpecInput["rules"]>;

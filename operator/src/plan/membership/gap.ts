@@ -162,6 +162,15 @@ function mayHaveSent({ network: { spec, status }, tasks, members, nowMs }: Facts
   return spec.validators.membership.mode !== "Manual" && !times.some(isOld);
 }
 
+/** A quorum approves a removal that may happen in any block. The ledger sees a stop only 20 blocks later. */
+function isRemovalDue({ chain }: Facts, { total }: Health): boolean {
+  const { memberProposals = [], quorum = 0 } = chain?.rules ?? {};
+  return (
+    total > (chain?.minValidators ?? total) &&
+    memberProposals.some(({ kind, power }) => kind === "remove" && power >= quorum)
+  );
+}
+
 export interface StopRule {
   /** The registered member whose `ready` request may be in flight. It counts as a validator. */
   readonly joiner: MemberFacts | undefined;
@@ -181,6 +190,7 @@ export function stopRuleOf(facts: Facts, health: Health, reserve?: number): Stop
   const [spare] = isOpen ? gapOf(facts, validators, health).surplus : [];
   const exits = Number(
     validators.some(({ chainState }) => chainState === "Leaving") ||
+      isRemovalDue(facts, health) ||
       (spare?.chainState === "Voting" && whyItStays(facts, spare, health) === undefined),
   );
   const joins = Number(joiner !== undefined);

@@ -182,10 +182,12 @@ export function removalWait(facts: Facts, health: Health, leaver: Leaver): Condi
   if (isOwned(facts, leaver) && !isManual(facts))
     return waits(`${lost}. The treasury withdraws it once another validator has joined`);
   const { memberProposals = [], quorum = health.needed } = chain?.rules ?? {};
-  const isApproved = memberProposals.some(
+  const approved = memberProposals.find(
     (each) => each.kind === "remove" && each.nodeId === nodeId && each.power >= quorum,
   );
-  if (isApproved || holdsQuorum(facts)) return waits(`${lost}. The validators vote it out`);
+  const delay = approved?.delayedBy === undefined ? "" : `, but ${approved.delayedBy}`;
+  if (approved !== undefined || holdsQuorum(facts))
+    return waits(`${lost}. The validators vote it out${delay}`);
   const cause = `${lost}, and its removal needs its owner ${leaver.owner}, or the approval of external validators`;
   return needsUser(facts, leaver, cause, nextStep(network, "AskForRemoval", { value: nodeId }));
 }

@@ -6,7 +6,11 @@
 
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
 import { ACTIVATION_DELAY } from "@timecoin/protocol/ledger/rule-changes";
-import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import {
+  ADMISSION_BY_VOTE,
+  MEMBER_VOTES_RULES,
+  SAFE_REMOVAL_RULES,
+} from "@timecoin/protocol/types/member-votes";
 import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import {
   type ChangeView,
@@ -145,8 +149,9 @@ function revocationWait(facts: Facts): Vote | undefined {
     : undefined;
 }
 
-/** A lower minValidators lets the removals happen that wait for it, however many validators have failed since. */
+/** Under rules version 3, a lower minValidators lets the waiting removals happen, whoever has failed since. */
 function removalWait({ chain }: Facts, rules: Rules, wish: ChangeView): Vote | undefined {
+  if (wish.version >= SAFE_REMOVAL_RULES) return undefined;
   const { active, memberProposals = [], quorum } = rules;
   const { validators = [] } = chain ?? {};
   const lowest = Number(wish.parameters.minValidators ?? Infinity);

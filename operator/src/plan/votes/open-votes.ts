@@ -5,20 +5,20 @@
 
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
-import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import { MEMBER_VOTES_RULES, SAFE_REMOVAL_RULES } from "@timecoin/protocol/types/member-votes";
 import { counted } from "../../api/wording.ts";
 import type { Facts } from "../facts.ts";
 import { quorumOf } from "../health/quorum.ts";
 import { rulesToSet } from "../rules/parameters.ts";
 import type { Situation } from "../situation.ts";
-import { type ChainProposal, proposalsOn, quorumOn } from "./voters.ts";
+import { type ChainProposal, proposalsOn, quorumOn, votersOf } from "./voters.ts";
 import { chainMemberOf, isSameChange, labelConflict, wantedChanges } from "./wanted.ts";
 
 export interface OpenVote extends ChainProposal {
   readonly isWanted: boolean;
   /** Why this network gives it no further approval. */
   readonly hold?: string | undefined;
-  /** It is a removal that would halt the chain now, so this network also revokes its approvals. */
+  /** It is a removal that would halt a chain of rules version 3 now, so this network also revokes its approvals. */
   readonly isUnsafe?: boolean;
 }
 
@@ -38,16 +38,20 @@ export function listOpenVotes(situation: Situation): readonly OpenVote[] {
     .toSorted((a, b) => b.approvers.length - a.approvers.length);
   const all = [...sortByPriority(facts, wanted), ...others];
   const unsafe = findUnsafeRemovals(situation, all);
-  return all.map((each) =>
-    each.isWanted
-      ? {
-          ...each,
-          hold: whyImpossible(facts, each) ?? unsafe.get(each),
-          isUnsafe: unsafe.has(each),
-        }
-      : each,
-  );
+  const ledgerWaits = (facts.chain?.rules?.active.version ?? 0) >= SAFE_REMOVAL_RULES;
+  return all.map((each) => {
+    if (!each.isWanted) return each;
+    // The ledger counts a validator as signing for 20 blocks after it has stopped. So new approvals always wait.
+    const danger = !ledgerWaits || lacksOwnApproval(facts, each) ? unsafe.get(each) : undefined;
+    const isUnsafe = !ledgerWaits && danger !== undefined;
+    return { ...each, hold: whyImpossible(facts, each) ?? danger, isUnsafe };
+  });
 }
+
+/** The change lacks a quorum, and one of the network's validators has yet to approve. */
+export const lacksOwnApproval = (facts: Facts, { approvers }: ChainProposal): boolean =>
+  approvers.length < quorumOn(facts) &&
+  votersOf(facts).some(({ publicKey }) => !approvers.includes(publicKey));
 
 /**
  * A validator can approve only 16 changes at a time, so all parties must choose the same ones. Removals come first, so

@@ -13,9 +13,9 @@ import type { Facts } from "../facts.ts";
 import { VOTING_MS } from "../rules/propose.ts";
 import type { Situation } from "../situation.ts";
 import type { OpenVote } from "./open-votes.ts";
-import { listOpenVotes } from "./open-votes.ts";
-import { quorumOn, type Voter, votersOf } from "./voters.ts";
-import { minimumWait, NO_SLOT, voteStatusOf } from "./votes-status.ts";
+import { lacksOwnApproval, listOpenVotes } from "./open-votes.ts";
+import { type Voter, votersOf } from "./voters.ts";
+import { NO_SLOT, removalDelay, voteStatusOf } from "./votes-status.ts";
 import { type Change, chainMemberOf } from "./wanted.ts";
 
 export function proposeVotes(situation: Situation): Proposal {
@@ -28,12 +28,12 @@ export function proposeVotes(situation: Situation): Proposal {
   const open = listOpenVotes(situation);
   const requests = new Map(
     open
-      .filter((vote) => needsApproval(situation, vote, voters))
+      .filter((vote) => needsApproval(situation, vote))
       .map((vote) => [vote, chooseRequestFor(vote, open, voters)]),
   );
 
-  // The chain carries out an approved removal as soon as its limits allow, and a halted chain can revoke nothing. So
-  // the revocation of an unsafe removal comes first, and is an action of its own that fewer rows block.
+  // Under rules version 3, the chain carries out an approved removal as soon as its limits allow, and a halted chain can
+  // revoke nothing. So the revocation of an unsafe removal comes first, and is an action of its own that fewer rows block.
   const unsafe = open.filter(({ isUnsafe }) => isUnsafe);
   const unwanted = open.filter(({ isWanted }) => !isWanted);
   const urgent = findRevocation(unsafe, voters);
@@ -61,15 +61,10 @@ export function proposeVotes(situation: Situation): Proposal {
 const hasApproved = ({ publicKey }: Voter, { approvers }: OpenVote): boolean =>
   approvers.includes(publicKey);
 
-/** The network wants the change, the change lacks a quorum, and one of the network's validators has yet to approve. */
-function needsApproval(
-  { facts, removedMember }: Situation,
-  vote: OpenVote,
-  voters: readonly Voter[],
-): boolean {
+function needsApproval({ facts, removedMember }: Situation, vote: OpenVote): boolean {
   if (!vote.isWanted || vote.hold !== undefined) return false;
   if (removedMember !== undefined && vote.name === removedMember) return false;
-  return vote.approvers.length < quorumOn(facts) && voters.some((by) => !hasApproved(by, vote));
+  return lacksOwnApproval(facts, vote);
 }
 
 /** Undefined if the chain does not report the node key, which the request must name. */
@@ -117,7 +112,7 @@ export const describeVoteStep = (step: VoteStep): string =>
 /** The first entry of spec.votes that needs more than approvals. */
 function describeFirstProblem(facts: Facts, open: readonly OpenVote[]): string | undefined {
   const waits = open.flatMap((vote) => {
-    const why = vote.isWanted ? (vote.hold ?? minimumWait(facts, vote)) : undefined;
+    const why = vote.isWanted ? (vote.hold ?? removalDelay(facts, vote)) : undefined;
     return why === undefined ? [] : [`${describeChange(vote)} waits: ${why}`];
   });
   const unknown = (facts.network.spec.votes?.remove ?? [])

@@ -29,7 +29,7 @@ export const votersOf = (facts: Facts): readonly Voter[] =>
 export interface ChainProposal extends Change {
   /** Validator keys. */
   readonly approvers: readonly string[];
-  /** The chain's limit that delays a removal with a quorum. */
+  /** Why the ledger delays a removal with a quorum: a limit, or too few signers. */
   readonly delayedBy?: string | undefined;
 }
 

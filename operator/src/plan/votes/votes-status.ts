@@ -55,13 +55,17 @@ function partnerOf(facts: Facts, parties: readonly Party[], nodeId: string): str
 
 function chainWait(facts: Facts, vote: OpenVote, missing: number): string | undefined {
   const state = chainMemberOf(facts, vote.nodeId)?.state;
-  if (vote.kind === "Remove") return minimumWait(facts, vote) ?? vote.delayedBy;
+  if (vote.kind === "Remove") return removalDelay(facts, vote);
   if (missing > 0) return undefined;
   return `a quorum approves, and the candidate ${state === "Registered" ? "is registered but not ready" : "has not registered"} yet`;
 }
 
+/** Why the chain does not carry out a removal, apart from missing approvals. */
+export const removalDelay = (facts: Facts, vote: OpenVote): string | undefined =>
+  minimumWait(facts, vote) ?? vote.delayedBy;
+
 /** Undefined unless the chain's minValidators would delay this removal. */
-export function minimumWait(facts: Facts, { kind, nodeId }: OpenVote): string | undefined {
+function minimumWait(facts: Facts, { kind, nodeId }: OpenVote): string | undefined {
   const { members = [], minValidators = 0 } = facts.chain ?? {};
   const left = members.filter(({ state }) => state === "Voting").length - 1;
   const isVoting = chainMemberOf(facts, nodeId)?.state === "Voting";

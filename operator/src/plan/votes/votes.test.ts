@@ -9,7 +9,9 @@ import { assessed, CHAIN, healthyFacts, withMembers } from "../../../test/facts-
 import type { VotesSpec } from "../../api/votes-spec.ts";
 import type { VoteStep } from "../actions.ts";
 import type { Facts } from "../facts.ts";
+import { healthOf } from "../health/health.ts";
 import { quorumOf } from "../health/quorum.ts";
+import { stopRuleOf } from "../membership/gap.ts";
 import { plan } from "../plan.ts";
 import { planVote } from "../rules/vote.ts";
 import { nextNewcomer } from "./newcomers.ts";
@@ -29,6 +31,7 @@ class Chain {
   paid = 0;
   readonly size: number;
   down: readonly number[];
+  version = 3;
 
   constructor(size: number, down: readonly number[] = []) {
     this.size = size;
@@ -44,7 +47,12 @@ class Chain {
       member: i === party ? "val-0" : undefined,
       isSigning: !this.down.includes(i),
     }));
-    const active = { version: 3, since: 0, parameters: { minValidators: "4" }, admitsByVote: true };
+    const active = {
+      version: this.version,
+      since: 0,
+      parameters: { minValidators: "4" },
+      admitsByVote: true,
+    };
     const rules = { active, proposals: [], memberProposals: this.proposals, quorum: this.quorum };
     const othersSigning = this.size - 1 - this.down.length;
     const chain = { ...CHAIN, others: this.size - 1, othersSigning, minValidators: 1, members };
@@ -189,6 +197,31 @@ describe("a removal", () => {
       3, 1, 3, 3,
     ]);
     expect(chain.paid).toBe(7);
+  });
+
+  it("gets no new approval under rules version 4 while too few sign, and loses none", () => {
+    const chain = new Chain(4);
+    chain.version = 4;
+    chain.settle([removing(3)]);
+    chain.down = [2];
+    chain.settle([removing(3), removing(3)]);
+    const waitOf = (party: number) => plan(chain.factsOf(party, removing(3))).votes[0]?.waiting;
+    expect([chain.paid, waitOf(0), waitOf(1)]).toEqual([
+      1,
+      undefined,
+      expect.stringContaining("holds back"),
+    ]);
+  });
+
+  it("that a quorum approves counts as an exit for a stop, unless it waits for minValidators", () => {
+    const chain = new Chain(4);
+    chain.settle([removing(3), removing(3), removing(3)]);
+    const neededAt = (minValidators: number): number => {
+      const own = chain.factsOf(0, removing(3));
+      const facts = { ...own, chain: own.chain && { ...own.chain, minValidators } };
+      return stopRuleOf(facts, healthOf(facts)).needed;
+    };
+    expect([neededAt(3), neededAt(4)]).toEqual([4, 3]);
   });
 
   it("that would halt the chain is revoked even while the spec is refused", () => {

@@ -1,6 +1,6 @@
 /** `consortium vote-out` and `revoke`: this party's approvals about a partner, or about one validator. */
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
-import { MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";
+import { MEMBER_VOTES_RULES, SAFE_REMOVAL_RULES } from "@timecoin/protocol/types/member-votes";
 import { plainHex, shortened } from "@timecoin/protocol/types/user-text";
 import { nodeIdIn } from "../../api/consortium-spec.ts";
 import type { NetworkStatus } from "../../api/network-status.ts";
@@ -82,20 +82,19 @@ function obstaclesOf({ consortium, rules }: NetworkStatus, left: readonly string
       sum + Math.min(validators - signing, left.filter((each) => each === name).length),
     0,
   );
+  const lacksQuorum = left.length - silent < quorumPower(left.length);
+  const silence = `${silent} of the remaining ${left.length} validators may be silent`;
+  const ledgerWaits = (rules?.version ?? 0) >= SAFE_REMOVAL_RULES;
   const delays = [
     left.length < quorumPower(total) &&
       `the other ${left.length} validators are no quorum, so they cannot decide this removal alone`,
     left.length < minValidators &&
       `${left.length} validators would remain, so a removal waits until a vote lowers minValidators from ${minValidators}`,
+    lacksQuorum && ledgerWaits && `${silence}, so a removal waits until enough of them sign`,
   ];
-  const halts = left.length - silent < quorumPower(left.length);
   return {
     delays: delays.filter((text) => text !== false),
-    risks: halts
-      ? [
-          `${silent} of the remaining ${left.length} validators may be silent, which halts the chain`,
-        ]
-      : [],
+    risks: lacksQuorum && !ledgerWaits ? [`${silence}, which halts the chain`] : [],
   };
 }
 

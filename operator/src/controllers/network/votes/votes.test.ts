@@ -45,7 +45,7 @@ const idOf = (number: number) => nodeIdOf(fromHex(entryOf(number).nodeKey));
 
 describe("a network that holds a quorum", () => {
   async function settle(spec: Spec = {}): Promise<void> {
-    bench.applyNetwork({ spec: { rules: { version: 3, admitByVote: true }, ...spec } });
+    bench.applyNetwork({ spec: { rules: { version: 4, admitByVote: true }, ...spec } });
     await bench.settle();
     await runFor(bench, 4);
   }
@@ -211,6 +211,22 @@ describe("a party", () => {
     const next = 'every party set spec.rules to {"version":3,"parameters":{"minValidators":3}}';
     expect([voters(), status().votes?.[0]?.waiting]).toEqual([4, expect.stringContaining(next)]);
     expect(bench.condition("Progressing").message).toContain(next);
+  });
+
+  it("reports that the ledger of rules version 4 waits for signers, and revokes nothing", async () => {
+    await found({ rulesVersion: 4, admissionKey: ADMISSION_BY_VOTE });
+    apply({ votes: { remove: [{ nodeId: idOf(2) }] } });
+    await fund();
+    await runUntil(bench, () => approvals().length === 1);
+    bench.cluster.outsiders.set(entryOf(1).publicKey, false);
+    for (let i = 0; i < 25; i++) bench.cluster.turn();
+    await approveAs([0, 1], removal(2));
+    await runFor(bench, 4);
+    const why = "the 3 validators that would stay need 3 for a block, and 2 have signed recently";
+    expect([voters(), paid(), status().votes?.[0]?.waiting]).toEqual([4, 3, why]);
+    expect(bench.condition("Progressing").message).toContain(why);
+    bench.cluster.outsiders.set(entryOf(1).publicKey, true);
+    await runUntil(bench, () => voters() === 3);
   });
 
   it("is warned of an open chain, and is not replaced once it is voted out", async () => {
