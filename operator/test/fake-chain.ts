@@ -148,6 +148,11 @@ export class FakeChain {
     for (const id of refused) this.#mempool.remove(toHex(id));
   }
 
+  /** The nodes restart, and forget the pending transactions. */
+  dropPending(): void {
+    for (const { txidHex } of Array.from(this.#mempool.entries())) this.#mempool.remove(txidHex);
+  }
+
   /** The ledger reads only the signers of a block's last commit, so its signatures are zeros. */
   #lastCommit(): Certificate | undefined {
     const last = this.#store.block(this.head.height)?.certificate;

@@ -3,10 +3,13 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import { rotatePayload } from "@timecoin/protocol/crypto/member-request";
-import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { type KeyPair, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { MemberChange } from "@timecoin/protocol/types/member-votes";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
-import { prepareTransfer, type ValidatorRequest } from "@timecoin/sdk/draft/send-transfer";
+import type { DraftOrder, ValidatorRequest } from "@timecoin/sdk/draft/draft-transfer";
+import { keyringOf } from "@timecoin/sdk/keys/signer";
+import { preparePayment } from "@timecoin/sdk/pay/make-payment";
+import { openRoute } from "@timecoin/sdk/pay/payment-route";
 import { askToApprove, askToVoteOnMember } from "@timecoin/sdk/validators/validator-requests";
 import { parseNetwork, type TimeCoinNetwork } from "../src/api/network.ts";
 import { parseNode } from "../src/api/node.ts";
@@ -112,18 +115,17 @@ interface Payment {
   readonly validatorRequest?: ValidatorRequest;
 }
 
-export async function send(chain: FakeChain, payment: Payment): Promise<void> {
-  const client = chain.client();
-  const { hex } = await prepareTransfer({
-    client,
-    key: BANK,
-    ...payment,
-    leastFee: 0n,
+export const send = (chain: FakeChain, { validatorRequest, ...receiver }: Payment): Promise<void> =>
+  sendFrom(chain, BANK, {
+    spending: { kind: "pay", receivers: [receiver] },
+    validatorRequest,
     maxFee: 100_000_000n,
-    salt: 0n,
-    genesis: undefined,
-    isNodeTrusted: true,
   });
+
+export async function sendFrom(chain: FakeChain, key: KeyPair, order: DraftOrder): Promise<void> {
+  const client = chain.client();
+  const route = await openRoute(client, { isNodeTrusted: true });
+  const { hex } = await preparePayment(route, { ...order, keyring: keyringOf([key]) });
   await client.call("sendrawtransaction", { hex });
 }
 

@@ -1,7 +1,8 @@
 /**
  * Sends a validator request to the chain, such as a registration, an exit or a vote. The treasury pays. A request is
  * sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
- * payment of the treasury is pending. The chain also rejects duplicates.
+ * payment of the treasury is pending. The chain also rejects duplicates. Under rules version 4, a bond has a payment id
+ * that follows from the chain and the validator's key, so every operator that sends it makes the same payment.
  */
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
@@ -9,12 +10,15 @@ import { admissionOf, rotatePayload } from "@timecoin/protocol/crypto/member-req
 import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE, type MemberChange } from "@timecoin/protocol/types/member-votes";
-import type { RuleChange } from "@timecoin/protocol/types/rules";
+import { PAYMENT_ID_RULES, type RuleChange } from "@timecoin/protocol/types/rules";
 import type { Tier } from "@timecoin/protocol/types/tiers";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
 import { usualFeeLimit } from "@timecoin/sdk/draft/build-transfer";
+import { getFeeRules } from "@timecoin/sdk/draft/coin-offer";
 import type { AsyncValidatorRequest } from "@timecoin/sdk/draft/draft-transfer";
-import { prepareTransfer, refundAmount } from "@timecoin/sdk/draft/send-transfer";
+import { refundAmount } from "@timecoin/sdk/draft/send-transfer";
+import { keyringOf } from "@timecoin/sdk/keys/signer";
+import { makePayment } from "@timecoin/sdk/pay/make-payment";
 import { getRules } from "@timecoin/sdk/validators/get-rules";
 import {
   CLOSED_ADMISSION,
@@ -33,7 +37,7 @@ import {
   signerOf,
 } from "@timecoin/sdk/validators/validator-requests";
 import pLimit from "p-limit";
-import { z } from "zod";
+import type { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { SigningKeys } from "../../observe/keys/signing-keys.ts";
 import type { Treasury } from "../../observe/keys/treasury-key.ts";
@@ -43,7 +47,13 @@ import type { ChainState } from "../../plan/facts.ts";
 import { chainStateOf } from "../../plan/membership/members.ts";
 import { needsApproval } from "../../plan/rules/vote.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
-import { coinsOf, SPENDABLE_COINS, type TreasuryCoins } from "./treasury-coins.ts";
+import {
+  coinsOf,
+  isOvertaken,
+  openTreasuryRoute,
+  SPENDABLE_COINS,
+  type TreasuryCoins,
+} from "./treasury-coins.ts";
 
 export interface MemberRequest {
   readonly kind: RequestKind | "Rotate";
@@ -241,48 +251,54 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
     return undefined;
   const coins = await coinsOf(client, treasury.address);
   if (coins.hasPending) return undefined;
-  return await pay(client, { treasury, coins }, validatorRequestFor(request, list));
+  const bond = kind === "Register" ? { publicKey, dueAt: list.height } : undefined;
+  return await pay(client, { treasury, coins, bond }, validatorRequestFor(request, list));
 }
 
-const satoshi = z
-  .string()
-  .regex(/^\d{1,20}$/)
-  .transform(BigInt);
-const FeeRules = z.object({ minFeeSatoshi: satoshi, dustSatoshi: satoshi });
+interface Payer {
+  readonly treasury: Treasury;
+  readonly coins: TreasuryCoins;
+  /** For a registration: the validator's key, and a height at which the chain lacked it. */
+  readonly bond?: { readonly publicKey: string; readonly dueAt: number } | undefined;
+}
 
+/**
+ * Submits one transaction, and does not wait for its block. Under rules version 4 it expires after two minutes, and a
+ * later reconcile finds the request still due.
+ * @returns its id; undefined if another call has made the payment.
+ */
 async function pay(
   client: RpcClient,
-  { treasury, coins }: { readonly treasury: Treasury; readonly coins: TreasuryCoins },
+  { treasury, coins, bond }: Payer,
   validatorRequest: AsyncValidatorRequest,
-): Promise<string> {
-  const { address, key } = treasury;
-  // A vote may have raised both above the usual amounts, and the vote that lowers them must be paid too.
-  const { minFeeSatoshi: minFee, dustSatoshi: dust } = await ask(
-    client,
-    "getmempoolinfo",
-    {},
-    FeeRules,
-  );
-  const amount = max(refundAmount(validatorRequest), dust);
+): Promise<string | undefined> {
+  const { minFee, dust, rulesVersion } = await getFeeRules(client);
+  const amount = refundAmount(validatorRequest);
   const usual =
     coins.maxFeeFor(validatorRequest.locked) ??
     usualFeeLimit({ amount, ...validatorRequest, leastFee: 0n });
-  const { hex, txid } = await prepareTransfer({
-    client,
-    key,
-    to: address,
-    amount,
-    leastFee: 0n,
-    maxFee: max(usual, minFee + dust),
-    mostCoins: SPENDABLE_COINS,
-    salt: 0n,
-    genesis: undefined,
-    validatorRequest,
-    // These are the network's own nodes, and a returned bond has no transaction to verify.
-    isNodeTrusted: true,
-  });
-  await client.call("sendrawtransaction", { hex });
-  return txid;
+  const route = await openTreasuryRoute(client);
+  const send = (idempotencyKey?: string) =>
+    makePayment(route, {
+      keyring: keyringOf([treasury.key]),
+      spending: { kind: "pay", receivers: [{ to: treasury.address, amount }] },
+      validatorRequest,
+      // A vote may have raised both above the usual amounts, and the vote that lowers them must be paid too.
+      maxFee: max(usual, minFee + dust),
+      mostCoins: SPENDABLE_COINS,
+      idempotencyKey,
+      until: "accepted",
+    });
+  const named = rulesVersion >= PAYMENT_ID_RULES ? bond : undefined;
+  const first = await send(named && `bond/${route.genesisHash}/${named.publicKey}`);
+  // A marker from before that height has not made the key a validator. Whether the key may register is up to the ledger.
+  const isStale =
+    named !== undefined &&
+    (first.status === "conflict" || (first.status === "final" && first.height <= named.dueAt));
+  const result = isStale ? await send() : first;
+  if (result.status === "open" && !result.wasSeen && result.problem) throw result.problem;
+  const isSent = result.status === "open" ? result.wasSeen : result.status === "final";
+  return isSent && !result.isResumed ? result.transfer.txid : undefined;
 }
 
 /**
@@ -344,15 +360,13 @@ const POOR: ReadonlySet<ErrorCode> = new Set([
   "FUNDS_FRAGMENTED",
   "FEE_TOO_HIGH",
 ]);
-/** Another transaction came first; the next reconcile sees its result. */
-const TRANSIENT: ReadonlySet<string> = new Set(["TX_CONFLICT", "TX_KNOWN", "TX_INPUT_MISSING"]);
 
 function refusalIn(error: unknown, { address }: Treasury): ScaleRefusal | undefined {
   if (error instanceof CodedError && POOR.has(error.code)) {
     const text = `the treasury cannot pay (${error.message}). Pay to ${address}`;
     return new ScaleRefusal("TreasuryEmpty", text);
   }
-  if (!(error instanceof RemoteError) || TRANSIENT.has(error.code)) return undefined;
+  if (!(error instanceof RemoteError) || isOvertaken(error)) return undefined;
   if (!error.code.startsWith("TX_")) return undefined;
   return new ScaleRefusal("ChainRefused", `${error.code}: ${error.message}. ${error.action}`);
 }

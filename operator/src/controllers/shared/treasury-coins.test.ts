@@ -1,14 +1,18 @@
 // A treasury that has got a reward every ten minutes for a year. The ledger, the mempool and the RPC methods are real.
 
 import { addressOf } from "@timecoin/protocol/crypto/address";
+import { isNamed } from "@timecoin/protocol/crypto/payment-id";
 import { generateKeyPair, keyHashOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { payoutsAt } from "@timecoin/protocol/ledger/rewards";
 import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { keyringOf } from "@timecoin/sdk/keys/signer";
+import { cancelPayment } from "@timecoin/sdk/pay/make-payment";
 import { signerOf } from "@timecoin/sdk/validators/validator-requests";
 import { expect, it } from "vitest";
 import { FakeChain } from "../../../test/fake-chain.ts";
 import { entryOf, seedsOf } from "../../../test/key-holder.ts";
 import { isWithoutVote, sendRequest } from "./member-requests.ts";
+import { openTreasuryRoute } from "./treasury-coins.ts";
 
 const TIME = 100_000_000n;
 const seed = new Uint8Array(32).fill(9);
@@ -66,6 +70,39 @@ it.each([25n, 150n])(
     expect(chain.voters).toContain(publicKey);
   },
 );
+
+it("pays a bond under rules version 4 with one id, which blocks no later need", async () => {
+  const coins = payoutsAt(1, [{ value: 2_000n * TIME, address: keyHashOf(key.publicKey) }]);
+  const { publicKey } = entryOf(4);
+  const begin = (timeMs: number) => {
+    const file = { ...JSON.parse(GENESIS), timeMs, parameters: { rulesVersion: 4 } };
+    return new FakeChain(JSON.stringify(file), coins);
+  };
+  const register = async (chain: FakeChain) => {
+    const roster = { nextNumber: 0, validators: [] };
+    const hash = chain.genesisHash;
+    const genesis = { uid: "", hash, chainId: "demo-1", validators: [], roster, firstClaims: {} };
+    const request = { kind: "Register", publicKey, keys, treasury, genesis } as const;
+    expect(await sendRequest(chain.client(), request)).toBeDefined();
+    return chain.requests.at(-1)?.body.terms ?? expect.unreachable();
+  };
+  const chain = begin(1);
+  const first = await register(chain);
+  chain.grow(undefined, first.expiresAtMs + 1);
+  expect(chain.head.validatorState.members).toHaveLength(4);
+  expect((await register(chain)).paymentId).toEqual(first.paymentId);
+  chain.grow();
+  expect(chain.head.validatorState.members).toHaveLength(5);
+  const other = begin(2);
+  expect((await register(other)).paymentId).not.toEqual(first.paymentId);
+
+  other.dropPending();
+  const route = await openTreasuryRoute(other.client());
+  const idempotencyKey = `bond/${other.genesisHash}/${publicKey}`;
+  await cancelPayment(route, { idempotencyKey }, { keyring: keyringOf([key]) });
+  other.grow();
+  expect(isNamed(await register(other))).toBe(false);
+});
 
 it("keeps a validator whose registration only another member knows of", async () => {
   const coins = payoutsAt(1, [{ value: 2_000n * TIME, address: keyHashOf(key.publicKey) }]);

@@ -4,7 +4,13 @@
  * watches twice as many. So a waiting payment is seen until 500 larger coins have come in, however many the
  * treasury has.
  */
-import { ask, boundedArray, type RpcClient } from "@timecoin/sdk/client/rpc-client";
+import {
+  ask,
+  boundedArray,
+  type RemoteError,
+  type RpcClient,
+} from "@timecoin/sdk/client/rpc-client";
+import { openRoute, type PaymentRoute } from "@timecoin/sdk/pay/payment-route";
 import { z } from "zod";
 
 /** A transaction holds fewer inputs than this. So smaller coins could not pay what these cannot. */
@@ -17,6 +23,17 @@ const Coins = boundedArray(
   z.object({ satoshi: z.string().regex(/^\d{1,20}$/), spentByPending: z.boolean() }),
   WATCHED_COINS,
 );
+
+/**
+ * Tries each step once, so that no reconcile waits. It believes the node, which is the network's own: a returned bond
+ * has no transaction to verify.
+ */
+export const openTreasuryRoute = (client: RpcClient): Promise<PaymentRoute> =>
+  openRoute(client, { timeoutMs: 0, isNodeTrusted: true });
+
+/** Another transaction or a later block came first. The next reconcile sees the result. */
+export const isOvertaken = ({ code }: RemoteError): boolean =>
+  /^TX_(CONFLICT|KNOWN|INPUT_MISSING|EXPIRED|PAYMENT_PENDING|PAYMENT_ID_USED)$/.test(code);
 
 export interface TreasuryCoins {
   readonly hasPending: boolean;

@@ -49,7 +49,7 @@ export const RefillRecordSchema = z.object({
   genesisHash: z.string(),
   atMs: z.int().min(0).max(8e15),
   txid: z.string(),
-  /** The transaction, until it is final or can never be. */
+  /** The newest transaction, until the refill is final or is given up. */
   hex: z.string().optional(),
 });
 export type RefillRecord = z.output<typeof RefillRecordSchema>;

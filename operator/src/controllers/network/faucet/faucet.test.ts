@@ -3,9 +3,9 @@
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { readSection } from "@timecoin/protocol/test/manual";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import { prepareSpending } from "@timecoin/sdk/draft/send-transfer";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse } from "yaml";
+import { chainOf, sendFrom } from "../../../../test/joint-chain.ts";
 import { NAMESPACE } from "../../../../test/kube-harness.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import { parseNetwork } from "../../../api/network.ts";
@@ -72,30 +72,22 @@ async function start(
 /** Pays all that the faucet has to another address. */
 async function drain(): Promise<void> {
   const file = atob(bench.object("Secret", "demo-faucet-key")?.data?.["faucet.json"] ?? "");
-  const { hex } = await prepareSpending({
-    client: client(),
-    keys: [orThrow(loadSeed(file, "the key"))],
-    spending: { kind: "all", to: ELSEWHERE },
-    leastFee: 0n,
-    maxFee: undefined,
-    salt: 0n,
-    genesis: undefined,
-    isNodeTrusted: true,
-  });
-  await client().call("sendrawtransaction", { hex });
+  const key = orThrow(loadSeed(file, "the key"));
+  await sendFrom(chainOf(bench), key, { spending: { kind: "all", to: ELSEWHERE } });
 }
 
 /** Moves the last refill an hour back, in the form in which the record is stored. */
 async function passAnHour(): Promise<void> {
-  const stored = bench.object("Secret", "demo-faucet-key")?.metadata.annotations?.[
-    "timecoin.dev/refill"
-  ];
-  const { genesisHash, txid, atMs } = JSON.parse(stored ?? "");
-  const record = JSON.stringify({ version: 1, genesisHash, atMs: atMs - HOUR_MS, txid });
-  await bench.patchForeign("Secret", "demo-faucet-key", {
+  const { genesisHash, txid, atMs } = JSON.parse(readRecord());
+  await writeRecord(JSON.stringify({ version: 1, genesisHash, atMs: atMs - HOUR_MS, txid }));
+}
+
+const readRecord = () =>
+  bench.object("Secret", "demo-faucet-key")?.metadata.annotations?.["timecoin.dev/refill"] ?? "";
+const writeRecord = (record: string) =>
+  bench.patchForeign("Secret", "demo-faucet-key", {
     metadata: { annotations: { "timecoin.dev/refill": record } },
   });
-}
 
 async function plugin(...args: readonly string[]): Promise<string> {
   let text = "";
@@ -157,16 +149,39 @@ it("refills once in a period, whatever happens to the field, and keeps the reser
   expect(bench.condition("Ready").status).toBe("True");
 });
 
-it.each([1, 2, 3])("pays once if the operator dies at write %i of a refill", async (writes) => {
+it("signs an expired refill again, and pays it once even if its old record returns", async () => {
   await start({ faucet: {} }, {});
-  bench.crashAt = bench.writes + writes;
-  await beats(3).catch(() => undefined);
-  expect(bench.writes).toBeGreaterThanOrEqual(bench.crashAt);
-  bench.crashAt = undefined;
-  bench.restart();
-  await beats(5);
-  expect([status()?.ready, await balance()]).toEqual([true, "10000"]);
+  await beats(1);
+  const [chain, first] = [chainOf(bench), readRecord()];
+  chain.dropPending();
+  chain.grow(undefined, Math.max(Date.now(), chain.head.timestampMs) + HOUR_MS);
+  expect([JSON.parse(first).hex, await balance()]).toEqual([expect.any(String), "0"]);
+  await beats(3);
+  expect(await balance()).toBe("10000");
+  await drain();
+  await writeRecord(first);
+  await beats(3);
+  expect([status()?.reason, await balance()]).toEqual(["RefillLimit", "0"]);
 });
+
+it.each([
+  [1, 4],
+  [2, 4],
+  [3, 4],
+  [1, 3],
+])(
+  "pays once if the operator dies at write %i of a refill, under rules %i",
+  async (writes, version) => {
+    await start({ faucet: {}, rules: { version } }, {});
+    bench.crashAt = bench.writes + writes;
+    await beats(3).catch(() => undefined);
+    expect(bench.writes).toBeGreaterThanOrEqual(bench.crashAt);
+    bench.crashAt = undefined;
+    bench.restart();
+    await beats(5);
+    expect([status()?.ready, await balance()]).toEqual([true, "10000"]);
+  },
+);
 
 it("reports a crash, a refusal and a lost treasury, and the network stays Ready", async () => {
   const state = { waiting: { reason: "CrashLoopBackOff" } };

@@ -1,17 +1,23 @@
 /**
  * Pays the faucet from the treasury: one fixed amount, at most once in a period, and never from the treasury's reserve.
- * The signed payment is recorded on the faucet's Secret before it is sent, and afterwards only those bytes are sent. So
- * no crash and no second operator pays twice, and the bound outlives the status and the field.
+ * The signed payment is recorded on the faucet's Secret before it is sent. So no crash and no second operator pays twice,
+ * and the bound outlives the status and the field. Under rules version 4 its payment id follows from the recorded time,
+ * so a transaction that expires or loses a coin is signed again. Under older rules only the recorded bytes are sent.
  */
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
+import { orderHashOf, paymentIdOf } from "@timecoin/protocol/crypto/payment-id";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { satoshiOf } from "@timecoin/sdk/arguments";
-import { isUnclear } from "@timecoin/sdk/client/error-code";
+import { codeOf, isUnclear } from "@timecoin/sdk/client/error-code";
 import { RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
 import { coinLadder } from "@timecoin/sdk/draft/coin-ladder";
+import { draftTransfer, linesOf, type Spending } from "@timecoin/sdk/draft/draft-transfer";
 import { listCoins } from "@timecoin/sdk/draft/list-coins";
-import { type PreparedTransfer, prepareSpending } from "@timecoin/sdk/draft/send-transfer";
+import type { PreparedTransfer } from "@timecoin/sdk/draft/send-transfer";
+import { signWithKeys } from "@timecoin/sdk/keys/signer";
+import { expiryAfter, lifetimeFor } from "@timecoin/sdk/pay/payment-ids";
+import { decodePayment } from "@timecoin/sdk/pay/signed-payment";
 import type { BuildContext } from "../../../desired/context.ts";
 import { REFILL_ANNOTATION } from "../../../desired/labels.ts";
 import { faucetKeyName } from "../../../desired/names.ts";
@@ -28,7 +34,12 @@ import {
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { ScaleRefusal } from "../../shared/scale-refusal.ts";
 import { openTreasury } from "../../shared/treasury.ts";
-import { SPENDABLE_COINS, WATCHED_COINS } from "../../shared/treasury-coins.ts";
+import {
+  isOvertaken,
+  openTreasuryRoute,
+  SPENDABLE_COINS,
+  WATCHED_COINS,
+} from "../../shared/treasury-coins.ts";
 import { readBalance } from "./read-faucet.ts";
 
 /** Several coins let the faucet pay side by side. Under rules version 1, small ones also keep its fees low. */
@@ -44,9 +55,6 @@ export interface RefillWork {
   readonly account: FaucetAccount;
   readonly terms: RefillTerms;
 }
-
-const isRemote = (error: unknown, ...codes: readonly string[]): boolean =>
-  error instanceof RemoteError && codes.includes(error.code);
 
 /** One step of a refill. */
 export class Refill {
@@ -68,15 +76,21 @@ export class Refill {
   }
 
   /**
-   * Returns the outcome of a new payment; undefined for the other steps.
+   * Returns the outcome of a new transaction; undefined for the other steps.
    * @throws CodedError or RemoteError if the node does not respond; KubeError.
    */
   async perform(step: RefillStep): Promise<FaucetState | undefined> {
-    if (step === "Pay") return await this.#begin();
+    if (step === "Pay") return await this.#begin(this.#options.clock.epochMs());
     if (this.#record?.hex === undefined) return undefined;
     const { hex, ...closed } = this.#record;
-    // A payment that is rejected now still counts, because a node may have pruned it.
-    if (step === "Close" || (await this.#send(hex)) !== undefined) await this.#save(closed);
+    if (step === "Resend") {
+      const rejection = await this.#send(hex);
+      if (rejection === undefined || rejection.code === "TX_PAYMENT_PENDING") return undefined;
+      const hasId = decodePayment(hex).body.terms !== undefined;
+      if (hasId && rejection.code !== "TX_PAYMENT_ID_USED") return await this.#begin(closed.atMs);
+    }
+    // A rejected payment without an id still counts, because a node may have pruned it.
+    await this.#save(closed);
     return undefined;
   }
 
@@ -101,19 +115,20 @@ export class Refill {
       await this.#work.client.call("sendrawtransaction", { hex });
       return undefined;
     } catch (error) {
-      if (isRemote(error, "TX_KNOWN")) return undefined;
+      if (codeOf(error) === "TX_KNOWN") return undefined;
       if (isUnclear(error) || !(error instanceof RemoteError) || !error.code.startsWith("TX_"))
         throw error;
       return error;
     }
   }
 
-  async #begin(): Promise<FaucetState> {
+  /** @param atMs the time of the refill, which names it. */
+  async #begin(atMs: number): Promise<FaucetState> {
     let treasury: Treasury | undefined;
     try {
       treasury = await openTreasury(this.#options, this.#work.context);
-      const prepared = await this.#prepare(treasury);
-      return "hex" in prepared ? await this.#pay(prepared) : prepared;
+      const prepared = await this.#prepare(treasury, atMs);
+      return "hex" in prepared ? await this.#pay(prepared, atMs) : prepared;
     } catch (error) {
       if (error instanceof ScaleRefusal) return notReady("TreasuryMissing", error.message);
       if (!(error instanceof CodedError && /^(FUNDS|FEE|TX)_/.test(error.code))) throw error;
@@ -123,8 +138,11 @@ export class Refill {
     }
   }
 
-  async #prepare({ key, address }: Treasury): Promise<PreparedTransfer | FaucetState> {
-    const { client, account, terms } = this.#work;
+  async #prepare(
+    { key, address }: Treasury,
+    atMs: number,
+  ): Promise<PreparedTransfer | FaucetState> {
+    const { client, account, terms, genesisHash } = this.#work;
     const { amount, reserve } = terms;
     const list = await listCoins({
       client,
@@ -132,8 +150,8 @@ export class Refill {
       limit: WATCHED_COINS,
       pendingChange: false,
     });
-    if (list.isAnyHeld) return REFILLING;
-    // Only the largest coins are spent. The small ones pay for the validators' requests (treasury-coins.ts).
+    if (list.held.length > 0) return REFILLING;
+    // Under older rules only the largest coins are spent. The small ones pay for the validators' requests (treasury-coins.ts).
     let [sum, mostCoins] = [0n, 0];
     for (const { value } of list.coins.slice(0, SPENDABLE_COINS)) {
       if (sum >= amount + sum / 100n + FEE_MARGIN) break;
@@ -148,31 +166,38 @@ export class Refill {
     if (balance < amount + reserve) return poor;
     const [first = amount, ...others] = coinLadder(amount, COINS);
     const receiver = (value: bigint) => ({ to: account.address, amount: value });
-    const prepared = await prepareSpending({
-      client,
-      keys: [key],
-      spending: { kind: "pay", receivers: [receiver(first), ...others.map(receiver)] },
-      leastFee: 0n,
+    const spending: Spending = {
+      kind: "pay",
+      receivers: [receiver(first), ...others.map(receiver)],
+    };
+    const [route, payer] = [await openTreasuryRoute(client), keyHashOf(key.publicKey)];
+    const name = `refill/${genesisHash}/${account.address}/${atMs}`;
+    const draft = await draftTransfer(route, {
+      name,
+      addresses: [address],
+      spending,
       maxFee: sum / 100n + FEE_MARGIN,
       mostCoins,
-      salt: 0n,
-      genesis: undefined,
-      // As for a validator's request (member-requests.ts).
-      isNodeTrusted: true,
+      identify: (headTimeMs) => ({
+        payer,
+        paymentId: paymentIdOf(payer, name),
+        orderHash: orderHashOf(linesOf(spending, route.network)),
+        expiresAtMs: expiryAfter(headTimeMs, route.nowMs(), lifetimeFor(route.timeoutMs)),
+      }),
     });
-    return balance < amount + reserve + satoshiOf(prepared.fee) ? poor : prepared;
+    return balance < amount + reserve + draft.fee ? poor : await signWithKeys(draft, [key]);
   }
 
-  async #pay({ txid, hex, amount }: PreparedTransfer): Promise<FaucetState> {
+  async #pay({ txid, hex, amount }: PreparedTransfer, atMs: number): Promise<FaucetState> {
     const { genesisHash, object } = this.#work;
-    const { clock, events } = this.#options;
+    const { events } = this.#options;
     const before = this.#record;
-    await this.#save({ version: 1, genesisHash, atMs: clock.epochMs(), txid, hex });
+    await this.#save({ version: 1, genesisHash, atMs, txid, hex });
     const rejection = await this.#send(hex);
     if (rejection !== undefined) {
       // No other node has seen it.
       await this.#save(before);
-      if (isRemote(rejection, "TX_CONFLICT", "TX_INPUT_MISSING")) return REFILLING;
+      if (isOvertaken(rejection)) return REFILLING;
       return notReady(
         "Refused",
         `the chain rejects its refill: ${rejection.code}: ${rejection.message}`,
