@@ -195,7 +195,7 @@ it("pays once by the listings of the guides, and signs with Web Crypto", async (
     const key = parseKey(readFileSync("my.wallet", "utf8"));\n`;
   const keyed = given + listingOf(PAGE, "Use an idempotency key");
   writeFileSync(join(project, "once.mjs"), keyed + listingOf(PAGE, "Cancel an open payment"));
-  const signing = keyed.replace("{ genesisHash,", `{ faucet: "${devnet.faucetUrl}",`);
+  const signing = keyed.replace("{ genesisHash }", `{ faucet: "${devnet.faucetUrl}" }`);
   writeFileSync(join(project, "signer.mjs"), signing + listingOf(PAGE, "Sign elsewhere"));
   expect((await bash("node once.mjs; node once.mjs; node signer.mjs")).stdout).toMatch(/^too late/);
   writeFileSync(join(project, "salaries.csv"), `${ALICE},10\n`);

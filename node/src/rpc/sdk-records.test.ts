@@ -76,7 +76,7 @@ describe.each([
     const receipts = await Promise.all([1, 2, 3].map(() => network.send(ORDER)));
     expect(
       receipts.map(({ hex, paymentId }) => [decodePayment(hex).body.version, paymentId]),
-    ).toEqual(Array(3).fill([1, undefined]));
+    ).toEqual(receipts.map(() => [1, undefined]));
     expect(await client.replay()).toBe("3");
   });
 
