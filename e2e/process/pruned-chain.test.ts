@@ -79,16 +79,12 @@ it("continues after a restart of all its nodes, without the blocks that they dro
   }
 });
 
-it("pays from a new coin beside a smaller one whose block is pruned", async () => {
+it("pays from a coin whose block is pruned", async () => {
   const server = network.node(0);
   await expect.poll(() => baseOf(server), { timeout: WAIT_MS }).toBeGreaterThan(oldHeight);
   const client = await connect(rpcUrlOf(server.plan));
-  await fundPayer("10");
-  const order = { from: payer, to: client.addressOf(generateKey()) };
-  expect(await client.send({ ...order, amount: "1" })).toMatchObject({ inputs: 1 });
-  await expect(client.send({ ...order, amount: "10" })).rejects.toMatchObject({
-    code: "COIN_UNPROVEN",
-  });
+  const order = { from: payer, to: client.addressOf(generateKey()), amount: "1" };
+  expect(await client.send(order)).toMatchObject({ inputs: 1 });
 });
 
 it("lets a light client go on from a trusted block that is pruned", async () => {

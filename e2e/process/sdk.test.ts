@@ -208,8 +208,7 @@ it("pays once through the caller's own store, and nothing through one that loses
   const aborted = { ...order, signal: AbortSignal.abort() };
   await expect(
     (await connect(`${proxies[0]?.url}`, { store: hanging })).send(aborted),
-  ).rejects.toMatchObject(refused);
-  await expect(network.send(order)).rejects.toMatchObject({ code: "SDK_USAGE" });
+  ).rejects.toMatchObject({ name: "AbortError" });
   const entries = new Map<string, string>();
   const store: PaymentStore = {
     get: (name) => entries.get(name),

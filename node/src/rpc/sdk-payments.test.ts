@@ -1,6 +1,7 @@
 // Each result of a payment under rules version 4, without any store.
 
 import { readFileSync } from "node:fs";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
@@ -345,6 +346,32 @@ describe("a cancellation", () => {
     await expect(network.submit(open)).rejects.toMatchObject({ code: "PAYMENT_CANCELLED" });
     expect([await client.replay(), await network.balance(PAYER)]).toEqual(["0", "99.99998"]);
   });
+
+  it.each(["getpayment", "selectcoins"])(
+    "pays no high fee because of a false result of %s",
+    async (lying) => {
+      const { hex, paymentId } = await leaveOpen(NAMED);
+      const { body, witnesses } = decodePayment(hex);
+      const terms = body.terms && { ...body.terms, fee: 50n * TIME };
+      const state = await network.call("getpayment", { payer: PAYER, paymentId: `${paymentId}` });
+      const replaces = decodePayment(hex).txid;
+      const offer = await network.call("selectcoins", {
+        addresses: [PAYER],
+        satoshi: "1",
+        replaces,
+      });
+      const result =
+        lying === "getpayment"
+          ? { ...state, hex: toHex(encodeTransaction({ body: { ...body, terms }, witnesses })) }
+          : { ...offer, minFeeSatoshi: `${50n * TIME}` };
+      client.intercept = (method) => (method === lying ? result : undefined);
+      const lastError = lying === "getpayment" ? "TX_SIGNATURE" : "FEE_TOO_HIGH";
+      await expect(network.cancel({ ...BY_KEY, timeoutMs: 0 })).rejects.toMatchObject({
+        details: { lastError },
+      });
+      expect(client.sent).toEqual([hex]);
+    },
+  );
 
   it("works before the payment is made", async () => {
     expect(await network.cancel(BY_KEY)).toMatchObject({ status: "cancelled", txid: "" });

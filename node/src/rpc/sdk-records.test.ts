@@ -237,6 +237,14 @@ describe("a key that 0.3.0 has recorded", () => {
     expect(await client.replay()).toBe("0");
   });
 
+  it("is found as cancelled once its recorded cancellation is final", async () => {
+    const transfer = await network.prepare(ORDER);
+    const { txid, height } = await takeCoins();
+    record(transfer, { isCancelled: true, end: { conflictTxid: txid, conflictHeight: height } });
+    expect(await find()).toMatchObject({ status: "cancelled", txid, height });
+    await expect(network.send(NAMED)).rejects.toMatchObject({ code: "PAYMENT_CANCELLED" });
+  });
+
   it.each([
     [
       "of another network",

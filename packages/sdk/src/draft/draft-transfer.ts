@@ -39,6 +39,7 @@ import {
   buildTransfer,
   byValue,
   MAX_COINS,
+  SMALL_FEE,
   sumOf,
   type Transfer,
 } from "./build-transfer.ts";
@@ -263,7 +264,9 @@ class Chooser {
   ): Result<Transfer> {
     const { spending, validatorRequest, leastFee: least = 0n, maxFee, replaces } = this.#request;
     const outbid = replaces === undefined ? 0n : replaces.fee + (rules.minFee || 1n);
-    const terms = { coins, rules, maxFee, leastFee: outbid > least ? outbid : least };
+    // The usual limit allows any `leastFee`, and so would allow whatever minimum the node has stated.
+    const limit = maxFee ?? (replaces && replaces.fee + least + SMALL_FEE);
+    const terms = { coins, rules, maxFee: limit, leastFee: outbid > least ? outbid : least };
     const [first, ...others] = this.lines.map(({ address, value }) => ({ address, value }));
     invariant(first !== undefined, "an order has a line");
     const [to, changeTo] = [first.address, keyHashIn(keeper, this.#source.network)];

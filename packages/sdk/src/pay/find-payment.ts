@@ -7,7 +7,7 @@ import { getFeeRules } from "../draft/coin-offer.ts";
 import { type ShownOutput, showOutputs } from "../draft/draft-file.ts";
 import { rulesTooOld } from "../draft/draft-transfer.ts";
 import { readRecord, refuseOtherOrder } from "../records/payment-records.ts";
-import { confirmPayment } from "./follow-transfer.ts";
+import { confirmFinal, confirmPayment, getTransactionState } from "./follow-transfer.ts";
 import { getNamedPayment } from "./ledger-payment.ts";
 import { listPayers } from "./make-payment.ts";
 import type { FinalTransfer } from "./payment-result.ts";
@@ -63,6 +63,18 @@ export async function findPayment(
     if (state === "pending") return { status: "pending", ...facts };
     if (state === "unsure" && record?.claim === undefined)
       throw await lacksBlocks(route.client, `whether ${facts.txid} is final`);
+  }
+  const { isCancelled, end, transfer } = record?.plain.at(-1) ?? {};
+  if (isCancelled && transfer && end && "conflictTxid" in end) {
+    const txid = end.conflictTxid;
+    const shown = await getTransactionState(route.client, txid);
+    if (typeof shown === "object")
+      return {
+        status: "cancelled",
+        payer: transfer.from,
+        txid,
+        ...(await confirmFinal(route, txid, shown)),
+      };
   }
   const state = await getNamedPayment(route, {
     payers: listPayers(route, addresses, record),

@@ -39,11 +39,13 @@ import type { PaymentRoute } from "./payment-route.ts";
 import { PlainPayment } from "./plain-payment.ts";
 import { ChainSearch, lacksBlocks } from "./search-chain.ts";
 import {
+  checkSigned,
   type DecodedPayment,
   decodePayment,
   describeOrder,
   describeSigned,
   isCancellation,
+  signersOf,
 } from "./signed-payment.ts";
 
 export interface LedgerPlan extends FeeTerms {
@@ -336,7 +338,14 @@ export class LedgerPayment implements PaymentSteps {
     const isSameKind =
       state.cancelled === this.#cancels && (this.#cancels || !this.#isOtherOrder(state));
     const outbids = isSameKind ? (this.#plan.leastFee ?? 0n) > fee : this.#cancels;
-    return outbids && this.#plan.keyring ? { txid: state.txid, fee } : undefined;
+    if (!outbids || this.#plan.keyring === undefined || state.shown === undefined) return undefined;
+    // The replacement pays more than this fee, so the payer must have signed it.
+    const signed = checkSigned(this.#route.genesisHash, state.shown.hex);
+    if (signersOf(signed, this.#route.network)[0] === state.payer) return { txid: state.txid, fee };
+    throw new CodedError(
+      "RPC_BAD_ANSWER",
+      `${this.#route.client.url} shows a transaction that its payer has not signed`,
+    );
   }
 
   async act(): Promise<void> {

@@ -184,7 +184,7 @@ export const API_ERRORS = {
     "Use another node, or wait until time-cli status shows that it has caught up. A list that ends in the future has to wait until then.",
   ),
   COIN_UNPROVEN: entry(
-    "The node no longer has the transaction that created a coin, so the coin's value cannot be verified, and the payment needs that coin. This happens on nodes that joined by snapshot or prune blocks.",
+    "The node no longer has the transaction that created a coin, so the coin's value cannot be verified, and the payment needs that coin. This happens under rules before version 4, on nodes that joined by snapshot or prune blocks.",
     "Pay through a node that keeps all blocks. Or, if the node is your own, add --trust-node; a dishonest node could make you pay a higher fee.",
   ),
   // devnet
