@@ -1,7 +1,8 @@
 // A network of the previous release gets this checkout's CRDs and operator, then its node image, and goes back from
-// each. It replaces the cluster's operator, so no other test may use the cluster meanwhile.
+// each. Then it votes for rules version 4. It replaces the cluster's operator, so no other test may use the cluster meanwhile.
 
 import { isDeepStrictEqual } from "node:util";
+import { connect } from "@timecoin/sdk";
 import { expect, it } from "vitest";
 import { Faucet } from "../../tools/network/faucet.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
@@ -12,6 +13,7 @@ import { onRelease, switchOperator } from "../bench/clusters/on-release.ts";
 import { untilAllHave } from "../bench/clusters/steps.ts";
 import { PREVIOUS_RELEASE } from "../bench/earlier-checkout.ts";
 import { SETTLED_MS, SpreadNetwork, touchedPods } from "../bench/operator/workers.ts";
+import { KubeGateway } from "../harness/network/kube-gateway.ts";
 import { smallNetwork } from "../harness/network/small-network.ts";
 
 const NAME = "upgrade";
@@ -44,6 +46,22 @@ class PaidNetwork extends SpreadNetwork {
     expect(await this.rpc("getbalance", [this.#receiver])).toMatchObject({ amount });
   }
 
+  /** Two clients without a store send the same named payment, and the receiver gets it once. */
+  async payNamedTwice(): Promise<void> {
+    const { key: from } = await Faucet.ensure(this.kube, this.name);
+    const order = { from, to: Faucet.newAddress(), amount: "1", idempotencyKey: "invoice-17" };
+    const gateway = await KubeGateway.open(this);
+    try {
+      const send = async () => await (await connect(gateway.rpcUrl)).send(order);
+      const { txid, height } = await send();
+      expect(await send()).toMatchObject({ txid, height });
+      await untilAllHave(this, VALIDATORS, height + 2);
+      expect(await this.rpc("getbalance", [order.to])).toMatchObject({ amount: "1" });
+    } finally {
+      gateway.close();
+    }
+  }
+
   /** The pod templates of all StatefulSets, without the annotation that is the hash of the rest. */
   async readTemplates(): Promise<string> {
     const sets = await this.kube.list("statefulsets", `timecoin.dev/network=${this.name}`);
@@ -73,11 +91,12 @@ async function runNewNetwork(kube: KubeAccess, image: InstalledProduct): Promise
   const network = new NetworkHandle(kube, "fresh");
   await network.waitForCondition("Ready", "True", SETTLED_MS);
   const height = await network.waitForHeight(2, SETTLED_MS);
+  expect((await network.object())?.status).toMatchObject({ rules: { version: 3 } });
   await network.delete();
   return height;
 }
 
-it("upgrades and rolls back the operator without a restart, and the nodes without a loss", () =>
+it("upgrades and rolls back the operator without a restart, and the nodes without a loss, and then votes", () =>
   onRelease(PREVIOUS_RELEASE, NAME, async (kube, old, oldCheckout) => {
     const network = new PaidNetwork(kube, NAME);
     await network.runImage(old);
@@ -103,10 +122,24 @@ it("upgrades and rolls back the operator without a restart, and the nodes withou
     // The old node refuses a setting that it does not know.
     expect(await runNewNetwork(kube, old)).toBeGreaterThanOrEqual(2);
 
-    for (const image of [current, old]) {
+    expect(await network.condition("RulesOutdated")).toMatchObject({ reason: "UpgradeNeeded" });
+
+    for (const image of [current, old, current]) {
       const before = await network.lives();
       await network.runImage(image);
       await expectIntact(image);
       expect(touchedPods(before, await network.lives())).toHaveLength(VALIDATORS);
     }
+
+    const advice = () => network.condition("RulesOutdated");
+    expect(await advice()).toMatchObject({ reason: "VoteNeeded" });
+    const upgraded = await network.lives();
+    await network.patch({ rules: { version: 4 } });
+    await expect
+      .poll(advice, { timeout: SETTLED_MS, interval: 1_000 })
+      .toMatchObject({ status: "False" });
+    await untilAllHave(network, VALIDATORS, await network.height());
+    await expectIntact(current);
+    expect(touchedPods(upgraded, await network.lives())).toEqual([]);
+    await network.payNamedTwice();
   }));

@@ -19,7 +19,7 @@ import { workShare } from "./work-share.ts";
 const SCALE = workShare(import.meta.filename);
 const NAME = "rules-upgrade";
 const LOAD_MARGIN_MS = 30_000;
-const RULES = 3;
+const RULES = 4;
 /** The load goes on for this many blocks under the new rules, and a snapshot is made as often. */
 const BLOCKS = Math.max(5, Math.ceil(200 * SCALE));
 /** An idle chain makes one block per second. */

@@ -1,5 +1,5 @@
 // A funded account of a test network. Its key is in a Secret next to the network, and its coins come from
-// the genesis allocation. It pays through the network's RPC, like any wallet.
+// the genesis allocation. It pays through the network's RPC with transactions of version 1, which every chain accepts.
 
 import { randomBytes } from "node:crypto";
 import { parseTime } from "@timecoin/protocol/codec/amount";
@@ -37,11 +37,11 @@ export interface FinalPayment {
 }
 
 export class Faucet {
-  readonly #keys: KeyPair;
+  readonly key: KeyPair;
   readonly address: string;
 
   private constructor(keys: KeyPair) {
-    this.#keys = keys;
+    this.key = keys;
     this.address = addressOf(keys.publicKey, "testnet");
   }
 
@@ -91,7 +91,7 @@ export class Faucet {
     const transfer = buildTransfer({
       coins,
       to: receiver.value,
-      changeTo: keyHashOf(this.#keys.publicKey),
+      changeTo: keyHashOf(this.key.publicKey),
       amount: value.value,
       leastFee: 0n,
       // A network from an earlier version has one large coin, and the fee on its change is high.
@@ -99,7 +99,7 @@ export class Faucet {
       rules: genesis.parameters,
     });
     if (!transfer.ok) throw faucetError(this.address, transfer.reason);
-    const tx = signTransfer(transfer.value.body, this.#keys, fromHex(info.genesisHash, 32));
+    const tx = signTransfer(transfer.value.body, this.key, fromHex(info.genesisHash, 32));
     const sentAtMs = performance.now();
     const txid = await network.rpc<string>("sendrawtransaction", [toHex(encodeTransaction(tx))]);
     const wait = () =>

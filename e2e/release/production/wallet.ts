@@ -1,6 +1,7 @@
 // A customer who pays through the SDK, one payment after another, and records each final payment. The expected balances
 // come only from that record.
 
+import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import {
@@ -9,7 +10,6 @@ import {
   generateKey,
   type KeyPair,
   type Network,
-  type PreparedTransfer,
   parseKey,
   satoshiOf,
 } from "@timecoin/sdk";
@@ -98,22 +98,19 @@ export class Wallet {
     return repeated("RPC is served", () => connect(this.#rpcUrl));
   }
 
-  /** A signed payment is recorded before it is sent, so an interrupted run sends the same payment again. */
+  /** An order is recorded with its idempotency key before it is sent, so an interrupted run pays it once. */
   async #payNext(network: Network): Promise<void> {
-    let open = this.#journal.get("open") as { order: Order; signed: PreparedTransfer } | undefined;
+    let open = this.#journal.get("open") as { order: Order; idempotencyKey: string } | undefined;
     if (open === undefined) {
       const next = this.#orders.shift() ?? { to: this.#shop, amount: "1" };
-      open = {
-        order: next,
-        signed: await repeated("a payment is signed", () =>
-          network.prepare({ from: this.#key, ...next }),
-        ),
-      };
+      open = { order: next, idempotencyKey: randomUUID() };
       this.#journal.set("open", open);
     }
-    const { order, signed } = open;
-    const { height } = await repeated("a payment is final", () => network.submit(signed));
-    this.#journal.set("paid", [...this.paid, { ...order, fee: signed.fee, height }]);
+    const { order, idempotencyKey } = open;
+    const { height, fee } = await repeated("a payment is final", () =>
+      network.send({ from: this.#key, ...order, idempotencyKey }),
+    );
+    this.#journal.set("paid", [...this.paid, { ...order, fee, height }]);
     this.#journal.set("open", undefined);
   }
 }
