@@ -1,5 +1,6 @@
-// Simulated runs across activations of new rules, and the planted bugs that only such runs can show.
+// Simulated runs across activations of new rules, and the planted bugs of activations and of markers.
 
+import { MARKER_BUGS } from "@timecoin/node/sim/planted/bugs/marker-bugs";
 import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
 import { expect, it } from "vitest";
 import { listMissedBugs } from "../bench/consensus/bug-search.ts";
@@ -22,6 +23,11 @@ const COUNTERS = [
   "unsupportedStops",
   "silentRemovals",
   "sparedByTime",
+  "paymentsWithId",
+  "cancellations",
+  "repeatedAttempts",
+  "expiredAttempts",
+  "deletedMarkers",
 ] as const;
 
 it("has no violation across activations, and reaches each kind of event", async () => {
@@ -30,9 +36,9 @@ it("has no violation across activations, and reaches each kind of event", async 
   expect(takeShare(COUNTERS, SCALE).filter((name) => !(totals(name) > 0))).toEqual([]);
 });
 
-it("finds the planted bugs of activations", async () => {
+it("finds the planted bugs of activations and of markers", async () => {
   const bugs = takeShare(
-    PLANTED_BUGS.filter(({ rules }) => rules),
+    PLANTED_BUGS.filter((bug) => bug.rules === true || MARKER_BUGS.includes(bug)),
     SCALE,
   );
   expect(await listMissedBugs(bugs, console.error, ["--seed", "1"])).toEqual([]);

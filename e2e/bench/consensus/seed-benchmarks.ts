@@ -2,6 +2,7 @@
 // `--part K/N` runs one of N equal parts of the seeds.
 
 import { SIGNER_COUNTERS } from "@timecoin/node/sim/checks/coverage";
+import { MARKER_BUGS } from "@timecoin/node/sim/planted/bugs/marker-bugs";
 import { GUARD_BUGS } from "@timecoin/node/sim/planted/bugs/signer-bugs";
 import type { Benchmark, Measurement, Say, Selection } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
@@ -15,7 +16,8 @@ async function measure(say: Say, scale: number, { part }: Selection = {}): Promi
   const countRuns = (ranges: readonly SeedRange[]): number => total(ranges.map(({ runs }) => runs));
   const totals = await runSimulations(plan, say, ["--signers"]);
   say(SIGNER_COUNTERS.map((name) => `${name} ${totals(name)}`).join(", "));
-  const missedBugs = await listMissedBugs(GUARD_BUGS, say, ["--seed", "1"]);
+  const bugs = [...GUARD_BUGS, ...MARKER_BUGS];
+  const missedBugs = await listMissedBugs(bugs, say, ["--seed", "1"]);
   return {
     figures: [
       figure("runs", totals("runs"), exactly(countRuns(plan))),
@@ -27,7 +29,11 @@ async function measure(say: Say, scale: number, { part }: Selection = {}): Promi
         countRuns(plan.filter(({ nodes }) => nodes > 31)),
       ),
       figure("runs that used a signer", totals("signerRuns"), atLeast(1)),
-      figure("planted bugs", GUARD_BUGS.length, atLeast(1)),
+      figure("payments with an id", totals("paymentsWithId"), atLeast(1)),
+      figure("attempts that a marker kept out", totals("repeatedAttempts"), atLeast(1)),
+      figure("attempts that expired", totals("expiredAttempts"), atLeast(1)),
+      figure("deleted markers", totals("deletedMarkers"), atLeast(1)),
+      figure("planted bugs", bugs.length, atLeast(1)),
       figure("planted bugs not found", missedBugs.length, exactly(0)),
     ],
     detail: `seeds ${describePlan(plan)}`,

@@ -4,7 +4,7 @@
 import type { Selection } from "../benchmark.ts";
 import type { SeedRange } from "./simulations.ts";
 
-/** Together 10,000. Each kind draws chains of rules versions 1 and 2. */
+/** Together 10,000. Each kind draws chains of rules versions 1 to 4, except that storage runs have version 4. */
 export const SAFETY_PLAN: readonly SeedRange[] = [
   { nodes: 4, firstSeed: 1, runs: 500, mode: "members" },
   { nodes: 4, firstSeed: 1, runs: 900, mode: "rules" },

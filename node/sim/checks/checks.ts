@@ -263,6 +263,9 @@ export class Checks {
     if (isFirst)
       this.payments.decided(certified.block, this.#ownMessages.builderOf(certified.block.header));
     this.payments.commits(machine, certified.block, nowMsOf(machine));
+    // The store may hold later blocks of the same write.
+    if (machine.height === height && this.#options.mayFork !== true)
+      this.decisions.paidOnce.stored(subject, head, () => machine.store.outputs());
     const aheadMs = head.timestampMs - machine.options.time.nowMs();
     if (aheadMs > MAX_AHEAD_MS)
       this.report(`time: ${subject} decides a block of ${aheadMs} ms ahead`);

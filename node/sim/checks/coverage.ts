@@ -48,6 +48,14 @@ export const COUNTERS = [
   "mergedRewards",
   /** A validator precommitted a block after it was decided. */
   "decidedPrecommits",
+  /** A transaction of version 2 became final; it was a cancellation; its id had been paid before its marker ended. */
+  "paymentsWithId",
+  "cancellations",
+  "reusedIds",
+  /** An attempt was kept out by a marker; by its expiry. */
+  "repeatedAttempts",
+  "expiredAttempts",
+  "deletedMarkers",
 ] as const;
 
 /** Counters that only runs with rule changes can reach. */

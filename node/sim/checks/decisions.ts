@@ -1,5 +1,6 @@
 // Checks the blocks that honest validators decide: one block and one state root per height, each valid on its parent
-// and certified by the set of its height, no honest validator convicted, and no seat changed without a cause.
+// and certified by the set of its height, no honest validator convicted, no seat changed without a cause, and no
+// payment made twice.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -9,6 +10,7 @@ import { type Chain, indexOfKey } from "../world/chain.ts";
 import { commitFault } from "./commit-proof.ts";
 import { Coverage } from "./coverage.ts";
 import { Laws } from "./laws.ts";
+import { PaidOnce } from "./paid-once.ts";
 import { Seats } from "./seats.ts";
 import { SecondLedger } from "./second-ledger.ts";
 import { Sets } from "./sets.ts";
@@ -34,6 +36,7 @@ export class Decisions {
   /** The first height at which two honest validators were seen to decide differently. */
   forkedAt: Height | undefined;
   readonly laws: Laws;
+  readonly paidOnce: PaidOnce;
   readonly second: SecondLedger | undefined;
   readonly #options: ChecksOptions;
   readonly #coverage: Coverage;
@@ -61,6 +64,7 @@ export class Decisions {
     this.#decided = [chain.state.head, ...history.map(({ head }) => head)];
     this.#sets = new Sets(chain);
     this.laws = new Laws(chain);
+    this.paidOnce = new PaidOnce({ coverage, report, startHeight: history.length });
     const setAt = (height: Height) => this.setAt(height);
     this.#seats = new Seats({ genesisMs: chain.genesis.timeMs, setAt, coverage, report });
     for (const { certified, head } of history) this.#advance(certified.block, head);
@@ -128,6 +132,7 @@ export class Decisions {
       block,
       removed.map(({ validator }) => validator.publicKey),
     );
+    if (!this.isForked) this.paidOnce.decided(block, this.laws.at(height).rulesVersion);
     this.laws.move(block, this.setAt(height + 1));
   }
 

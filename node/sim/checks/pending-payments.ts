@@ -1,6 +1,6 @@
 // Follows each payment that an honest node admits from a client, for as long as that process runs.
 // - It becomes final, unless a conflicting payment does, or new rules forbid it. A run does not end before that.
-//   inclusion.ts checks by when.
+//   inclusion.ts checks by when. An attempt is not followed if it can expire, or if a higher fee can replace it.
 // - If blocks leave it out, the node forwards it again, and later announces it by gossip. Either would make up for the
 //   lack of the other, so each is checked by the frames that the node sends.
 // - A node admits no more than its window from clients, and its mempool stays within a few blocks.
@@ -11,9 +11,12 @@ import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import { priceFault } from "@timecoin/protocol/test/naive/naive-ledger";
+import { markerKeyOf } from "@timecoin/protocol/test/naive/naive-markers";
 import type { Block, Height, Transaction } from "@timecoin/protocol/types/chain";
+import { LONG_LIFETIME_MS } from "../world/attempts.ts";
 import type { Chain } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
+import { EPOCH_MS } from "../world/machine-clock.ts";
 import type { Coverage } from "./coverage.ts";
 import { type Deadline, Inclusion } from "./inclusion.ts";
 import type { Laws } from "./laws.ts";
@@ -71,6 +74,8 @@ export class PendingPayments {
   readonly #invalidated = new Set<string>();
   /** By coin: the txid of the final payment that spent it. */
   readonly #spentBy = new Map<string, string>();
+  /** By the key of a marker: the txid that has paid it in this run. */
+  readonly #paidBy = new Map<string, string>();
   readonly #signedHeights = new Map<Machine, Height>();
   readonly #leaderOrders = new Map<Machine, string | undefined>();
   #decidedHeight: Height = 0;
@@ -92,6 +97,13 @@ export class PendingPayments {
     this.#inputs.set(txid, coinsOf(tx));
     this.#submitted.set(txid, tx);
     this.#largestBytes = Math.max(this.#largestBytes, transactionSizeBytes(tx));
+    if (tx.body.terms === undefined) return;
+    for (const [id, payment] of this.#pending) if (this.#hasLost(payment.txid)) this.#forget(id);
+  }
+
+  #forget(witnessId: string): void {
+    this.#pending.delete(witnessId);
+    this.#overdue.delete(witnessId);
   }
 
   admitted(machine: Machine, tx: Transaction, isInWindow: boolean): void {
@@ -151,6 +163,7 @@ export class PendingPayments {
     for (const tx of transactions) {
       const txid = toHex(txidOf(tx.body));
       for (const coin of coinsOf(tx)) this.#spentBy.set(coin, txid);
+      if (tx.body.terms !== undefined) this.#paidBy.set(markerKeyOf(tx.body.terms), txid);
       // A node sizes its window by the last block, which may hold what no client has offered.
       this.#largestBytes = Math.max(this.#largestBytes, transactionSizeBytes(tx));
     }
@@ -255,12 +268,26 @@ export class PendingPayments {
 
   /** Whether the payment or an ancestor is invalid under new rules, or has lost a coin to another payment. */
   #hasLost(txid: string): boolean {
-    if (this.#invalidated.has(txid)) return true;
+    if (this.#invalidated.has(txid) || this.#mayBeDropped(txid)) return true;
     return (this.#inputs.get(txid) ?? []).some((coin) => {
       const spender = this.#spentBy.get(coin);
       const [parent = ""] = coin.split("/");
       return spender === undefined ? this.#hasLost(parent) : spender !== txid;
     });
+  }
+
+  /** Whether an attempt has a short life, or a rival that is final or pays more. */
+  #mayBeDropped(txid: string): boolean {
+    const terms = this.#submitted.get(txid)?.body.terms;
+    if (terms === undefined) return false;
+    const key = markerKeyOf(terms);
+    const paysMore = ({ body: { terms: other } }: Transaction): boolean =>
+      other !== undefined && other.fee > terms.fee && markerKeyOf(other) === key;
+    return (
+      terms.expiresAtMs < EPOCH_MS + LONG_LIFETIME_MS ||
+      (this.#paidBy.get(key) ?? txid) !== txid ||
+      [...this.#submitted.values()].some(paysMore)
+    );
   }
 
   #of(machine: Machine): readonly Admitted[] {

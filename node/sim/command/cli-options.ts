@@ -157,7 +157,7 @@ function parsePlan(json: string): PlanChange {
     const kind = kindOf(drawn.get(part));
     if (kindOf(value) !== kind) throw new InvalidArgumentError(`--plan: "${part}" is a ${kind}`);
   }
-  if ("rulesVersion" in change && ![1, 2, 3].some((one) => one === change.rulesVersion))
-    throw new InvalidArgumentError('--plan: "rulesVersion" is 1, 2 or 3');
+  if ("rulesVersion" in change && ![1, 2, 3, 4].some((one) => one === change.rulesVersion))
+    throw new InvalidArgumentError('--plan: "rulesVersion" is 1, 2, 3 or 4');
   return change;
 }

@@ -161,7 +161,7 @@ describe("simCli", () => {
     [["--mode", "half"], "expected one of: fast, whole"],
     [["--members", "--nodes", "7"], "cannot be used with option '--nodes"],
     [["--rules", "--members"], "'--rules' cannot be used"],
-    [["--plan", '{"rulesVersion":4}'], "is 1, 2 or 3"],
+    [["--plan", '{"rulesVersion":5}'], "is 1, 2, 3 or 4"],
     [["--twins", "--mode", "whole"], "'--twins' cannot be used"],
     [["--pauses", "--signers"], "'--pauses' cannot be used"],
     [["--takeover", "--rules"], "'--takeover' cannot be used"],

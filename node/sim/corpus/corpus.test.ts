@@ -24,6 +24,7 @@ describe.each([
   ["fast", 1],
   ["whole", 2],
   ["timed", 3],
+  ["fast", 4],
 ] as const)("%s runs of rules version %i that found something", (mode, rulesVersion) => {
   it.each(corpus)("$why", ({ nodes, plan, scene }) => {
     const run = { seed: 1, mode, nodes, only: [] };

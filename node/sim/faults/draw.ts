@@ -9,6 +9,7 @@ import type { DiskTrouble } from "../world/disks.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import type { CulpritKind } from "./culprit-kinds.ts";
 import { drawDeadLinks, silentOnes } from "./dead-links.ts";
+import { drawAttempts } from "./draw-attempts.ts";
 import { drawCulprits } from "./draw-culprits.ts";
 import { drawFloods } from "./draw-floods.ts";
 import { drawRoundCuts } from "./draw-round-cuts.ts";
@@ -68,14 +69,14 @@ const AGAIN = 0.5;
 const BAD_PAYMENTS = 0.4;
 /** How often clients flood a run whose Byzantine validators abuse forwarding. */
 const ABUSED_FLOODS = 0.7;
-/** How often a chain has version 1 of the rules, and how often one of the others has version 2. New chains have 3. */
+/** How often a chain has version 1 of the rules, one of the others version 2, and one of the rest version 3. */
 const OLD_RULES = 0.25;
 const LAST_WALLET = WALLETS - 1;
 
 const NOTHING: FaultPlan = {
   delayMs: 1,
   healAtMs: 0,
-  rulesVersion: 3,
+  rulesVersion: 4,
   clockErrorMs: 20,
   inRegions: false,
   spread: 0,
@@ -109,6 +110,7 @@ const NOTHING: FaultPlan = {
   clocks: [],
   jumps: [],
   payments: [],
+  attempts: [],
   floods: [],
   forwardLoss: 0,
   signers: [],
@@ -120,8 +122,7 @@ const ALWAYS: ReadonlySet<FaultName> = new Set<FaultName>(["forgets"]);
 
 export function drawRulesVersion(seed: number): number {
   const rng = newRng(seed, "rulesVersion");
-  if (rng.chance(OLD_RULES)) return 1;
-  return rng.chance(OLD_RULES) ? 2 : 3;
+  return [1, 2, 3].find(() => rng.chance(OLD_RULES)) ?? 4;
 }
 
 /** The plan of a run; parts in `change` replace what was drawn. */
@@ -295,6 +296,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
     byMs: rng.pick([-5_000, -300, 300, 5_000]),
   })),
   payments: drawPayments,
+  attempts: (setting, rng) => drawAttempts(setting.nodes, usualMs(setting), rng),
   floods: drawFloods,
   forwardLoss: ({ floods }) => (floods.length > 0 ? 1 : 0),
   signers: drawSignersOfPlan,

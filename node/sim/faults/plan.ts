@@ -3,6 +3,7 @@
 // All are active until `healAtMs`. After that only the permanent ones remain: Byzantine validators, hostile peers,
 // dead links and link speeds.
 
+import type { AttemptSpend } from "../world/attempts.ts";
 import type { PaymentFault } from "../world/chain.ts";
 import type { DiskTrouble } from "../world/disks.ts";
 import type { Wallets } from "../world/flood-payments.ts";
@@ -69,6 +70,13 @@ export interface Payment extends MachineAt {
   readonly outputs: number;
   /** Makes the payment invalid. */
   readonly fault?: PaymentFault;
+}
+
+/** A transaction of version 2. Its times count from the moment at which the chain has rules version 4. */
+export interface Attempt extends MachineAt, Omit<AttemptSpend, "wallet" | "expiresAtMs"> {
+  /** Among the wallets of attempts. */
+  readonly coin: number;
+  readonly expiresMs: number;
 }
 
 /** A client that offers more payments to one node than its admission window holds. */
@@ -202,6 +210,7 @@ export interface FaultPlan extends Conditions {
   readonly clocks: readonly MachineError[];
   readonly jumps: readonly (MachineAt & { readonly byMs: number })[];
   readonly payments: readonly Payment[];
+  readonly attempts: readonly Attempt[];
   readonly floods: readonly Flood[];
   readonly signers: readonly SignerPlan[];
   /** The number of blocks that exist when the run begins. */
@@ -229,6 +238,10 @@ export const isJudgedTwice = (
 /** Whether the run needs the chain with small blocks and many wallets (world/flood-payments.ts). */
 export const isBusy = ({ floods, culprits }: FaultPlan): boolean =>
   floods.length > 0 || culprits.some(({ kind, also = [] }) => [kind, ...also].includes("flooder"));
+
+/** Whether the run begins with the markers of earlier payments (world/attempts.ts). */
+export const hasOldPayments = ({ attempts, rulesVersion }: FaultPlan): boolean =>
+  attempts.length > 0 && rulesVersion >= 4;
 
 /** E.g. "equivocator+mute at 2". */
 export const describeCulprit = ({ kind, index, also = [] }: Culprit): string =>

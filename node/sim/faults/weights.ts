@@ -43,6 +43,8 @@ export const WEIGHTS: Readonly<Record<FaultName, Weight>> = {
   clocks: { share: 0.8 },
   jumps: { share: 0.3 },
   payments: { share: 0.5, calm: 0.3 },
+  // Sent only under rules version 4.
+  attempts: { share: 0.6, calm: 0.6 },
   floods: { share: 0.06, calm: 0.1 },
   // Of the runs with floods and reliable links.
   forwardLoss: { share: 0.7, calm: 0.7 },

@@ -2,13 +2,15 @@
 // activation. The production ledger builds them from false premises, so their roots match and no other rule rejects
 // them. A few are valid by chance.
 
+import { outPointKey } from "@timecoin/protocol/codec/out-point";
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { type BlockDraft, buildBlock } from "@timecoin/protocol/ledger/build-block";
 import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
 import { checkedOf } from "@timecoin/protocol/test/ledger-fixtures";
-import { type Block, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import { type Block, type OutPoint, PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { firstRuleState } from "@timecoin/protocol/types/rules";
+import { attemptOf, LONG_LIFETIME_MS, PAYMENT_NAMES } from "../world/attempts.ts";
 import { BORDERLINE_SPENDS, payment, WALLETS } from "../world/chain.ts";
 import type { CulpritAdapter } from "./culprit.ts";
 
@@ -39,6 +41,29 @@ const borderlinePayment: Premises = ({ rng, world }, { view }, rules) => {
   return { candidates: checkedOf([tx], view, { ...rules, params }) };
 };
 
+/** An attempt at one of the payments of the run, as a candidate under rules version 4. */
+function attemptAt({ rng, world }: CulpritAdapter, expiresAtMs: number, rules: TxRules) {
+  const { chain } = world;
+  const tx = attemptOf(chain, { payment: rng.pick(PAYMENT_NAMES), wallet: WALLET, expiresAtMs });
+  const genesisView = { utxo: ({ index }: OutPoint) => chain.state.utxos[index] };
+  return checkedOf([tx], genesisView, { ...rules, params: { ...rules.params, rulesVersion: 4 } });
+}
+
+/** An attempt whose marker the builder does not see. Under older rules, its version is wrong too. */
+const repeatedPayment: Premises = (culprit, { view, timestampMs }, rules) => {
+  const candidates = attemptAt(culprit, timestampMs + LONG_LIFETIME_MS, rules);
+  const hidden = new Set(candidates.flatMap(({ marker }) => (marker ? [outPointKey(marker)] : [])));
+  // Only the first lookup is the check. A later one is for the deletion of that marker.
+  const utxo = (at: OutPoint) => (hidden.delete(outPointKey(at)) ? undefined : view.utxo(at));
+  return { candidates, view: { utxo } };
+};
+
+/** An attempt that expired just before the block, which is built for that earlier time. */
+const expiredPayment: Premises = (culprit, { head, timestampMs }, rules) => {
+  const expiresAtMs = Math.max(timestampMs - 1, head.timestampMs + 1);
+  return { candidates: attemptAt(culprit, expiresAtMs, rules), timestampMs: expiresAtMs };
+};
+
 /** The scheduled rules too early, or else a neighbouring version. */
 const otherRules: Premises = (_culprit, { head }) => {
   const { rules = firstRuleState(1) } = head.validatorState;
@@ -47,6 +72,8 @@ const otherRules: Premises = (_culprit, { head }) => {
   const changed = { ...rules, active: { ...other, since: active.since } };
   return { head: { ...head, validatorState: { ...head.validatorState, rules: changed } } };
 };
+
+const PREMISES = [forgedPrecommit, borderlinePayment, otherRules, repeatedPayment, expiredPayment];
 
 /** The culprit's block, built again. It is unchanged if the culprit's node has left its height. */
 export function underWrongRules(culprit: CulpritAdapter, block: Block): Block {
@@ -58,6 +85,7 @@ export function underWrongRules(culprit: CulpritAdapter, block: Block): Block {
   const { lastCommit } = block;
   const context = { view, head, lastCommit, round, proposer, timestampMs };
   const draft = { ...context, candidates: [], evidence: [] };
-  const premises = culprit.rng.pick([forgedPrecommit, borderlinePayment, otherRules]);
-  return buildBlock({ ...draft, ...premises(culprit, draft, rules) }, rules).block;
+  const premises = culprit.rng.pick(PREMISES);
+  const built = buildBlock({ ...draft, ...premises(culprit, draft, rules) }, rules).block;
+  return { ...built, header: { ...built.header, timestampMs } };
 }

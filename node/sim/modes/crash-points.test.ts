@@ -30,7 +30,7 @@ describe("a crash at a boundary of log, sign state or store", () => {
   });
 
   it("is detected if log and sign state are lost", () => {
-    const report = crashPoints({ stride: 503, forgetful: true });
+    const report = crashPoints({ stride: 499, forgetful: true });
     expect(report.doubleSigns).toBeGreaterThan(0);
     expect(report.failures[0]).toContain("double sign: validator");
   });

@@ -5,8 +5,10 @@ import { readyPayload, registerPayload } from "@timecoin/protocol/crypto/member-
 import type { Law } from "@timecoin/protocol/test/naive/naive-law";
 import { priceFault } from "@timecoin/protocol/test/naive/naive-ledger";
 import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import { attemptOf, LONG_LIFETIME_MS } from "../world/attempts.ts";
 import { BORDERLINE_SPENDS, type Chain, payment, requesting, soundKey } from "../world/chain.ts";
 import { type Wallets, walletsIn } from "../world/flood-payments.ts";
+import { EPOCH_MS } from "../world/machine-clock.ts";
 import type { Rng } from "../world/rng.ts";
 
 /** Five such payments are more than 64 KiB. */
@@ -39,7 +41,7 @@ export class RuleProbes {
     });
     const closes = laws[0].admissionKey === undefined && laws[1].admissionKey !== undefined;
     const registration = closes ? [this.#registration(from)] : [];
-    const probes = [...payments, ...registration].filter(
+    const probes = [...payments, ...registration, this.#attempt(from)].filter(
       ({ isAllowed }) => isAllowed(laws[0]) !== isAllowed(laws[1]),
     );
     if (probes.length === 0) return undefined;
@@ -67,6 +69,14 @@ export class RuleProbes {
     return this.#wallets
       .splice(0, HEAVY_PAYMENTS)
       .map((from) => payment(this.#chain, { ...HEAVY, from, to: from }));
+  }
+
+  /** A transaction of version 2, with a payment id of its own. */
+  #attempt(wallet: number): Probe {
+    const expiresAtMs = EPOCH_MS + LONG_LIFETIME_MS;
+    const tx = attemptOf(this.#chain, { payment: `probe ${wallet}`, wallet, expiresAtMs });
+    const fee = tx.body.terms?.fee ?? 0n;
+    return { tx, isAllowed: (law) => law.rulesVersion >= 4 && !priceFault(tx, fee, law) };
   }
 
   /** The registration of a validator that has no admission. */

@@ -40,7 +40,7 @@ export interface Scene {
 }
 
 /** The newest version that nodes must execute. Stated here, because the product's may be the bug. */
-export const KNOWN_VERSION = 3;
+export const KNOWN_VERSION = 4;
 
 const FROM_VERSION_1 = 0.75;
 const SECOND_BALLOT = 0.3;
@@ -59,7 +59,7 @@ export function drawScene(seed: number): Scene {
   const versions = newRng(seed, "rules versions");
   // Version 1 has no time limit for silence.
   const isFirst = rng.chance(hasSilence ? 1 - FROM_VERSION_1 : FROM_VERSION_1);
-  const from = isFirst ? 1 : versions.pick([2, 2, 3]);
+  const from = isFirst ? 1 : versions.pick([2, 3, 3, 4]);
   const ballots = drawBallots(from, rng, versions);
   // The limit of 50 blocks has passed at height 61 for a last signature up to height 10.
   const silence = hasSilence
@@ -80,7 +80,7 @@ function drawBallots(from: number, rng: Rng, versions: Rng): readonly Ballot[] {
   const ballots: Ballot[] = [];
   for (let version = from; ballots.length < count; ) {
     const before = version;
-    if (rng.chance(0.75)) version = Math.max(version, versions.pick([2, 3, 3]));
+    if (rng.chance(0.75)) version = Math.max(version, versions.pick([2, 3, 4, 4]));
     if (ballots.length === count - 1 && rng.chance(UNKNOWN_VERSION)) version = KNOWN_VERSION + 1;
     const names = Object.keys(SETTINGS) as SettingName[];
     const unused = names.filter((name) => name !== ballots[0]?.settings);

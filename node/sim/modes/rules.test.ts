@@ -2,6 +2,8 @@
 
 import { describe, expect, it } from "vitest";
 import type { RunReport } from "../command/run-report.ts";
+import type { Attempt } from "../faults/plan.ts";
+import { LONG_LIFETIME_MS } from "../world/attempts.ts";
 import { simulateRules } from "./rules.ts";
 import { KNOWN_VERSION, type Scene } from "./rules-scene.ts";
 
@@ -17,8 +19,9 @@ const UPGRADE: Scene = {
 function play(
   scene: Partial<Scene>,
   kind: "badProposer" | "silent" = "badProposer",
+  attempts: readonly Attempt[] = [],
 ): RunReport["coverage"] {
-  const change = { delayMs: 1, culprits: [{ index: 0, kind }] };
+  const change = { delayMs: 1, culprits: [{ index: 0, kind }], attempts };
   const report = simulateRules({ seed: 1, only: [], change, scene: { ...UPGRADE, ...scene } });
   expect([report.outcome, report.reason]).toEqual(["ok", ""]);
   return report.coverage;
@@ -34,9 +37,12 @@ describe("runs across activations", () => {
     expect(simulateRules({ seed: 1 })).toEqual(reports[0]);
   });
 
-  it("raise the version to 2, and then to 3", () => {
-    const ballots = [2, 3].map((version) => ({ version, ahead: 0 }));
-    expect(play({ ballots })).toMatchObject({ activations: 2, unsupportedStops: 0 });
+  it("raise the version to 2, 3 and 4, and then pay each id once", () => {
+    const ballots = [2, 3, 4].map((version) => ({ version, ahead: 0 }));
+    const attempt = { payment: "first", atMs: 0, expiresMs: LONG_LIFETIME_MS };
+    const attempts = [1, 2, 3].map((machine) => ({ ...attempt, machine, coin: 3 + machine }));
+    const coverage = play({ ballots }, "badProposer", attempts);
+    expect(coverage).toMatchObject({ activations: 3, unsupportedStops: 0, repeatedAttempts: 2 });
   });
 
   it("stop every node before a version that it lacks", () => {

@@ -11,19 +11,23 @@ import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { SignRequest } from "../../src/ports.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { drawFaults, type FaultOptions } from "../faults/draw.ts";
-import { type Culprit, type FaultName, type FaultPlan, isBusy } from "../faults/plan.ts";
+import { type Culprit, type FaultName, type FaultPlan } from "../faults/plan.ts";
 import { startArchivePeer } from "../world/archive-peer.ts";
-import { chainOf, WALLETS } from "../world/chain.ts";
-import { BUSY_CHAIN } from "../world/flood-payments.ts";
-import { historyOf } from "../world/history.ts";
+import { ATTEMPT_WALLETS } from "../world/attempts.ts";
+import { chainOf } from "../world/chain.ts";
 import type { Machine, SignStage } from "../world/machine.ts";
-import { EPOCH_MS } from "../world/machine-clock.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import { type End, OK } from "./checked-run.ts";
 import { RuleProbes } from "./rule-probes.ts";
 import { RIVAL_MIN_FEE, RuleVoters } from "./rule-voters.ts";
 import { drawScene, KNOWN_VERSION, type Scene } from "./rules-scene.ts";
-import { SHORT_AGE, Simulation, type SimulationOptions } from "./simulation.ts";
+import {
+  historyFor,
+  SHORT_AGE,
+  Simulation,
+  type SimulationOptions,
+  usualChainOf,
+} from "./simulation.ts";
 
 const PROBE_WALLETS = 20;
 const MOST_BLOCKS = 200;
@@ -59,8 +63,8 @@ export const planOfRules = (options: RulesOptions): FaultPlan =>
 function faultsOf(options: RulesOptions, { from, silence }: Scene): RulesOptions & FaultOptions {
   const { seed, nodes = 4, without = [] } = options;
   // The silent validator is the faulty one.
-  const clashing: FaultName[] = silence === undefined ? [] : ["wipes", "deadLinks"];
-  const always: FaultName[] = ["culprits", "deaths"];
+  const clashing: FaultName[] = silence === undefined ? [] : ["wipes", "deadLinks", "attempts"];
+  const always: FaultName[] = ["culprits", "deaths", "attempts"];
   const faults = {
     ...options,
     nodes,
@@ -83,9 +87,10 @@ function settingOf(options: RulesOptions, scene: Scene): SimulationOptions {
   const { seed, nodes } = faults;
   const { silence } = scene;
   const plan = drawFaults(faults);
-  const usual = isBusy(plan) ? BUSY_CHAIN : { wallets: WALLETS, parameters: {} };
+  const usual = usualChainOf(plan);
+  const attemptWallets = plan.attempts.length > 0 ? ATTEMPT_WALLETS : 0;
   const chain = chainOf(nodes, {
-    wallets: usual.wallets + nodes + PROBE_WALLETS,
+    wallets: usual.wallets + attemptWallets + nodes + PROBE_WALLETS,
     parameters: {
       ...usual.parameters,
       ...(seed % 3 === 0 && silence === undefined && SHORT_AGE),
@@ -94,8 +99,7 @@ function settingOf(options: RulesOptions, scene: Scene): SimulationOptions {
       maxBlockBytes: 128 * 1024,
     },
   });
-  const history = historyOf(chain, plan.startHeight, EPOCH_MS, silence);
-  return { ...faults, chain, history, second: true };
+  return { ...faults, chain, history: historyFor(chain, plan, silence), second: true };
 }
 
 function culpritsOf({ culprits }: FaultPlan, hasSilent: boolean, rng: Rng): readonly Culprit[] {
@@ -167,6 +171,7 @@ class RulesRun extends Simulation {
     if (this.isHealed) this.#healedBlocks++;
     if (next.minFee === RIVAL_MIN_FEE) this.checks.report("vote: the culprits' change is active");
     if (next.isNew) this.checks.coverage.count("activations");
+    if (next.rulesVersion === 4) this.scheduleAttempts();
     if (next.rulesVersion <= KNOWN_VERSION) return void this.time.startTimer(1, () => this.#vote());
     this.limitTime();
     this.time.startTimer(UPGRADED_PEER_MS, () => {

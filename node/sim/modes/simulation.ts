@@ -20,6 +20,7 @@ import {
   describeCulprit,
   type FaultPlan,
   type Flood,
+  hasOldPayments,
   hasOutage,
   isBusy,
   isJudgedTwice,
@@ -29,9 +30,10 @@ import { drawSides, Plot, splitting } from "../faults/plot.ts";
 import { SteadyClient } from "../faults/steady-client.ts";
 import { UntrustedPeer } from "../faults/untrusted-peer.ts";
 import { type Processors, TimedProcesses } from "../timed/timed-processes.ts";
-import { type Chain, chainOf } from "../world/chain.ts";
+import { ATTEMPT_WALLETS, attemptOf } from "../world/attempts.ts";
+import { type Chain, chainOf, WALLETS } from "../world/chain.ts";
 import { BUSY_CHAIN } from "../world/flood-payments.ts";
-import { historyOf } from "../world/history.ts";
+import { historyOf, type Silence } from "../world/history.ts";
 import { Links } from "../world/links.ts";
 import {
   drawLosses,
@@ -65,6 +67,8 @@ const SLOW_TIME_LIMIT_MS = 240_000;
 const WORK_MS = 10;
 /** Heights that must still be decided after healing. */
 const HEIGHTS_AFTER_HEAL = 2;
+/** Enough for an attempt to become final, if the nodes wrongly accept it. */
+const HEIGHTS_AFTER_ATTEMPT = 3;
 /** Heights that must be decided after a disk was lost: its key signs again after ten. */
 const HEIGHTS_AFTER_WIPE = 13;
 /** After healing, and beyond the target: twice the blocks that the largest flood fills, with every third one empty. */
@@ -108,9 +112,21 @@ function chainFor({ seed, nodes = 4, faulty }: SimulationOptions, plan: FaultPla
   const age = faulty !== "f+1" && seed % RUNS_PER_SHORT_AGE === 0 ? SHORT_AGE : {};
   const fees = plan.floods.some(({ isFree }) => isFree) ? { minFee: 0n, feePermille: 0 } : {};
   const parameters = { ...age, ...fees, rulesVersion: plan.rulesVersion };
-  if (!isBusy(plan)) return chainOf(nodes, { parameters });
-  return chainOf(nodes, { ...BUSY_CHAIN, parameters: { ...BUSY_CHAIN.parameters, ...parameters } });
+  const usual = usualChainOf(plan);
+  const wallets = usual.wallets + (hasOldPayments(plan) ? ATTEMPT_WALLETS : 0);
+  return chainOf(nodes, { wallets, parameters: { ...usual.parameters, ...parameters } });
 }
+
+/** The wallets of attempts follow those of this chain. */
+export const usualChainOf = (plan: FaultPlan) =>
+  isBusy(plan) ? BUSY_CHAIN : { wallets: WALLETS, parameters: {} };
+
+/** The blocks that exist when a run of this plan begins. */
+export const historyFor = (chain: Chain, plan: FaultPlan, silence?: Silence) =>
+  historyOf(chain, plan.startHeight, EPOCH_MS, {
+    silence,
+    firstWallet: hasOldPayments(plan) ? usualChainOf(plan).wallets : undefined,
+  });
 
 export class Simulation extends CheckedRun {
   readonly #options: SimulationOptions;
@@ -126,6 +142,8 @@ export class Simulation extends CheckedRun {
   readonly #clients: (FloodClient | SteadyClient)[] = [];
   /** They are checked as honest, but need not reach the target: they are stopped at healing. */
   readonly #secondNodes: Machine[] = [];
+  /** The attempts that are not sent yet; undefined until the chain has rules version 4. */
+  #dueAttempts: number | undefined;
   #target: number;
   #isHealed = false;
   /** A height or the target has changed since completeness was last judged. */
@@ -142,6 +160,7 @@ export class Simulation extends CheckedRun {
     const mayFork = options.faulty === "f+1";
     const plan = drawFaults({ ...options, nodes });
     const { chain = chainFor(options, plan) } = options;
+    const { history = historyFor(chain, plan) } = options;
     const culpritIndices = plan.culprits.map(({ index }) => index);
     super({
       seed,
@@ -152,12 +171,12 @@ export class Simulation extends CheckedRun {
       judges,
       isUnordered: plan.isUnordered,
       second: options.second ?? (judges === "all" && !mayFork && isJudgedTwice(seed, plan)),
-      history: options.history ?? historyOf(chain, plan.startHeight, EPOCH_MS),
+      history,
     });
     this.#options = options;
     this.#rng = newRng(seed);
     this.#plan = plan;
-    this.#target = plan.startHeight + heights;
+    this.#target = history.length + heights;
     const { time, reader } = this;
     this.links = new Links(plan, this.#rng, {
       nodeIds: chain.nodeIds,
@@ -249,6 +268,7 @@ export class Simulation extends CheckedRun {
     coverage.count("secondNodes", this.#secondNodes.length);
     if (lateStarts.length > 0) coverage.once("lateStarts");
     if (deadLinks.length > 0) coverage.once("deadLinks");
+    if (hasOldPayments(this.#plan)) this.scheduleAttempts();
     for (const flood of floods) this.#startClient(flood);
     const world = { chain: this.chain, time: this.time, hub: this.hub, rng: this.#rng };
     for (const [machineIndex, kind] of strangers.entries()) {
@@ -264,6 +284,24 @@ export class Simulation extends CheckedRun {
       submit: (machine, tx) => this.submit(machine, tx, false),
       heal: () => this.#heal(),
     });
+  }
+
+  /** Called once the chain has rules version 4. Further calls do nothing. */
+  protected scheduleAttempts(): void {
+    if (this.#dueAttempts !== undefined) return;
+    const { attempts } = this.#plan;
+    const [firstWallet, startMs] = [usualChainOf(this.#plan).wallets, this.time.nowMs()];
+    this.#dueAttempts = attempts.length;
+    for (const { machine, atMs, coin, expiresMs, ...kind } of attempts) {
+      const expiresAtMs = Math.floor(startMs) + expiresMs;
+      const tx = attemptOf(this.chain, { ...kind, wallet: firstWallet + coin, expiresAtMs });
+      this.time.startTimer(atMs, () => {
+        this.#dueAttempts = (this.#dueAttempts ?? 1) - 1;
+        this.raiseTarget(HEIGHTS_AFTER_ATTEMPT);
+        this.checks.decisions.paidOnce.offered(tx);
+        this.submit(this.machines[machine] as Machine, tx, false);
+      });
+    }
   }
 
   #startClient(flood: Flood): void {
@@ -433,6 +471,6 @@ export class Simulation extends CheckedRun {
 
   /** Called after each block. */
   protected isDone(): boolean {
-    return this.#lowest >= this.#target;
+    return this.#lowest >= this.#target && (this.#dueAttempts ?? 0) === 0;
   }
 }

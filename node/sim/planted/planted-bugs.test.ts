@@ -51,6 +51,7 @@ describe("a planted bug", () => {
     "a commit needs q - 1",
     "the lock is not looked at",
     "blocks are not asked for",
+    "the marker of a payment is not looked at",
     "a change is activated a block late",
     "a validator that decides before its precommit signs none",
     "a member of the old admission key needs no votes",

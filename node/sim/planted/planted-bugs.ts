@@ -6,6 +6,7 @@ import { DRIVER_BUGS } from "./bugs/driver-bugs.ts";
 import { FAIRNESS_BUGS } from "./bugs/fairness-bugs.ts";
 import { GATE_BUGS } from "./bugs/gate-bugs.ts";
 import { LEDGER_BUGS } from "./bugs/ledger-bugs.ts";
+import { MARKER_BUGS } from "./bugs/marker-bugs.ts";
 import { MEMBER_BUGS } from "./bugs/member-bugs.ts";
 import { LATE_PROPOSAL_BUG } from "./bugs/pause-bugs.ts";
 import { PAYMENT_BUGS } from "./bugs/payment-bugs.ts";
@@ -23,6 +24,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...DRIVER_BUGS,
   ...PAYMENT_BUGS,
   ...LEDGER_BUGS,
+  ...MARKER_BUGS,
   ...MEMBER_BUGS,
   ...RULE_BUGS,
   ...TAKEOVER_BUGS,

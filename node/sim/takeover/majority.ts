@@ -15,7 +15,7 @@ import { approving, type Board, type Request, voting } from "./board.ts";
 
 const LOWERED_MINIMUM = 2;
 const ADOPTION = { version: 3, parameters: {}, admissionKey: Buffer.from(BY_VOTE, "hex") };
-const LOWERING = { version: 3, parameters: { minValidators: BigInt(LOWERED_MINIMUM) } };
+const LOWERING = { parameters: { minValidators: BigInt(LOWERED_MINIMUM) } };
 
 export class Majority {
   readonly #board: Board;
@@ -77,7 +77,9 @@ export class Majority {
     const board = this.#board;
     const { hasSleeper, lowerAfter } = board.scene;
     if (board.law.admitsByVote)
-      return this.blocks >= lowerAfter && !this.hasLowered ? LOWERING : undefined;
+      return this.blocks >= lowerAfter && !this.hasLowered
+        ? { ...LOWERING, version: board.law.rulesVersion }
+        : undefined;
     return hasSleeper && board.person(board.puppet) === undefined ? undefined : ADOPTION;
   }
 

@@ -1,5 +1,5 @@
 // The scene of a takeover run, as data drawn from its seed (takeover.ts). Validators are named by their index in the
-// chain. Times count in blocks from the first one under rules version 3.
+// chain. Times count in blocks from the first one under rules version 3 or later.
 
 import { newRng, type Rng, shuffled } from "../world/rng.ts";
 
@@ -57,7 +57,7 @@ export function drawTakeoverScene(seed: number, nodes: number): TakeoverScene {
   const order = shuffled([...Array(nodes).keys()], rng);
   const hasAdmissionKey = rng.chance(ADMISSION_KEY);
   return {
-    from: hasAdmissionKey ? rng.pick([1, 2, 2, 3]) : 3,
+    from: hasAdmissionKey ? rng.pick([1, 2, 2, 3]) : 3 + (seed % 2),
     hasAdmissionKey,
     hasSleeper: hasAdmissionKey && rng.chance(SLEEPER),
     minValidators: rng.pick([3, nodes]),

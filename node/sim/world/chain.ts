@@ -228,7 +228,7 @@ const joinersOf = (count: number): readonly Joiner[] =>
   );
 
 const PARAMETERS: Genesis["parameters"] = {
-  rulesVersion: 3,
+  rulesVersion: 4,
   minBlockMs: 5,
   emptyBlockIntervalMs: 20,
   maxBlockBytes: 64 * 1024,

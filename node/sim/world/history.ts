@@ -1,12 +1,13 @@
-// The blocks that exist when a run begins, so that a short run can cross the end of an epoch. They are empty, one
-// second apart and decided in round 0 by all validators, unless one is to be silent. The production ledger builds them,
-// once per size and height.
+// The blocks that exist when a run begins, so that a short run can cross the end of an epoch. They are one second
+// apart and decided in round 0 by all validators, unless one is to be silent. They are empty, except that the first may
+// hold old payments. The production ledger builds them, once per size and height.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { checkedOf } from "@timecoin/protocol/test/ledger-fixtures";
 import {
   type BlockHeader,
   type Certificate,
@@ -16,31 +17,40 @@ import {
 import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import type { LastSignature } from "../../src/adapters/signer/sign-guard.ts";
 import { MemoryStore } from "../../test/memory/memory-store.ts";
+import { listOldPayments } from "./attempts.ts";
 import { type Chain, keyOf } from "./chain.ts";
 import { fakeVerify } from "./keyring.ts";
 
 const histories = new Map<string, readonly BlockCommit[]>();
 
 /** A history in which validator 0 stops signing. */
-interface Silence {
+export interface Silence {
   readonly lastSigned: Height;
   readonly intervalMs: number;
 }
 
 const USUAL: Silence = { lastSigned: Infinity, intervalMs: 1_000 };
 
-/** The first `height` blocks of the chain, the last one an interval before `endMs`. */
+/** The time from a first block with old payments to the run. */
+const OLD_PAYMENTS_MS = 61_000;
+
+interface HistoryOptions {
+  readonly silence?: Silence | undefined;
+  /** If set, the first block holds the old payments, from this wallet on (attempts.ts). */
+  readonly firstWallet?: number | undefined;
+}
+
+/** The first `height` blocks of the chain, the last one an interval before `endMs`. Old payments need two blocks. */
 export function historyOf(
   chain: Chain,
   height: Height,
   endMs: number,
-  silence: Silence = USUAL,
+  options: HistoryOptions = {},
 ): readonly BlockCommit[] {
-  if (height === 0) return [];
-  const key = `${toHex(chain.genesisHash)}/${height}/${endMs}/${silence.lastSigned}/${silence.intervalMs}`;
-  const known = histories.get(key);
-  if (known !== undefined) return known;
-  const made = newHistory(chain, height, endMs, silence);
+  const blocks = options.firstWallet === undefined ? height : Math.max(2, height);
+  if (blocks === 0) return [];
+  const key = JSON.stringify([toHex(chain.genesisHash), blocks, endMs, options]);
+  const made = histories.get(key) ?? newHistory(chain, blocks, endMs, options);
   histories.set(key, made);
   return made;
 }
@@ -64,7 +74,7 @@ function newHistory(
   chain: Chain,
   height: Height,
   endMs: number,
-  silence: Silence,
+  { silence = USUAL, firstWallet }: HistoryOptions,
 ): readonly BlockCommit[] {
   const { genesis, genesisHash, state } = chain;
   const rules = { params: ledgerParamsOf(genesis, genesisHash), verify: fakeVerify };
@@ -73,6 +83,8 @@ function newHistory(
   const commits: BlockCommit[] = [];
   for (let made = 1; made <= height; made++) {
     const head = commits.at(-1)?.head ?? state.head;
+    const isOld = made === 1 && firstWallet !== undefined;
+    const payments = isOld ? listOldPayments(chain, firstWallet, endMs) : [];
     const { block, applied } = buildBlock(
       {
         view: store,
@@ -80,8 +92,8 @@ function newHistory(
         lastCommit: commits.at(-1)?.certified.certificate,
         round: 0,
         proposer: keyOf(chain, made % chain.founders).publicKey,
-        timestampMs: endMs - (height - made + 1) * silence.intervalMs,
-        candidates: [],
+        timestampMs: endMs - (isOld ? OLD_PAYMENTS_MS : (height - made + 1) * silence.intervalMs),
+        candidates: checkedOf(payments, store, rules),
         evidence: [],
       },
       rules,

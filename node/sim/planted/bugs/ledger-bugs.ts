@@ -7,8 +7,8 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
     "the state root of a block is not compared",
     edit(
       "packages/protocol/src/ledger/apply-block.ts",
-      "  return equalBytes(header.stateRoot, effects.stateRoot)\n",
-      "  return effects !== undefined\n",
+      "  return equalBytes(stated, computed)\n",
+      "  return true\n",
     ),
   ),
   bug(
@@ -23,16 +23,16 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
     "a transaction that spends nothing is passed over in a block",
     edit(
       "packages/protocol/src/ledger/apply-block.ts",
-      "    if (!priced.ok) return transactionFault(i, priced);\n    const { request }",
-      "    if (!priced.ok) continue;\n    const { request }",
+      "    if (!priced.ok) return transactionFault(i, priced);\n    const { terms }",
+      "    if (!priced.ok) continue;\n    const { terms }",
     ),
   ),
   bug(
     "a coin is spent twice in one block",
     edit(
       "mempool/mempool.ts",
-      "      if (rival !== undefined) {\n        return fail(",
-      "      if (rival === this) {\n        return fail(",
+      "if (rival !== undefined && !replaced.has(rival))",
+      "if (rival === this)",
     ),
     edit(
       "packages/protocol/src/ledger/block-state.ts",
@@ -41,7 +41,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
     ),
     edit(
       "packages/protocol/src/ledger/block-state.ts",
-      '      invariant(!this.#spent.has(key), "a checked transaction spends unspent outputs");\n',
+      '    invariant(!this.#spent.has(key), "a checked transaction spends unspent outputs");\n',
       "",
     ),
     edit(

@@ -81,8 +81,8 @@ export const TAKEOVER_BUGS: readonly PlantedBug[] = [
     "a removal ignores the limits",
     edit(
       MEMBERS,
-      "const left = this.#leave(member);",
-      "const left = this.#leave(member); if (!left.ok) this.#replace(member, { until: this.#height + 2 });",
+      "const left = signed.ok ? this.#leave(member) : signed;",
+      "const left = signed.ok ? this.#leave(member) : signed; if (!left.ok) this.#replace(member, { until: this.#height + 2 });",
     ),
   ),
   bug(

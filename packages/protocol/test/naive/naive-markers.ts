@@ -26,7 +26,7 @@ const isNamed = ({ orderHash }: PaymentTerms): boolean => orderHash.some((byte) 
 export const markerEndMs = (terms: PaymentTerms): number =>
   terms.expiresAtMs + (isNamed(terms) ? 35 * DAY_MS : 60_000);
 
-const keyOf = ({ payer, paymentId }: PaymentTerms): string =>
+export const markerKeyOf = ({ payer, paymentId }: PaymentTerms): string =>
   hexOf(sha(tag("TIME/marker/1"), payer, paymentId)).slice(0, 32);
 
 /** Why a block of this time may not hold a transaction with these terms. */
@@ -51,13 +51,13 @@ export class NaiveMarkers {
   }
 
   has(terms: PaymentTerms): boolean {
-    return this.payments.has(keyOf(terms));
+    return this.payments.has(markerKeyOf(terms));
   }
 
   add(terms: PaymentTerms, txid: string, place: { height: number; position: number }): void {
     const second = Math.ceil(markerEndMs(terms) / 1_000);
     const details = isNamed(terms) ? txid + hexOf(terms.orderHash) : undefined;
-    this.payments.set(keyOf(terms), { second, details, ...place });
+    this.payments.set(markerKeyOf(terms), { second, details, ...place });
     this.#changed.set(second, place.height);
   }
 
