@@ -67,13 +67,13 @@ describe("a network of four validators", () => {
     await expect.poll(async () => (await logs()).filter(sinceReturn), polling).toHaveLength(4);
   });
 
-  it("votes for rules version 3 without a restart", async () => {
+  it("votes for rules version 4 without a restart", async () => {
     const { output, ...rest } = await follow(
       "guides/production/rules.md",
       "Change the rules on Kubernetes",
     );
     expect(rest).toMatchObject({ touched: [], doing: "Complete" });
-    expect(output).toMatch(/^rules +version 3, with the current parameters since height \d+$/m);
+    expect(output).toMatch(/^rules +version 4, with the current parameters since height \d+$/m);
   });
 
   it("loses no member to a tag that does not exist", async () => {

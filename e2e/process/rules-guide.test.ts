@@ -70,14 +70,14 @@ afterAll(async () => {
   await network.remove();
 });
 
-it("leads to version 3, under which a new user's first payment costs the minimum", async () => {
+it("leads to version 4, under which a new user's first payment costs the minimum", async () => {
   const { testnetAddress } = await json<{ testnetAddress: string }>("keys generate new.json");
   await json(`send ${testnetAddress} 1000 --key payer.json`);
   const pay = `send ${network.plan.accounts[0]?.address} 1 --key new.json`;
   expect(await reader.type(`time-cli ${pay} 2>&1 || true`)).toContain("FEE_TOO_HIGH");
 
   const printed = await as(1, `{ ${propose}} 2>&1`);
-  const [, id = ""] = /proposal (\w+): rules version 3, slotReward 50 TIME/.exec(printed) ?? [];
+  const [, id = ""] = /proposal (\w+): rules version 4, slotReward 50 TIME/.exec(printed) ?? [];
   expect(printed).toContain("it has 1 of the 3 approvals");
   expect(await as(1, `{ ${propose}} 2>&1 || true`)).toMatch(
     /VOTE_REFUSED.*approved this change already\n/,
@@ -86,7 +86,7 @@ it("leads to version 3, under which a new user's first payment costs the minimum
   for (const validator of [2, 3]) await as(validator, `PROPOSAL=${id}\n${approve}`);
   await expect
     .poll(async () => (await rules()).active)
-    .toMatchObject({ version: 3, parameters: { slotReward: "5000000000" } });
+    .toMatchObject({ version: 4, parameters: { slotReward: "5000000000" } });
   expect(await as(4, `PROPOSAL=${id}\n{ ${approve}} 2>&1 || true`)).toMatch(
     /PROPOSAL_UNKNOWN.*needs no more approvals/,
   );

@@ -287,7 +287,7 @@ describe("a chain of rules version 2", () => {
 
   it("adopts admission by vote without the key's holder", async () => {
     await type(north, ADOPT);
-    const change = { version: 3, parameters: {}, activationHeight: 0 };
+    const change = { version: 4, parameters: {}, activationHeight: 0 };
     const admissionKey = fromHex(ADMISSION_BY_VOTE, 32);
     await request(north, askToApprove(keyOf("south"), { ...change, admissionKey }));
     expect(await type(north, STATUS)).not.toContain(ADMISSION_BY_VOTE);
