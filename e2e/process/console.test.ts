@@ -12,7 +12,7 @@ import { reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import { READ_METHODS } from "@timecoin/console/server/relay";
 import { RPC_METHODS } from "@timecoin/node/rpc/method-table";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
-import { connect, generateKey, type Receipt, satoshiOf } from "@timecoin/sdk";
+import { connect, generateKey, generateReference, type Receipt, satoshiOf } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import type { Browser } from "playwright-core";
@@ -148,6 +148,35 @@ it("finds a payment, its block and its address, and verifies them in the browser
   await ui.shows("−1,234.5", ui.panel("History"));
   await ui.panel("History").getByRole("button", { name: "Older" }).click();
   await ui.shows("genesis coins", ui.panel("History"));
+});
+
+it("finds an order by its reference or its address, and shows the payment's terms", async () => {
+  const { network, accounts } = devnet;
+  const [reference, shared] = [generateReference(), generateReference()];
+  const [shop, other] = [network.addressOf(generateKey()), network.addressOf(generateKey())];
+  const order = network.addressOf(shop, { reference });
+  const receivers = [
+    { to: order, amount: "2" },
+    { to: network.addressOf(shop, { reference: shared }), amount: "4" },
+    { to: network.addressOf(other, { reference: shared }), amount: "8" },
+  ];
+  const receipt = await network.send({ from: accounts[1]?.key ?? expect.unreachable(), receivers });
+  await ui.search(receipt.txid);
+  await ui.shows(`${receipt.paymentId}`, ui.panel("Summary"));
+  await ui.shows("Expiry", ui.panel("Summary"));
+  expect(await ui.offPhoneScreen(AMOUNT)).toEqual([]);
+  await ui.follow(reference);
+  await ui.shows(order, ui.panel("Summary"));
+  await ui.follow(shop);
+  await ui.shows("+6 TIME", ui.panel("History"));
+  await ui.search(order);
+  await ui.shows("+2 TIME", ui.panel("History"));
+  expect(await ui.offPhoneScreen(AMOUNT)).toEqual([]);
+  await ui.search(shared.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-"));
+  await ui.follow(network.addressOf(other, { reference: shared }));
+  await ui.shows("+8 TIME", ui.panel("History"));
+  await ui.search(generateReference());
+  await ui.shows("No final payment has the reference");
 });
 
 it("works with a member that lacks a coin's amount, or has forgotten a block's validators", async () => {

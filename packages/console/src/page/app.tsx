@@ -6,6 +6,7 @@ import type { NetworkView } from "../api.ts";
 import { Address } from "./explorer/address.tsx";
 import { Block } from "./explorer/block.tsx";
 import { Overview } from "./explorer/overview.tsx";
+import { Reference } from "./explorer/reference.tsx";
 import { Rules } from "./explorer/rules.tsx";
 import { Search, SearchForm } from "./explorer/search.tsx";
 import { Transaction } from "./explorer/transaction.tsx";
@@ -57,6 +58,7 @@ function explorerPage(open: OpenNetwork, [kind, id]: readonly string[]): JSX.Ele
   if (kind === "transactions" && /^[0-9a-f]{64}$/i.test(id))
     return <Transaction key={id} open={open} txid={id} />;
   if (kind === "addresses") return <Address key={id} open={open} address={id} />;
+  if (kind === "references") return <Reference key={id} open={open} reference={id} />;
   return kind === "search" ? <Search open={open} text={id} /> : <Missing />;
 }
 

@@ -60,6 +60,16 @@ export class Chain {
     return await (await this.network()).call(method, ...([params] as never));
   }
 
+  /** The parts of an address that has a reference. Undefined for any other text. */
+  async splitAddress(text: string): Promise<{ owner: string; reference: string } | undefined> {
+    const { addressNetworkOf, decodeReceiver, encodeAddress, toHex } = await import("./sdk.ts");
+    const network = addressNetworkOf((await this.network()).profile);
+    const receiver = decodeReceiver(text, network);
+    if (!receiver.ok || receiver.value.reference === undefined) return undefined;
+    const { address, reference } = receiver.value;
+    return { owner: encodeAddress(address, network), reference: toHex(reference) };
+  }
+
   /** As the member shows it. Nothing of it is proven. */
   async lightBlock(height: number): Promise<LightBlock> {
     const { lightBlockAt } = await import("./sdk.ts");

@@ -1,4 +1,5 @@
-// The balance of an address, and its payments from the newest on.
+// The balance of an address, and its payments from the newest on. An address with a reference shows only the
+// payments to that reference, and has no balance.
 
 import type { Payment } from "@timecoin/sdk";
 import type { JSX } from "preact";
@@ -11,11 +12,13 @@ import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
 import {
   Addresses,
+  AddressLink,
   BlockLink,
   type InNetwork,
   PageHeading,
+  References,
   TransactionLink,
-} from "./references.tsx";
+} from "./links.tsx";
 import { RequestLabel } from "./request.tsx";
 
 const PAGE = 25;
@@ -41,7 +44,7 @@ function ToItself({ open, txid }: InNetwork & { readonly txid: string }): JSX.El
 }
 
 function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.Element {
-  const { kind, txid, height, timeMs, amount, from, to, fee } = payment;
+  const { kind, txid, height, timeMs, amount, from, to, fee, references } = payment;
   const isTransaction = kind === "transaction" || kind === "transfer";
   const isOut = amount.startsWith("-");
   return (
@@ -63,6 +66,7 @@ function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.
                 {isOut ? "to " : kind === "transfer" ? "own transfer from " : "from "}
               </span>
               <Addresses open={open} addresses={isOut ? to : from} />
+              <References open={open} references={references.map(({ reference }) => reference)} />
             </>
           )
         )}
@@ -131,20 +135,33 @@ function History({ open, address }: InNetwork & { readonly address: string }): J
   );
 }
 
+type Rows = Parameters<typeof Facts>[0]["rows"];
+
+async function summaryOf({
+  open,
+  address,
+}: InNetwork & { readonly address: string }): Promise<Rows> {
+  const order = await open.chain.splitAddress(address);
+  if (order !== undefined)
+    return [
+      ["Reference", <Copyable name="reference" text={order.reference} isWhole />],
+      ["Coins go to", <AddressLink open={open} address={order.owner} isWhole />],
+    ];
+  const { amount } = await open.chain.call("getbalance", { address });
+  return [["Balance", <b class="large">{coins(amount)}</b>]];
+}
+
 export function Address({ open, address }: InNetwork & { readonly address: string }): JSX.Element {
-  const balance = useLoad(address, () => open.chain.call("getbalance", { address }), POLL_MS);
+  const summary = useLoad(address, () => summaryOf({ open, address }), POLL_MS);
   return (
     <>
       <PageHeading open={open} title="Address" />
-      <Loaded load={balance}>
-        {({ amount }) => (
+      <Loaded load={summary}>
+        {(rows) => (
           <>
             <Panel title="Summary">
               <Facts
-                rows={[
-                  ["Address", <Copyable name="address" text={address} isWhole />],
-                  ["Balance", <b class="large">{coins(amount)}</b>],
-                ]}
+                rows={[["Address", <Copyable name="address" text={address} isWhole />], ...rows]}
               />
             </Panel>
             <History open={open} address={address} />

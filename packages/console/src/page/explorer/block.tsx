@@ -9,9 +9,9 @@ import { Link } from "../parts/link.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Pager } from "../parts/pager.tsx";
 import { Empty, Facts, Panel } from "../parts/panel.tsx";
+import { BlockTime, type InNetwork, PageHeading } from "./links.tsx";
 import { blockAt, type FoundBlock, PaymentsTable, transactionsOf } from "./payments-table.tsx";
 import { Proof } from "./proof.tsx";
-import { BlockTime, type InNetwork, PageHeading } from "./references.tsx";
 import { Signers } from "./signers.tsx";
 
 const PAGE = 20;

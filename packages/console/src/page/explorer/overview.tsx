@@ -9,6 +9,7 @@ import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
 import { KEPT_BLOCKS, type RecentBlock } from "../recent-blocks.ts";
 import { isInTrouble } from "../views/chain-banner.tsx";
+import { BlockLink, ExplorerHeading, type InNetwork } from "./links.tsx";
 import {
   blockAt,
   type FoundTransaction,
@@ -16,7 +17,6 @@ import {
   transactionsOf,
 } from "./payments-table.tsx";
 import { PendingPayments } from "./pending.tsx";
-import { BlockLink, ExplorerHeading, type InNetwork } from "./references.tsx";
 
 const ROWS = 10;
 const POLL_MS = 3_000;

@@ -6,7 +6,7 @@ import type { JSX } from "preact";
 import type { Chain } from "../chain.ts";
 import { coins } from "../format.ts";
 import { Table } from "../parts/panel.tsx";
-import { Addresses, type InNetwork, TransactionLink } from "./references.tsx";
+import { Addresses, type InNetwork, References, TransactionLink } from "./links.tsx";
 import { RequestLabel } from "./request.tsx";
 
 export type FoundTransaction = Methods["gettransaction"]["result"];
@@ -48,6 +48,7 @@ function Row({
         {paid.length > 0 && (
           <Addresses open={open} addresses={paid.map(({ address }) => address)} />
         )}
+        <References open={open} references={others.flatMap(({ reference }) => reference ?? [])} />
       </td>
       <td class="number key">{moved.length === 0 ? "–" : coins(formatTime(sum))}</td>
     </tr>

@@ -8,8 +8,8 @@ import { useLoad } from "../load.ts";
 import { Loaded } from "../parts/loaded.tsx";
 import { Pager } from "../parts/pager.tsx";
 import { Empty, Panel } from "../parts/panel.tsx";
+import type { InNetwork } from "./links.tsx";
 import { type FoundTransaction, PaymentsTable } from "./payments-table.tsx";
-import type { InNetwork } from "./references.tsx";
 
 const PAGE = 10;
 /** The most that getrawmempool lists. */

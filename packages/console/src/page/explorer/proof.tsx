@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useLoad } from "../load.ts";
 import { Banner } from "../parts/state.tsx";
-import type { InNetwork } from "./references.tsx";
+import type { InNetwork } from "./links.tsx";
 
 interface Props extends InNetwork {
   /** The block as the member showed it. */

@@ -6,7 +6,7 @@ import { coins } from "../format.ts";
 import { Copyable } from "../parts/copy.tsx";
 import { Link } from "../parts/link.tsx";
 import { Facts, Panel } from "../parts/panel.tsx";
-import { AddressLink, BlockLink, type InNetwork } from "./references.tsx";
+import { AddressLink, BlockLink, type InNetwork } from "./links.tsx";
 import { activationOf, NewRules } from "./rules.tsx";
 
 type Request = NonNullable<Methods["gettransaction"]["result"]["request"]>;

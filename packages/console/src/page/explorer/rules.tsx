@@ -10,7 +10,7 @@ import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
 import { State } from "../parts/state.tsx";
-import { ExplorerHeading, type InNetwork } from "./references.tsx";
+import { ExplorerHeading, type InNetwork } from "./links.tsx";
 
 type ChainRules = Methods["getrules"]["result"];
 type Change = NonNullable<ChainRules["scheduled"]>;

@@ -1,4 +1,4 @@
-// Finds what a text names: a height, a block hash, a transaction id, an address or a validator.
+// Finds what a text names: a height, a block hash, a transaction id, an address, a reference or a validator.
 
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import type { JSX } from "preact";
@@ -9,7 +9,7 @@ import { go, type Path, pathIn } from "../location.ts";
 import type { OpenNetwork } from "../open-network.ts";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty } from "../parts/panel.tsx";
-import { type InNetwork, PageHeading } from "./references.tsx";
+import { type InNetwork, PageHeading } from "./links.tsx";
 
 export function SearchForm({ id }: { readonly id: string }): JSX.Element {
   const submit = (event: SubmitEvent): void => {
@@ -25,7 +25,7 @@ export function SearchForm({ id }: { readonly id: string }): JSX.Element {
       <input
         type="search"
         aria-label="Search the chain"
-        placeholder="Height, hash, txid or address"
+        placeholder="Height, hash, address or reference"
         maxLength={200}
         spellcheck={false}
         autocomplete="off"
@@ -47,6 +47,9 @@ async function find({ chain, view, nameOf }: OpenNetwork, text: string): Promise
     const { baseHeight } = await chain.call("getblockchaininfo", {});
     return baseHeight > 1 ? ["transactions", hash] : null;
   }
+  // A reference may be written as a UUID.
+  if (/^[0-9a-f]{32}$/.test(hash.replaceAll("-", "")))
+    return ["references", hash.replaceAll("-", "")];
   if (/^(\d[, ]?){1,15}$/.test(text)) return ["blocks", text.replaceAll(/\D/g, "")];
   const key = view.members.find(({ name, publicKey = "" }) =>
     [name, nameOf(publicKey)].includes(text.toLowerCase()),
@@ -68,8 +71,8 @@ export function Search({ open, text }: InNetwork & { readonly text: string }): J
           found === null && (
             <Empty>
               Nothing is known as <code>{text}</code>. Search for a height, a block hash, a
-              transaction id, an address, or a validator's name or key. A hash or id needs all its
-              64 digits.
+              transaction id, an address, a reference, or a validator's name or key. A hash or id
+              needs all its 64 digits.
             </Empty>
           )
         }

@@ -7,8 +7,8 @@ import { useLoad } from "../load.ts";
 import { Link } from "../parts/link.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Facts, Panel } from "../parts/panel.tsx";
+import type { InNetwork } from "./links.tsx";
 import type { FoundBlock } from "./payments-table.tsx";
-import type { InNetwork } from "./references.tsx";
 
 interface Signer {
   readonly publicKey: string;

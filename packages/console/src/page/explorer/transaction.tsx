@@ -1,22 +1,23 @@
 // One transaction, pending or final.
 
 import type { JSX } from "preact";
-import { coins, whole } from "../format.ts";
+import { coins, dateTime, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
 import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Facts, Panel, Table } from "../parts/panel.tsx";
 import { Banner } from "../parts/state.tsx";
-import type { FoundTransaction } from "./payments-table.tsx";
-import { Proof } from "./proof.tsx";
 import {
   AddressLink,
   BlockLink,
   BlockTime,
   type InNetwork,
   PageHeading,
+  ReferenceLink,
   TransactionLink,
-} from "./references.tsx";
+} from "./links.tsx";
+import type { FoundTransaction } from "./payments-table.tsx";
+import { Proof } from "./proof.tsx";
 import { RequestPanel } from "./request.tsx";
 
 const POLL_MS = 3_000;
@@ -65,13 +66,20 @@ function Outputs({ open, found: { vin, vout, request } }: Props): JSX.Element {
             <td class="number key">{coins(request.bond.amount)}</td>
           </tr>
         )}
-        {vout.map(({ n, address, amount }) => (
+        {vout.map(({ n, address, amount, reference }) => (
           <tr key={n}>
             <th scope="row">
               <AddressLink open={open} address={address} isWhole />
+              {reference && (
+                <div>
+                  <span class="soft">reference </span>
+                  <ReferenceLink open={open} reference={reference} isWhole />
+                </div>
+              )}
             </th>
             <td class="number key">
-              {senders.has(address) && <span class="tag">change</span>} {coins(amount)}
+              {senders.has(address) && reference === undefined && <span class="tag">change</span>}{" "}
+              {coins(amount)}
             </td>
           </tr>
         ))}
@@ -86,6 +94,7 @@ function Details({ open, found }: Props): JSX.Element {
     fee,
     timeMs,
     request,
+    terms,
     finality: { height, blockhash },
   } = found;
   return (
@@ -104,6 +113,9 @@ function Details({ open, found }: Props): JSX.Element {
             ["Transaction id", <Copyable name="transaction id" text={txid} isWhole />],
             ["Block", height !== undefined && <BlockLink open={open} height={height} />],
             ["Time", timeMs !== undefined && <BlockTime timeMs={timeMs} />],
+            ["Payer", terms && <AddressLink open={open} address={terms.payer} isWhole />],
+            ["Payment id", terms && <Copyable name="payment id" text={terms.paymentId} isWhole />],
+            ["Expiry", terms && dateTime(terms.expiresAtMs)],
             ["Fee", fee && coins(fee.amount)],
             ["Size", `${whole(found.size)} bytes`],
           ]}

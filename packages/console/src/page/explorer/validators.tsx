@@ -19,7 +19,7 @@ import {
   ExplorerHeading,
   type InNetwork,
   TransactionLink,
-} from "./references.tsx";
+} from "./links.tsx";
 
 type Member = Methods["getvalidators"]["result"]["members"][number];
 

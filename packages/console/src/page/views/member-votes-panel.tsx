@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import type { MemberVote, Share } from "../../api.ts";
-import { AddressLink, type InNetwork } from "../explorer/references.tsx";
+import { AddressLink, type InNetwork } from "../explorer/links.tsx";
 import { plural } from "../format.ts";
 import { Copyable } from "../parts/copy.tsx";
 import { Link } from "../parts/link.tsx";

@@ -45,6 +45,33 @@ export const AddressLink = ({
   </Copyable>
 );
 
+export const ReferenceLink = ({
+  open,
+  reference,
+  isWhole,
+}: InNetwork & { readonly reference: string; readonly isWhole?: boolean }): JSX.Element => (
+  <Copyable name="reference" text={reference} isWhole={isWhole}>
+    <Link to={open.to("explorer", "references", reference)} class="code" title={reference}>
+      {isWhole ? reference : shortened(reference)}
+    </Link>
+  </Copyable>
+);
+
+/** The first reference of a payment, and how many more. */
+export function References({
+  open,
+  references,
+}: InNetwork & { readonly references: readonly string[] }): JSX.Element | null {
+  const [first, ...others] = new Set(references);
+  return first === undefined ? null : (
+    <div class="whole">
+      <span class="soft">reference </span>
+      <ReferenceLink open={open} reference={first} />{" "}
+      {others.length > 0 && <span class="soft">+{others.length}</span>}
+    </div>
+  );
+}
+
 /** The first, and how many more. */
 export function Addresses({
   open,
