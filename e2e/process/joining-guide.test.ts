@@ -78,8 +78,10 @@ it("proves a payment without running a node", async () => {
     `${node} send ${network.plan.accounts[1]?.address} 1 --key ${payer}`,
   );
   const { txid } = JSON.parse(sent) as { txid: string };
-  const verify = section("receive-payments", "Without a node of your own").replace("TXID", txid);
-  expect(await reader.type(verify)).toMatch(/final.*true/);
+  const verify = section("receive-payments", "Without a node of your own")
+    .replace("TXID", txid)
+    .replace("ADDRESS", `${network.plan.accounts[1]?.address}`);
+  expect(await reader.type(verify)).toMatch(/receivedFromOthers: +1\n.*final: +true/s);
 });
 
 it("lets a node without blocks join by snapshot", async () => {

@@ -1,4 +1,4 @@
-// docs/guides/applications/tutorial.md and the example test of devnet.md, outside the checkout, with the packed SDK as the only package.
+// The tutorial and the guides of docs/guides/applications, and the example test of devnet.md, outside the checkout, with the packed SDK as the only package.
 
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -6,11 +6,11 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { formatKey, generateKey } from "@timecoin/sdk";
+import { formatKey, generateKey, generateReference, satoshiOf, timeOf } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
+import { blocksOf, installPrograms, listingOf } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { launchBrowser } from "../../tools/programs/browser.ts";
 import { UnreliableProxy } from "../harness/processes/unreliable-proxy.ts";
@@ -45,11 +45,6 @@ const local = (text: string): string =>
 const bash = (commands: string) => execa("bash", ["-euc", commands], { cwd: project, env });
 const type = (commands: string) =>
   bash(local(`${blocksOf(TUTORIAL, "Start a network", 2)[1]}${commands}`));
-
-function listingOf(page: string, heading: string): string {
-  const [, section = ""] = readFileSync(fromRoot("docs", page), "utf8").split(`## ${heading}\n`);
-  return /^```(?:js|html)\n(.*?)^```$/ms.exec(section)?.[1] ?? expect.unreachable(heading);
-}
 
 beforeAll(async () => {
   for (const folder of [project, programs]) mkdirSync(folder);
@@ -100,7 +95,7 @@ it("runs a shop that records each payment once, also across its restart", async 
     const child = type(`${shop}exec ${start.replace("&", "")}`);
     const sold: string[] = [];
     child.stdout.on("data", (text: Buffer) =>
-      sold.push(...(text.toString().match(/[\d.]+(?= TIME to)/g) ?? [])),
+      sold.push(...(text.toString().match(/[\d.]+(?= TIME for)/g) ?? [])),
     );
     const stop = () => (child.kill(), child.catch(() => undefined));
     onTestFinished(async () => void (await stop()));
@@ -111,27 +106,105 @@ it("runs a shop that records each payment once, also across its restart", async 
   await expect.poll(() => first.sold).toEqual(["2.5", "0.75"]);
   await first.stop();
   await type(shop + pay.replace("0.75", "0.5"));
-  // The shop refuses a record of another network, and accepts one that names no network.
-  const file = join(project, "sales.jsonl");
-  const sales = readFileSync(file, "utf8");
-  writeFileSync(file, sales.replaceAll(/@\w{16}/g, `@${"0".repeat(16)}`));
+  const file = join(project, "books.json");
+  const books = readFileSync(file, "utf8");
+  writeFileSync(file, books.replace(/@\w{16}/, `@${"0".repeat(16)}`));
   await expect(type(shop + start.replace("&", ""))).rejects.toThrow("CURSOR_NETWORK");
-  writeFileSync(file, sales.replaceAll(/@[\w.]+/g, ""));
+  writeFileSync(file, books);
   const second = open();
   await expect.poll(() => second.sold).toEqual(["0.5"]);
   await second.stop();
 
   writeFileSync(join(project, "verify.js"), listingOf(TUTORIAL, "Verify a payment"));
   const verify = `${shop}GENESIS='${devnet.genesisFile}'\n${blocksOf(TUTORIAL, "Verify a payment").join("")}`;
-  const refund =
-    'time-cli --json send "$(time-cli address customer.json)" 0.1 --key shop.json >> sales.jsonl';
-  expect((await type(`${verify}${refund}\n${verify.replace("0.5", "0.1")}`)).stdout).toBe(
-    "paid\nnot paid",
-  );
+  expect((await type(verify)).stdout).toBe("paid");
+  // A node claims that the payment of another order has paid the last one.
+  const { sales } = JSON.parse(readFileSync(file, "utf8"));
+  writeFileSync(file, JSON.stringify({ sales: [{ ...sales.at(-1), txid: sales[0].txid }] }));
+  expect((await type(verify)).stdout).toBe("not paid");
+});
+
+it("takes an order and credits it by the listings of the guide to receiving", async () => {
+  const shop = devnet.network.addressOf(generateKey());
+  const [setUp, order, credit, lookUp] = [
+    "Set up the shop",
+    "Take an order",
+    "Credit the payments",
+    "Look up one order",
+  ].map((heading) => listingOf("guides/applications/receive-payments.md", heading));
+  const program = `import { connect, generateKey } from "@timecoin/sdk";
+    const network = await connect(process.env.TIME_RPC_URL, { faucet: process.env.TIME_FAUCET_URL });
+    const [shop, from] = ["${shop}", generateKey()];
+    ${setUp}${order}
+    await network.fund(network.addressOf(from), "5");
+    await network.send({ from, receivers: [{ to: address, amount: "2" }, { to: shop, amount: "1" }] });
+    ${lookUp}
+    function save([paid]) {
+      console.log(paid.reference === reference, paid.amount, payments[0].amount);
+      process.exit();
+    }
+    ${credit}`;
+  writeFileSync(join(project, "orders.js"), program);
+  expect((await type("node orders.js")).stdout).toBe("true 2 2");
+});
+
+it("closes two days' books against the ledger, and notices a wrong opening balance", async () => {
+  const PAGE = "guides/applications/reconcile.md";
+  const { network, accounts } = devnet;
+  const [from, key] = [accounts[2]?.key ?? expect.unreachable(), generateKey()];
+  const [shop, reference] = [network.addressOf(key), generateReference()];
+  const sell = (amount: string) =>
+    network.send({ from, to: network.addressOf(shop, { reference }), amount });
+  const run = (heading: string, end = "") =>
+    type(`SHOP=${shop} END=${end}\n${blocksOf(PAGE, heading).join("")}`);
+  const path = (name: string): string => join(project, name);
+  const close = async (height: number) => {
+    const { timeMs } = (await network.call("getblockheader", { block: height })) as {
+      timeMs: number;
+    };
+    await run("Close the day", new Date(timeMs).toISOString());
+    return JSON.parse(readFileSync(path("closing.json"), "utf8"));
+  };
+  writeFileSync(path("close-day.js"), listingOf(PAGE, "Close the day"));
+  const before = await sell("10");
+  // The command asks the first node, which may be a block behind.
+  await type(`time-cli wait-for-transaction ${before.txid}`);
+  await run("Open the books");
+  const sale = await sell("3");
+  const tip = await network.send({ from, to: shop, amount: "0.5" });
+  const refund = await network.send({
+    from: key,
+    to: network.addressOf(from),
+    amount: "1",
+    idempotencyKey: "refund-17",
+  });
+  const late = await sell("7");
+  const spent = satoshiOf("1") + satoshiOf(refund.fee);
+  expect(await close(refund.height)).toMatchObject({
+    amount: timeOf(satoshiOf("13.5") - spent),
+    height: refund.height,
+    sales: [{ reference, amount: "3", txid: sale.txid }],
+    other: [
+      { amount: "0.5", txid: tip.txid },
+      { amount: timeOf(-spent), txid: refund.txid },
+    ],
+  });
+  const found = JSON.parse((await run("Compare your records")).stdout);
+  expect(found).toMatchObject({ status: "final", txid: refund.txid, cancelled: false });
+
+  const opening = JSON.parse(readFileSync(path("closing.json"), "utf8"));
+  writeFileSync(path("opening.json"), JSON.stringify({ ...opening, satoshi: "1" }));
+  await expect(close(late.height)).rejects.toThrow("the ledger differs by");
+  writeFileSync(path("opening.json"), JSON.stringify(opening));
+  const amount = await network.balance(shop);
+  expect(await close(late.height)).toMatchObject({ amount, sales: [{ amount: "7" }], other: [] });
 });
 
 it("does the same from a page in Chromium, verifies and logs in there, and serves no other origin", async () => {
-  writeFileSync(join(project, "index.html"), local(listingOf(TUTORIAL, "Pay from a web page")));
+  writeFileSync(
+    join(project, "index.html"),
+    local(listingOf(TUTORIAL, "Pay from a web page", "html")),
+  );
   await bash(blocksOf(TUTORIAL, "Pay from a web page").join(""));
   const browser = await launchBrowser();
   onTestFinished(() => browser.close());

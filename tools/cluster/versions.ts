@@ -59,6 +59,8 @@ export const versions = {
   goForControllers: "1.27.3",
   /** The SeaweedFS of conda-forge, which is Velero's object store. */
   condaSeaweed: "4.18",
+  /** The PostgreSQL of conda-forge, which the replicas of a shop share. */
+  condaPostgres: "18.6",
   /** The Vault of conda-forge, which holds the keys of signers. */
   condaVault: "2.0.1",
   /** What a kind cluster of the oldest supported version needs in place of the entries above. */

@@ -25,11 +25,11 @@ function pathOf(page: string): string {
 }
 
 /** The command blocks between a heading of any level and the next heading. */
-function blocksBelow(page: string, heading: string): readonly string[] {
+function blocksBelow(page: string, heading: string, language = "sh"): readonly string[] {
   const guide = readFileSync(pathOf(page), "utf8");
   const sections = guide.replace(/^# /, "").split(/^##+ /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
-  const found = [...section.matchAll(/^```sh\n(.*?)^```$/gms)];
+  const found = [...section.matchAll(new RegExp(`^\`{3}${language}\n(.*?)^\`{3}$`, "gms"))];
   if (found.length === 0) throw new Error(`no commands below ${heading}`);
   return found.map(([, commands = ""]) => commands);
 }
@@ -40,6 +40,10 @@ export function blocksOf(page: string, heading: string, count = 1): readonly str
   if (blocks.length !== count) throw new Error(`${blocks.length} blocks are below ${heading}`);
   return blocks;
 }
+
+/** The first file that a section prints in this language. */
+export const listingOf = (page: string, heading: string, language = "js"): string =>
+  blocksBelow(page, heading, language)[0] ?? "";
 
 /** Puts `timed`, `time-cli` and the kubectl plugin of this checkout into a folder. */
 export function installPrograms(folder: string): void {

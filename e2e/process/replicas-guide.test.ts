@@ -1,0 +1,120 @@
+// docs/guides/applications/replicas.md as it is printed, on a real PostgreSQL and a devnet.
+
+import { mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { generateKey, generateReference } from "@timecoin/sdk";
+import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
+import { execa } from "execa";
+import { expect, it, onTestFinished } from "vitest";
+import { blocksOf, installPrograms, listingOf } from "../../tools/network/guides.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { programPath } from "../../tools/programs/program-path.ts";
+import { freePort } from "../harness/processes/free-port.ts";
+import { type Postgres, startPostgres } from "../harness/processes/postgres.ts";
+
+const PAGE = "guides/applications/replicas.md";
+
+interface Order {
+  readonly reference: string;
+  readonly address: string;
+}
+
+/** The page's files in a folder whose parent has the SDK of this checkout, where npm leaves it alone. */
+async function prepareShop(root: string, devnet: TestDevnet, postgres: Postgres, shop: string) {
+  const [cwd, modules] = [join(root, "shop"), join(root, "node_modules/@timecoin")];
+  for (const folder of [cwd, modules]) mkdirSync(folder, { recursive: true });
+  symlinkSync(fromRoot("packages/sdk"), join(modules, "sdk"));
+  installPrograms(root);
+  const files = {
+    "package.json": '{ "type": "module" }',
+    "schema.sql": listingOf(PAGE, "Prepare the database", "sql"),
+    "start-after.js": listingOf(PAGE, "Prepare the database"),
+    "replica.js": listingOf(PAGE, "Run the replicas"),
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  const env = {
+    ...postgres.env,
+    PATH: [root, postgres.programs, dirname(process.execPath), process.env["PATH"]].join(":"),
+    SHOP: shop,
+    TIME_RPC_URL: devnet.nodes[0]?.rpcUrl,
+    npm_config_audit: "false",
+    npm_config_local_prefix: undefined,
+  };
+  const type = (commands: string) => execa("bash", ["-euc", commands], { cwd, env });
+  await type(blocksOf(PAGE, "Prepare the database").join(""));
+  return type;
+}
+
+async function startReplica(type: Awaited<ReturnType<typeof prepareShop>>) {
+  const port = await freePort();
+  const command = blocksOf(PAGE, "Run the replicas").join("");
+  const child = type(`exec env ${command.replace("8001", `${port}`)}`);
+  const ended = child.catch(({ stderr }: { stderr: string }) => stderr);
+  const kill = () => (child.kill("SIGKILL"), ended);
+  onTestFinished(async () => void (await kill()));
+  const url = `http://127.0.0.1:${port}/orders`;
+  await expect.poll(async () => (await fetch(`${url}/${generateReference()}`)).status).toBe(404);
+  return {
+    kill,
+    signal: (name: NodeJS.Signals) => child.kill(name),
+    order: async () => (await (await fetch(url, { method: "POST" })).json()) as Order,
+    isPaid: async ({ reference }: Order) =>
+      ((await (await fetch(`${url}/${reference}`)).json()) as { paid: boolean }).paid,
+  };
+}
+
+it("credits each order once, while replicas are killed, frozen and replaced", async () => {
+  using root = mkdtempDisposableSync(join(tmpdir(), "timecoin-replicas-"));
+  await using postgres = await startPostgres();
+  await using devnet = await startDevnet({ timed: [process.execPath, programPath("timed")] });
+  const { network, accounts } = devnet;
+  const [from, key] = [accounts[0]?.key ?? expect.unreachable(), generateKey()];
+  const type = await prepareShop(root.path, devnet, postgres, network.addressOf(key));
+  const query = async (sql: string) => (await type(`psql -Atc '${sql}'`)).stdout;
+  const pay = (...lines: readonly (readonly [Order, string])[]) =>
+    network.send({
+      from,
+      receivers: lines.map(([{ address }, amount]) => ({ to: address, amount })),
+    });
+  const isReadUpTo = ({ height }: { readonly height: number }) =>
+    expect
+      .poll(async () => Number(await query("SELECT height FROM progress")))
+      .toBeGreaterThan(height);
+
+  const [first, second] = [await startReplica(type), await startReplica(type)];
+  const [a, b, c] = [await first.order(), await second.order(), await first.order()];
+  const [short, unpaid] = [await first.order(), await second.order()];
+  // Both replicas see this payment, and one is killed at about that moment.
+  await pay([b, "2.5"], [c, "1"], [c, "0.5"]);
+  await first.kill();
+  await pay([a, "2.5"]);
+  await expect.poll(() => second.isPaid(a)).toBe(true);
+  expect(await second.isPaid(c)).toBe(false);
+
+  // No replica runs. The frozen one later reads what its replacement has read already.
+  second.signal("SIGSTOP");
+  const rest = await pay([c, "1"], [short, "2.4"]);
+  await network.send({ from: key, to: unpaid.address, amount: "3" });
+  const last = await network.merge({ from: key });
+  const third = await startReplica(type);
+  await isReadUpTo(last);
+  second.signal("SIGCONT");
+  await third.kill();
+  await isReadUpTo({ height: await network.call("getblockcount") });
+
+  const orders = [a, b, c, short, unpaid];
+  const expected = [true, true, true, false, false];
+  const totals = () => query("SELECT count(*), sum(satoshi) FROM deposits");
+  expect(await Promise.all(orders.map(second.isPaid))).toEqual(expected);
+  expect(await totals()).toBe("5|990000000");
+
+  // The chain still has these blocks, so the payments arrive again as repeated ones would.
+  await second.kill();
+  await type(`HEIGHT=${rest.height - 1}\n${blocksOf(PAGE, "Continue after a restore").join("")}`);
+  expect(await totals()).toBe("3|650000000");
+  const fourth = await startReplica(type);
+  await isReadUpTo(last);
+  expect(await Promise.all(orders.map(fourth.isPaid))).toEqual(expected);
+  expect(await totals()).toBe("5|990000000");
+});
