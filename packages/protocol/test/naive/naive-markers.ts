@@ -1,5 +1,5 @@
 // The markers of the naive ledger (naive-ledger.ts): a map of payments, from which the rows of the state are derived
-// anew for each root. Written from docs/reference/protocol.md#markers. Shares only types with src/ledger.
+// again for each root. Written from docs/reference/protocol.md#markers. Shares only types with src/ledger.
 
 import type { PaymentTerms } from "../../src/types/chain.ts";
 import { hexOf, little, sha, tag } from "./naive-bytes.ts";
