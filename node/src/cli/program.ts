@@ -14,6 +14,7 @@ import { addChaosCommands } from "./commands/chaos-commands.ts";
 import { urlOption } from "./commands/command-tools.ts";
 import { addFaucetCommand } from "./commands/faucet-command.ts";
 import { addFaultCommands } from "./commands/fault-commands.ts";
+import { addFindPaymentCommand } from "./commands/find-payment-command.ts";
 import { addGenesisCommands } from "./commands/genesis-commands.ts";
 import { addGovernanceCommands } from "./commands/governance-commands.ts";
 import { addHistoryCommands } from "./commands/history-command.ts";
@@ -67,6 +68,7 @@ export function createProgram(
   addWalletCommands(program, io);
   addPaymentCommands(program, io);
   addOpenPaymentCommands(program, io);
+  addFindPaymentCommand(program, io);
   addOfflineCommands(program, io);
   addStatusCommand(program, io);
   addFaucetCommand(program, io);

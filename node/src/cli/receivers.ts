@@ -1,7 +1,7 @@
 // The receivers of a payment, from arguments or from a CSV file as spreadsheets save it. A line that could mean two
 // amounts is refused, and no line that could be a receiver is skipped.
 
-import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { decodeReceiver } from "@timecoin/protocol/crypto/address";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
@@ -33,7 +33,7 @@ interface Table {
   readonly format: NumberFormat;
 }
 
-const quoted = (cell: string): string => JSON.stringify(shortened(cell, 48));
+const quoted = (cell: string): string => JSON.stringify(shortened(cell, 64));
 
 const isFilled = (cell: string): boolean => cell !== "";
 
@@ -124,7 +124,7 @@ function receiverIn(row: Row, table: Table): Receiver {
   refuseShiftedAmount(row, table);
   const [to, cell] = cellsIn(row, table.header);
   if (to === "") throw refusal(line, "it has no address. Delete lines such as a total");
-  const address = decodeAddress(to, to.startsWith("TIME1") ? "mainnet" : "testnet");
+  const address = decodeReceiver(to, to.startsWith("TIME1") ? "mainnet" : "testnet");
   if (!address.ok) {
     const hint =
       table.header === undefined

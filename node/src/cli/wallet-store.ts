@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { fromHex } from "@timecoin/protocol/codec/hex";
+import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
@@ -195,3 +196,12 @@ export function readKeyring(path: string): Keyring {
     unlock: (io, options) => unlockWallet(io, path, options, file),
   };
 }
+
+export const isAddress = (source: string): boolean =>
+  /^TIME\w+$/.test(source.trim()) && !existsSync(source);
+
+/** A source is an address, or a wallet or key file. */
+export const addressesIn = (source: string, network: AddressNetwork): readonly string[] =>
+  isAddress(source)
+    ? [source.trim()]
+    : readKeyring(source).publicKeys.map((publicKey) => addressOf(publicKey, network));

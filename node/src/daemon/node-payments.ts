@@ -1,45 +1,77 @@
-// The payments behind the RPC methods sendtoaddress and mergeutxos. It finds the earlier call that a call repeats, and
-// keeps the journal of make-payment.ts in sent-payments.json. Calls must not overlap.
+// The payments behind the RPC methods sendtoaddress and mergeutxos (docs/design/payments.md#admin-api). A call returns
+// only a final transaction, so its result holds after a crash, and the wallet stores nothing. A request id is an
+// idempotency key. A payment without one gets a key from its order and the time, so that the ledger knows a repeat too.
 
-import { randomBytes } from "node:crypto";
+import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf, genesisHashOf } from "@timecoin/protocol/genesis";
-import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 import { satoshiOf } from "@timecoin/sdk/arguments";
-import { pause } from "@timecoin/sdk/client/pause";
-import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
-import { draftAttempt, signAttempt } from "@timecoin/sdk/draft/draft-attempt";
+import { codeOf } from "@timecoin/sdk/client/error-code";
+import type { CoinQueue } from "@timecoin/sdk/draft/coin-queue";
 import type { Spending } from "@timecoin/sdk/draft/draft-transfer";
-import { type Attempt, makePayment, type PaymentJournal } from "@timecoin/sdk/pay/make-payment";
-import { errorOfPayment } from "@timecoin/sdk/pay/payment-errors";
+import { keyringOf } from "@timecoin/sdk/keys/signer";
+import { getPayment } from "@timecoin/sdk/pay/follow-transfer";
+import { makePayment, resumePayment } from "@timecoin/sdk/pay/make-payment";
+import type { PaymentResult } from "@timecoin/sdk/pay/payment-result";
+import type { PaymentRoute } from "@timecoin/sdk/pay/payment-route";
 import type { Log } from "../ports.ts";
-import type { NodeApi, WalletOrder } from "../rpc/node-api.ts";
-import { readSentPayments, type SentPayment, writeSentPayments } from "./sent-payments.ts";
+import {
+  currentParams,
+  type NodeApi,
+  type WalletOrder,
+  type WalletPayment,
+} from "../rpc/node-api.ts";
+import { errorOfWallet, isRejected, withOwnRoute } from "./own-route.ts";
+import { readSentPayments, type SentPayment } from "./sent-payments.ts";
 
 /** For so long, an equal payment without a request id counts as a repeat. */
 const REPEAT_MS = 10 * 60_000;
+const MAX_RECENT = 1_000;
 
-export interface PaymentTools {
-  readonly key: KeyPair;
-  readonly dataDir: string;
+export interface NodePaymentsOptions {
   readonly api: NodeApi;
-  /** In-process, so each of its errors is a rejection. */
-  readonly client: RpcClient;
+  readonly dataDir: string;
+  readonly coins: CoinQueue;
   readonly log: Pick<Log, "info">;
-  readonly nowMs: number;
 }
 
+/** The facts of one call. */
+interface CallContext {
+  readonly order: WalletOrder;
+  readonly key: KeyPair;
+  readonly route: PaymentRoute;
+}
+
+/** A result, with the request id that continues its payment. */
+type Outcome = PaymentResult & { readonly requestId: string | undefined };
+
+/** A payment that is final, or may become final. */
+interface Recent {
+  readonly txid: string;
+  readonly atMs: number;
+}
+
+/** Equal for equal calls. sent-payments.json has these texts. */
 const textOf = (order: WalletOrder): string =>
   order.kind === "send"
     ? `send ${order.amount} satoshi to ${order.to}`
     : `merge ${order.minCoins} to ${order.maxCoins} coins`;
 
-function spendingOf(order: WalletOrder, { key, api }: PaymentTools): Spending {
+/** Merging in several steps takes equal calls, and one too many costs only a fee. */
+const refusesRepeats = ({ kind, requestId }: WalletOrder): boolean =>
+  kind === "send" && requestId === undefined;
+
+const repeated = (txid: string): CodedError =>
+  new CodedError("PAYMENT_REPEATED", `payment ${txid} pays this amount to this address`);
+
+function spendingOf({ order, key, route: { network } }: CallContext): Spending {
   if (order.kind === "send") return { kind: "pay", receivers: [order] };
   const { address, minCoins, maxCoins } = order;
-  const network = addressNetworkOf(api.genesis.profile);
   const own = addressOf(key.publicKey, network);
   orThrow(decodeAddress(address ?? own, network), "address ");
   if (address !== undefined && address !== own)
@@ -47,140 +79,116 @@ function spendingOf(order: WalletOrder, { key, api }: PaymentTools): Spending {
   return { kind: "merge", minCoins, maxCoins };
 }
 
-const isPending = ({ txid }: SentPayment, { mempool }: NodeApi): boolean =>
-  mempool.getByTxid(txid) !== undefined;
+export class NodePayments {
+  readonly #options: NodePaymentsOptions;
+  /** The newest payment of each order. The ledger finds no equal one that had a request id, or is of older rules. */
+  readonly #recent = new BoundedMap<string, Promise<Recent | undefined>>(MAX_RECENT);
+  #stored: readonly SentPayment[] | undefined;
 
-function isRepeatOf(sent: SentPayment, order: WalletOrder, tools: PaymentTools): boolean {
-  if (order.requestId !== undefined) return sent.requestId === order.requestId;
-  if (sent.order !== textOf(order)) return false;
-  // Merging in several steps takes equal calls, and one too many costs only a fee.
-  const isRecent = order.kind === "send" && tools.nowMs - sent.atMs < REPEAT_MS;
-  return isRecent || isPending(sent, tools.api);
-}
-
-/**
- * Release 0.2.0 dropped the bytes of a final payment, so such a payment cannot be submitted again.
- * @throws CodedError NODE_PAYMENT_UNKNOWN if a restore has undone it. A pruned node cannot find that out.
- */
-function unlessUndone(sent: SentPayment, api: NodeApi): SentPayment {
-  const { store } = api;
-  const isKnown = store.transaction(fromHex(sent.txid)) !== undefined || isPending(sent, api);
-  if (isKnown || store.base() > 1) return sent;
-  const reason = `payment ${sent.txid} was final, and is not on this node's chain. Its bytes were not kept, and whoever has them can submit it again (docs/incidents/applications.md#if-a-payment-stays-open)`;
-  throw new CodedError("NODE_PAYMENT_UNKNOWN", reason);
-}
-
-type WithBytes = SentPayment & { readonly hex: string };
-
-async function sign(
-  order: WalletOrder,
-  spending: Spending,
-  tools: PaymentTools,
-): Promise<Attempt<WithBytes>> {
-  const { client, key, api, nowMs } = tools;
-  const terms = {
-    client,
-    keys: [key],
-    leastFee: 0n,
-    maxFee: order.maxFee,
-    randomBytes,
-    ...networkOf(api),
-    isNodeTrusted: true,
-  };
-  const { transfer } = await signAttempt(await draftAttempt(terms, spending), [key]);
-  const sent = {
-    requestId: order.requestId,
-    order: textOf(order),
-    atMs: nowMs,
-    txid: transfer.txid,
-    inputs: transfer.inputs,
-    satoshi: satoshiOf(transfer.amount).toString(),
-    feeSatoshi: satoshiOf(transfer.fee).toString(),
-    hex: transfer.hex,
-  };
-  // The wallet's own calls never overlap, so none of them can have this transaction.
-  return { transfer: sent, isDistinct: true };
-}
-
-const networkOf = ({ genesis }: NodeApi) => ({
-  genesis,
-  genesisHash: toHex(genesisHashOf(genesis)),
-});
-
-/** The ancestors of a payment are the wallet's other payments, so the file needs no field for them. */
-function journalOf(
-  dataDir: string,
-  others: readonly SentPayment[],
-  earlier: WithBytes | undefined,
-): PaymentJournal<WithBytes> {
-  const stored = earlier && { transfer: earlier, isCancelled: false };
-  return {
-    load: () => Promise.resolve(stored),
-    save({ transfer, end }) {
-      if (end === undefined) writeSentPayments(dataDir, [...others, transfer]);
-      return Promise.resolve(true);
-    },
-    ancestry: {
-      recorded: (txid) =>
-        Promise.resolve(others.flatMap((sent) => (sent.txid === txid ? (sent.hex ?? []) : []))),
-      // The file has only the newest transaction of each payment.
-      conditionsOf: () => Promise.resolve([]),
-    },
-  };
-}
-
-async function deliver(
-  signNew: () => Promise<Attempt<WithBytes>>,
-  before: readonly SentPayment[],
-  earlier: WithBytes | undefined,
-  tools: PaymentTools,
-): Promise<SentPayment> {
-  const { client, dataDir, api } = tools;
-  const others = before.filter((sent) => sent !== earlier);
-  // The call responds at once, so it submits once. Its caller repeats it.
-  const route = {
-    client,
-    ...networkOf(api),
-    isNodeTrusted: true,
-    pause,
-    leftMs: () => 0,
-    monotonicMs: () => performance.now(),
-  };
-  const journal = journalOf(dataDir, others, earlier);
-  const plan = { journal, sign: signNew, until: "accepted" } as const;
-  const result = await makePayment(route, plan);
-  if (result.status === "final" || (result.status === "open" && result.wasSeen))
-    return result.transfer;
-  if (result.status === "open" && !result.isResumed && result.problem instanceof CodedError) {
-    // Its own mempool has rejected new bytes, so they have not left this process.
-    writeSentPayments(dataDir, others);
-    throw result.problem;
+  constructor(options: NodePaymentsOptions) {
+    this.#options = options;
   }
-  const error = errorOfPayment(result, { when: "now" });
-  if (result.status === "conflict") throw error;
-  const { requestId } = result.transfer;
-  const named = requestId === undefined ? "" : `--request-id ${requestId}: `;
-  const details = result.problem instanceof CodedError ? { replacedCode: result.problem.code } : {};
-  throw new CodedError("NODE_PAYMENT_UNKNOWN", named + error.message, { cause: error, details });
-}
 
-const hasBytes = (sent: SentPayment): sent is WithBytes => sent.hex !== undefined;
-
-export async function payOnce(order: WalletOrder, tools: PaymentTools): Promise<SentPayment> {
-  const before = readSentPayments(tools.dataDir);
-  const spending = spendingOf(order, tools);
-  const earlier = before.findLast((sent) => isRepeatOf(sent, order, tools));
-  if (earlier !== undefined && earlier.order !== textOf(order)) {
-    const reason = `this requestId belongs to another payment, ${earlier.txid}: ${earlier.order}`;
-    throw new CodedError("RPC_INVALID_PARAMS", reason);
+  pay(order: WalletOrder, key: KeyPair): Promise<WalletPayment> {
+    const { api, coins, log } = this.#options;
+    return withOwnRoute(api, coins, async (route) => {
+      const context = { order, key, route };
+      const stored = await this.#resumeStored(context);
+      if (stored !== undefined) return stored;
+      const outcome = await this.#payUnlessRecent(context);
+      const { txid, inputs, amount, fee } = outcome.transfer;
+      if (!outcome.isResumed && !isRejected(outcome))
+        log.info({ order: textOf(order), txid, status: outcome.status }, "admin: payment sent");
+      if (outcome.status !== "conflict" && outcome.isResumed && refusesRepeats(order))
+        throw repeated(txid);
+      if (outcome.status !== "final") throw errorOfWallet(outcome, outcome.requestId);
+      if (inputs === undefined) return { txid };
+      return { txid, figures: { inputs, amount: satoshiOf(amount), fee: satoshiOf(fee) } };
+    });
   }
-  const sent =
-    earlier === undefined || hasBytes(earlier)
-      ? await deliver(() => sign(order, spending, tools), before, earlier, tools)
-      : unlessUndone(earlier, tools.api);
-  const { txid } = sent;
-  if (txid !== earlier?.txid) tools.log.info({ order: sent.order, txid }, "admin: payment sent");
-  else if (order.kind === "send" && order.requestId === undefined)
-    throw new CodedError("PAYMENT_REPEATED", `payment ${txid} pays this amount to this address`);
-  return sent;
+
+  /** Undefined unless the call repeats a payment of 0.3.0 that is final, or can still be. */
+  async #resumeStored({ order, route }: CallContext): Promise<WalletPayment | undefined> {
+    this.#stored ??= readSentPayments(this.#options.dataDir);
+    const [text, { requestId }] = [textOf(order), order];
+    const sent = this.#stored.findLast((one) =>
+      refusesRepeats(order)
+        ? one.order === text && route.nowMs() - one.atMs < REPEAT_MS
+        : requestId !== undefined && one.requestId === requestId,
+    );
+    if (sent === undefined) return undefined;
+    const { txid, hex, inputs } = sent;
+    if (sent.order !== text) {
+      const reason = `this requestId belongs to another payment, ${txid}: ${sent.order}`;
+      throw new CodedError("RPC_INVALID_PARAMS", reason);
+    }
+    const figures = { inputs, amount: BigInt(sent.satoshi), fee: BigInt(sent.feeSatoshi) };
+    const result = hex && (await resumePayment(route, { hex, fee: formatTime(figures.fee) }));
+    if (!result) this.#refuseUndone(txid);
+    else if (result.status === "conflict") return undefined;
+    else if (result.status === "open") throw errorOfWallet(result, requestId);
+    if (requestId === undefined) throw repeated(txid);
+    return { txid, figures };
+  }
+
+  /**
+   * Release 0.2.0 dropped the bytes of a final payment, so such a payment cannot be submitted again.
+   * @throws CodedError NODE_PAYMENT_UNKNOWN if a restore has undone it. A pruned node cannot find that out.
+   */
+  #refuseUndone(txid: string): void {
+    const { store } = this.#options.api;
+    if (store.transaction(fromHex(txid)) !== undefined || store.base() > 1) return;
+    const reason = `payment ${txid} was final, and is not on this node's chain. Its bytes were not kept, and whoever has them can submit it again (docs/incidents/applications.md#if-a-payment-stays-open)`;
+    throw new CodedError("NODE_PAYMENT_UNKNOWN", reason);
+  }
+
+  /** A call without a request id first waits for the equal one before it. @throws CodedError PAYMENT_REPEATED */
+  #payUnlessRecent(context: CallContext): Promise<Outcome> {
+    const { order, route } = context;
+    const before = this.#recent.get(textOf(order));
+    const payInTurn = async (): Promise<Outcome> => {
+      const earlier = refusesRepeats(order) ? await before : undefined;
+      if (earlier && route.nowMs() - earlier.atMs < REPEAT_MS) throw repeated(earlier.txid);
+      return await this.#makePayment(context);
+    };
+    const outcome = payInTurn();
+    const newest = outcome.then(
+      (one) =>
+        one.status === "conflict" || one.isResumed || isRejected(one)
+          ? before
+          : { txid: one.transfer.txid, atMs: route.nowMs() },
+      () => before,
+    );
+    this.#recent.set(textOf(order), newest);
+    return outcome;
+  }
+
+  async #makePayment(context: CallContext): Promise<Outcome> {
+    const { order, key, route } = context;
+    const requestId = refusesRepeats(order) ? await this.#nameByTime(context) : order.requestId;
+    const result = await makePayment(route, {
+      keyring: keyringOf([key]),
+      spending: spendingOf(context),
+      maxFee: order.maxFee,
+      idempotencyKey: requestId,
+    }).catch((error: unknown) => {
+      if (codeOf(error) !== "IDEMPOTENCY_MISMATCH") throw error;
+      throw new CodedError("RPC_INVALID_PARAMS", `requestId: ${reasonOf(error)}`);
+    });
+    return { ...result, requestId };
+  }
+
+  /** Names the order and the current ten minutes, or the ten before if that payment is recent. Older rules allow no name. */
+  async #nameByTime({ order, key, route }: CallContext): Promise<string | undefined> {
+    const { api } = this.#options;
+    if ((currentParams(api).rulesVersion ?? 0) < PAYMENT_ID_RULES) return undefined;
+    const [hash, nowMs] = [sha256(Buffer.from(textOf(order))).subarray(0, 16), route.nowMs()];
+    const nameAt = (timeMs: number) => `equal-${toHex(hash)}-${Math.floor(timeMs / REPEAT_MS)}`;
+    const idempotencyKey = nameAt(nowMs - REPEAT_MS);
+    const payers = [addressOf(key.publicKey, route.network)];
+    const { status, height } = await getPayment(route, { payers, idempotencyKey });
+    const paidAtMs = status === "final" ? api.store.header(height)?.header.timestampMs : undefined;
+    const isRecent = status === "pending" || nowMs - (paidAtMs ?? 0) < REPEAT_MS;
+    return isRecent ? idempotencyKey : nameAt(nowMs);
+  }
 }

@@ -1,7 +1,7 @@
 // The wallet behind the RPC methods that spend coins (docs/design/payments.md#admin-api). It pays
 // for the requests of this node's own validator, as `time-cli validator` does, and sends none that
 // is already in the chain or the mempool. node-payments.ts makes its other payments. It serves one
-// call at a time, and reads the key files for each.
+// request at a time, and reads the key files for each call.
 
 import { parseTime } from "@timecoin/protocol/codec/amount";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -11,17 +11,16 @@ import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf, type Genesis } from "@timecoin/protocol/genesis";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import { admitsByVote } from "@timecoin/protocol/ledger/params";
-import { CodedError, invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { keysOf } from "@timecoin/protocol/types/member-sets";
 import { bondOfTier } from "@timecoin/protocol/types/tiers";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import type { NodeConfig } from "@timecoin/runtime/daemon/config";
-import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
-import {
-  prepareTransfer,
-  refundAmount,
-  type ValidatorRequest,
-} from "@timecoin/sdk/draft/send-transfer";
+import { CoinQueue } from "@timecoin/sdk/draft/coin-queue";
+import { refundAmount, type ValidatorRequest } from "@timecoin/sdk/draft/send-transfer";
+import { keyringOf } from "@timecoin/sdk/keys/signer";
+import { makePayment } from "@timecoin/sdk/pay/make-payment";
+import type { PaymentRoute } from "@timecoin/sdk/pay/payment-route";
 import { admissionKindOf, requireApprovals } from "@timecoin/sdk/validators/admission";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/validators/rules";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validators/validator-checks";
@@ -34,7 +33,6 @@ import {
 } from "@timecoin/sdk/validators/validator-requests";
 import { readKeyReference, readPublicKey, readSeedFile } from "../adapters/signer/seed-file.ts";
 import type { Log } from "../ports.ts";
-import { methodNamed } from "../rpc/method-table.ts";
 import {
   currentParams,
   type NodeApi,
@@ -45,7 +43,8 @@ import {
   type WalletResult,
 } from "../rpc/node-api.ts";
 import { joinedWith } from "./keys/own-keys.ts";
-import { payOnce } from "./node-payments.ts";
+import { NodePayments } from "./node-payments.ts";
+import { errorOfWallet, withOwnRoute } from "./own-route.ts";
 
 export interface NodeWalletOptions {
   readonly config: Pick<NodeConfig, "admin" | "keys" | "dataDir">;
@@ -56,6 +55,9 @@ export interface NodeWalletOptions {
 type Keys = Readonly<Record<"payer" | "validator" | "node", KeyPair>>;
 
 export function nodeWallet(options: NodeWalletOptions): NodeWallet {
+  const { config, api, log } = options;
+  const coins = new CoinQueue();
+  const payments = new NodePayments({ api, log, coins, dataDir: config.dataDir });
   let last: Promise<unknown> = Promise.resolve();
   const inTurn = <T>(call: () => Promise<T>): Promise<T> => {
     const result = last.then(call);
@@ -65,29 +67,25 @@ export function nodeWallet(options: NodeWalletOptions): NodeWallet {
   };
   return {
     keyHash() {
-      const { seed, publicKey } = keyIn(options.config.admin.walletKeyFile, "admin.walletKeyFile");
+      const { seed, publicKey } = keyIn(config.admin.walletKeyFile, "admin.walletKeyFile");
       seed.fill(0);
       return keyHashOf(publicKey);
     },
-    request: (request) => inTurn(() => requestOnce(request, options)),
-    pay: (order) => inTurn(() => pay(order, options)),
+    request: (request) => inTurn(() => requestOnce(request, options, coins)),
+    pay: (order) => pay(order, config, payments),
   };
 }
 
 async function pay(
   order: WalletOrder,
-  { config, api, log }: NodeWalletOptions,
+  config: NodeWalletOptions["config"],
+  payments: NodePayments,
 ): Promise<WalletPayment> {
   if (order.kind === "send" && !config.admin.allowPayments)
     throw new CodedError("WALLET_PAYMENTS_OFF", "admin.allowPayments is not set on this node");
   const key = keyIn(config.admin.walletKeyFile, "admin.walletKeyFile");
   try {
-    const tools = { key, api, log, dataDir: config.dataDir, client: ownClient(api) };
-    const { txid, inputs, satoshi, feeSatoshi } = await payOnce(order, {
-      ...tools,
-      nowMs: Date.now(),
-    });
-    return { txid, inputs, amount: BigInt(satoshi), fee: BigInt(feeSatoshi) };
+    return await payments.pay(order, key);
   } finally {
     key.seed.fill(0);
   }
@@ -96,6 +94,7 @@ async function pay(
 async function requestOnce(
   request: WalletRequest,
   { config, api, log }: NodeWalletOptions,
+  coins: CoinQueue,
 ): Promise<WalletResult> {
   using seeds = new DisposableStack();
   const wipedLater = (key: KeyPair): KeyPair => seeds.adopt(key, ({ seed }) => void seed.fill(0));
@@ -107,7 +106,7 @@ async function requestOnce(
   const publicKey = toHex(keys.validator.publicKey);
   const before = earlierRequest(request, keys, api);
   if (before !== undefined) return { publicKey, ...before };
-  const txid = await send(request, keys, api);
+  const txid = await withOwnRoute(api, coins, (route) => send(request, keys, api, route));
   log.info({ kind: request.kind, txid }, "admin: validator request sent");
   return { publicKey, status: "sent", txid };
 }
@@ -197,29 +196,31 @@ function ownerOf(address: string | undefined, keys: Keys, { profile }: Genesis):
 }
 
 /** Returns the transaction id. */
-async function send(request: WalletRequest, keys: Keys, api: NodeApi): Promise<string> {
-  const client = ownClient(api);
+async function send(
+  request: WalletRequest,
+  keys: Keys,
+  api: NodeApi,
+  route: PaymentRoute,
+): Promise<string> {
+  const { client, network } = route;
   const validatorRequest = validatorRequestFor(request, keys, api);
   const publicKey = toHex(keys.validator.publicKey);
   if (awaitsVote(request, keys, api))
     await requireApprovals(client, { publicKey, nodeKey: toHex(keys.node.publicKey) });
   if (request.kind === "ready") await requireKeyMaySign(client, publicKey);
   if (request.kind === "exit" && !request.force) await requireQuorumWithout(client, publicKey);
-  const { hex, txid } = await prepareTransfer({
-    client,
-    key: keys.payer,
-    to: addressOf(keys.payer.publicKey, addressNetworkOf(api.genesis.profile)),
-    amount: refundAmount(validatorRequest),
+  const to = addressOf(keys.payer.publicKey, network);
+  const result = await makePayment(route, {
+    keyring: keyringOf([keys.payer]),
+    spending: { kind: "pay", receivers: [{ to, amount: refundAmount(validatorRequest) }] },
     validatorRequest,
-    leastFee: 0n,
     maxFee:
       request.maxFee === undefined ? undefined : orThrow(parseTime(request.maxFee), "maxFee: "),
-    salt: 0n,
-    genesis: api.genesis,
-    isNodeTrusted: true,
+    until: "accepted",
   });
-  await client.call("sendrawtransaction", { hex });
-  return txid;
+  if (result.status === "final" || (result.status === "open" && result.wasSeen))
+    return result.transfer.txid;
+  throw errorOfWallet(result, undefined);
 }
 
 /** False also if no approval would help. The chain then refuses the request with its own reason. */
@@ -258,14 +259,3 @@ function validatorRequestFor(request: WalletRequest, keys: Keys, api: NodeApi): 
     admission: request.admission === undefined ? undefined : fromHex(request.admission, 64),
   });
 }
-
-/** An in-process RPC client of this node. Its errors are CodedErrors. */
-const ownClient = (api: NodeApi): RpcClient => ({
-  url: "this node",
-  async call(name, params) {
-    const method = methodNamed(name);
-    invariant(method !== undefined, `the node has the method ${name}`);
-    const context = { signal: api.stopping, takeWaitingSlot: () => undefined };
-    return await method.call(api, params, context);
-  },
-});

@@ -19,7 +19,12 @@ function faucetOf(
 ): Faucet {
   const usual = { chainId: "test-1", profile: "Testnet", addressOf: () => address } as const;
   return new Faucet({
-    network: { ...usual, send: () => expect.unreachable(), ...network },
+    network: {
+      ...usual,
+      send: () => expect.unreachable(),
+      submit: () => expect.unreachable(),
+      ...network,
+    },
     key,
     limits: limitsOf({ addressLimit: 100_000_000n }),
     monotonicMs: () => 0,

@@ -1,12 +1,14 @@
 // Pays the requests of a faucet: checks each against the limits, and resolves when its payment is final. A payment
-// whose outcome is unknown counts as made, and a repeated request resumes it.
+// whose outcome is unknown counts as made, and a repeated request resumes it. A request's id is an idempotency key, so
+// the ledger pays it once, also after a restart. Under rules before version 4, only the faucet's memory has the id.
 
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
-import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { decodeReceiver, encodeAddress } from "@timecoin/protocol/crypto/address";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { FAUCET_PAYMENT_MS } from "@timecoin/runtime/daemon/faucet-settings";
+import { codeOf } from "@timecoin/sdk/client/error-code";
 import type { Funding } from "@timecoin/sdk/client/faucet-client";
 import { isOperatingError } from "@timecoin/sdk/client/node-pool";
 import type { Network } from "@timecoin/sdk/network";
@@ -22,12 +24,11 @@ import { Allowance, type FaucetLimits, type Grant } from "./allowance.ts";
 /** Requests that wait for their payment. */
 export const MAX_WAITING = 256;
 export const MAX_WAITING_PER_CLIENT = 128;
-/** Requests whose ids are remembered. */
+/** Requests whose repeats do not count against the limits. */
 const MAX_REMEMBERED = 10_000;
 
 export interface FaucetParts {
-  readonly network: Pick<Network, "addressOf" | "chainId" | "profile" | "send"> &
-    Partial<Pick<Network, "submit">>;
+  readonly network: Pick<Network, "addressOf" | "chainId" | "profile" | "send" | "submit">;
   readonly key: KeyPair;
   readonly limits: FaucetLimits;
   readonly monotonicMs: () => number;
@@ -52,8 +53,10 @@ type Paid = Pick<Funding, "txid" | "height">;
 
 /** A granted request. */
 interface Payout {
+  /** The address as it was given, with its reference. */
+  readonly to: string;
   readonly grant: Grant;
-  /** Its key among the remembered requests, if it has an id. */
+  /** Its idempotency key, if the request has an id. */
   readonly name: string | undefined;
   /** Undefined while no request waits for its open payment. */
   result?: Promise<Funding> | undefined;
@@ -98,17 +101,22 @@ export class Faucet {
    * `retryAfterMs`.
    */
   async fund(request: FundingRequest, client: Client): Promise<Funding> {
-    const address = request.address.trim();
-    orThrow(decodeAddress(address, "testnet"), "the address ");
+    const to = request.address.trim();
+    const receiver = orThrow(decodeReceiver(to, "testnet"), "the address ");
     const amount = this.#amountOf(request);
-    const name = request.requestId && `${request.requestId} ${address} ${amount}`;
+    // The default amount may change with a restart, so it is no part of the name.
+    const stated = request.amount === undefined ? "default" : amount;
+    const name = request.requestId && `faucet ${request.requestId} ${to} ${stated}`;
     const earlier = name === undefined ? undefined : this.#payouts.get(name);
     // A repeated request takes a slot too: it holds a connection for as long as the first.
     const release = this.#waiting.take(client);
     if (typeof release === "string")
       return await (earlier === undefined ? refuseAsBusy(release, client) : withoutWait(earlier));
     try {
-      const payout = earlier ?? this.#grant(address, amount, client, name);
+      // All references of one address share its limit.
+      const address = encodeAddress(receiver.address, "testnet");
+      const payout =
+        earlier ?? this.#remember({ to, name, grant: this.#grant(address, amount, client) });
       payout.result ??= this.#pay(payout);
       return await payout.result;
     } finally {
@@ -116,14 +124,17 @@ export class Faucet {
     }
   }
 
-  #grant(address: string, amount: Satoshi, { key }: Client, name: string | undefined): Payout {
+  #grant(address: string, amount: Satoshi, { key }: Client): Grant {
     const grant = this.#allowance.take(address, amount, this.#parts.monotonicMs(), key);
     if ("reason" in grant) {
       const details = { limit: "coins", scope: grant.limit, retryAfterMs: grant.retryAfterMs };
       throw new CodedError("FAUCET_LIMIT", grant.reason, { details });
     }
-    const payout = { grant, name };
-    if (name !== undefined) this.#payouts.set(name, payout);
+    return grant;
+  }
+
+  #remember(payout: Payout): Payout {
+    if (payout.name !== undefined) this.#payouts.set(payout.name, payout);
     const [oldest = ""] = this.#payouts.keys();
     if (this.#payouts.size > MAX_REMEMBERED) this.#payouts.delete(oldest);
     return payout;
@@ -139,13 +150,13 @@ export class Faucet {
   }
 
   async #pay(payout: Payout): Promise<Funding> {
-    const { grant, name } = payout;
+    const { to, grant, name } = payout;
     const signal = AbortSignal.any([this.#parts.stop, AbortSignal.timeout(FAUCET_PAYMENT_MS)]);
     try {
       const { txid, height } =
-        (await this.#resume(payout, signal)) ?? (await this.#send(grant, signal));
+        (await this.#resume(payout, signal)) ?? (await this.#send(payout, signal));
       payout.open = undefined;
-      return { txid, address: grant.address, amount: formatTime(grant.amount), height };
+      return { txid, address: to, amount: formatTime(grant.amount), height };
     } catch (cause) {
       if (!isOperatingError(cause) && cause !== signal.reason) throw cause;
       if (isPaymentOpen(cause)) payout.open = cause.details;
@@ -158,12 +169,10 @@ export class Faucet {
     }
   }
 
-  /** Sends the open transaction again. Undefined if there is none, or if it can never be final. */
+  /** Sends an open transaction again that has no idempotency key. Undefined if there is none, or if it can never be final. */
   async #resume(payout: Payout, signal: AbortSignal): Promise<Paid | undefined> {
     const { network } = this.#parts;
-    if (payout.open === undefined) return undefined;
-    if (network.submit === undefined)
-      throw new CodedError("FAUCET_PENDING", `payment ${payout.open.txid} cannot be resumed`);
+    if (payout.open === undefined || payout.open.idempotencyKey !== undefined) return undefined;
     try {
       return await network.submit(payout.open, { signal });
     } catch (error) {
@@ -173,12 +182,18 @@ export class Faucet {
     }
   }
 
-  async #send(grant: Grant, signal: AbortSignal): Promise<Paid> {
+  async #send({ to, grant, name, open }: Payout, signal: AbortSignal): Promise<Paid> {
     const { network, key, limits } = this.#parts;
-    const { address: to, amount } = grant;
     // Under rules version 1 the change pays a share too, so the usual limit on the fee would refuse small amounts.
-    const paid = await network.send({ from: key, to, amount, maxFee: limits.totalLimit, signal });
-    grant.fee = orThrow(parseTime(paid.fee));
+    const order = { from: key, to, amount: grant.amount, maxFee: limits.totalLimit, signal };
+    const paid = await network.send({ ...order, idempotencyKey: name }).catch((error: unknown) => {
+      // A payment with a key stays open if a node that lags, or a restored chain, reports older rules.
+      const mayBePlain = name !== undefined && open === undefined;
+      if (mayBePlain && codeOf(error) === "RULES_TOO_OLD") return network.send(order);
+      throw error;
+    });
+    // A pruned node does not know the fee of a payment that was made before a restart.
+    grant.fee = orThrow(parseTime(paid.fee || "0"));
     return paid;
   }
 
@@ -189,6 +204,7 @@ export class Faucet {
     const { code } = cause;
     if (code === "AMOUNT_INVALID" || code === "TX_DUST")
       return new CodedError("FAUCET_AMOUNT", reason, { cause });
+    if (code === "RULES_TOO_OLD") return new CodedError(code, reason, { cause });
     if (code === "FUNDS_INSUFFICIENT" || code === "FUNDS_FRAGMENTED")
       return new CodedError("FAUCET_EMPTY", `the faucet cannot pay ${reason}`, { cause });
     return new CodedError("FAUCET_FAILED", `${code}: ${reason}`, { cause });

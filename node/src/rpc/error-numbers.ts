@@ -34,6 +34,9 @@ const NUMBERS: Readonly<Partial<Record<ErrorCode, number>>> = {
   PAYMENT_REPEATED: -4,
   NODE_PAYMENT_UNKNOWN: -4,
   PAYMENT_CONFLICT: -4,
+  PAYMENT_CANCELLED: -4,
+  PAYMENT_NOT_STARTED: -4,
+  RULES_TOO_OLD: -4,
   KEY_NOT_OWNER: -4,
   KEY_IN_SIGNER: -4,
   NOTHING_TO_MERGE: -6,
@@ -62,7 +65,11 @@ export interface RpcErrorObject {
     readonly action: string;
     /** Set if a payment or a whole request was refused with RPC_BUSY. */
     readonly retryAfterMs?: number;
-    readonly details?: { readonly replacedCode: ErrorCode } | { readonly preciseCode: ErrorCode };
+    readonly details?:
+      | { readonly replacedCode: ErrorCode }
+      | { readonly preciseCode: ErrorCode }
+      /** The pending transaction of NODE_PAYMENT_UNKNOWN. */
+      | { readonly txid: string };
   };
 }
 
@@ -84,6 +91,9 @@ export function errorObjectOf({ code, message, details }: CodedError): RpcErrorO
     const { action } = ERRORS[preciseCode];
     return { ...error, data: { code, action, details: { preciseCode } } };
   }
+  const { txid } = details;
+  if (code === "NODE_PAYMENT_UNKNOWN" && typeof txid === "string")
+    return { ...error, data: { ...error.data, details: { txid } } };
   const replacedCode = details["replacedCode"] as ErrorCode | undefined;
   if (replacedCode === undefined) return error;
   const data = { ...error.data, details: { replacedCode } };

@@ -126,17 +126,17 @@ export type WalletOrder = {
     }
 );
 
+/** A final payment. */
 export interface WalletPayment {
   readonly txid: string;
-  readonly inputs: number;
-  readonly amount: Satoshi;
-  readonly fee: Satoshi;
+  /** Absent if an earlier call has paid, and the node lacks that block. */
+  readonly figures?: { readonly inputs: number; readonly amount: Satoshi; readonly fee: Satoshi };
 }
 
 export interface NodeWallet {
   /** What its coins are paid to. @throws CodedError WALLET_UNUSABLE. */
   keyHash(): Uint8Array;
-  /** @throws CodedError WALLET_*, PAYMENT_REPEATED, NOTHING_TO_MERGE, NODE_BEHIND, FUNDS_*, FEE_TOO_HIGH, TX_*. */
+  /** @throws CodedError WALLET_*, PAYMENT_*, NODE_*, RULES_TOO_OLD, NOTHING_TO_MERGE, FUNDS_*, FEE_TOO_HIGH, TX_*. */
   pay(order: WalletOrder): Promise<WalletPayment>;
   /** @throws CodedError WALLET_UNUSABLE, KEY_IN_SIGNER, NODE_BEHIND, VALIDATOR_*, FUNDS_*, FEE_TOO_HIGH, TX_*. */
   request(request: WalletRequest): Promise<WalletResult>;

@@ -1,7 +1,7 @@
 // `time-cli faucet`: asks a faucet for test coins. It needs no node and no key.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
-import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { decodeReceiver } from "@timecoin/protocol/crypto/address";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { FAUCET_PORT, FAUCET_RESPONSE_MS } from "@timecoin/runtime/daemon/faucet-settings";
 import { requestFunds } from "@timecoin/sdk/client/faucet-client";
@@ -15,7 +15,7 @@ export function addFaucetCommand(program: Command, io: CliIo): void {
     .description(
       "get test coins from the faucet of a Devnet or Testnet, and wait until they are final",
     )
-    .argument("<address>", "the receiver")
+    .argument("<address>", "the receiver, with or without a reference")
     .argument("[amount]", "in TIME; by default the faucet chooses")
     .addOption(
       urlOption(
@@ -28,7 +28,7 @@ export function addFaucetCommand(program: Command, io: CliIo): void {
     const { faucetUrl } = command.opts<{ faucetUrl: string }>();
     const faucet = plainEndpoint(io, faucetUrl, "--faucet-url");
     const address = receiver.trim();
-    orThrow(decodeAddress(address, "testnet"), "the address ");
+    orThrow(decodeReceiver(address, "testnet"), "the address ");
     const request = {
       address,
       amount: amount === undefined ? undefined : formatTime(amountOf(amount)),

@@ -1,13 +1,17 @@
 // Lets the node's own wallet pay, as `send-to-address` and `merge-utxos` do without --key. Each run names its payment
-// with a request id, so a call whose response was lost can be repeated. The exit codes are those of `send`.
+// with a request id, so a call whose response was lost can be repeated. Rules before version 4 allow no id, and then
+// the call is made once. The exit codes are those of `send`.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import { msOfSeconds } from "@timecoin/runtime/duration-option";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
-import { isUnclear } from "@timecoin/sdk/client/error-code";
-import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
-import { pollOnce } from "@timecoin/sdk/pay/follow-transfer";
+import { codeOf, isUnclear } from "@timecoin/sdk/client/error-code";
+import { isOperatingError } from "@timecoin/sdk/client/node-pool";
+import { ask, type RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { getTransactionState } from "@timecoin/sdk/pay/follow-transfer";
+import { getRules } from "@timecoin/sdk/validators/get-rules";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
@@ -62,50 +66,65 @@ export function refuseOtherMode(command: Command, hasKey: boolean): void {
 interface Order {
   readonly client: RpcClient;
   readonly method: string;
-  readonly params: Readonly<Record<string, unknown>> & { readonly requestId: string };
+  readonly params: Readonly<Record<string, unknown>> & { readonly requestId?: string };
   readonly deadlineMs: number;
 }
 
-/** Repeats the call while the node is busy or its response is lost. */
-async function submit(io: CliIo, command: Command, order: Order): Promise<z.output<typeof Paid>> {
-  const { client, method, params, deadlineMs } = order;
-  let lost: Error | undefined;
-  for (;;) {
+type Paid = z.output<typeof Paid>;
+
+/** The final transaction, or the pending one. A node of 0.3.0 returns that as its result, and a later one in an error. */
+const callWallet = ({ client, method, params }: Order): Promise<Paid> =>
+  ask(client, method, params, Paid).catch((error: unknown) => {
+    const pending = isOperatingError(error) ? Paid.safeParse(error.details).data : undefined;
+    if (pending === undefined) throw error;
+    return { txid: pending.txid };
+  });
+
+function unknownError(cause: Error, requestId: string | undefined): CodedError {
+  const what = requestId === undefined ? "" : ` --request-id ${requestId}`;
+  const reason = `${cause.message}; whether the node paid${what} is not known`;
+  const action = "Do not pay again before you have checked time-cli list-payments of the receiver.";
+  return new CodedError("NODE_PAYMENT_UNKNOWN", reason, { cause, ...(!requestId && { action }) });
+}
+
+/** Repeats the call while the node is busy or, with a request id, its response is lost. */
+async function submit(io: CliIo, command: Command, order: Order): Promise<Paid> {
+  const { requestId } = order.params;
+  for (let isLost = false; ; await io.pause(PAUSE_MS)) {
     try {
-      return await ask(client, method, params, Paid);
+      return await callWallet(order);
     } catch (error) {
-      if (!(error instanceof CodedError || error instanceof RemoteError)) throw error;
+      if (!isOperatingError(error)) throw error;
       const { code, message } = error;
-      const mayPass = isUnclear(error) || code === "RPC_BUSY";
-      if (lost === undefined && isUnclear(error)) {
-        lost = error;
-        warn(
-          io,
-          command,
-          `${message}. Do not pay again. Retrying with --request-id ${params.requestId}`,
-        );
-      }
-      if (!mayPass || io.monotonicMs() >= deadlineMs) {
-        // After a lost response, a rejection says nothing about the first call.
-        if (lost === undefined) throw error;
-        const reason = `${message}; whether the node paid --request-id ${params.requestId} is not known`;
-        throw new CodedError("NODE_PAYMENT_UNKNOWN", reason, { cause: lost });
-      }
+      const mayPass = code === "RPC_BUSY" || (isUnclear(error) && requestId !== undefined);
+      if (!isLost && mayPass && isUnclear(error))
+        warn(io, command, `${message}. Do not pay again. Retrying with --request-id ${requestId}`);
+      isLost ||= isUnclear(error);
+      // After a lost response, a rejection says nothing about the first call.
+      if (!mayPass || io.monotonicMs() >= order.deadlineMs)
+        throw isLost ? unknownError(error, requestId) : error;
     }
-    await io.pause(PAUSE_MS);
   }
 }
 
-/** If the node lacks the payment, the call is repeated. Its wallet then submits it again, or one that replaces it. */
-async function follow(io: CliIo, order: Order, first: z.output<typeof Paid>) {
+/** If the node lacks the transaction, the call is repeated. Its wallet then pays with another, unless it has paid. */
+async function follow(io: CliIo, order: Order, first: Paid) {
   const { client, method, params, deadlineMs } = order;
   const leftMs = (): number => Math.max(0, deadlineMs - io.monotonicMs());
+  const repeat = async (before: Paid): Promise<Paid> =>
+    params.requestId === undefined
+      ? before
+      : await callWallet(order).catch((error: unknown) =>
+          codeOf(error) === "PAYMENT_CANCELLED" ? Promise.reject(error) : before,
+        );
   for (let paid = first; ; await io.pause(Math.min(PAUSE_MS, leftMs()))) {
-    const seen = await pollOnce(client, paid.txid, Math.min(leftMs(), WAIT_CALL_MS));
-    if (typeof seen === "object" && !(seen instanceof Error)) return { paid, final: seen };
+    const waitMs = Math.min(leftMs(), WAIT_CALL_MS);
+    const state = await getTransactionState(client, paid.txid, waitMs).catch(() => undefined);
+    const lacksFigures = method === "mergeutxos" && !("merged_count" in paid);
+    if (typeof state === "object")
+      return { paid: lacksFigures ? await repeat(paid) : paid, final: state };
     if (leftMs() === 0) return { paid, final: undefined };
-    const before = paid;
-    if (seen === "absent") paid = await ask(client, method, params, Paid).catch(() => before);
+    if (state === "absent" || state === "unsure") paid = await repeat(paid);
   }
 }
 
@@ -117,23 +136,26 @@ export async function payByNode(
 ): Promise<void> {
   const options = command.opts<NodePayOptions>();
   const { maxFee, wait, timeout } = options;
-  const requestId = idempotencyKeyOf(options) ?? toHex(io.randomBytes(16));
+  const given = idempotencyKeyOf(options);
   const client = adminRpcOf(command, "give --key, or --token-file to let the node's wallet pay");
   // A wrong URL or token fails here, where nothing can have been paid.
-  await client.call("uptime", {});
+  const { active } = await getRules(client);
+  const isNamed = given !== undefined || active.version >= PAYMENT_ID_RULES;
+  const named = isNamed ? { requestId: given ?? toHex(io.randomBytes(16)) } : {};
   const deadlineMs = io.monotonicMs() + msOfSeconds(timeout);
-  const params = { ...terms, maxFee, requestId };
-  const order = { client, method, params, deadlineMs };
+  const order = { client, method, params: { ...terms, maxFee, ...named }, deadlineMs };
   const first = await submit(io, command, order);
-  const action = `Run the command again with --request-id ${requestId}. It waits for the same payment, and cannot pay twice.`;
+  const action = isNamed
+    ? `Run the command again with --request-id ${named.requestId}. It waits for the same payment, and cannot pay twice.`
+    : `Do not pay again. To learn its result: time-cli resume-payment ${first.txid}`;
   io.handedOver(first.txid, action);
   if (isJson(command)) io.err(`${JSON.stringify({ sent: { txid: first.txid, isTaken: true } })}\n`);
-  else show(io, command, { ...first, requestId });
+  else show(io, command, { ...first, ...named });
   const { paid, final } = wait ? await follow(io, order, first) : { paid: first, final: undefined };
   if (paid.txid !== first.txid)
-    warn(io, command, `another payment took the coins of ${first.txid}; ${paid.txid} replaces it`);
+    warn(io, command, `${paid.txid} replaces ${first.txid}. At most one of them becomes final`);
   const outcome = { final: final !== undefined, status: final ? "final" : "open", ...final };
-  show(io, command, { ...paid, requestId, ...outcome }, formatForPeople(outcome));
+  show(io, command, { ...paid, ...named, ...outcome }, formatForPeople(outcome));
   if (!wait || final !== undefined) return;
   const reason = `the node accepted payment ${paid.txid}; it is not final after ${timeout} s`;
   throw new CodedError("PAYMENT_PENDING", reason, { action });

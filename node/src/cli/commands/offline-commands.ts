@@ -1,10 +1,9 @@
 // `time-cli draft-payment` and `sign-payment`: a machine with a node drafts a payment from addresses alone, and a machine
 // with the keys verifies and signs it. Neither submits anything. A draft has one txid, however often it is signed or sent.
 
-import { existsSync } from "node:fs";
 import { formatTime, MAX_SATOSHI } from "@timecoin/protocol/codec/amount";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
+import { addressOf } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { parseGenesisFor } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
@@ -12,7 +11,6 @@ import { decodeText, plainHex } from "@timecoin/protocol/types/user-text";
 import { readUpTo } from "@timecoin/runtime/bounded-read";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
-import { saltOf } from "@timecoin/sdk/draft/draft-attempt";
 import {
   formatDraft,
   MAX_DRAFT_BYTES,
@@ -20,25 +18,30 @@ import {
   paymentIn,
   type Review,
   reviewDraft,
+  showTerms,
 } from "@timecoin/sdk/draft/draft-file";
-import {
-  type DraftTerms,
-  draftTransfer,
-  type ProvenBody,
-  proveBody,
-  type Receiver,
-} from "@timecoin/sdk/draft/draft-transfer";
+import { type ProvenBody, proveBody } from "@timecoin/sdk/draft/draft-transfer";
 import { signWithKeys } from "@timecoin/sdk/keys/signer";
 import { looksLikeWallet } from "@timecoin/sdk/keys/wallet-file";
+import { draftPayment } from "@timecoin/sdk/pay/make-payment";
+import { openRoute } from "@timecoin/sdk/pay/payment-route";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFor } from "../genesis-source.ts";
+import { inWords } from "../in-words.ts";
 import { spendingOf } from "../receivers.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
 import { type IdentityOptions, identityOption } from "../stored-key.ts";
-import { readKeyring, refuseExisting, wipeKeys } from "../wallet-store.ts";
+import { addressesIn, isAddress, readKeyring, refuseExisting, wipeKeys } from "../wallet-store.ts";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
-import { addTermOptions, CSV_OPTION, MAX_FEE_OPTION, type TermOptions } from "./send-command.ts";
+import {
+  addTermOptions,
+  CSV_OPTION,
+  feesOf,
+  MAX_FEE_OPTION,
+  rowsOf,
+  type TermOptions,
+} from "./send-command.ts";
 
 const FILE_MODE = 0o644;
 
@@ -59,15 +62,6 @@ interface SignOptions extends PassphraseOptions, IdentityOptions {
   readonly dryRun: boolean;
 }
 
-const isAddress = (source: string): boolean =>
-  /^TIME\w+$/.test(source.trim()) && !existsSync(source);
-
-/** A source is an address, or a wallet or key file. */
-const addressesIn = (source: string, network: AddressNetwork): readonly string[] =>
-  isAddress(source)
-    ? [source.trim()]
-    : readKeyring(source).publicKeys.map((publicKey) => addressOf(publicKey, network));
-
 /** Only the phrase gives a wallet's later addresses, and only a node knows their coins. Neither machine has both. */
 function refuseAllOfWallet(sources: readonly string[]): void {
   const wallet = sources.find((source) => !isAddress(source) && looksLikeWallet(readText(source)));
@@ -83,33 +77,19 @@ function refuseAllOfWallet(sources: readonly string[]): void {
 }
 
 function summaryOf({ draft, receivers, change }: Review): Readonly<Record<string, unknown>> {
-  const rows = (outputs: readonly Receiver[]) =>
-    outputs.map(({ to, amount }) => ({ address: to, amount: formatTime(amount) }));
+  const terms = showTerms(draft)?.terms;
   return {
     txid: toHex(txidOf(draft.body)),
     genesisHash: toHex(draft.genesisHash),
     inputs: draft.inputs.length,
     fee: formatTime(draft.fee),
-    receivers: rows(receivers),
-    change: rows(change),
+    ...(terms && { from: terms.payer, paymentId: terms.paymentId, expiresAtMs: terms.expiresAtMs }),
+    receivers: rowsOf(receivers, draft.network),
+    change: rowsOf(change, draft.network),
   };
 }
 
-async function termsOf(io: CliIo, command: Command, options: TermOptions): Promise<DraftTerms> {
-  const client = clientOf(io, command);
-  return {
-    client,
-    leastFee: amountOf(options.fee),
-    salt: saltOf(io.randomBytes(2)),
-    maxFee: options.maxFee === undefined ? undefined : amountOf(options.maxFee),
-    genesis:
-      options.genesis === undefined ? undefined : await readGenesisFor(client, options.genesis),
-    isNodeTrusted: options.trustNode,
-    spendsPendingChange: true,
-  };
-}
-
-async function draftPayment(
+async function writeDraft(
   io: CliIo,
   words: readonly string[],
   options: DraftOptions,
@@ -125,17 +105,22 @@ async function draftPayment(
   if ("kind" in order && order.kind === "all" && !options.listedOnly)
     refuseAllOfWallet(options.from);
   refuseExisting(out);
-  const terms = await termsOf(io, command, options);
-  const from = (network: AddressNetwork): readonly string[] =>
-    options.from.flatMap((source) => addressesIn(source, network));
+  const [fees, client] = [feesOf(options), clientOf(io, command)];
+  const genesis =
+    options.genesis === undefined ? undefined : await readGenesisFor(client, options.genesis);
+  const route = await openRoute(client, {
+    genesis,
+    isNodeTrusted: options.trustNode,
+    nowMs: io.nowMs,
+  });
+  const addresses = options.from.flatMap((source) => addressesIn(source, route.network));
   const draft =
     "kind" in order
-      ? await draftTransfer({ ...terms, from, spending: order })
-      : await proveBody(order, { ...terms, from });
-  // draftTransfer has applied the fee limit already.
-  const maxFee = "kind" in order ? MAX_SATOSHI : terms.maxFee;
-  const own = from(draft.network);
-  const review = reviewDraft(draft, { own, genesis: terms.genesis, maxFee, isTrusted: true });
+      ? await draftPayment(route, { ...fees, addresses, spending: order })
+      : await proveBody(route, order, addresses);
+  // draftPayment has applied the fee limit already.
+  const maxFee = "kind" in order ? MAX_SATOSHI : fees.maxFee;
+  const review = reviewDraft(draft, { own: addresses, genesis, maxFee, isTrusted: true });
   writeNewFile(out, formatDraft(draft), FILE_MODE);
   show(io, command, { file: out, ...summaryOf(review) });
 }
@@ -183,9 +168,11 @@ async function signPayment(
       command,
       `nothing proves the value of ${review.unproven} of the coins, so the fee may be higher`,
     );
+  if ((draft.body.terms?.expiresAtMs ?? Infinity) <= io.nowMs())
+    warn(io, command, "by this machine's clock, the draft has expired");
   if (options.dryRun) return show(io, command, summary);
   // Before the prompt, so that the user can still decline.
-  if (!isJson(command)) io.out(formatForPeople(summary));
+  if (!isJson(command)) io.out(formatForPeople(inWords(summary)));
   const { keys } = await keyring.unlock(io, options);
   const { hex } = await signWithKeys(review.draft, keys).finally(() => wipeKeys(keys));
   if (out !== undefined) writeNewFile(out, `${hex}\n`, FILE_MODE);
@@ -200,7 +187,7 @@ export function addOfflineCommands(program: Command, io: CliIo): void {
       .description("write a payment to a file for sign-payment; needs a node, and no key")
       .requiredOption(
         "--from <address-or-file>",
-        "an address that pays, or a wallet or key file; may be repeated",
+        "an address that pays, or a wallet or key file; may be repeated. The first address always signs",
         (source: string, before: readonly string[] | undefined) => [...(before ?? []), source],
       )
       .requiredOption("--out <file>", "the draft; never overwrites a file")
@@ -216,7 +203,7 @@ export function addOfflineCommands(program: Command, io: CliIo): void {
         ).conflicts(["csv", "fee"]),
       ),
   ).action((words: string[], options: DraftOptions, command: Command) =>
-    draftPayment(io, words, options, command),
+    writeDraft(io, words, options, command),
   );
   addPassphraseOption(
     program
@@ -231,7 +218,11 @@ export function addOfflineCommands(program: Command, io: CliIo): void {
       "genesis.json of the network to sign for; required, except with --dry-run",
     )
     .option(...MAX_FEE_OPTION)
-    .option("--trust-draft", "accept the stated value of a coin that has no proof", false)
+    .option(
+      "--trust-draft",
+      "accept the stated value of a coin that has no proof. A draft needs no proofs if it states its fee, as under rules version 4",
+      false,
+    )
     .option("--dry-run", "verify and show only", false)
     .action((path: string, options: SignOptions, command: Command) =>
       signPayment(io, path, options, command),

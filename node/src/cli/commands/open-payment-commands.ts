@@ -7,61 +7,60 @@ import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
 import { parseJson } from "@timecoin/sdk/client/http-request";
 import { ask } from "@timecoin/sdk/client/rpc-client";
-import { fileStore } from "@timecoin/sdk/file-store";
-import { memoryJournal, type PaymentJournal } from "@timecoin/sdk/pay/make-payment";
+import { keyringOf } from "@timecoin/sdk/keys/signer";
+import { cancelPayment, type PaymentName, resumePayment } from "@timecoin/sdk/pay/make-payment";
 import { Signed } from "@timecoin/sdk/pay/payment-order";
-import { checkSigned, decodePayment, type SignedPayment } from "@timecoin/sdk/pay/signed-payment";
-import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/records/payment-store";
+import { decodePayment } from "@timecoin/sdk/pay/signed-payment";
+import { findKeyOf } from "@timecoin/sdk/records/payment-records";
+import { IdempotencyKey } from "@timecoin/sdk/records/payment-store";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption } from "../secrets.ts";
 import { identityOption } from "../stored-key.ts";
+import { readKeyring, wipeKeys } from "../wallet-store.ts";
 import { show } from "./command-tools.ts";
 import { PaymentSession, type SessionOptions } from "./payment-session.ts";
 import {
   addIdempotencyOptions,
   addTermOptions,
+  feesOf,
   idempotencyKeyOf,
   type KeyOptions,
-  Payer,
   paymentsDirOf,
   timeoutOption,
 } from "./send-command.ts";
 
 const PAYMENT_WORDS =
-  "Give a file with the output of send --json; or the hex that send printed, followed by its ancestors if it printed any; or the txid, if the node has the payment";
+  "Give a file with the output of send --json; or the hex that send printed; or the txid, if the node has the payment";
 
 const Txid = z.string().overwrite(plainHex).length(64);
-const Keyed = z.object({ idempotencyKey: IdempotencyKey, paymentsDir: z.string().min(1) });
-type Keyed = z.output<typeof Keyed>;
 
-/** A payment with a key, signed bytes, or only a txid. */
-type Named = Keyed | ((SignedPayment | { readonly txid: string }) & { paymentsDir?: string });
+/** A result of `send --json`. That of 0.3.0 has no hex if it has a key. */
+const Printed = z.object({
+  txid: Txid.optional().catch(undefined),
+  idempotencyKey: IdempotencyKey.optional(),
+  paymentsDir: z.string().min(1).optional(),
+});
 
-/** @throws CodedError CLI_USAGE or CLI_FILE */
-function paymentIn(words: readonly string[]): Named {
+/** What the user has of a payment: at least its txid, or its idempotency key. */
+type Given = z.output<typeof Printed> & { readonly hex?: string };
+
+/** 0.3.0 printed the hex of earlier payments after that of this one. @throws CodedError CLI_USAGE or CLI_FILE */
+function paymentIn(words: readonly string[]): Given {
   const [first = ""] = words;
   const isFile = words.length === 1 && (existsSync(first) || !/^\s*(0x)?[0-9a-f\s]+$/i.test(first));
   const text = isFile ? readText(first) : words.join(" ");
-  const [hex = "", ...ancestors] = text.trim().split(/\s+/);
-  const fields = /^\s*\{/.test(text) ? parseJson(plainJson(text)) : { hex, ancestors, txid: hex };
-  const keyed = Keyed.safeParse(fields).data;
-  if (keyed !== undefined) return keyed;
-  const [signed, byTxid] = [
-    Signed.safeParse(fields),
-    z.object({ txid: Txid }).safeParse(fields).data,
-  ];
-  if (byTxid !== undefined && (signed.data?.hex ?? byTxid.txid) === byTxid.txid) return byTxid;
+  const [word = ""] = text.trim().split(/\s+/);
+  const fields = /^\s*\{/.test(text) ? parseJson(plainJson(text)) : { hex: word, txid: word };
+  const [printed = {}, signed] = [Printed.safeParse(fields).data, Signed.safeParse(fields)];
+  const isNamed = (printed.txid ?? printed.idempotencyKey) !== undefined;
+  if (isNamed && (signed.data?.hex ?? printed.txid) === printed.txid) return printed;
   const refuse = (reason: string) =>
     new CodedError("CLI_USAGE", `the payment: ${reason}`, { action: `${PAYMENT_WORDS}.` });
   if (!signed.success) throw refuse(faultsOf(signed.error));
   try {
-    return {
-      hex: signed.data.hex,
-      ancestors: signed.data.ancestors,
-      txid: decodePayment(signed.data.hex).txid,
-    };
+    return { ...printed, hex: signed.data.hex, txid: decodePayment(signed.data.hex).txid };
   } catch (cause) {
     throw refuse(`it is not a signed transaction: ${reasonOf(cause)}`);
   }
@@ -69,72 +68,48 @@ function paymentIn(words: readonly string[]): Named {
 
 /** Others may have the bytes, so the payment stays open if no node responds, or if this one lacks it. */
 const unknownOf =
-  (txid: string) =>
+  ({ txid, idempotencyKey }: Given) =>
   (cause: unknown): never => {
     if (cause instanceof CodedError && !cause.code.startsWith("RPC_")) throw cause;
-    const reason = `${reasonOf(cause)}. Payment ${txid} may be final, or may still become final`;
+    const reason = `${reasonOf(cause)}. Payment ${txid ?? idempotencyKey} may be final, or may still become final`;
     throw new CodedError("PAYMENT_UNKNOWN", reason, { cause });
   };
 
-type ResumeOptions = SessionOptions & Pick<KeyOptions, "paymentsDir">;
-
-interface Opened {
-  readonly session: PaymentSession;
-  readonly journal: PaymentJournal<SignedPayment>;
+/** Without a key file or a record, an idempotency key does not name its payer, so only the txid helps. */
+async function nameOf(
+  { route: { client, store } }: PaymentSession,
+  given: Given,
+  hasKeys: boolean,
+): Promise<PaymentName> {
+  const { hex, txid } = given;
+  if (hex !== undefined) return { hex };
+  const idempotencyKey = given.idempotencyKey ?? (txid && store && (await findKeyOf(store, txid)));
+  if (idempotencyKey && (hasKeys || store !== undefined || txid === undefined))
+    return { idempotencyKey };
+  const Shown = z.object({ hex: z.string() });
+  const shown = await ask(client, "gettransaction", { txid }, Shown).catch(unknownOf(given));
+  if (decodePayment(shown.hex).txid === txid) return shown;
+  return unknownOf(given)("the node shows another transaction");
 }
 
-async function open(
-  io: CliIo,
-  command: Command,
-  options: SessionOptions,
-  named: Named,
-): Promise<Opened> {
-  if ("idempotencyKey" in named) {
-    const stored = new StoredPayment(fileStore(named.paymentsDir), named.idempotencyKey);
-    const session = await PaymentSession.resume(io, command, { ...options, ...named }, stored);
-    return { session, journal: stored.journal(session.genesisHash, undefined) };
-  }
-  const { txid } = named;
-  const session = await PaymentSession.open(io, command, options, unknownOf(txid));
-  const fetchBytes = () =>
-    ask(session.client, "gettransaction", { txid }, z.object({ hex: z.string() }));
-  const bytes = "hex" in named ? named : await fetchBytes().catch(unknownOf(txid));
-  const payment = checkSigned(session.genesisHash, bytes);
-  if (payment.txid !== txid) unknownOf(txid)("the node shows another transaction");
-  if (named.paymentsDir === undefined) return { session, journal: memoryJournal(payment) };
-  return { session, journal: StoredPayment.journalOfBytes(fileStore(named.paymentsDir), payment) };
-}
-
-/** A transaction that is on record stands for its key, or the next run of that key could pay after all. */
-async function withRecords(named: Named, paymentsDir: string | undefined): Promise<Named> {
-  if (!("txid" in named) || paymentsDir === undefined) return named;
-  const stored = await StoredPayment.ofTransaction(fileStore(paymentsDir), named.txid);
-  return {
-    ...(stored === undefined ? named : { idempotencyKey: stored.idempotencyKey }),
-    paymentsDir,
-  };
+/** The records that a result names come first. They may be on another machine, so none are created for it. */
+function open(io: CliIo, command: Command, options: SessionOptions, given: Given) {
+  const { idempotencyKey, paymentsDir: printed = "" } = given;
+  const paymentsDir = existsSync(printed) ? printed : options.paymentsDir;
+  return PaymentSession.open(io, command, { ...options, idempotencyKey, paymentsDir }).catch(
+    unknownOf(given),
+  );
 }
 
 async function resume(
   io: CliIo,
   words: readonly string[],
-  { paymentsDir, ...options }: ResumeOptions,
+  options: SessionOptions,
   command: Command,
 ): Promise<void> {
-  const named = await withRecords(paymentIn(words), paymentsDirOf({ key: "", paymentsDir }));
-  const { session, journal } = await open(io, command, options, named);
-  session.finish(await session.run({ journal, until: "final" }));
-}
-
-async function paymentToCancel(words: readonly string[], options: KeyOptions): Promise<Named> {
-  const [idempotencyKey, paymentsDir] = [idempotencyKeyOf(options), paymentsDirOf(options)];
-  if (words.length > 0 === (idempotencyKey !== undefined))
-    throw new CodedError("CLI_USAGE", "give either the payment or its --idempotency-key");
-  if (idempotencyKey !== undefined) {
-    if (paymentsDir !== undefined) return { idempotencyKey, paymentsDir };
-    throw new CodedError("CLI_USAGE", "--idempotency-key needs --payments-dir here");
-  }
-  return await withRecords(paymentIn(words), paymentsDir);
+  const [given, paymentsDir] = [paymentIn(words), paymentsDirOf({ ...options, key: "" })];
+  const session = await open(io, command, { ...options, paymentsDir }, given);
+  session.finish(await resumePayment(session.route, await nameOf(session, given, false)));
 }
 
 async function cancel(
@@ -143,29 +118,28 @@ async function cancel(
   options: KeyOptions,
   command: Command,
 ): Promise<void> {
-  const terms = { ...options, idempotencyKey: undefined, paymentsDir: undefined };
-  using payer = new Payer(io, terms);
-  const { session, journal } = await open(
-    io,
-    command,
-    terms,
-    await paymentToCancel(words, options),
-  );
-  // A wrong passphrase must fail before the payment is marked as cancelled.
-  await payer.termsOf(session);
-  const result = await session.run({
-    journal,
-    cancels: true,
-    signCancellation: (payment) => payer.signCancellation(session, payment),
-    until: "final",
-  });
-  const { txid } = result.transfer;
+  const [idempotencyKey, fees] = [idempotencyKeyOf(options), feesOf(options)];
+  if (words.length > 0 === (idempotencyKey !== undefined))
+    throw new CodedError("CLI_USAGE", "give either the payment or its --idempotency-key");
+  const given = idempotencyKey === undefined ? paymentIn(words) : { idempotencyKey };
+  const terms = { ...options, paymentsDir: paymentsDirOf(options), cancels: true } as const;
+  const { keys } = await readKeyring(options.key).unlock(io, options);
+  using wiping = new DisposableStack();
+  wiping.defer(() => wipeKeys(keys));
+  const session = await open(io, command, terms, given);
+  const name = await nameOf(session, given, true);
+  const result = await cancelPayment(session.route, name, { ...fees, keyring: keyringOf(keys) });
   if (result.status === "open") return session.finish(result);
-  if (result.status === "conflict")
-    return show(io, command, { txid, status: "cancelled", conflictTxid: result.conflictTxid });
+  const txid = result.transfer.txid || given.txid;
+  if (result.status === "conflict") {
+    const { conflictTxid } = result;
+    const cancelled = { status: "cancelled", ...(conflictTxid && { conflictTxid }) };
+    return show(io, command, { ...(txid && { txid }), ...cancelled });
+  }
   const { height, blockhash } = result;
   show(io, command, { txid, status: "paid", height, blockhash });
-  throw new CodedError("PAYMENT_FINAL", `payment ${txid} is final in block ${height}`);
+  const where = height === 0 ? "on an earlier chain" : `in block ${height}`;
+  throw new CodedError("PAYMENT_FINAL", `payment ${txid} is final ${where}`);
 }
 
 export function addOpenPaymentCommands(program: Command, io: CliIo): void {
@@ -174,20 +148,20 @@ export function addOpenPaymentCommands(program: Command, io: CliIo): void {
     .description(
       `submit an open payment again, and wait until it is final or can never be. It cannot pay twice. ${PAYMENT_WORDS}`,
     )
-    .option("--genesis <file>", "genesis.json: refuse any other network, and verify a conflict")
-    .option("--trust-node", "with --genesis, believe the node that a transaction is final", false)
+    .option("--genesis <file>", "genesis.json: refuse any other network, and prove the result")
+    .option("--trust-node", "with --genesis, believe the node's report without a proof", false)
     .option(
       "--payments-dir <directory>",
-      "the records of the key's other payments. Pass it after a restore, so that payments find the undone ones that they need",
+      "the payment records of time-cli 0.3.0, if that release made the payment with an idempotency key",
     )
     .addOption(timeoutOption())
-    .action((words: string[], options: ResumeOptions, command: Command) =>
+    .action((words: string[], options: SessionOptions, command: Command) =>
       resume(io, words, options, command),
     );
   const cancelling = program
     .command("cancel-payment [payment...]")
     .description(
-      "pay the coins of an open payment back to their owner, and wait until one of the two is final. Name the payment as for resume-payment, or by its --idempotency-key",
+      "end an open payment with a transaction to yourself, and wait until one of the two is final. Name the payment as for resume-payment, or by its --idempotency-key",
     )
     .requiredOption("--key <file>", "key file, wallet file or key reference that made the payment")
     .addOption(identityOption());

@@ -3,35 +3,39 @@
 // (exit 7 or 4). A user who repeated a payment that was reported as failed would pay twice.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
+import { addressNetworkOf, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { msOfSeconds } from "@timecoin/runtime/duration-option";
 import { readText } from "@timecoin/runtime/local-files";
 import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
 import { codeOf, isUnclear } from "@timecoin/sdk/client/error-code";
-import { NetworkGuard } from "@timecoin/sdk/client/network-client";
+import { type Chain, NetworkGuard } from "@timecoin/sdk/client/network-client";
 import type { BusyRetry } from "@timecoin/sdk/client/retry-busy";
-import { ask, type RpcClient } from "@timecoin/sdk/client/rpc-client";
-import type { OpenDelivery, PaymentRoute } from "@timecoin/sdk/pay/deliver-transfer";
-import { makePayment, type PaymentPlan, type PaymentResult } from "@timecoin/sdk/pay/make-payment";
+import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
+import { CoinQueue } from "@timecoin/sdk/draft/coin-queue";
+import type { PreparedTransfer } from "@timecoin/sdk/draft/send-transfer";
+import { fileStore } from "@timecoin/sdk/file-store";
 import { errorOfPayment } from "@timecoin/sdk/pay/payment-errors";
-import type { SignedPayment } from "@timecoin/sdk/pay/signed-payment";
-import type { StoredPayment } from "@timecoin/sdk/records/payment-store";
+import type { OpenDelivery, PaymentResult } from "@timecoin/sdk/pay/payment-result";
+import type { PaymentRoute } from "@timecoin/sdk/pay/payment-route";
+import { decodePayment, isCancellation } from "@timecoin/sdk/pay/signed-payment";
+import { chainAt } from "@timecoin/sdk/prove/check-block";
 import type { Command } from "commander";
-import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
+import { inWords } from "../in-words.ts";
 import { clientOf, isJson, show, warn } from "./command-tools.ts";
 
 export interface SessionOptions {
   readonly genesis?: string;
   readonly trustNode: boolean;
+  /** In seconds. With 0, each step is tried once. */
   readonly timeout: number;
   readonly idempotencyKey?: string | undefined;
-  /** Where the payment with that key is recorded. */
+  /** The records that are shared with time-cli 0.3.0. */
   readonly paymentsDir?: string | undefined;
+  /** Set if the run cancels the payment. */
+  readonly cancels?: true;
 }
-
-const Chain = z.object({ genesisHash: z.string().regex(/^[0-9a-f]{64}$/) });
 
 /** Aligns the later output with the lines printed first. */
 const WIDTH = "blockhash".length;
@@ -45,24 +49,38 @@ const CANCEL_AGAIN = "Do not pay again yet. Run time-cli cancel-payment again.";
 const ASK_ARCHIVE =
   "Do not pay again. Repeat the command with the --rpc-url of an archive, which keeps all blocks. Without an --idempotency-key, use time-cli resume-payment there.";
 
-type Facts = SignedPayment & { readonly to?: string; readonly receivers?: number };
+/** Leaves out what is not known. Beside the sum for all receivers, the first one's address would be misread. */
+export function forPeople({
+  receivers,
+  paymentId: _paymentId,
+  ...facts
+}: Partial<PreparedTransfer>): unknown {
+  const shown = receivers ? { ...facts, to: `${facts.to} and ${receivers - 1} more` } : facts;
+  return inWords(Object.fromEntries(Object.entries(shown).filter(([, value]) => value !== "")));
+}
 
-const factsOf = ({ hex: _hex, ancestors: _ancestors, ...facts }: Facts) => facts;
+/** What is left of --timeout. A prompt for a passphrase does not count. */
+class Timeout implements BusyRetry {
+  readonly totalMs: number;
+  readonly pause: BusyRetry["pause"];
+  readonly #monotonicMs: () => number;
+  #startMs: number;
 
-/** Beside the sum for all receivers, the first one's address would be misread. */
-export const forPeople = <T extends Pick<Facts, "to" | "receivers">>({ receivers, ...facts }: T) =>
-  receivers === undefined ? facts : { ...facts, to: `${facts.to} and ${receivers - 1} more` };
+  constructor({ monotonicMs, pause }: CliIo, seconds: number) {
+    this.totalMs = msOfSeconds(seconds);
+    this.pause = pause;
+    this.#monotonicMs = monotonicMs;
+    this.#startMs = monotonicMs();
+  }
 
-/** Repeats calls after a 429, until the pauses or `usedMs` reach --timeout. */
-function retryOf(io: CliIo, { timeout }: SessionOptions, usedMs = (): number => 0): BusyRetry {
-  let pausedMs = 0;
-  return {
-    leftMs: () => msOfSeconds(timeout) - Math.max(usedMs(), pausedMs),
-    pause: (delayMs) => {
-      pausedMs += delayMs;
-      return io.pause(delayMs);
-    },
-  };
+  readonly usedMs = (): number => this.#monotonicMs() - this.#startMs;
+  readonly leftMs = (): number => Math.max(0, this.totalMs - this.usedMs());
+
+  /** Runs `work` with the clock stopped. */
+  async exclude<T>(work: () => Promise<T>): Promise<T> {
+    const usedMs = this.usedMs();
+    return await work().finally(() => (this.#startMs = this.#monotonicMs() - usedMs));
+  }
 }
 
 /** It does not repeat a submission by itself: the delivery does, and reports that. */
@@ -81,120 +99,97 @@ function sessionClient(
   };
 }
 
+interface SessionParts {
+  readonly io: CliIo;
+  readonly command: Command;
+  readonly options: SessionOptions;
+  readonly timeout: Timeout;
+}
+
 export class PaymentSession {
-  readonly client: RpcClient;
-  readonly genesisHash: string;
-  readonly genesis: Genesis | undefined;
-  readonly #guard: NetworkGuard;
+  readonly route: PaymentRoute;
+  readonly timeout: Timeout;
   readonly #io: CliIo;
   readonly #command: Command;
   readonly #options: SessionOptions;
-  /** When the first transaction was ready. A prompt for a passphrase does not count against --timeout. */
-  #startMs: number | undefined;
-  #current: Facts | undefined;
+  /** The transaction that is being submitted, unless it is a cancellation. */
+  #current: PreparedTransfer | undefined;
   #announced: string | undefined;
   #wasBusy = false;
 
-  private constructor(io: CliIo, command: Command, options: SessionOptions, nodeHash: string) {
-    const path = options.genesis;
-    this.genesis =
+  private constructor({ io, command, options, timeout }: SessionParts, chain: Chain) {
+    const { genesis: path, paymentsDir } = options;
+    const genesis =
       path === undefined
         ? undefined
-        : orThrow(parseGenesisFor(nodeHash, readText(path)), `${path}: `);
-    this.genesisHash = this.genesis === undefined ? nodeHash : toHex(genesisHashOf(this.genesis));
-    this.#guard = new NetworkGuard(this.genesisHash);
-    const busy = retryOf(io, options, () => this.#usedMs());
-    this.client = sessionClient(io, command, busy, this.#guard);
+        : orThrow(parseGenesisFor(chain.genesisHash, readText(path)), `${path}: `);
+    const genesisHash = genesis === undefined ? chain.genesisHash : toHex(genesisHashOf(genesis));
+    const guard = new NetworkGuard(genesisHash);
+    this.route = {
+      client: sessionClient(io, command, timeout, guard),
+      genesis,
+      genesisHash,
+      network: addressNetworkOf((genesis ?? chain).profile),
+      isNodeTrusted: options.trustNode,
+      coins: new CoinQueue(),
+      store: paymentsDir === undefined ? undefined : fileStore(paymentsDir),
+      timeoutMs: timeout.totalMs,
+      leftMs: timeout.leftMs,
+      pause: io.pause,
+      nowMs: io.nowMs,
+      monotonicMs: io.monotonicMs,
+      onSubmitting: (transfer) => this.#submitting(transfer),
+      onSubmitted: (refusal) => this.#submitted(refusal),
+      onFinal: (height) => guard.noteFinal(height),
+      onSilence: (reason) => this.#reportSilence(reason),
+    };
+    this.timeout = timeout;
     this.#io = io;
     this.#command = command;
     this.#options = options;
   }
 
-  /**
-   * The network is that of --genesis, or else the one that the node serves now.
-   * @param fallback gives the genesis hash if the node does not respond, or throws that error.
-   */
-  static async open(
-    io: CliIo,
-    command: Command,
-    options: SessionOptions,
-    fallback: (error: unknown) => string = (error) => {
-      throw error;
-    },
-  ): Promise<PaymentSession> {
-    const client = clientOf(io, command, retryOf(io, options));
-    const nodeHash = await ask(client, "getblockchaininfo", {}, Chain).then(
-      ({ genesisHash }) => genesisHash,
-      fallback,
-    );
-    return new PaymentSession(io, command, options, nodeHash);
+  /** The network is that of --genesis, or else the one that the node serves now. */
+  static async open(io: CliIo, command: Command, options: SessionOptions): Promise<PaymentSession> {
+    const timeout = new Timeout(io, options.timeout);
+    const chain = await chainAt(clientOf(io, command, timeout));
+    return new PaymentSession({ io, command, options, timeout }, chain);
   }
 
-  /** A payment that is on record is open while no node responds. */
-  static async resume(
-    io: CliIo,
-    command: Command,
-    options: SessionOptions,
-    stored: StoredPayment | undefined,
-  ): Promise<PaymentSession> {
-    const record = await stored?.read();
-    return await PaymentSession.open(io, command, options, record && (() => record.genesisHash));
+  #submitting(transfer: PreparedTransfer): void {
+    const cancels = this.#options.cancels ?? isCancellation(decodePayment(transfer.hex).body);
+    this.#current = cancels ? undefined : transfer;
+    this.#handOver(transfer);
   }
 
-  #usedMs(): number {
-    return this.#startMs === undefined ? 0 : this.#io.monotonicMs() - this.#startMs;
-  }
-
-  run<T extends SignedPayment>(plan: PaymentPlan<T>): Promise<PaymentResult<T>> {
-    const { client, genesis, genesisHash } = this;
-    const { monotonicMs, pause } = this.#io;
-    const route: PaymentRoute = {
-      client,
-      genesis,
-      genesisHash,
-      monotonicMs,
-      pause,
-      isNodeTrusted: this.#options.trustNode,
-      leftMs: () => Math.max(0, msOfSeconds(this.#options.timeout) - this.#usedMs()),
-      onSubmitted: (refusal) => (plan.cancels === true ? undefined : this.#submitted(refusal)),
-      onFinal: (height) => this.#guard.noteFinal(height),
-      onSilence: (reason) => this.#reportSilence(reason),
-    };
-    const onDelivery = (transfer: T): void => {
-      this.#startMs ??= monotonicMs();
-      this.#current = transfer;
-      const bytes = [transfer.hex, ...(transfer.ancestors ?? [])].join(" ");
-      const resume = `Do not pay again. To learn its result: time-cli resume-payment ${bytes}`;
-      const action = this.#options.idempotencyKey === undefined ? resume : RERUN;
-      this.#io.handedOver(transfer.txid, plan.cancels === true ? CANCEL_AGAIN : action);
-    };
-    return makePayment(route, { ...plan, onDelivery });
+  #handOver({ txid, hex }: PreparedTransfer): void {
+    const { cancels, idempotencyKey } = this.#options;
+    const resume = `Do not pay again. To learn its result: time-cli resume-payment ${hex}`;
+    const repeat = idempotencyKey === undefined ? resume : RERUN;
+    this.#io.handedOver(txid, cancels ? CANCEL_AGAIN : repeat);
   }
 
   #submitted(refusal: Error | undefined): void {
+    if (this.#current === undefined) return;
     const isBusy = codeOf(refusal) === "RPC_BUSY";
     const message = `the network is busy. Do not pay again. Retrying until --timeout (${this.#options.timeout} s)`;
     if (isBusy && !this.#wasBusy) warn(this.#io, this.#command, message);
     this.#wasBusy ||= isBusy;
-    if (this.#current === undefined) return;
-    if (refusal === undefined || isUnclear(refusal))
+    if (refusal === undefined || isUnclear(refusal) || this.timeout.usedMs() >= QUIET_MS)
       this.#announce(this.#current, refusal === undefined, refusal);
-    else if (this.#usedMs() >= QUIET_MS) this.#announce(this.#current, false, refusal);
   }
 
   /** The txid, once: on standard output for people, on standard error beside the JSON result. */
-  #announce(transfer: Facts, isTaken: boolean, refusal?: Error): void {
-    const [io, command, { txid }] = [this.#io, this.#command, transfer];
-    if (this.#announced === txid) return;
+  #announce(transfer: PreparedTransfer, isTaken: boolean, refusal?: Error): void {
+    const [io, command] = [this.#io, this.#command];
+    const { hex: _hex, expiresAtMs: _expiresAtMs, ...facts } = transfer;
+    const { txid } = facts;
+    if (this.#announced === txid || txid === "") return;
     if (this.#announced !== undefined)
-      warn(
-        io,
-        command,
-        `another payment took the coins of ${this.#announced}; ${txid} replaces it`,
-      );
+      warn(io, command, `${txid} replaces ${this.#announced}. At most one of them becomes final`);
     this.#announced = txid;
     if (isJson(command)) return io.err(`${JSON.stringify({ sent: { txid, isTaken } })}\n`);
-    io.out(formatForPeople(forPeople(factsOf(transfer)), WIDTH));
+    io.out(formatForPeople(forPeople(facts), WIDTH));
     if (refusal !== undefined)
       io.err(`${printable(refusal.message)}; looking for the payment at the node\n`);
   }
@@ -214,55 +209,50 @@ export class PaymentSession {
    * @param waits false if it is enough that a node has the payment.
    * @throws CodedError PAYMENT_PENDING, PAYMENT_UNKNOWN, PAYMENT_CONFLICT or PAYMENT_CANCELLED.
    */
-  finish(result: PaymentResult<Facts>, waits = true): void {
-    const { transfer } = result;
-    if (result.status !== "conflict" || this.#announced === undefined)
-      this.#announce(
-        transfer,
-        result.status === "final" || ("wasSeen" in result && result.wasSeen),
-      );
+  finish(result: PaymentResult, waits = true): void {
+    const { transfer, status } = result;
+    const isTaken = status === "final" || (status === "open" && result.wasSeen);
+    if (status !== "conflict") this.#handOver(transfer);
+    if (status !== "conflict" || this.#announced === undefined) this.#announce(transfer, isTaken);
+    const { hex: _hex, ...facts } = transfer;
     const outcome = this.#outcomeOf(result);
-    const shown = { ...factsOf(transfer), ...outcome };
-    show(this.#io, this.#command, shown, formatForPeople(outcome, WIDTH));
-    if (result.status === "final") {
-      const doubt =
-        "the node already had this transaction. If an equal payment from this key was made at the same moment, both are this one transaction";
-      if (result.wasKnown) warn(this.#io, this.#command, doubt);
-      return;
-    }
-    if (!waits && result.status === "open" && result.wasSeen && !result.isCancelled) return;
+    const text = formatForPeople(inWords(outcome), WIDTH);
+    show(this.#io, this.#command, { ...facts, ...outcome }, text);
+    if (result.status === "final" || (!waits && isTaken && !result.isCancelled)) return;
     throw this.#errorOf(result);
   }
 
-  #outcomeOf(result: PaymentResult<Facts>): Readonly<Record<string, unknown>> {
+  #outcomeOf(result: PaymentResult): Readonly<Record<string, unknown>> {
     const { idempotencyKey, paymentsDir } = this.#options;
-    const repeated = result.isResumed && { repeated: true };
-    const record = idempotencyKey !== undefined && { idempotencyKey, paymentsDir, ...repeated };
+    const named = idempotencyKey !== undefined && {
+      idempotencyKey,
+      ...(paymentsDir !== undefined && { paymentsDir }),
+      ...(result.isResumed && { repeated: true }),
+    };
     if (result.status === "conflict") {
-      const status = result.isCancelled ? "cancelled" : "conflict";
-      return { final: false, status, conflictTxid: result.conflictTxid, ...record };
+      const { isCancelled, conflictTxid } = result;
+      const status = isCancelled ? "cancelled" : "conflict";
+      return { final: false, status, ...(conflictTxid && { conflictTxid }), ...named };
     }
     if (result.status === "open") {
-      const { hex, ancestors = [] } = result.transfer;
-      const bytes = { hex, ...(ancestors.length > 0 && { ancestors: ancestors.join(" ") }) };
-      // A later run may replace the transaction of a key, so only its record resumes it.
-      return { final: false, status: "open", ...(record || bytes) };
+      const { hex, expiresAtMs } = result.transfer;
+      return { final: false, status: "open", hex, ...(expiresAtMs && { expiresAtMs }), ...named };
     }
     const { height, blockhash } = result;
-    const seconds = Math.round(this.#usedMs()) / 1000;
-    return { final: true, status: "final", height, blockhash, seconds, ...record };
+    const seconds = Math.round(this.timeout.usedMs()) / 1000;
+    return { final: true, status: "final", height, blockhash, seconds, ...named };
   }
 
-  #errorOf(result: Exclude<PaymentResult<Facts>, { readonly status: "final" }>): CodedError {
+  #errorOf(result: Exclude<PaymentResult, { readonly status: "final" }>): CodedError {
     const { idempotencyKey, timeout } = this.#options;
     const error = errorOfPayment(result, { idempotencyKey, when: `within ${timeout} s` });
     if (result.status !== "open") return error;
     const { code, message } = error;
     // The signed bytes belong in the result, not in the error.
-    const { hex: _hex, ancestors: _ancestors, ...details } = error.details;
+    const { hex: _hex, ...details } = error.details;
     const resume = idempotencyKey === undefined ? error.action : RERUN;
     const again = result.isCancelled ? CANCEL_AGAIN : resume;
-    const action = result.prunedBelow === undefined ? again : ASK_ARCHIVE;
+    const action = "prunedBelow" in details ? ASK_ARCHIVE : again;
     return new CodedError(code, message + hintOf(result), { action, details });
   }
 }

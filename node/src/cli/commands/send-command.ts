@@ -1,29 +1,25 @@
 // The payment of every command with --key: pays with the keys of that file and, by default, waits for finality.
 
-import { realpathSync, statSync } from "node:fs";
+import { existsSync, realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { formatTime } from "@timecoin/protocol/codec/amount";
-import { addressOf } from "@timecoin/protocol/crypto/address";
-import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { type AddressNetwork, addressOf, decodeReceiver } from "@timecoin/protocol/crypto/address";
+import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { secondsOption } from "@timecoin/runtime/duration-option";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { RemoteError } from "@timecoin/sdk/client/rpc-client";
-import {
-  type AttemptTerms,
-  draftAttempt,
-  draftCancellation,
-  signAttempt,
-} from "@timecoin/sdk/draft/draft-attempt";
-import {
-  type AsyncValidatorRequest,
-  draftTransfer,
-  type Spending,
+import type {
+  AsyncValidatorRequest,
+  DraftOrder,
+  FeeTerms,
+  Receiver,
+  Spending,
 } from "@timecoin/sdk/draft/draft-transfer";
 import { type PreparedTransfer, transferOf } from "@timecoin/sdk/draft/send-transfer";
-import { fileStore } from "@timecoin/sdk/file-store";
-import { memoryJournal } from "@timecoin/sdk/pay/make-payment";
-import type { SignedPayment } from "@timecoin/sdk/pay/signed-payment";
-import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/records/payment-store";
+import { findPayment } from "@timecoin/sdk/pay/find-payment";
+import { draftPayment, makePayment, preparePayment } from "@timecoin/sdk/pay/make-payment";
+import { IdempotencyKey } from "@timecoin/sdk/records/payment-store";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
@@ -69,117 +65,25 @@ export function idempotencyKeyOf({
   throw new CodedError("CLI_USAGE", `--idempotency-key: ${faultsOf(parsed.error)}`);
 }
 
-/** The keys of --key, with the record of their payment. A wallet is unlocked only if something must be signed. */
-export class Payer implements Disposable {
-  readonly options: KeyOptions;
-  readonly stored: StoredPayment | undefined;
-  readonly #io: CliIo;
-  readonly #keyring: ReturnType<typeof readKeyring>;
-  readonly #fees: Pick<AttemptTerms, "leastFee" | "maxFee">;
-  #open: OpenKeyring | undefined;
-
-  constructor(io: CliIo, options: KeyOptions) {
-    const { key, fee, maxFee } = options;
-    const idempotencyKey = idempotencyKeyOf(options);
-    if (options.paymentsDir !== undefined && idempotencyKey === undefined)
-      throw new CodedError("CLI_USAGE", "--payments-dir needs --idempotency-key");
-    this.#io = io;
-    this.#keyring = readKeyring(key);
-    this.#fees = {
-      leastFee: amountOf(fee),
-      maxFee: maxFee === undefined ? undefined : amountOf(maxFee),
-    };
-    const paymentsDir = idempotencyKey && paymentsDirOf(options);
-    this.options = { ...options, idempotencyKey, paymentsDir };
-    if (idempotencyKey === undefined) return;
-    if (paymentsDir === undefined)
-      throw new CodedError("CLI_USAGE", `${key} is not a plain file, so give --payments-dir`);
-    this.stored = new StoredPayment(fileStore(paymentsDir), idempotencyKey);
-  }
-
-  async #unlock(): Promise<OpenKeyring> {
-    this.#open ??= await this.#keyring.unlock(this.#io, this.options);
-    return this.#open;
-  }
-
-  /** @throws CodedError if the file's phrase has coins that the file's keys cannot spend. */
-  async requireAllKeys({ client }: PaymentSession, gap: number | undefined): Promise<void> {
-    const { keys, phrase } = await this.#unlock();
-    if (phrase === undefined) return;
-    await refuseUnlistedCoins(client, { file: this.options.key, phrase, known: keys.length }, gap);
-  }
-
-  async termsOf({
-    client,
-    genesis,
-    genesisHash,
-  }: PaymentSession): Promise<
-    Omit<AttemptTerms, "keys"> & { readonly keys: readonly UnlockedKey[] }
-  > {
-    const { keys } = await this.#unlock();
-    return {
-      client,
-      genesis,
-      genesisHash,
-      keys,
-      ...this.#fees,
-      isNodeTrusted: this.options.trustNode,
-      randomBytes: this.#io.randomBytes,
-    };
-  }
-
-  /** Drafts the payment from the public keys. It has no txid, because the real payment adds a random fee. */
-  async preview(
-    { client, genesis, genesisHash }: PaymentSession,
-    order: Order,
-  ): Promise<Omit<PreparedTransfer, "txid" | "hex">> {
-    const { spending, validatorRequest } = order;
-    const publicKeys = payingAmong(this.#keyring.publicKeys, order);
-    // A request's payload holds the validator's signature, and does not change the fee.
-    const unsigned = validatorRequest && {
-      ...validatorRequest,
-      payloadFor: () => new Uint8Array(),
-    };
-    const draft = await draftTransfer({
-      client,
-      genesis,
-      genesisHash,
-      ...this.#fees,
-      isNodeTrusted: this.options.trustNode,
-      from: (network) => publicKeys.map((publicKey) => addressOf(publicKey, network)),
-      spending,
-      salt: 0n,
-      spendsPendingChange: true,
-      ...(unsigned && { validatorRequest: unsigned }),
-    });
-    const { txid: _txid, hex: _hex, ...facts } = transferOf(draft, []);
-    return facts;
-  }
-
-  async signCancellation(
-    session: PaymentSession,
-    payment: SignedPayment,
-  ): Promise<SignedPayment | undefined> {
-    const terms = await this.termsOf(session);
-    const drafted = await draftCancellation(terms, payment);
-    return drafted && (await signAttempt(drafted, terms.keys)).transfer;
-  }
-
-  [Symbol.dispose](): void {
-    wipeKeys(this.#open?.keys ?? []);
-  }
-}
-
-/** Every path to one key file leads to the same records. Undefined for a key from a pipe. */
+/**
+ * The records that are shared with time-cli 0.3.0: the named directory, or the one beside the key file if it exists.
+ * Every path to one key file leads to the same records.
+ */
 export function paymentsDirOf({
   key,
   paymentsDir,
 }: Pick<KeyOptions, "key" | "paymentsDir">): string | undefined {
   if (paymentsDir === "") throw new CodedError("CLI_USAGE", "--payments-dir is empty");
   if (paymentsDir !== undefined) return resolve(paymentsDir);
-  const isFile = statSync(key, { throwIfNoEntry: false })?.isFile() === true;
-  return isFile ? `${realpathSync(key)}.payments` : undefined;
+  if (statSync(key, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
+  const beside = `${realpathSync(key)}.payments`;
+  return existsSync(beside) ? beside : undefined;
 }
+
+export const feesOf = ({ fee, maxFee }: TermOptions): FeeTerms => ({
+  leastFee: amountOf(fee),
+  maxFee: maxFee === undefined ? undefined : amountOf(maxFee),
+});
 
 type RequestContext = Parameters<AsyncValidatorRequest["payloadFor"]>[0];
 
@@ -198,11 +102,51 @@ interface Order {
   readonly onlyKey?: number | undefined;
 }
 
-const payingAmong = <T>(keys: readonly T[], { onlyKey }: Order): readonly T[] =>
-  keys.filter((_, index) => index === (onlyKey ?? index));
+/** The keys of --key that pay an order. A wallet is unlocked once, and only if something must be signed. */
+class PayingKeys implements Disposable {
+  readonly publicKeys: readonly Uint8Array[];
+  readonly #io: CliIo;
+  readonly #options: SendOptions;
+  readonly #order: Order;
+  readonly #keyring: ReturnType<typeof readKeyring>;
+  #open: OpenKeyring | undefined;
+  #unlocking: Promise<readonly UnlockedKey[]> | undefined;
 
-const SIGNED_OUTPUT =
-  "the hex of --sign-only is a signed transaction. Anyone who has it can submit it, and it never expires";
+  constructor(io: CliIo, options: SendOptions, order: Order) {
+    [this.#io, this.#options, this.#order] = [io, options, order];
+    this.#keyring = readKeyring(options.key);
+    this.publicKeys = this.#payingAmong(this.#keyring.publicKeys);
+  }
+
+  #payingAmong<T>(keys: readonly T[]): readonly T[] {
+    return keys.filter((_, index) => index === (this.#order.onlyKey ?? index));
+  }
+
+  /** @throws CodedError also if the order pays `all`, and the file's phrase has coins that its keys cannot spend. */
+  unlock({ route, timeout }: PaymentSession): Promise<readonly UnlockedKey[]> {
+    this.#unlocking ??= timeout.exclude(async () => {
+      const { key: file, gap } = this.#options;
+      this.#open = await this.#keyring.unlock(this.#io, this.#options);
+      const { keys, phrase } = this.#open;
+      if (this.#order.spending.kind === "all" && phrase !== undefined)
+        await refuseUnlistedCoins(route.client, { file, phrase, known: keys.length }, gap);
+      return this.#payingAmong(keys);
+    });
+    return this.#unlocking;
+  }
+
+  [Symbol.dispose](): void {
+    wipeKeys(this.#open?.keys ?? []);
+  }
+}
+
+function signedWarning({ expiresAtMs }: PreparedTransfer): string {
+  const end =
+    expiresAtMs === undefined
+      ? ", and it never expires"
+      : ` until ${new Date(expiresAtMs).toISOString()}`;
+  return `the hex of --sign-only is a signed transaction. Anyone who has it can submit it${end}`;
+}
 
 export async function pay(
   io: CliIo,
@@ -210,69 +154,86 @@ export async function pay(
   options: SendOptions,
   command: Command,
 ): Promise<void> {
-  const { spending, validatorRequest } = order;
-  using payer = new Payer(io, options);
-  const { stored } = payer;
-  const session = await PaymentSession.resume(io, command, payer.options, stored);
-  let searched: Promise<void> | undefined;
-  const sign = async () => {
-    if (spending.kind === "all") await (searched ??= payer.requireAllKeys(session, options.gap));
-    const terms = await payer.termsOf(session);
-    const keys = payingAmong(terms.keys, order);
-    const claim = stored?.claim.bind(stored);
-    const request = validatorRequest && {
-      ...validatorRequest,
-      payloadFor: (context: RequestContext) => validatorRequest.payloadFor(context, keys),
-    };
-    const all = { ...terms, keys, ...(request && { validatorRequest: request }) };
-    return await signAttempt(await draftAttempt(all, spending, claim), keys);
+  const idempotencyKey = idempotencyKeyOf(options);
+  if (options.paymentsDir !== undefined && idempotencyKey === undefined)
+    throw new CodedError("CLI_USAGE", "--payments-dir needs --idempotency-key");
+  using keys = new PayingKeys(io, options, order);
+  const [fees, paymentsDir] = [feesOf(options), idempotencyKey && paymentsDirOf(options)];
+  const session = await PaymentSession.open(io, command, {
+    ...options,
+    idempotencyKey,
+    paymentsDir,
+  });
+  const { route } = session;
+  const { spending, validatorRequest: request } = order;
+  const keyring = { publicKeys: keys.publicKeys, unlock: () => keys.unlock(session) };
+  const validatorRequest = request && {
+    ...request,
+    payloadFor: async (context: RequestContext) =>
+      request.payloadFor(context, await keyring.unlock()),
   };
-  const journal =
-    stored?.journal(session.genesisHash, spending) ?? memoryJournal<PreparedTransfer>();
+  const plan = { ...fees, spending, validatorRequest, keyring, idempotencyKey };
+  const showUnsent = (facts: Partial<PreparedTransfer>): void =>
+    showWithRows(io, command, facts, rowsOf(receiversOf(order), route.network));
   if (options.preview) {
-    const earlier = (await journal.load())?.transfer.txid;
-    if (earlier !== undefined)
-      warn(io, command, `this key has payment ${earlier} already. A run with this key resumes it`);
-    const facts = await payer.preview(session, order);
     if (options.dryRun)
       warn(io, command, "--dry-run signs nothing. For a txid and hex, use --sign-only");
-    return showUnsent(io, command, facts, order);
+    const addresses = keys.publicKeys.map((publicKey) => addressOf(publicKey, route.network));
+    const earlier = idempotencyKey && (await findPayment(route, addresses, idempotencyKey)).txid;
+    if (earlier !== undefined)
+      warn(io, command, `this key has payment ${earlier} already. A run with this key resumes it`);
+    return showUnsent(await preview(session, { ...plan, addresses }));
   }
   if (options.signOnly) {
-    const { transfer } = await sign();
-    warn(io, command, SIGNED_OUTPUT);
-    return showUnsent(io, command, transfer, order);
+    const transfer = await preparePayment(route, plan);
+    warn(io, command, signedWarning(transfer));
+    return showUnsent(transfer);
   }
-  const result = await session.run({
-    journal,
-    sign,
-    signCancellation: (payment) => payer.signCancellation(session, payment),
-    until: options.wait ? "final" : "accepted",
-  });
+  const result = await makePayment(route, { ...plan, until: options.wait ? "final" : "accepted" });
   // A request pays no receiver, and the chain applies it once, so its rejection can be reported as one.
-  const isRejected = validatorRequest !== undefined && result.status === "open" && !result.wasSeen;
+  const isRejected = request !== undefined && result.status === "open" && !result.wasSeen;
   if (isRejected && result.problem instanceof RemoteError && result.problem.code.startsWith("TX_"))
     throw result.problem;
   session.finish(result, options.wait);
 }
 
+/** Drafts the payment from the public keys. The real one gets another id and expiry, and so another txid. */
+async function preview(
+  { route }: PaymentSession,
+  order: DraftOrder & { readonly addresses: readonly string[] },
+): Promise<Partial<PreparedTransfer>> {
+  // A request's payload holds the validator's signature, and does not change the fee.
+  const validatorRequest = order.validatorRequest && {
+    ...order.validatorRequest,
+    payloadFor: () => new Uint8Array(),
+  };
+  const transfer = transferOf(await draftPayment(route, { ...order, validatorRequest }), []);
+  const { txid: _txid, hex: _hex, paymentId: _id, expiresAtMs: _expiry, ...facts } = transfer;
+  return facts;
+}
+
+const receiversOf = ({ spending, validatorRequest }: Order): readonly Receiver[] =>
+  spending.kind === "pay" && !validatorRequest ? spending.receivers : [];
+
+/** Each address as it was given, and its reference if it has one. */
+export const rowsOf = (receivers: readonly Receiver[], network: AddressNetwork) =>
+  receivers.map(({ to, amount }) => {
+    const { reference } = orThrow(decodeReceiver(to, network), `address ${to} `);
+    const row = { address: to, amount: formatTime(amount) };
+    return { ...row, ...(reference && { reference: toHex(reference) }) };
+  });
+
 /** A payment that is not sent, with a row for each receiver. */
-function showUnsent(
+function showWithRows(
   io: CliIo,
   command: Command,
-  { ancestors, ...facts }: Omit<PreparedTransfer, "txid" | "hex">,
-  { spending, validatorRequest }: Order,
+  facts: Partial<PreparedTransfer>,
+  rows: ReturnType<typeof rowsOf>,
 ): void {
   const result = { ...facts, submitted: false };
-  const receivers = spending.kind === "pay" && !validatorRequest ? spending.receivers : [];
-  const rows = receivers.map(({ to, amount }) => ({ address: to, amount: formatTime(amount) }));
-  const listed = rows.length > 1 ? formatForPeople({ rows }) : "";
-  const json = {
-    ...result,
-    ...(rows.length > 0 && { rows }),
-    ...(ancestors && { ancestors: ancestors.join(" ") }),
-  };
-  show(io, command, json, formatForPeople(forPeople(result)) + listed);
+  const isListed = rows.length > 1 || rows[0]?.reference !== undefined;
+  const text = formatForPeople(forPeople(result)) + (isListed ? formatForPeople({ rows }) : "");
+  show(io, command, { ...result, ...(rows.length > 0 && { rows }) }, text);
 }
 
 export const CSV_OPTION = [
@@ -288,16 +249,12 @@ export const MAX_FEE_OPTION = [
 /** The options of every command that drafts a transaction. */
 export const addTermOptions = (command: Command): Command =>
   command
-    .option(
-      "--fee <amount>",
-      "pay at least this fee, in TIME. Up to 0.0001 more is added at random, within --max-fee, so that two equal payments differ",
-      "0",
-    )
+    .option("--fee <amount>", "pay at least this fee, in TIME", "0")
     .option(...MAX_FEE_OPTION)
     .option("--genesis <file>", "genesis.json: refuse any other network")
     .option(
       "--trust-node",
-      "trust the node's value of a coin whose transaction it has pruned, and with --genesis its report that a payment is final",
+      "with --genesis, believe the node's report of a result without a proof. Before rules version 4, also its value of a coin whose transaction it has pruned",
       false,
     );
 
@@ -306,16 +263,18 @@ export const timeoutOption = (): Option =>
     .argParser(secondsOption(0, 86_400))
     .default(60);
 
+export const PAYMENTS_DIR_OPTION = [
+  "--payments-dir <directory>",
+  "the payment records of time-cli 0.3.0, so that neither release pays what the other has paid. Default: the path of the key file plus .payments, if that exists",
+] as const;
+
 export const addIdempotencyOptions = (command: Command): Command =>
   command
     .option(
       "--idempotency-key <text>",
-      "names the payment: all runs with this text and one --payments-dir together pay once, also if one is killed. The node's wallet keeps a separate record",
+      "names the payment: all runs with this text and the same key or wallet together pay once, on any machine. It needs rules version 4",
     )
-    .option(
-      "--payments-dir <directory>",
-      "where payments with an idempotency key are recorded; by default the path of --key plus .payments",
-    );
+    .option(...PAYMENTS_DIR_OPTION);
 
 /** The options of every command that sends a transaction. */
 export function addPayOptions(command: Command, needsKey = true): Command {
@@ -330,7 +289,7 @@ export function addPayOptions(command: Command, needsKey = true): Command {
       new Option(
         "--sign-only",
         "sign, but do not send; prints the transaction as hex, which anyone can submit",
-        // Nothing records the hex, so an idempotency key could not prevent a second payment.
+        // A named payment must be looked up, and may need another transaction.
       ).conflicts(["dryRun", "preview", "idempotencyKey", "requestId"]),
     );
 }

@@ -3,6 +3,7 @@
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_COINS } from "@timecoin/sdk/draft/build-transfer";
 import * as z from "zod";
 import { amountParam, satoshiIn } from "../amount-param.ts";
@@ -19,7 +20,7 @@ const terms = {
     .regex(/^[\w.:-]{1,64}$/, "expected 1 to 64 letters, digits or _ . : -")
     .optional()
     .describe(
-      "Names this payment. A call with the id of one of the last 1,000 payments returns that payment, also after a restart",
+      "The payment's idempotency key, which the ledger remembers. All calls with one id together pay once. It needs rules version 4",
     ),
 };
 
@@ -29,15 +30,15 @@ const feeLimit = (maxFee: number | string | undefined): Satoshi | undefined =>
 const sendToAddress = defineMethod({
   name: "sendtoaddress",
   summary:
-    "Pays from admin.walletKeyFile, and returns once the payment is pending. Needs the admin token and admin.allowPayments. Without a requestId, an equal call within ten minutes pays nothing and fails with PAYMENT_REPEATED.",
+    "Pays from admin.walletKeyFile, and returns once the payment is final. After 8 s it fails with NODE_PAYMENT_UNKNOWN: then repeat the call with its requestId. Needs the admin token and admin.allowPayments. Without a requestId, an equal call within ten minutes pays nothing and fails with PAYMENT_REPEATED.",
   params: z.strictObject({
-    address: addressParam.describe("The receiver"),
+    address: addressParam.describe("The receiver, with or without a reference"),
     amount: amountParam.describe(
       "TIME with at most 8 decimals: a string, or a number below 10,000,000",
     ),
     ...terms,
   }),
-  result: hash("Transaction id"),
+  result: hash("The final transaction"),
   waits: true,
   skipsQueue,
   async handle(api, { address, amount, maxFee, requestId }) {
@@ -50,7 +51,7 @@ const sendToAddress = defineMethod({
 const mergeUtxos = defineMethod({
   name: "mergeutxos",
   summary:
-    "Turns the smallest coins of admin.walletKeyFile into one. Needs the admin token. While a merge is pending, an equal call returns it.",
+    "Turns the smallest coins of admin.walletKeyFile into one, and waits as sendtoaddress does. Needs the admin token.",
   params: z.strictObject({
     min_count: z.int().min(2).default(2).describe("Fail if there are fewer coins"),
     max_count: z
@@ -73,7 +74,7 @@ const mergeUtxos = defineMethod({
   waits: true,
   skipsQueue,
   async handle(api, { min_count: minCoins, max_count: maxCoins, address, maxFee, requestId }) {
-    const { txid, inputs, amount, fee } = await walletOf(api).pay({
+    const { txid, figures } = await walletOf(api).pay({
       kind: "merge",
       minCoins,
       maxCoins,
@@ -81,6 +82,12 @@ const mergeUtxos = defineMethod({
       maxFee: feeLimit(maxFee),
       requestId,
     });
+    if (figures === undefined)
+      throw new CodedError(
+        "PAYMENT_REPEATED",
+        `merge ${txid} is final, and this node lacks its block`,
+      );
+    const { inputs, amount, fee } = figures;
     return {
       txid,
       merged_count: inputs,

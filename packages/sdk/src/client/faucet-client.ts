@@ -30,7 +30,8 @@ const FundingSchema = z.object({
   address: z.string(),
   /** In TIME. */
   amount: z.string(),
-  height: z.int().min(1),
+  /** 0 if the request was paid on an earlier chain. */
+  height: z.int().min(0),
 });
 /** A final payment from a faucet. */
 export type Funding = z.output<typeof FundingSchema>;

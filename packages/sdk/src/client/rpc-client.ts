@@ -49,7 +49,11 @@ export interface RpcClient {
 const ID = 1;
 
 const Details = z
-  .object({ replacedCode: z.string().exactOptional(), preciseCode: z.string().exactOptional() })
+  .object({
+    replacedCode: z.string().exactOptional(),
+    preciseCode: z.string().exactOptional(),
+    txid: z.string().exactOptional(),
+  })
   .optional()
   .catch(undefined);
 

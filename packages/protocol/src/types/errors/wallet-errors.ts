@@ -48,15 +48,15 @@ export const WALLET_ERRORS = {
     "Set admin.allowPayments to true and restart the node. Anyone with the admin token can then take all coins of admin.walletKeyFile. Or pay with time-cli send --key.",
   ),
   WALLET_RECORD: entry(
-    "The node cannot read or write the record of its wallet's payments, without which a repeated call would pay twice.",
-    "Fix the file or the disk. If you delete the file, repeat no earlier sendtoaddress.",
+    "The node cannot read sent-payments.json, which has the payments that its wallet made before 0.4.0, and without which a repeated call would pay twice.",
+    "Fix the file or the disk. If you delete the file, repeat no sendtoaddress from before the upgrade.",
   ),
   PAYMENT_REPEATED: entry(
-    "The node's wallet made an equal payment in the last ten minutes, so this call may be a repeat. No second payment was made.",
+    "The node's wallet made an equal payment in the last ten minutes, so this call may be a repeat. Or it repeats a merge whose figures are pruned. No second payment was made.",
     "If it is a repeat, follow the txid in the message. To pay a second time, give the call a new requestId.",
   ),
   NODE_PAYMENT_UNKNOWN: entry(
-    "The node's wallet was asked to pay, and may have paid: its response was lost, or its mempool does not take the payment of an earlier call now.",
-    "Run the same command again with the --request-id in the message. That cannot pay twice.",
+    "The node's wallet was asked to pay, and may have paid: its response was lost, or the payment did not become final while the call waited.",
+    "Repeat the call with the request id in the message. That cannot pay twice. If the message has none, give its txid to time-cli resume-payment.",
   ),
 } as const;
