@@ -24,6 +24,7 @@ import {
   send,
 } from "../../../test/joint-chain.ts";
 import type { JsonObject } from "../../kube/types.ts";
+import { fileIn } from "../../observe/keys/key-custody.ts";
 import { votesPreview } from "../member-votes.ts";
 import type { MemberView } from "../view.ts";
 import { readInvitation } from "./invitation.ts";
@@ -110,7 +111,10 @@ async function found(admittedBy: string, more: readonly string[], newcomers: Fou
   await succeed("assemble", ...entries.map(saved), choice, `--out=${founding}`, ...more);
   const accepted = await succeed("accept", "demo", founding, choice);
   await runUntil(north.bench, () => north.bench.names("ConfigMap").includes("demo-genesis"));
-  chainOf(north.bench).signingKeys.push(...OTHERS.map(keyOf));
+  const secret = north.bench.object("Secret", "demo-val-0-keys");
+  const own = secret && fileIn(secret, "validator.json");
+  if (own?.ok !== true) throw new Error("north has no key");
+  chainOf(north.bench).signingKeys.push(openSigningKey(own.seed), ...OTHERS.map(keyOf));
   await runUntil(north.bench, () => statusOf(north).chain?.trustedBlock !== undefined);
   return accepted;
 }
@@ -172,7 +176,7 @@ describe("a chain that admits by vote", () => {
     const { publicKey, nodeKey, owner } =
       (await fifth.entry()).validators[0] ?? expect.unreachable();
     expect(await type(fifth, JOIN, NEWCOMER)).toMatch(/admissionKey: +by vote\n/);
-    await runUntil(bench, () => bench.names("Pod").length > 0);
+    await runUntil(bench, () => bench.names("ConfigMap").includes("demo-genesis"));
     await payTo(bench, owner, 3_000n);
     await runUntil(bench, () => bench.condition("ScaleRefused").reason === "AwaitingAdmission");
     const keys = { publicKey: fromHex(publicKey, 32), nodeKey: fromHex(nodeKey, 32) };
