@@ -103,6 +103,7 @@ function coinCalls({ admin, wallet, payer, shop, final, pending, height, finalHe
     ["listunspent", [null, null, [shop, shop]], `list-unspent 1 9999999 ${shop} ${shop}`, [paid]],
     ["listunspent", { minconf: confirmations + 1, addresses: [shop] }, undefined, []],
     ["listunspent", [0, confirmations, [shop, payer]], `list-unspent 0 ${confirmations} ${shop} ${payer}`, [paid, { ...final.change, spentByPending: true }, { ...pending.change, confirmations: 0 }]],
+    ["selectcoins", [[shop], "1000"], undefined, { coins: [{ txid: final.txid }], balanceSatoshi: "100000000" }],
     ["listpayments", [shop], `list-payments ${shop}`, { payments: [{ txid: final.txid, from: [payer], fee }] }],
     ["findreference", [UNKNOWN.slice(32)], `find-reference ${UNKNOWN.slice(32)}`, { addresses: [], hasMore: false }],
     ["gettxout", [final.txid, 0], `get-tx-out ${final.txid} 0`, { address: shop, amount: "1", confirmations }],
@@ -176,9 +177,10 @@ const calls = (): readonly Call[] =>
   [chainCalls, coinCalls, transactionCalls, validatorCalls].flatMap((rows) => rows(chain));
 
 /**
- * `time-cli validator` covers the first three. `stop` has its own test, and wallet-guide.test.ts covers the last two.
+ * `time-cli validator` covers its three methods, and every payment calls `selectcoins`. `stop` has its own test, and wallet-guide.test.ts covers the last two.
  */
 const WITHOUT_COMMAND = [
+  "selectcoins",
   "readyvalidator",
   "exitvalidator",
   "registervalidator",

@@ -47,7 +47,7 @@ function invoice(network: DriverNetwork, i: number) {
 /** A real wallet would draw random payment ids. */
 const walletThatReturns = (txid: string, publicKey: Uint8Array): NodeWallet => ({
   keyHash: () => walletOf(0).address,
-  pay: () => Promise.resolve({ txid, inputs: 2, amount: PAID, fee: FEE }),
+  pay: () => Promise.resolve({ txid, figures: { inputs: 2, amount: PAID, fee: FEE } }),
   request: () => Promise.resolve({ publicKey: toHex(publicKey), status: "sent", txid }),
 });
 

@@ -43,6 +43,7 @@ const PAYING: Codes = [
   "PAYMENT_REPEATED",
   "PAYMENT_CONFLICT",
   "NODE_PAYMENT_UNKNOWN",
+  "RULES_TOO_OLD",
 ];
 const REQUEST: Codes = [...SPENDING, "KEY_IN_SIGNER", "VALIDATOR_KEY_WAITS"];
 
@@ -56,7 +57,7 @@ const rowsFor = ({ api, final: { txid, hex }, unsent, finalHeight: height, payer
   getblockhash: [{ height }, NOT_FOUND],
   getbalance: [{ address: shop }, ...ADDRESS, ...WALLET],
   listunspent: [{ address: shop }, ...ADDRESS, ...WALLET],
-  selectcoins: [{ addresses: [shop], satoshi: "150000000" }, ...ADDRESS],
+  selectcoins: [{ addresses: [shop], satoshi: "1000000" }, ...ADDRESS],
   validateaddress: [{ address: orderAddress }],
   gettxout: [{ txid, n: 0 }],
   gettxoutsetinfo: [{}],
