@@ -10,8 +10,11 @@ import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { openSigningKey, publicKeyOfNative, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import { KEY_HASH_BYTES, keyHashOf, type Seed } from "@timecoin/protocol/crypto/pure-keys";
 import { type LedgerParams, minimumFee, TX_VERSION } from "@timecoin/protocol/ledger/params";
-import type { Satoshi, Transaction, TxOutput } from "@timecoin/protocol/types/chain";
-import { type Coin, coinsOf, payCoin } from "./signed-payment.ts";
+import type { Satoshi, Transaction, TxOutput, UnixMs } from "@timecoin/protocol/types/chain";
+import { type Coin, coinsOf, payAsClient } from "./signed-payment.ts";
+
+/** A node keeps a payment's marker for about this long. A payment that waits longer is signed again. */
+export const LIFETIME_MS = 600_000;
 
 /** A coin and the index of its owner among the accounts. */
 export interface OwnedCoin extends Coin {
@@ -41,6 +44,8 @@ export interface AccountsOptions {
   readonly label: string;
   readonly genesisHash: Uint8Array;
   readonly rules: FeeRules;
+  /** The time from which expiries count. */
+  readonly unixMs?: () => UnixMs;
 }
 
 export class Accounts {
@@ -71,10 +76,10 @@ export class Accounts {
    * @param less subtracted from the amount, so that two payments of one coin differ.
    */
   pay(coin: OwnedCoin, less: Satoshi = 0n): SignedPayment {
-    const { count, rules, genesisHash } = this.#options;
+    const { count, rules } = this.#options;
     const owner = (coin.owner + 1) % count;
     const outputs = [this.output(owner, afterFee(coin.value, rules) - less)];
-    const tx = payCoin(coin, outputs, this.#key(coin.owner), genesisHash);
+    const tx = this.#sign(coin, outputs);
     const [made] = coinsOf(tx);
     if (made === undefined) throw new RangeError("a payment without an output");
     return { ...named(tx), coin: { ...made, owner } };
@@ -86,7 +91,7 @@ export class Accounts {
     const address = sha256(new TextEncoder().encode(String(serial))).slice(0, KEY_HASH_BYTES);
     const key = this.#key(coin.owner);
     const outputs = [{ value: afterFee(coin.value, rules), address }];
-    const { body } = payCoin(coin, outputs, key, genesisHash);
+    const { body } = this.#sign(coin, outputs);
     const signature = key.sign(genesisHash);
     return { ...named({ body, witnesses: [{ publicKey: key.publicKey, signature }] }), coin };
   }
@@ -101,6 +106,13 @@ export class Accounts {
       return { publicKey: key.publicKey, signature: key.sign(message) };
     });
     return named({ body, witnesses });
+  }
+
+  #sign(coin: OwnedCoin, outputs: readonly TxOutput[]): Transaction {
+    const { genesisHash, rules, unixMs = Date.now } = this.#options;
+    const [rulesVersion, expiresAtMs] = [rules.rulesVersion ?? 1, unixMs() + LIFETIME_MS];
+    const signing = { genesisHash, rulesVersion, expiresAtMs };
+    return payAsClient(coin, outputs, this.#key(coin.owner), signing);
   }
 
   /** This derivation must never change: it is how the coins of a killed load are recovered. */

@@ -7,12 +7,12 @@ import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import { expect, it } from "vitest";
 import { VirtualClock } from "../../test/virtual-clock.ts";
 import type { Payment } from "../verdict/observations.ts";
-import { Accounts, type OwnedCoin } from "./accounts.ts";
+import { Accounts, LIFETIME_MS, type OwnedCoin } from "./accounts.ts";
 import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
 import { OpenLoop } from "./open-loop.ts";
 
 const GENESIS_HASH = new Uint8Array(32).fill(3);
-const RULES = { minFee: 1_000n, feePermille: 1, dust: 546n };
+const RULES = { rulesVersion: 4, minFee: 1_000n, feePermille: 1, dust: 546n };
 const BLOCK_MS = 1_000;
 
 /** Two members with one pool. What the second one takes in its first seconds, it forgets. */
@@ -20,6 +20,8 @@ class Ledger implements LoadNetwork {
   readonly memberCount = 2;
   readonly clock = new VirtualClock();
   readonly refusals: string[] = [];
+  /** Added to the clock, for the time of blocks and of the load. */
+  skippedMs = 0;
   readonly #forgetsUntilMs: number;
   readonly #spent = new Set<string>();
   readonly #pool: string[] = [];
@@ -30,6 +32,10 @@ class Ledger implements LoadNetwork {
 
   submit(member: number, transactions: readonly string[]): Promise<readonly Submission[]> {
     return Promise.resolve(transactions.map((hex) => this.#admit(member, hex)));
+  }
+
+  unixMs(): number {
+    return Math.floor(this.clock.nowMs()) + this.skippedMs;
   }
 
   /** All that waits becomes final with the next block. */
@@ -44,6 +50,7 @@ class Ledger implements LoadNetwork {
     const [input] = body.inputs;
     const [witness] = witnesses;
     if (input === undefined || witness === undefined) return { refusal: "TX_STRUCTURE" };
+    if ((body.terms?.expiresAtMs ?? 0) <= this.unixMs()) return { refusal: "TX_EXPIRED" };
     const { signature, publicKey } = witness;
     const isSigned = verifySignature(signature, txSignBytes(GENESIS_HASH, txidOf(body)), publicKey);
     const refusal = this.#spent.has(outPointKey(input)) ? "TX_CONFLICT" : "TX_SIGNATURE";
@@ -66,6 +73,7 @@ async function run(ledger: Ledger, coinCount: number, kinds = {}) {
     label: "1",
     genesisHash: GENESIS_HASH,
     rules: RULES,
+    unixMs: () => ledger.unixMs(),
   });
   const coins = Array.from(
     { length: coinCount },
@@ -164,6 +172,29 @@ it("hands out again what a member took and lost", async () => {
   expect(txids).toEqual([]);
   expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
   expect(ledger.clock.nowMs()).toBeLessThan(30_000);
+});
+
+it("signs again what has expired during a halt, and reports the transaction that is final", async () => {
+  const final = new Set<string>();
+  class HaltedLedger extends Ledger {
+    override submit(member: number, transactions: readonly string[]) {
+      if (this.clock.nowMs() < 3_000)
+        return Promise.resolve(transactions.map(() => ({ isAccepted: true })));
+      this.skippedMs = LIFETIME_MS;
+      return super.submit(member, transactions);
+    }
+
+    override async finalSince(height: number) {
+      const blocks = await super.finalSince(height);
+      for (const txid of blocks.txids) final.add(txid);
+      return blocks;
+    }
+  }
+  const { payments } = await run(new HaltedLedger(), 500, { conflictingPermille: 100 });
+  expect(payments[0]).toMatchObject({ dueAtMs: 0, refusal: "TX_EXPIRED" });
+  expect(payments.filter(({ txid, rival = "" }) => final.has(txid) === final.has(rival))).toEqual(
+    [],
+  );
 });
 
 it("never hands a payment to the same member twice in a row", async () => {

@@ -2,6 +2,7 @@
 // goes to one member. If it gets no response or is not final after a while, the same bytes go to the next member,
 // because a member that dies loses the payments that only it had. A coin is spent again once its last payment is final,
 // so no payment depends on one that only another member holds. A busy member names the time to retry.
+// A payment that has expired, as in a long halt, is signed again and still counts as the same payment.
 
 import { busyDelayMs } from "@timecoin/sdk/client/retry-busy";
 import { MAX_BATCH } from "@timecoin/sdk/client/rpc-client";
@@ -28,10 +29,12 @@ const QUICK_TRIES = 3;
 const MAX_RETRY_MS = 10_000;
 
 interface Sent {
-  readonly signed: SignedPayment;
+  /** Its newest transaction. */
+  signed: SignedPayment;
+  readonly sign: () => SignedPayment;
   readonly kind: PaymentKind;
   readonly dueAtMs: number;
-  readonly rival?: string;
+  rival?: Sent;
   isAccepted: boolean;
   refusal?: string;
   /** Its last response was RPC_BUSY. A try without a response does not change this. */
@@ -116,7 +119,7 @@ export class OpenLoop {
         refusal,
         // A payment that was never sent waited here behind those that a busy network held up.
         isBusy: isBusy ?? (member === undefined && this.#busyResponses > 0),
-        ...(rival === undefined ? {} : { rival }),
+        ...(rival === undefined ? {} : { rival: rival.signed.txid }),
       }),
     );
     return {
@@ -159,28 +162,37 @@ export class OpenLoop {
       return;
     }
     if (isTurn(index, load.invalidPermille)) {
-      this.#add(accounts.payFalsely(coin, index), "Invalid", dueAtMs);
+      this.#add(() => accounts.payFalsely(coin, index), "Invalid", dueAtMs);
       this.#free.push(coin);
     } else if (isTurn(shifted(index, conflicting), conflicting)) {
-      const [one, other] = [accounts.pay(coin), accounts.pay(coin, 1n)];
-      this.#add(one, "Conflicting", dueAtMs, other.txid);
-      this.#add(other, "Conflicting", dueAtMs, one.txid);
-    } else this.#add(accounts.pay(coin), "Plain", dueAtMs);
+      const one = this.#add(() => accounts.pay(coin), "Conflicting", dueAtMs);
+      one.rival = this.#add(() => accounts.pay(coin, 1n), "Conflicting", dueAtMs);
+      one.rival.rival = one;
+    } else this.#add(() => accounts.pay(coin), "Plain", dueAtMs);
   }
 
-  #add(signed: SignedPayment, kind: PaymentKind, dueAtMs: number, rival?: string): void {
+  #add(sign: () => SignedPayment, kind: PaymentKind, dueAtMs: number): Sent {
     const sent = {
-      signed,
+      signed: sign(),
+      sign,
       kind,
       dueAtMs,
       isAccepted: false,
       tries: 0,
       retryAtMs: Number.POSITIVE_INFINITY,
     };
-    const whole: Sent = rival === undefined ? sent : { ...sent, rival };
-    this.#sent.push(whole);
-    this.#open.set(signed.txid, whole);
-    this.#ready.push(whole);
+    this.#sent.push(sent);
+    this.#open.set(sent.signed.txid, sent);
+    this.#ready.push(sent);
+    return sent;
+  }
+
+  /** A member reports the expiry only if its chain has passed it without the payment, so the old one is in no block. */
+  #signAgain(sent: Sent): void {
+    if (!this.#open.delete(sent.signed.txid)) return;
+    sent.signed = sent.sign();
+    sent.tries = 0;
+    this.#open.set(sent.signed.txid, sent);
   }
 
   /**
@@ -234,6 +246,7 @@ export class OpenLoop {
     if (isAccepted) sent.isAccepted = true;
     // An invalid payment needs no retry once it was rejected.
     else if (refusal !== undefined && sent.kind === "Invalid") this.#open.delete(sent.signed.txid);
+    else if (refusal === "TX_EXPIRED") this.#signAgain(sent);
     const backoff = 2 ** Math.max(0, ++sent.tries - QUICK_TRIES);
     const waitMs = backoff * (isAccepted ? RETRY_MS : REFUSED_RETRY_MS);
     sent.retryAtMs = nowMs + Math.min(MAX_RETRY_MS, waitMs);
@@ -268,7 +281,7 @@ export class OpenLoop {
     const sent = this.#open.get(txid);
     if (sent === undefined) return;
     this.#open.delete(txid);
-    if (sent.rival !== undefined) this.#open.delete(sent.rival);
+    if (sent.rival !== undefined) this.#open.delete(sent.rival.signed.txid);
     const { coin } = sent.signed;
     if (this.#options.accounts.canPay(coin)) this.#free.push(coin);
   }
