@@ -92,14 +92,17 @@ async function reconnect(network: LocalNetwork): Promise<number> {
 }
 
 /** Starts the daemons, and returns payments that are funded on their chain. */
-async function start(network: LocalNetwork, { retainBlocks }: Work): Promise<Transactions> {
+async function start(network: LocalNetwork, work: Work): Promise<Transactions> {
+  const { retainBlocks, periodSeconds, isCompressed } = work;
   for (const node of network.nodes)
     node.editConfig("store", () => ({ retainBlocks, snapshotEveryBlocks: retainBlocks / 3 }));
   await network.startAndReach(1, WAIT_MS);
   const { genesisText, payerKeyText, rpcUrls } = network;
   const observer = { rpc: observerOf(rpcUrlOf(network.node(0).plan)) };
   const paying = { genesisText, payerKeyText, node: () => observer };
-  return await paymentsOn(paying, rpcUrls, COINS, wholeCoinPaymentMaker);
+  // A period's payments are signed at its start. Their markers must end, or the state would grow all day.
+  const expiry = (): number => Date.now() + WAIT_MS + (isCompressed ? 0 : 2_000 * periodSeconds);
+  return await paymentsOn(paying, rpcUrls, COINS, { maker: wholeCoinPaymentMaker, expiry });
 }
 
 async function soak(network: LocalNetwork, work: Work, say: Say): Promise<Figure[]> {

@@ -37,7 +37,8 @@ async function loadOf(payer: Party, entries: readonly [KubeGateway, ...KubeGatew
   const coin = { outPoint: { txid: genesisHash, index }, value, owner };
   const api = timecoinApi((method, params) => entries[0].rpc(method, params));
   const rpcUrls = entries.map(({ rpcUrl }) => rpcUrl);
-  const funds = { api, rpcUrls: rpcUrls.slice(0, 1), genesisHash, coin };
+  const { rulesVersion = 1 } = genesis.parameters;
+  const funds = { api, rpcUrls: rpcUrls.slice(0, 1), genesisHash, rulesVersion, coin };
   return new OfferedLoad(rpcUrls, await fundedPayments(funds, CHAINS));
 }
 

@@ -61,7 +61,7 @@ export class PayingNetwork implements Disposable {
     const gateway = await KubeGateway.open(handle);
     try {
       const [paying, urls] = [await payingNetwork(handle, gateway, payer), [gateway.rpcUrl]];
-      const load = new OfferedLoad(urls, await paymentsOn(paying, urls, CHAINS, maker));
+      const load = new OfferedLoad(urls, await paymentsOn(paying, urls, CHAINS, { maker }));
       return new PayingNetwork(handle, gateway, load);
     } catch (error) {
       gateway.close();

@@ -1,13 +1,19 @@
 // The payments of the benchmarks: one input and two outputs, from and to 1,000 addresses, all with the same fee. Our
-// network and CometBFT with the ledger application get the same bytes.
+// network and CometBFT with the ledger application get the same kind. From rules version 4 on, they have version 2.
 
-import { type Coin, coinsOf, payCoin } from "@timecoin/chaos/load/signed-payment";
+import {
+  type Coin,
+  coinsOf,
+  payAsClient,
+  payCoin,
+  type Signing,
+} from "@timecoin/chaos/load/signed-payment";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { sha256 } from "@timecoin/protocol/crypto/hash";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
-import type { Transaction } from "@timecoin/protocol/types/chain";
+import type { Transaction, UnixMs } from "@timecoin/protocol/types/chain";
 import { OfferedLoad } from "./offered-load.ts";
 import { type ChainApi, type Encoded, Transactions } from "./transactions.ts";
 
@@ -21,6 +27,8 @@ const SPLIT = 250;
 /** The splits are spread over this many blocks: hashing all their outputs in one would outlast a round. */
 const SPLIT_BLOCKS = 8;
 const SPLIT_SECONDS = 300;
+/** From its signing. A payment that expires would count as lost, so a longer load must name a longer time. */
+export const LIFETIME_MS = 2 * 3_600_000;
 
 export interface Account {
   readonly key: SigningKey;
@@ -36,12 +44,15 @@ export interface Funds {
   readonly api: ChainApi;
   readonly rpcUrls: readonly string[];
   readonly genesisHash: Uint8Array;
+  readonly rulesVersion: number;
   readonly coin: OwnedCoin;
 }
 
 export interface FundingOptions {
   readonly splitBlocks?: number;
   readonly maker?: PaymentMaker | undefined;
+  /** Returns the expiry of a payment that is signed now. */
+  readonly expiry?: () => UnixMs;
 }
 
 export function accountOf(seed: Uint8Array): Account {
@@ -112,7 +123,7 @@ async function finalize(
  */
 export function paymentMaker(
   coins: readonly OwnedCoin[],
-  genesisHash: Uint8Array,
+  signing: () => Signing,
 ): (index: number) => Encoded {
   const heads = [...coins];
   return (index) => {
@@ -127,7 +138,7 @@ export function paymentMaker(
       { value, address: owner.address },
       { value: PAID, address: payee.address },
     ];
-    const payment = encoded(payCoin(coin, outputs, coin.owner.key, genesisHash));
+    const payment = encoded(payAsClient(coin, outputs, coin.owner.key, signing()));
     heads[chain] = { value, owner, outPoint: { txid: payment.txid, index: 0 } };
     return payment;
   };
@@ -139,7 +150,7 @@ export type PaymentMaker = typeof paymentMaker;
  * Like `paymentMaker`, but each receiver passes its whole coin on, so the number of unspent outputs is constant. The
  * fee suits rules version 2, and is so small that a coin lasts for millions of payments.
  */
-export const wholeCoinPaymentMaker: PaymentMaker = (coins, genesisHash) => {
+export const wholeCoinPaymentMaker: PaymentMaker = (coins, signing) => {
   const heads = [...coins];
   return (index) => {
     const chain = index % heads.length;
@@ -149,7 +160,7 @@ export const wholeCoinPaymentMaker: PaymentMaker = (coins, genesisHash) => {
     const owner = accountAt(7 * index + Math.floor(index / heads.length) + 1);
     const value = coin.value - FLAT_FEE;
     const outputs = [{ value, address: owner.address }];
-    const payment = encoded(payCoin(coin, outputs, coin.owner.key, genesisHash));
+    const payment = encoded(payAsClient(coin, outputs, coin.owner.key, signing()));
     heads[chain] = { value, owner, outPoint: { txid: payment.txid, index: 0 } };
     return payment;
   };
@@ -162,9 +173,11 @@ export const wholeCoinPaymentMaker: PaymentMaker = (coins, genesisHash) => {
 export async function fundedPayments(
   funds: Funds,
   chains: number,
-  { splitBlocks = SPLIT_BLOCKS, maker = paymentMaker }: FundingOptions = {},
+  options: FundingOptions = {},
 ): Promise<Transactions> {
-  const { api, genesisHash, coin } = funds;
+  const { api, genesisHash, rulesVersion, coin } = funds;
+  const { splitBlocks = SPLIT_BLOCKS, maker = paymentMaker } = options;
+  const { expiry = () => Date.now() + LIFETIME_MS } = options;
   const root = split(coin, Math.ceil(chains / SPLIT), 0, genesisHash);
   await finalize(funds, [root.tx]);
   const leaves = root.coins.map((part, index) => split(part, SPLIT, index * SPLIT, genesisHash));
@@ -174,5 +187,6 @@ export async function fundedPayments(
     splitBlocks,
   );
   const coins = leaves.flatMap((leaf) => leaf.coins).slice(0, chains);
-  return new Transactions(api, chains, maker(coins, genesisHash));
+  const signing = (): Signing => ({ genesisHash, rulesVersion, expiresAtMs: expiry() });
+  return new Transactions(api, chains, maker(coins, signing));
 }

@@ -6,7 +6,7 @@ import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import type { PayingNetwork } from "../../harness/processes/spread-coins.ts";
 import type { Rpc } from "./json-post.ts";
-import { accountOf, fundedPayments, type PaymentMaker } from "./signed-payments.ts";
+import { accountOf, type FundingOptions, fundedPayments } from "./signed-payments.ts";
 import type { ChainApi, Refusal, Transactions } from "./transactions.ts";
 
 interface Response {
@@ -43,7 +43,7 @@ export async function paymentsOn(
   network: PayingNetwork,
   rpcUrls: readonly string[],
   chains: number,
-  maker?: PaymentMaker,
+  options?: FundingOptions,
 ): Promise<Transactions> {
   const genesis = orThrow(parseGenesis(network.genesisText));
   const genesisHash = genesisHashOf(genesis);
@@ -53,5 +53,6 @@ export async function paymentsOn(
     owner: accountOf(orThrow(loadSeed(network.payerKeyText, "the payer's key")).seed),
   };
   const api = timecoinApi((method, params) => network.node(0).rpc(method, params));
-  return await fundedPayments({ api, rpcUrls, genesisHash, coin }, chains, { maker });
+  const { rulesVersion = 1 } = genesis.parameters;
+  return await fundedPayments({ api, rpcUrls, genesisHash, rulesVersion, coin }, chains, options);
 }

@@ -13,6 +13,7 @@ import { killAllProcesses } from "../../harness/network/pod-processes.ts";
 import { PreparedVolumes } from "../../harness/network/prepared-volumes.ts";
 import { type Measurement, type Say, seconds } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
+import { LIFETIME_MS } from "../comparison/signed-payments.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
 import { atLeast, atMost, exactly, type Figure, figure, type Target, timed } from "../figure.ts";
@@ -93,7 +94,8 @@ async function measure(
     const trial = { network, gateway, request, say };
     const urls = [gateway.rpcUrl];
     const paying = await payingNetwork(network, gateway, payer);
-    const load = new OfferedLoad(urls, await paymentsOn(paying, urls, CHAINS));
+    const expiry = (): number => Date.now() + 60_000 * minutes + LIFETIME_MS;
+    const load = new OfferedLoad(urls, await paymentsOn(paying, urls, CHAINS, { expiry }));
     load.prepare(txPerSec * (60 * minutes + BACK_MS / 1_000));
     const offer = { txPerSec, seconds: 86_400, inBatch: IN_BATCH, pollMs: POLL_MS };
     const sending = load.send({ mode: "even", ...offer });

@@ -9,8 +9,10 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
 )
@@ -51,7 +53,7 @@ func openLedger(directory string) (*ledger, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &ledger{store: store, pending: pending{byInput: map[outPoint]*checked{}}}
+	l := &ledger{store: store, pending: pending{byClaim: map[outPoint]*checked{}}}
 	stored, _ := store.head()
 	l.committed.Store(&stored)
 	return l, nil
@@ -72,6 +74,7 @@ func (l *ledger) InitChain(_ context.Context, request *abci.RequestInitChain) (*
 		if err != nil {
 			return nil, fmt.Errorf("the app_state of the genesis: %w", err)
 		}
+		genesis.head.timeMs = uint64(request.Time.UnixMilli())
 		if err := l.commit(genesis); err != nil {
 			return nil, err
 		}
@@ -125,6 +128,10 @@ func (l *ledger) admit(tx []byte) error {
 	if err != nil {
 		return err
 	}
+	headMs := l.committed.Load().timeMs
+	if err := p.checkExpiry(headMs+1, max(headMs, uint64(time.Now().UnixMilli()))); err != nil {
+		return err
+	}
 	entry, err := l.check(p, l.store.utxo)
 	if err != nil {
 		return err
@@ -134,10 +141,15 @@ func (l *ledger) admit(tx []byte) error {
 
 // check applies the rules that need the state, and then verifies the signatures.
 func (l *ledger) check(p *payment, lookUp func(outPoint) (utxo, bool)) (*checked, error) {
+	if p.terms != nil {
+		if _, isUsed := lookUp(p.terms.key.point(markerIndex)); isUsed {
+			return nil, errIdUsed
+		}
+	}
 	spent := make([]utxo, p.inputCount())
 	for index := range spent {
 		var exists bool
-		if spent[index], exists = lookUp(p.input(index)); !exists {
+		if spent[index], exists = lookUp(p.input(index)); !exists || p.input(index).isMarkerRow() {
 			return nil, errInputMissing
 		}
 	}
@@ -183,7 +195,7 @@ func (l *ledger) FinalizeBlock(_ context.Context, request *abci.RequestFinalizeB
 			candidates[index] = l.candidateOf(request.Txs[index])
 		}
 	})
-	state := newBlockState(l.store, uint64(request.Height), len(candidates))
+	state := newBlockState(l.store, uint64(request.Height), uint64(request.Time.UnixMilli()), len(candidates))
 	results := make([]*abci.ExecTxResult, len(candidates))
 	for index, next := range candidates {
 		if next.err == errInputMissing {
@@ -192,6 +204,9 @@ func (l *ledger) FinalizeBlock(_ context.Context, request *abci.RequestFinalizeB
 		}
 		if next.err == nil {
 			next.err = state.apply(next.entry)
+		}
+		if next.err == errExpired || next.err == errExpiryTooLate {
+			l.pending.dropClaimants(next.entry.spent)
 		}
 		results[index] = &abci.ExecTxResult{}
 		if next.err != nil {
@@ -214,7 +229,8 @@ func (l *ledger) commit(next *block) error {
 	if err := l.store.write(&next.head, next.created, next.spent); err != nil {
 		return err
 	}
-	l.pending.dropSpenders(next.spent)
+	l.pending.dropClaimants(next.spent)
+	l.pending.dropClaimants(slices.DeleteFunc(next.created, func(row utxo) bool { return !row.point.isMarkerRow() }))
 	l.committed.Store(&next.head)
 	return nil
 }

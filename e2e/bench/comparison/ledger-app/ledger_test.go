@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/syndtr/goleveldb/leveldb/util"
@@ -28,9 +29,11 @@ type paymentVector struct{ Bytes, Txid, SignBytes hexBytes }
 type vectors struct {
 	AppState      json.RawMessage
 	GenesisDigest hexBytes
+	GenesisMs     int64
 	Blocks        []struct {
 		Payments []paymentVector
 		Digest   hexBytes
+		TimeMs   int64
 	}
 	// After the last block.
 	Balances []struct {
@@ -44,7 +47,9 @@ type vectors struct {
 		Bytes hexBytes
 	}
 	// Valid after the genesis, and spends what the first payment spends.
-	Rival      hexBytes
+	Rival hexBytes
+	// The same, but it has the id of the first payment, and another coin.
+	Repeated   hexBytes
 	Signatures []struct {
 		Name                          string
 		Valid                         bool
@@ -74,7 +79,7 @@ func readVectors(t *testing.T) (all vectors) {
 func startedLedger(t *testing.T, all vectors, directory string) *ledger {
 	l := must(openLedger(directory))
 	t.Cleanup(func() { l.store.db.Close() })
-	response := must(l.InitChain(background, &abci.RequestInitChain{AppStateBytes: all.AppState}))
+	response := must(l.InitChain(background, &abci.RequestInitChain{AppStateBytes: all.AppState, Time: time.UnixMilli(all.GenesisMs)}))
 	if !bytes.Equal(response.AppHash, all.GenesisDigest) {
 		t.Fatalf("the digest of the genesis is %x", response.AppHash)
 	}
@@ -86,8 +91,8 @@ func checkTx(l *ledger, tx []byte) string {
 }
 
 // execute commits a block, and returns each transaction's error code and the application hash.
-func execute(l *ledger, height int, txs ...[]byte) (codes []string, digest []byte) {
-	response := must(l.FinalizeBlock(background, &abci.RequestFinalizeBlock{Height: int64(height), Txs: txs}))
+func execute(l *ledger, height int, timeMs int64, txs ...[]byte) (codes []string, digest []byte) {
+	response := must(l.FinalizeBlock(background, &abci.RequestFinalizeBlock{Height: int64(height), Time: time.UnixMilli(timeMs), Txs: txs}))
 	must(l.Commit(background, nil))
 	for _, result := range response.TxResults {
 		codes = append(codes, result.Log)
@@ -105,8 +110,8 @@ func executeAll(t *testing.T, l *ledger, all vectors) (count int) {
 			}
 			txs = append(txs, payment.Bytes)
 		}
-		codes, digest := execute(l, index+1, txs...)
-		if slices.Max(codes) != "" || !bytes.Equal(digest, block.Digest) {
+		codes, digest := execute(l, index+1, block.TimeMs, txs...)
+		if slices.Max(append(codes, "")) != "" || !bytes.Equal(digest, block.Digest) {
 			t.Fatalf("block %d: codes %q, digest %x", index+1, codes, digest)
 		}
 		count += len(txs)
@@ -141,8 +146,8 @@ func TestBlocksGiveTimecoinsDigestAndVerifyEachPaymentOnce(t *testing.T) {
 	if count := executeAll(t, l, all); l.verified.Load() != int64(count) {
 		t.Errorf("%d payments were verified %d times", count, l.verified.Load())
 	}
-	if left := len(l.pending.byInput); left != 0 {
-		t.Errorf("%d inputs are still pending", left)
+	if left := len(l.pending.byClaim); left != 0 {
+		t.Errorf("%d claims are still pending", left)
 	}
 }
 
@@ -175,7 +180,7 @@ func TestInvalidPaymentsAreRefusedAndChangeNothing(t *testing.T) {
 	all := readVectors(t)
 	l := startedLedger(t, all, t.TempDir())
 	for index, vector := range all.Invalid {
-		codes, digest := execute(l, index+1, vector.Bytes)
+		codes, digest := execute(l, index+1, all.GenesisMs, vector.Bytes)
 		if code := checkTx(l, vector.Bytes); code != vector.Code || codes[0] != vector.Code {
 			t.Errorf("%s: CheckTx returns %q, and the block %q", vector.Code, code, codes[0])
 		}
@@ -198,10 +203,27 @@ func TestAnOutputIsSpentOnce(t *testing.T) {
 	if codes := []string{checkTx(l, first), checkTx(l, all.Rival)}; !slices.Equal(codes, []string{"", "TX_CONFLICT"}) {
 		t.Errorf("CheckTx returns %q", codes)
 	}
-	if codes, _ := execute(l, 1, all.Rival, first); !slices.Equal(codes, []string{"", "TX_INPUT_MISSING"}) {
+	if codes, _ := execute(l, 1, all.GenesisMs, all.Rival, first); !slices.Equal(codes, []string{"", "TX_INPUT_MISSING"}) {
 		t.Errorf("one block returns %q", codes)
 	}
-	if codes, _ := execute(l, 2, first); codes[0] != "TX_INPUT_MISSING" {
+	if codes, _ := execute(l, 2, all.GenesisMs, first); codes[0] != "TX_INPUT_MISSING" {
+		t.Errorf("a later block returns %q", codes)
+	}
+}
+
+func TestAPaymentIdIsPaidOnce(t *testing.T) {
+	all := readVectors(t)
+	first := all.Blocks[0].Payments[0].Bytes
+	l := startedLedger(t, all, t.TempDir())
+	if codes, _ := execute(l, 1, all.GenesisMs, first, all.Repeated); !slices.Equal(codes, []string{"", "TX_PAYMENT_ID_USED"}) {
+		t.Errorf("one block returns %q", codes)
+	}
+	l = startedLedger(t, all, t.TempDir())
+	if code := checkTx(l, all.Repeated); code != "" {
+		t.Errorf("CheckTx returns %q", code)
+	}
+	execute(l, 1, all.GenesisMs, first)
+	if codes, _ := execute(l, 2, all.GenesisMs, all.Repeated); codes[0] != "TX_PAYMENT_ID_USED" {
 		t.Errorf("a later block returns %q", codes)
 	}
 }

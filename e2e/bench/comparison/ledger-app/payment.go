@@ -1,5 +1,5 @@
-// A payment in TimeCoin's encoding, and the rules for it (docs/reference/protocol.md#transactions), with the default
-// parameters. A transaction with a payload is a request of a validator, which this ledger refuses.
+// A payment in TimeCoin's encoding, and the rules for it (docs/reference/protocol.md#transactions), under rules version 4
+// with the default parameters. A transaction with a payload is a request of a validator, which this ledger refuses.
 
 package main
 
@@ -8,6 +8,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math/bits"
+	"slices"
 
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
@@ -20,7 +21,9 @@ const (
 	txHeadBytes   = 2 * 4
 	bodyHeadBytes = 2 + 3*4
 
-	txVersion  = 1
+	ed25519Witness = 1
+	feeUnitBytes   = 1000
+
 	maxTxBytes = 64 << 10
 	maxInputs  = 512
 	maxOutputs = 512
@@ -42,6 +45,10 @@ var (
 	errInputMissing   = errors.New("TX_INPUT_MISSING")
 	errInsufficient   = errors.New("TX_INSUFFICIENT")
 	errFeeTooLow      = errors.New("TX_FEE_TOO_LOW")
+	errFeeMismatch    = errors.New("TX_FEE_MISMATCH")
+	errIdUsed         = errors.New("TX_PAYMENT_ID_USED")
+	errExpired        = errors.New("TX_EXPIRED")
+	errExpiryTooLate  = errors.New("TX_EXPIRY_TOO_LATE")
 	errWitnessKey     = errors.New("TX_WITNESS_KEY")
 	errSignature      = errors.New("TX_SIGNATURE")
 	errConflict       = errors.New("TX_CONFLICT")
@@ -81,6 +88,9 @@ type payment struct {
 	witnesses  []byte
 	txid       hash
 	outputsSum uint64
+	// terms is nil in version 1. In version 2, each witness begins with its kind.
+	terms       *terms
+	witnessStep int
 }
 
 func domain(name string) (padded [16]byte) {
@@ -97,6 +107,8 @@ func pointOf(txid hash, index int) (point outPoint) {
 func (p *payment) inputCount() int  { return len(p.inputs) / outPointBytes }
 func (p *payment) outputCount() int { return len(p.outputs) / outputBytes }
 
+func (p *payment) witnessCount() int { return len(p.witnesses) / p.witnessStep }
+
 func (p *payment) input(index int) outPoint { return outPoint(p.inputs[index*outPointBytes:]) }
 
 func (p *payment) output(index int, height uint64) utxo {
@@ -105,7 +117,7 @@ func (p *payment) output(index int, height uint64) utxo {
 }
 
 func (p *payment) witness(index int) (publicKey, signature []byte) {
-	witness := p.witnesses[index*witnessBytes:][:witnessBytes]
+	witness := p.witnesses[(index+1)*p.witnessStep-witnessBytes:][:witnessBytes]
 	return witness[:ed25519.PublicKeySize], witness[ed25519.PublicKeySize:]
 }
 
@@ -123,25 +135,36 @@ func parsePayment(tx []byte) (*payment, error) {
 	}
 	body := tx[txHeadBytes:bodyEnd]
 	inputsAt, outputsAt, payloadAt := le.Uint32(body[2:]), le.Uint32(body[6:]), le.Uint32(body[10:])
-	if inputsAt != bodyHeadBytes || outputsAt < inputsAt || payloadAt < outputsAt || payloadAt > uint32(len(body)) {
+	version, headBytes, witnessStep, payloadEnd := uint16(1), uint32(bodyHeadBytes), witnessBytes, uint32(len(body))
+	if inputsAt == termsBodyHeadBytes && len(body) >= termsBodyHeadBytes {
+		version, headBytes, witnessStep, payloadEnd = 2, termsBodyHeadBytes, 1+witnessBytes, le.Uint32(body[14:])
+	}
+	if inputsAt != headBytes || !slices.IsSorted([]uint32{inputsAt, outputsAt, payloadAt, payloadEnd, uint32(len(body))}) {
 		return nil, errMalformed
 	}
 	p := &payment{
-		bytes:     tx,
-		inputs:    body[inputsAt:outputsAt],
-		outputs:   body[outputsAt:payloadAt],
-		witnesses: tx[bodyEnd:],
+		bytes:       tx,
+		inputs:      body[inputsAt:outputsAt],
+		outputs:     body[outputsAt:payloadAt],
+		witnesses:   tx[bodyEnd:],
+		witnessStep: witnessStep,
 	}
+	if version == 2 {
+		p.terms = termsIn(body)
+	}
+	references := body[payloadEnd:]
 	switch {
-	case len(p.inputs)%outPointBytes != 0, len(p.outputs)%outputBytes != 0, len(p.witnesses)%witnessBytes != 0:
+	case len(p.inputs)%outPointBytes != 0, len(p.outputs)%outputBytes != 0, len(p.witnesses)%witnessStep != 0,
+		len(references)%referenceBytes != 0, p.hasUnknownWitness():
 		return nil, errMalformed
-	case le.Uint16(body) != txVersion:
+	case le.Uint16(body) != version:
 		return nil, errVersion
-	case p.inputCount() < 1, p.inputCount() > maxInputs, p.outputCount() < 1, p.outputCount() > maxOutputs:
+	case p.inputCount() < 1, p.inputCount() > maxInputs, p.outputCount() < 1, p.outputCount() > maxOutputs,
+		!areReferencesInOrder(references, p.outputCount()):
 		return nil, errStructure
-	case int(payloadAt) < len(body):
+	case payloadAt < payloadEnd:
 		return nil, errPayload
-	case len(p.witnesses)/witnessBytes != p.inputCount():
+	case p.terms == nil && p.witnessCount() != p.inputCount():
 		return nil, errWitnessCount
 	case p.hasDuplicateInput():
 		return nil, errDuplicateInput
@@ -154,6 +177,15 @@ func parsePayment(tx []byte) (*payment, error) {
 	hasher.Write(body)
 	hasher.Sum(p.txid[:0])
 	return p, nil
+}
+
+func (p *payment) hasUnknownWitness() bool {
+	for index := range p.witnessCount() {
+		if p.terms != nil && p.witnesses[index*p.witnessStep] != ed25519Witness {
+			return true
+		}
+	}
+	return false
 }
 
 func (p *payment) hasDuplicateInput() bool {
@@ -181,24 +213,38 @@ func (p *payment) sumOutputs() error {
 	return nil
 }
 
-// checkSpend checks the owners and the fee, given the outputs that the inputs name.
+// requiredFee charges for the size in version 1, and for the growth of the state.
+func (p *payment) requiredFee() uint64 {
+	inputs, outputs := p.inputCount(), p.outputCount()
+	size := txHeadBytes + bodyHeadBytes + inputs*(outPointBytes+witnessBytes) + outputs*outputBytes
+	weight := max(feeUnitBytes, size+feeUnitBytes*(outputs-inputs-1))
+	return uint64((minFee*weight + feeUnitBytes - 1) / feeUnitBytes)
+}
+
+// checkSpend checks the fee and the signers, given the outputs that the inputs name.
 func (p *payment) checkSpend(spent []utxo) error {
 	var sum, carry uint64
-	for index, output := range spent {
-		publicKey, _ := p.witness(index)
-		if keyHash := sha256.Sum256(publicKey); address(keyHash[:]) != output.address {
-			return errWitnessKey
-		}
+	for _, output := range spent {
 		if sum, carry = bits.Add64(sum, output.value, 0); carry != 0 {
 			return errOverflow
 		}
 	}
-	if sum < p.outputsSum {
+	signers := p.signers(spent)
+	switch fee := sum - p.outputsSum; {
+	case sum < p.outputsSum:
 		return errInsufficient
-	}
-	// One permille of the outputs, rounded up. They are never 0.
-	if sum-p.outputsSum < max(minFee, (p.outputsSum-1)/1000+1) {
+	case p.terms != nil && p.terms.fee != fee:
+		return errFeeMismatch
+	case fee < p.requiredFee():
 		return errFeeTooLow
+	case p.witnessCount() != len(signers):
+		return errWitnessCount
+	}
+	for index, signer := range signers {
+		publicKey, _ := p.witness(index)
+		if keyHash := sha256.Sum256(publicKey); address(keyHash[:]) != signer {
+			return errWitnessKey
+		}
 	}
 	return nil
 }
@@ -210,7 +256,7 @@ func (p *payment) signBytes(genesisHash hash) []byte {
 
 func (p *payment) checkSignatures(genesisHash hash) error {
 	message := p.signBytes(genesisHash)
-	for index := range p.inputCount() {
+	for index := range p.witnessCount() {
 		if publicKey, signature := p.witness(index); !verifySignature(publicKey, message, signature) {
 			return errSignature
 		}

@@ -1,5 +1,5 @@
 // The ledger on disk, in LevelDB, with the records that a TimeCoin node keeps for it: each unspent output, its entry
-// in the index by address, and each address's balance. Blocks and the index of transactions are CometBFT's.
+// in the index by address, each address's balance, and the markers. Blocks and the index of transactions are CometBFT's.
 //
 // A block is one atomic write without a sync: after a crash, CometBFT replays the blocks that the ledger lacks.
 
@@ -31,6 +31,7 @@ const (
 type head struct {
 	genesisHash hash
 	height      uint64
+	timeMs      uint64
 	utxos       ltHash
 }
 
@@ -70,8 +71,8 @@ func (s *store) head() (found head, exists bool) {
 	if record == nil {
 		return found, false
 	}
-	found.genesisHash, found.height = hash(record), le.Uint64(record[32:])
-	found.utxos.read(record[32+8:])
+	found.genesisHash, found.height, found.timeMs = hash(record), le.Uint64(record[32:]), le.Uint64(record[32+8:])
+	found.utxos.read(record[32+8+8:])
 	return found, true
 }
 
@@ -120,6 +121,9 @@ func (s *store) write(next *head, created, spent []utxo) error {
 	}
 	for _, output := range spent {
 		batch.Delete(utxoKey(key, output.point))
+		if output.point.isMarkerRow() {
+			continue
+		}
 		batch.Delete(addressKey(key, &output))
 		sum := current(output.address)
 		changed[output.address] = balance{sum.satoshi - output.value, sum.outputs - 1}
@@ -127,6 +131,9 @@ func (s *store) write(next *head, created, spent []utxo) error {
 	for _, output := range created {
 		record = le.AppendUint64(append(le.AppendUint64(record[:0], output.value), output.address[:]...), output.height)
 		batch.Put(utxoKey(key, output.point), record)
+		if output.point.isMarkerRow() {
+			continue
+		}
 		batch.Put(addressKey(key, &output), record)
 		sum := current(output.address)
 		changed[output.address] = balance{sum.satoshi + output.value, sum.outputs + 1}
@@ -142,6 +149,6 @@ func (s *store) write(next *head, created, spent []utxo) error {
 			batch.Put(balanceKey(key, owner), le.AppendUint64(le.AppendUint64(record[:0], sum.satoshi), sum.outputs))
 		}
 	}
-	batch.Put([]byte{headTable}, next.utxos.appendTo(le.AppendUint64(next.genesisHash[:], next.height)))
+	batch.Put([]byte{headTable}, next.utxos.appendTo(le.AppendUint64(le.AppendUint64(next.genesisHash[:], next.height), next.timeMs)))
 	return s.db.Write(batch, nil)
 }
