@@ -1,23 +1,18 @@
-// perf.builds: the CPU time for a payment of this checkout, beside the previous release and beside itself. Each ratio
-// has its own network (side-by-side.ts).
+// perf.builds: the CPU time for a payment of this checkout, beside the previous release and beside itself
+// (side-by-side.ts).
 
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
 import { PREVIOUS_RELEASE } from "../earlier-checkout.ts";
-import { atMost, exactly, type Figure, figure, type Target, timed } from "../figure.ts";
-import { builtDaemon } from "./built-daemon.ts";
-import {
-  type Build,
-  type Cost,
-  meanOf,
-  ratioOf,
-  type SideBySide,
-  sideBySide,
-  type Work,
-  workFor,
-} from "./side-by-side.ts";
+import { atLeast, atMost, exactly, type Figure, figure, type Target, timed } from "../figure.ts";
+import { builtDaemon, type Daemon } from "./built-daemon.ts";
+import { type Cost, sideBySide, type Work } from "./side-by-side.ts";
 
-const SIZES = [4, 16];
+/** In a larger network the cost of a height weighs more, and hides what a payment costs. */
+const SIZES = [4];
+/** With four validators, their markers are nearly twice as many as the store caches. */
+const ROUNDS = 15;
 const WORKERS = 2;
 const STEADY: Target = {
   relation: "0.95 to ",
@@ -25,67 +20,74 @@ const STEADY: Target = {
   holds: (ratio) => ratio >= 0.95 && ratio <= 1.05,
 };
 
-const withWorkers = (costs: readonly Cost[]): number =>
-  costs.filter(({ workers }) => workers > 0).length;
+const thisDaemon = (): Daemon => ({ entry: compiledDaemon(), rulesVersion: NEWEST_RULES });
 
-const named = ({ validators }: Work, one: Figure): Figure => ({
-  ...one,
-  name: `${validators} validators: ${one.name}`,
-});
+const valueOf = (cost: Cost | undefined, name: keyof Cost): number => cost?.[name] ?? Number.NaN;
 
-async function figuresOf(work: Work, say: Say): Promise<readonly Figure[]> {
-  const [entry, earlier] = [compiledDaemon(), await builtDaemon(PREVIOUS_RELEASE)];
-  const beside = (what: string, baseline: Build, workers?: number): Promise<SideBySide> => {
-    say(`${work.validators} validators: ${what}`);
-    return sideBySide({ ...work, candidate: { entry, workers }, baseline });
-  };
-  const usual = await beside("beside the previous release", { entry: earlier });
-  const itself = await beside("beside itself", { entry });
-  const both = await beside("both with workers", { entry: earlier, workers: WORKERS }, WORKERS);
+const ratioOf = (one: Cost | undefined, other: Cost | undefined, name: keyof Cost): number =>
+  valueOf(one, name) / valueOf(other, name);
+
+const ownFigures = (cost: Cost | undefined): readonly Figure[] => [
+  timed("final payments", valueOf(cost, "payments"), atLeast(1)),
+  figure("markers deleted for each payment", valueOf(cost, "deletedMarkers"), exactly(1)),
+  timed("CPU for a payment", valueOf(cost, "cpuUs"), undefined, "µs"),
+];
+
+async function compareWithRelease(work: Work, say: Say): Promise<readonly Figure[]> {
+  const [today, earlier] = [thisDaemon(), await builtDaemon(PREVIOUS_RELEASE)];
+  say(`${work.validators} validators: beside the previous release and beside itself`);
+  const [ours, theirs, again] = await sideBySide([today, earlier, today], work);
+  say(`${work.validators} validators: both with workers`);
+  const withWorkers = [today, earlier].map((daemon) => ({ ...daemon, workers: WORKERS }));
+  const [oursHelped, theirsHelped] = await sideBySide(withWorkers, work);
   return [
-    figure("final payments", usual.final, exactly(work.payments)),
-    timed("CPU for a payment", meanOf(usual.candidate, "cpuUs"), undefined, "µs"),
-    timed("CPU beside the previous release", ratioOf(usual, "cpuUs"), atMost(1.1)),
-    timed("main thread beside the previous release", ratioOf(usual, "mainUs")),
-    timed("CPU beside itself", ratioOf(itself, "cpuUs"), STEADY),
-    timed("main thread with workers", meanOf(both.candidate, "mainUs"), undefined, "µs"),
+    ...ownFigures(ours),
+    timed("CPU beside the previous release", ratioOf(ours, theirs, "cpuUs"), atMost(1.1)),
+    timed("main thread beside the previous release", ratioOf(ours, theirs, "mainUs")),
+    timed("CPU beside itself", ratioOf(ours, again, "cpuUs"), STEADY),
+    timed("main thread with workers", valueOf(oursHelped, "mainUs"), undefined, "µs"),
     timed(
       "main thread beside the previous release, both with workers",
-      ratioOf(both, "mainUs"),
+      ratioOf(oursHelped, theirsHelped, "mainUs"),
       atMost(1.1),
     ),
     // Whether workers start can depend on the rate that the machine reaches.
-    timed("our nodes whose workers ran", withWorkers(both.candidate), exactly(work.validators / 2)),
-    timed("nodes of the previous release whose workers ran", withWorkers(both.baseline)),
-  ].map((one) => named(work, one));
+    timed(
+      "our nodes whose workers ran",
+      valueOf(oursHelped, "nodesWithWorkers"),
+      exactly(work.validators),
+    ),
+    timed(
+      "nodes of the previous release whose workers ran",
+      valueOf(theirsHelped, "nodesWithWorkers"),
+    ),
+  ];
 }
 
 /** For `--beside COMMIT`: what a change gains, without a target. */
 async function compareWithCommit(commit: string, work: Work): Promise<readonly Figure[]> {
-  const builds = {
-    candidate: { entry: compiledDaemon() },
-    baseline: { entry: await builtDaemon(commit) },
-  };
-  const run = await sideBySide({ ...work, ...builds });
+  const [ours, theirs] = await sideBySide([thisDaemon(), await builtDaemon(commit)], work);
   return [
-    timed("CPU for a payment", meanOf(run.candidate, "cpuUs"), undefined, "µs"),
-    timed(`CPU beside ${commit}`, ratioOf(run, "cpuUs")),
-    timed(`main thread beside ${commit}`, ratioOf(run, "mainUs")),
-  ].map((one) => named(work, one));
+    ...ownFigures(ours),
+    timed(`CPU beside ${commit}`, ratioOf(ours, theirs, "cpuUs")),
+    timed(`main thread beside ${commit}`, ratioOf(ours, theirs, "mainUs")),
+  ];
 }
 
 export const BUILDS_BENCHMARK: Benchmark = {
   name: "perf.builds",
   target:
     "at most 1.1 times the CPU time of the previous release, also on the main thread with workers; 0.95 to 1.05 beside itself",
-  what: "CPU time for a payment, beside the previous release in one network of 4 and of 16 validators",
-  async measure(say, scale, { validators = SIZES, beside } = {}) {
+  what: "CPU time for a payment and the deletion of its marker, beside a network of the previous release",
+  async measure(say, scale, { validators: sizes = SIZES, beside } = {}) {
     const figures: Figure[] = [];
-    for (const size of validators) {
-      const work = workFor(size, scale);
-      figures.push(
-        ...(await (beside === undefined ? figuresOf(work, say) : compareWithCommit(beside, work))),
-      );
+    for (const validators of sizes) {
+      const work = { validators, rounds: Math.ceil(scale * ROUNDS) };
+      const found = await (beside === undefined
+        ? compareWithRelease(work, say)
+        : compareWithCommit(beside, work));
+      for (const one of found)
+        figures.push({ ...one, name: `${validators} validators: ${one.name}` });
     }
     return { figures };
   },

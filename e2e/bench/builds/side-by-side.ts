@@ -1,124 +1,75 @@
-// Two builds of the daemon in one network, under the load of the comparison. They execute the same blocks at the same
-// time, so the machine's noise meets both alike (docs/benchmarks/method.md#two-builds-side-by-side).
+// Builds of the daemon side by side, each in a network of its own under its newest rules. All networks get the same
+// rounds of payments at the same time, so the machine's noise meets them alike. The markers of the warm-up end during
+// the measurement, so a measured payment includes the deletion of one marker
+// (docs/benchmarks/method.md#two-builds-side-by-side).
 
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { sha256 } from "@timecoin/protocol/crypto/hash";
-import { genesisHashOf } from "@timecoin/protocol/genesis";
-import { leaderOrder } from "@timecoin/protocol/ledger/proposer";
+import { UNNAMED_MARKER_MS } from "@timecoin/protocol/types/limits";
 import { metricSamples, metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { lastLines } from "../../../tools/programs/run-command.ts";
 import { waitFor } from "../../../tools/programs/wait-for.ts";
-import {
-  type LocalNetwork,
-  LocalNode,
-  topHeight,
-  withNetwork,
-} from "../../harness/processes/local-network.ts";
+import { LocalNetwork, type LocalNode, topHeight } from "../../harness/processes/local-network.ts";
 import { BLOCK_MS } from "../comparison/capacities.ts";
 import { observerOf } from "../comparison/json-post.ts";
-import { countFinal, OfferedLoad, refusedIn } from "../comparison/offered-load.ts";
+import { countFinal, OfferedLoad } from "../comparison/offered-load.ts";
+import { LIFETIME_MS } from "../comparison/signed-payments.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
-import { isCandidateAt, pairedObserver, whyNotDivisible } from "./pairs.ts";
+import type { Daemon } from "./built-daemon.ts";
 
-/** Part of the method, so that both builds do the same work whichever rules are their newest. */
-const RULES_VERSION = 2;
 const WAIT_MS = 300_000;
-/** A load ends when its payments are used up. This only ends one that is stuck. */
-const LOAD_SECONDS = 1_200;
+/** Each validator handles each payment, so a round of this many for all together takes about equally long in any network. */
+const ROUND_CHECKS = 16_000;
+/** A round of the warm-up has this long to become final. Its markers end a minute later. */
+const WARM_UP_LIFETIME_MS = 25_000;
+/** Until the measurement, a round follows this often, because idle workers stop after 30 s. */
+const KEEP_WARM_MS = 10_000;
 /** A node is at rest if it takes less than a tenth of a core for this long. Empty blocks take a hundredth. */
 const REST_MS = 400;
 const MAX_RESTS = 25;
-/** Workers may start only at a rate that a busy machine seldom reaches, so the warm-up is repeated for them. */
-const MAX_WARM_UPS = 4;
+/** The measurement begins this long before the first marker ends. */
+const LEAD_MS = 2_000;
 
-export interface Build {
-  readonly entry: string;
+export interface Build extends Daemon {
   /** Its `verifyThreads`. */
   readonly workers?: number | undefined;
 }
 
 export interface Work {
   readonly validators: number;
-  /** Payments that are sent and not yet final. */
-  readonly window: number;
-  /** Payments before the measured ones, while V8 compiles the code and workers start. */
-  readonly warmUp: number;
-  readonly payments: number;
+  /** Of the warm-up, and as many of the measurement. A slow machine ends the warm-up sooner. */
+  readonly rounds: number;
 }
 
-/** Each validator handles each payment, so these take about equally long with any number of validators. */
-export const workFor = (validators: number, share = 1): Work => ({
-  validators,
-  window: Math.ceil(16_000 / validators),
-  warmUp: Math.ceil(48_000 / validators),
-  payments: Math.ceil((share * 280_000) / validators),
-});
-
-interface Builds {
-  readonly candidate: Build;
-  readonly baseline: Build;
-}
-
-export type SideBySideOptions = Work & Builds;
-
-/** What one node took for a payment. */
+/** What a network took for a payment. Times are means over its nodes. */
 export interface Cost {
+  readonly payments: number;
   readonly cpuUs: number;
   readonly mainUs: number;
-  /** Its worker threads when the measured load began or ended, whichever were fewer. */
-  readonly workers: number;
+  readonly deletedMarkers: number;
+  /** Its nodes whose worker threads ran both when the measurement began and when it ended. */
+  readonly nodesWithWorkers: number;
 }
 
-export interface SideBySide {
-  readonly candidate: readonly Cost[];
-  readonly baseline: readonly Cost[];
-  readonly final: number;
-  readonly refusedCalls: number;
-  /** Those with payments. */
-  readonly blocks: number;
-  readonly seconds: number;
+/** The network of one build, with its load. */
+interface Side {
+  readonly nodes: readonly LocalNode[];
+  readonly load: OfferedLoad;
 }
 
-type Time = "cpuUs" | "mainUs";
+const metricOf = (nodes: readonly LocalNode[], name: string): Promise<number[]> =>
+  Promise.all(nodes.map(async (node) => metricSum(await node.metrics(), name)));
 
-export const meanOf = (costs: readonly Cost[], time: Time): number =>
-  total(costs.map((cost) => cost[time])) / costs.length;
+const countMarkers = async ({ nodes }: Side): Promise<number> =>
+  Math.max(...(await metricOf(nodes, "timecoin_payment_markers")));
 
-export const ratioOf = ({ candidate, baseline }: SideBySide, time: Time): number =>
-  meanOf(candidate, time) / meanOf(baseline, time);
-
-const buildAt = (position: number, { candidate, baseline }: Builds): Build =>
-  isCandidateAt(position) ? candidate : baseline;
-
-/** The nodes in the order in which they lead during the first two epochs. Later orders are random. */
-function nodesOf(network: LocalNetwork, options: Builds): readonly LocalNode[] {
-  const { genesis, directory } = network;
-  const validators = genesis.validators.map((validator) => ({ ...validator, power: 1 }));
-  return leaderOrder(validators, genesisHashOf(genesis), sha256).map(
-    (index, position) =>
-      new LocalNode(network.node(index).plan, directory, buildAt(position, options)),
-  );
-}
-
-function start(node: LocalNode, { workers }: Build): void {
-  // Each build begins its sign state itself, in the format that it knows.
-  rmSync(node.dataDirectory, { recursive: true });
-  node.start("--init", ...(workers === undefined ? [] : [`--verify-threads=${workers}`]));
-}
-
-const workersOf = async (node: LocalNode): Promise<number> =>
-  metricSum(await node.metrics(), "timecoin_verify_threads");
-
-async function lacksWorkers(nodes: readonly LocalNode[], builds: Builds): Promise<boolean> {
-  const running = await Promise.all(nodes.map(workersOf));
-  return running.some((count, position) => count === 0 && buildAt(position, builds).workers);
-}
+const mostMarkers = async (sides: readonly Side[]): Promise<number> =>
+  Math.max(...(await Promise.all(sides.map(countMarkers))));
 
 /** Waits for the work that lags behind a load: slower nodes, the history index, and LevelDB's compactions. */
-async function untilRest(nodes: readonly LocalNode[]): Promise<void> {
+async function untilRest({ nodes }: Side): Promise<void> {
   const height = await topHeight(nodes);
   await waitFor(`all nodes have indexed block ${height}`, WAIT_MS, async () => {
     const texts = await Promise.all(nodes.map((node) => node.metrics()));
@@ -136,69 +87,100 @@ async function untilRest(nodes: readonly LocalNode[]): Promise<void> {
   }
 }
 
-/** Returns the function that gives the node's cost since this call. */
-async function meterOf(node: LocalNode): Promise<(payments: number) => Promise<Cost>> {
-  const [atFirst, cpuMs, mainMs] = [await workersOf(node), node.cpuMs(), node.mainCpuMs()];
-  return async (payments) => ({
-    cpuUs: (1_000 * (node.cpuMs() - cpuMs)) / payments,
-    mainUs: (1_000 * (node.mainCpuMs() - mainMs)) / payments,
-    workers: Math.min(atFirst, await workersOf(node)),
+/** Returns the function that gives the network's cost since this call. */
+async function meterOf(side: Side): Promise<(payments: number) => Promise<Cost>> {
+  const { nodes } = side;
+  const read = async () => ({
+    workers: await metricOf(nodes, "timecoin_verify_threads"),
+    markers: await countMarkers(side),
+    cpuMs: total(nodes.map((node) => node.cpuMs())),
+    mainMs: total(nodes.map((node) => node.mainCpuMs())),
   });
+  const first = await read();
+  return async (payments) => {
+    const last = await read();
+    const each = (sumMs: number): number => (1_000 * sumMs) / nodes.length / payments;
+    const created = last.markers === 0 ? 0 : payments;
+    return {
+      payments,
+      cpuUs: each(last.cpuMs - first.cpuMs),
+      mainUs: each(last.mainMs - first.mainMs),
+      deletedMarkers: (first.markers + created - last.markers) / payments,
+      nodesWithWorkers: last.workers.filter((count, at) => count > 0 && first.workers[at]).length,
+    };
+  };
 }
+
+/** Signs a round for each network, sends all at once, and waits until all are final. */
+async function payRound(sides: readonly Side[], size: number): Promise<void> {
+  for (const { load } of sides) load.prepare(size);
+  const offer = { mode: "window", size, seconds: WAIT_MS / 1_000, drainMs: WAIT_MS } as const;
+  for (const outcome of await Promise.all(sides.map(({ load }) => load.send(offer)))) {
+    const final = countFinal(outcome);
+    if (final < size) throw new Error(`${final} of ${size} payments became final`);
+  }
+}
+
+/** Waits until a network has at most this many markers. Reading metrics costs CPU time, so all are read alike. */
+const untilMarkers = (sides: readonly Side[], most: number): Promise<undefined> =>
+  waitFor(
+    "the markers of the warm-up are deleted",
+    WAIT_MS,
+    async () => {
+      const count = await mostMarkers(sides);
+      return count <= most ? { done: undefined } : { waiting: `${count} markers` };
+    },
+    BLOCK_MS,
+  );
 
 async function measure(
-  { genesisText, payerKeyText }: LocalNetwork,
-  nodes: readonly LocalNode[],
-  options: SideBySideOptions,
-): Promise<SideBySide> {
-  const { window, warmUp, payments } = options;
-  const urls = nodes.map(({ plan }) => rpcUrlOf(plan));
-  const rpc = pairedObserver(urls.map(observerOf));
-  const paying = { genesisText, payerKeyText, node: () => ({ rpc }) };
-  const load = new OfferedLoad(urls, await paymentsOn(paying, urls, 2 * window));
-  const send = async (count: number) => {
-    const offer = { size: window, seconds: LOAD_SECONDS, drainMs: WAIT_MS };
-    const outcome = await load.send({ mode: "window", ...offer });
-    const final = countFinal(outcome);
-    if (final < count) throw new Error(`${final} of ${count} payments became final`);
-    const seconds = (performance.now() - outcome.startMs) / 1_000;
-    const blocks = outcome.blocks.filter((block) => block.count > 0).length;
-    return { final, seconds, blocks, refusedCalls: refusedIn(outcome) };
-  };
-  for (let warmUps = 0; warmUps < MAX_WARM_UPS; warmUps++) {
-    load.prepare(warmUp);
-    await send(warmUp);
-    if (!(await lacksWorkers(nodes, options))) break;
-  }
-  load.prepare(payments);
-  await untilRest(nodes);
-  const meters = await Promise.all(nodes.map(meterOf));
-  const sent = await send(payments);
-  await untilRest(nodes);
-  const costs = await Promise.all(meters.map((costOf) => costOf(sent.final)));
-  return {
-    ...sent,
-    candidate: costs.filter((_, position) => isCandidateAt(position)),
-    baseline: costs.filter((_, position) => !isCandidateAt(position)),
-  };
+  networks: readonly LocalNetwork[],
+  { validators, rounds }: Work,
+): Promise<readonly Cost[]> {
+  const size = Math.ceil(ROUND_CHECKS / validators);
+  let lifetimeMs = WARM_UP_LIFETIME_MS;
+  const expiry = (): number => Date.now() + lifetimeMs;
+  const sides = await Promise.all(networks.map((network) => fund(network, 2 * size, expiry)));
+  const beginMs = expiry() + UNNAMED_MARKER_MS - LEAD_MS;
+  let done = 0;
+  for (; done < rounds && expiry() < beginMs; done++) await payRound(sides, size);
+  lifetimeMs = LIFETIME_MS;
+  while (Date.now() + WARM_UP_LIFETIME_MS < beginMs)
+    await Promise.all([payRound(sides, size), sleep(KEEP_WARM_MS)]);
+  await Promise.all(sides.map(untilRest));
+  await sleep(Math.max(0, beginMs - Date.now()));
+  const markers = await mostMarkers(sides);
+  const meters = await Promise.all(sides.map(meterOf));
+  for (let round = 0; round < done; round++) await payRound(sides, size);
+  await untilMarkers(sides, markers);
+  await Promise.all(sides.map(untilRest));
+  return await Promise.all(meters.map((costOf) => costOf(done * size)));
 }
 
-/** Runs a new network. */
-export function sideBySide(options: SideBySideOptions): Promise<SideBySide> {
-  const { validators } = options;
-  const reason = whyNotDivisible(validators);
-  if (reason !== undefined) throw new RangeError(reason);
-  const plan = { validators, rulesVersion: RULES_VERSION, emptyBlockIntervalMs: BLOCK_MS } as const;
-  return withNetwork(plan, async (network) => {
-    const nodes = nodesOf(network, options);
-    try {
-      for (const [position, node] of nodes.entries()) start(node, buildAt(position, options));
-      await Promise.all(nodes.map(untilFirstBlocks));
-      return await measure(network, nodes, options);
-    } finally {
-      await Promise.all(nodes.map((node) => node.end("SIGKILL")));
+async function fund(network: LocalNetwork, coins: number, expiry: () => number): Promise<Side> {
+  const { genesisText, payerKeyText, rpcUrls, nodes } = network;
+  const rpc = observerOf(rpcUrlOf(network.node(0).plan));
+  const paying = { genesisText, payerKeyText, node: () => ({ rpc }) };
+  const payments = await paymentsOn(paying, rpcUrls, coins, { expiry });
+  return { nodes, load: new OfferedLoad(rpcUrls, payments) };
+}
+
+/** Runs a new network for each build, and returns their costs in the same order. */
+export async function sideBySide(builds: readonly Build[], work: Work): Promise<readonly Cost[]> {
+  await using running = new AsyncDisposableStack();
+  const networks: LocalNetwork[] = [];
+  for (const { entry, rulesVersion, workers } of builds) {
+    const parameters = { rulesVersion, emptyBlockIntervalMs: BLOCK_MS };
+    const network = await LocalNetwork.create(work.validators, parameters, { entry });
+    networks.push(running.adopt(network, () => network.remove()));
+    for (const node of network.nodes) {
+      // Each build begins its sign state itself, in the format that it knows.
+      rmSync(node.dataDirectory, { recursive: true });
+      node.start("--init", ...(workers === undefined ? [] : [`--verify-threads=${workers}`]));
     }
-  });
+  }
+  await Promise.all(networks.flatMap(({ nodes }) => nodes.map(untilFirstBlocks)));
+  return await measure(networks, work);
 }
 
 /** A daemon that refuses a flag ends at once, and its log says why. */
