@@ -19,6 +19,7 @@ import { OVERHEAD_BENCHMARK } from "./network/overhead-benchmarks.ts";
 import { PROCESSES_BENCHMARK } from "./network/processes-benchmark.ts";
 import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
 import { SYNC_MEMORY_BENCHMARK } from "./network/sync-memory-benchmark.ts";
+import { ONE_KEY_BENCHMARK } from "./one-key-benchmark.ts";
 import { API_COST_BENCHMARK } from "./operator/cost-benchmark.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { SIGNER_COST_BENCHMARK } from "./signer/cost-benchmark.ts";
@@ -41,6 +42,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...PERF_BENCHMARKS,
   BUILDS_BENCHMARK,
   SIGNER_COST_BENCHMARK,
+  ONE_KEY_BENCHMARK,
   SAFETY_BENCHMARK,
   VIEW_CHANGE_BENCHMARK,
   PROCESSES_BENCHMARK,

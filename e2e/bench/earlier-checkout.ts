@@ -1,9 +1,12 @@
 // An earlier commit of this repository, for tests and benchmarks that run two versions side by side.
 
-import { existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempDisposableSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type * as CurrentSdk from "@timecoin/sdk";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { run } from "../../tools/programs/run-command.ts";
+import { importFrom } from "../compatibility/other-checkout.ts";
 
 const TIMEOUT = { timeoutMs: 120_000 };
 
@@ -38,4 +41,22 @@ export function linkDependencies(folder: string): void {
         join(scope, name),
       );
   }
+}
+
+export type Sdk = typeof CurrentSdk;
+
+export interface Release extends Disposable {
+  /** Of its runnable checkout. */
+  readonly path: string;
+  readonly sdk: Sdk;
+}
+
+export async function checkOutPreviousRelease(): Promise<Release> {
+  using held = new DisposableStack();
+  const { path } = held.use(mkdtempDisposableSync(join(tmpdir(), "timecoin-older-")));
+  await checkOut(path, PREVIOUS_RELEASE);
+  linkDependencies(path);
+  const sdk = await importFrom<Sdk>(path, "packages/sdk/src/index.ts");
+  const kept = held.move();
+  return { path, sdk, [Symbol.dispose]: () => kept.dispose() };
 }

@@ -46,7 +46,7 @@ const command = createCommand("npm run benchmarks --")
   )
   .option(
     "--repeats <count>",
-    "so many runs: perf.*, sync.thousand, devnet.hundred, stress.fifty",
+    "so many runs: perf.*, sync.thousand, devnet.hundred, stress.fifty, sdk.one-key",
     positive,
   )
   .option(
@@ -56,7 +56,7 @@ const command = createCommand("npm run benchmarks --")
   .option("--seed <number>", "operator.recovery: the first seed (1)", positive)
   .option(
     "--part <k/n>",
-    "the Kth of N parts. safety: of the seeds; chain.rules-upgrade: 1/2 on kind, 2/2 simulated; chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine",
+    "the Kth of N parts. safety: of the seeds; chain.rules-upgrade: 1/3 daemons, 2/3 on kind, 3/3 simulated; chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine",
     parsePart,
   );
 
@@ -107,7 +107,7 @@ function list(): number {
     print(name, what);
     print("", `must be: ${target}`);
   }
-  console.log("\nTests in e2e/release that also run by a name:");
+  console.log("\nTests in e2e that also run by a name:");
   for (const [name, files] of NAMED_TESTS) print(name, files.join(", "));
   return 0;
 }

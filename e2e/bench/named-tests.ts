@@ -1,16 +1,16 @@
-// Tests of e2e/release that `npm run benchmarks` also runs by a name. They have no figure, so nothing is recorded.
+// Tests that `npm run benchmarks` also runs by a name. They have no figure, so nothing is recorded.
 
 import { spawnSync } from "node:child_process";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { type Measurement, type Selection, selectPart } from "./benchmark.ts";
 import { check } from "./figure.ts";
 
-/** The files of each name. `--part` divides them. */
+/** The files of each name, below e2e. `--part` divides them. */
 export const NAMED_TESTS: ReadonlyMap<string, readonly string[]> = new Map([
-  ["chain.rules-upgrade", ["rules-upgrade-cluster", "rules-upgrade-simulated"]],
-  ["cluster.production", ["production"]],
-  ["operator.recovery", ["operator-recovery"]],
-  ["sdk.exactly-once", ["exactly-once"]],
+  ["chain.rules-upgrade", ["process/rolling-upgrade", "release/rules-upgrade-cluster", "release/rules-upgrade-simulated"]],
+  ["cluster.production", ["release/production"]],
+  ["operator.recovery", ["release/operator-recovery"]],
+  ["sdk.exactly-once", ["release/exactly-once"]],
 ]);
 
 export const NAMED_TEST_TARGET = "every test passes";
@@ -18,7 +18,7 @@ export const NAMED_TEST_TARGET = "every test passes";
 /** Vitest prints on standard error, because standard output is for the verdict. */
 export function runNamedTest(name: string, scale: number, { part, seed }: Selection): Measurement {
   const paths = selectPart(NAMED_TESTS.get(name) ?? [], part).map(
-    (file) => `e2e/release/${file}.test.ts`,
+    (file) => `e2e/${file}.test.ts`,
   );
   // Without a path, Vitest would run every file.
   if (paths.length === 0) return { figures: [] };
