@@ -1,6 +1,13 @@
 // An earlier commit of this repository, for tests and benchmarks that run two versions side by side.
 
-import { existsSync, mkdirSync, mkdtempDisposableSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readlinkSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type * as CurrentSdk from "@timecoin/sdk";

@@ -32,7 +32,10 @@ async function takeTurn(nodes: LocalNetwork, sdk: Sdk, scale: number): Promise<T
   const [url = ""] = nodes.rpcUrls;
   const direct = await currentSdk.connect(url, WAIT);
   const [from, to] = [sdk.generateKey(), direct.addressOf(sdk.generateKey())];
-  const [rich, coin] = [sdk.parseKey(nodes.payerKeyText), { to: direct.addressOf(from), amount: "5" }];
+  const [rich, coin] = [
+    sdk.parseKey(nodes.payerKeyText),
+    { to: direct.addressOf(from), amount: "5" },
+  ];
   for (let left = Math.ceil(COINS * scale); left > 0; left -= COINS_PER_TRANSACTION) {
     const length = Math.min(left, COINS_PER_TRANSACTION);
     await direct.send({ from: rich, receivers: Array.from({ length }, () => coin) });
@@ -49,7 +52,12 @@ async function takeTurn(nodes: LocalNetwork, sdk: Sdk, scale: number): Promise<T
   };
 }
 
-async function figuresOf(nodes: LocalNetwork, say: Say, scale: number, count: number): Promise<Figure[]> {
+async function figuresOf(
+  nodes: LocalNetwork,
+  say: Say,
+  scale: number,
+  count: number,
+): Promise<Figure[]> {
   using release = await checkOutPreviousRelease();
   const pairs: (readonly [current: Turn, previous: Turn])[] = [];
   while (pairs.length < count) {
@@ -59,7 +67,8 @@ async function figuresOf(nodes: LocalNetwork, say: Say, scale: number, count: nu
     pairs.push([current, previous]);
   }
   const rateOf = (side: 0 | 1): number => median(pairs.map((pair) => pair[side].perSecond));
-  const sizeOf = (side: 0 | 1): number => Math.max(...pairs.map((pair) => pair[side].kilobytesEach));
+  const sizeOf = (side: 0 | 1): number =>
+    Math.max(...pairs.map((pair) => pair[side].kilobytesEach));
   const ratio = median(pairs.map(([current, previous]) => current.perSecond / previous.perSecond));
   const paid = total(pairs.flat().map((turn) => turn.paid));
   return [

@@ -4,121 +4,80 @@
 import * as sdk from "@timecoin/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { launchBrowser } from "../../tools/programs/browser.ts";
-import { FAULTS, FaultProxy } from "../harness/payments/fault-proxy.ts";
+import { FAULTS } from "../harness/payments/fault-proxy.ts";
 import {
   browserClient,
   type Client,
   cliClient,
   inProcessClient,
 } from "../harness/payments/payment-clients.ts";
-import {
-  describeFailure,
-  eventCounts,
-  runTrials,
-  type TrialRange,
-} from "../harness/payments/payment-trial.ts";
+import { runTrial } from "../harness/payments/payment-trial.ts";
 import { bundleSdk, clientWithBug, PLANTED_BUGS } from "../harness/payments/planted-bugs.ts";
-import { LOST_SEND, runScript, type Script } from "../harness/payments/scripted-trial.ts";
-import { startTrialNetwork, type TrialNetwork } from "../harness/payments/trial-network.ts";
+import { LOST_SEND, runScripts, type Script } from "../harness/payments/scripted-trial.ts";
+import { TrialNetwork } from "../harness/payments/trial-network.ts";
 
-/** Every client runs these, because a few seeds may reach none of these results. */
-const BASIC_SCRIPTS: readonly (Script & { readonly results: readonly string[] })[] = [
+/** Each result, for every client. */
+const BASIC_SCRIPTS: readonly (Script & { readonly statuses: readonly string[] })[] = [
   {
-    hasIdempotencyKey: true,
-    steps: [{ action: "send", isKilled: true }],
-    results: ["killed", "final"],
+    isNamed: true,
+    steps: [{ script: "kill the client at its submission", isFatal: true }],
+    statuses: ["killed", "final"],
   },
-  {
-    hasIdempotencyKey: false,
-    steps: [{ action: "send", fault: "drop responses to submissions" }],
-    results: ["final"],
-  },
-  {
-    hasIdempotencyKey: false,
-    steps: [LOST_SEND, { action: "submit" }],
-    results: ["open", "final"],
-  },
-  {
-    hasIdempotencyKey: true,
-    steps: [LOST_SEND, { action: "cancel" }],
-    results: ["open", "cancelled"],
-  },
+  { isNamed: false, steps: [{ script: "drop responses to submissions" }], statuses: ["final"] },
+  { isNamed: false, steps: [LOST_SEND], statuses: ["open", "final"] },
+  { isNamed: false, steps: [LOST_SEND], expires: true, statuses: ["open", "conflict"] },
+  { isNamed: true, steps: [LOST_SEND, { action: "cancel" }], statuses: ["open", "cancelled"] },
 ];
 
 let network: TrialNetwork;
-let proxy: FaultProxy;
 
 beforeAll(async () => {
-  [network, proxy] = await Promise.all([startTrialNetwork(), FaultProxy.start()]);
+  network = await TrialNetwork.start();
 });
-afterAll(async () => {
-  proxy[Symbol.dispose]();
-  await network[Symbol.asyncDispose]();
-});
-
-async function eventsOf(client: Client, range: TrialRange): Promise<readonly string[]> {
-  const results = await runTrials({ network, proxy, client }, range);
-  const failed = results.filter(({ violations }) => violations.length > 0);
-  expect(failed.map(describeFailure).join("\n\n")).toBe("");
-  expect(results).toHaveLength(range.count);
-  return Object.keys(eventCounts(results));
-}
-
-/** Runs a script with a real client, which must pass every check. */
-async function eventsOfScript(
-  script: Script,
-  client: Client = inProcessClient(sdk, network),
-): Promise<readonly string[]> {
-  const { violations, events, log } = await runScript({ network, proxy, client }, script);
-  expect(violations, log.join("\n")).toEqual([]);
-  return events;
-}
+afterAll(() => network[Symbol.asyncDispose]());
 
 async function expectBasicResults(client: Client): Promise<void> {
-  const events = await Promise.all(BASIC_SCRIPTS.map((script) => eventsOfScript(script, client)));
-  expect(events).toEqual(BASIC_SCRIPTS.map(({ results }) => results));
+  const verdicts = await runScripts(
+    network,
+    BASIC_SCRIPTS.map((script) => [script, client]),
+  );
+  for (const [at, { log, ...verdict }] of verdicts.entries())
+    expect(verdict, log).toEqual({ statuses: BASIC_SCRIPTS[at]?.statuses, violations: [] });
 }
 
-it("pays once with the SDK, and every result is true", async () => {
-  const client = inProcessClient(sdk, network);
-  await expectBasicResults(client);
-  const events = await eventsOf(client, { firstSeed: 1, count: 96, atOnce: 16 });
-  const reached = ["final", "open", "killed", "two runs at once"];
-  expect(events).toEqual(expect.arrayContaining([...FAULTS, ...reached]));
-});
+it("reaches each result with the SDK", () => expectBasicResults(inProcessClient(sdk)));
 
-it("pays once in Chromium, which repeats a request by itself", async () => {
+it("reaches each result in Chromium, which repeats a request by itself", async () => {
   await using browser = await launchBrowser();
-  proxy.pages.set("/", { type: "text/html", text: "<!doctype html><title>Pay</title>" });
-  proxy.pages.set("/sdk.js", { type: "text/javascript", text: await bundleSdk() });
-  const client = browserClient(await browser.newContext(), proxy.url);
-  await expectBasicResults(client);
-  const events = await eventsOf(client, { firstSeed: 1_001, count: 3, atOnce: 3 });
-  expect(events).toContain("final");
+  await expectBasicResults(browserClient(await browser.newContext(), await bundleSdk()));
 });
 
-it("pays once with time-cli", async () => {
-  const client = cliClient(network);
-  await expectBasicResults(client);
-  const events = await eventsOf(client, { firstSeed: 2_001, count: 3, atOnce: 3 });
-  expect(events).toContain("final");
+it("reaches each result with time-cli", () => expectBasicResults(cliClient));
+
+it("finds each planted bug by a script that the SDK passes", async () => {
+  const real = inProcessClient(sdk);
+  const pairs = PLANTED_BUGS.map(
+    async (bug) =>
+      [
+        [bug.script, real],
+        [bug.script, await clientWithBug(bug, network)],
+      ] as const,
+  );
+  const verdicts = await runScripts(network, (await Promise.all(pairs)).flat());
+  for (const [at, { name, violation }] of PLANTED_BUGS.entries()) {
+    const [passed, failed] = verdicts.slice(2 * at);
+    expect.soft(passed?.violations, `${name}\n${passed?.log}`).toEqual([]);
+    expect.soft(failed?.violations, `${name}\n${failed?.log}`).toContain(violation);
+  }
 });
 
-it.concurrent.each(PLANTED_BUGS)(
-  "passes the script that exposes a planted bug: $name",
-  async (bug) => {
-    expect(await eventsOfScript(bug.script)).toContain("final");
-    const client = await clientWithBug(bug, network);
-    const { violations, log } = await runScript({ network, proxy, client }, bug.script);
-    expect(violations, log.join("\n")).toContain(bug.violation);
-  },
-);
-
-it.concurrent("builds a payment again after another process has spent its coin", async () => {
-  const steps = [LOST_SEND, "another process spends the coin"] as const;
-  expect(await eventsOfScript({ hasIdempotencyKey: true, steps })).toEqual([
-    "open",
-    "final",
-    "built again",
-  ]);
+it("pays once across a restore and on a successor, and every result is true", async () => {
+  const events = await runTrial(network, {
+    client: inProcessClient(sdk),
+    restores: 1,
+    payments: 60,
+    atOnce: 20,
+  });
+  const reached = ["final", "open", "killed", "two runs at once", "paid on the earlier chain"];
+  expect(Object.keys(events)).toEqual(expect.arrayContaining([...FAULTS, ...reached]));
 });

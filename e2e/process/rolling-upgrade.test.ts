@@ -1,29 +1,27 @@
 // Four daemons of the previous release are replaced by this checkout's, one at a time, while the SDKs of both releases
 // pay. Halfway, every quorum needs both releases: then one daemon of each is killed, one is rolled back, and the chain
-// has its first vote on the rules. The previous release comes from the git history of this checkout.
+// has its first vote on the rules. After the last daemon, it votes for payment ids while the SDKs go on. The previous
+// release comes from the git history of this checkout.
 
-import { mkdtempDisposableSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import * as currentSdk from "@timecoin/sdk";
+import { fileStore } from "@timecoin/sdk/file-store";
 import { expect, it } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { Faucet } from "../../tools/network/faucet.ts";
-import { waitFor, waitWhileProgressing } from "../../tools/programs/wait-for.ts";
-import { OldClients, timeCli, WAIT_MS } from "../bench/chain/previous-release.ts";
-import { checkOut, linkDependencies, PREVIOUS_RELEASE } from "../bench/earlier-checkout.ts";
-import { importFrom } from "../compatibility/other-checkout.ts";
+import { waitWhileProgressing } from "../../tools/programs/wait-for.ts";
+import { OldClients, voteForRules, WAIT_MS } from "../bench/chain/previous-release.ts";
+import { checkOutPreviousRelease, type Sdk } from "../bench/earlier-checkout.ts";
 import {
   allReach,
   LocalNetwork,
   LocalNode,
-  TIME_CLI,
   topHeight,
 } from "../harness/processes/local-network.ts";
 
-type Sdk = typeof currentSdk;
-
-/** The first account pays for the vote, and `OldClients` uses the next two. */
+/** The first account pays for the vote, `OldClients` uses the next two, and the last pays invoices. */
 const PAYERS = ["account-4", "account-5", "account-6", "account-7", "account-8", "account-9"];
 const PAYMENTS_PER_STAGE = 3;
 const NEWEST_RULES_OF_BOTH = 3;
@@ -85,38 +83,21 @@ async function startOldNodes(network: LocalNetwork, checkout: string, held: Asyn
   return nodes;
 }
 
-/** Three validators approve the newest rules. Waits until every node follows them. */
-async function voteForNewestRules(network: LocalNetwork): Promise<void> {
-  const { paths, nodes } = network;
-  const propose = ["governance", "propose", "--rules-version", `${NEWEST_RULES_OF_BOTH}`];
-  for (const { plan } of nodes.slice(0, 3)) {
-    const keys = [
-      "--validator-key",
-      paths.validatorKey(plan.name),
-      "--key",
-      paths.accountKey("account-1"),
-    ];
-    await timeCli(network, TIME_CLI, [...propose, ...keys]);
-  }
-  await waitFor("the new rules", WAIT_MS, async () => {
-    const versions = await Promise.all(
-      nodes.map(async (node) => (await node.answer()).rules?.version),
-    );
-    return versions.every((version) => version === NEWEST_RULES_OF_BOTH)
-      ? { done: undefined }
-      : { waiting: `the nodes follow the versions ${versions.join(", ")}` };
-  });
+/** Pays invoices from one key, and returns the txid. The SDK of 0.3.0 needs the store. */
+async function invoicePayer(sdk: Sdk, network: LocalNetwork, to: string, hasStore: boolean) {
+  const store = hasStore ? fileStore(join(network.directory, "invoices")) : undefined;
+  const chain = await sdk.connect(network.rpcUrls, { store, timeoutMs: WAIT_MS });
+  const from = sdk.parseKey(readFileSync(network.paths.accountKey("account-10"), "utf8"));
+  return async (idempotencyKey: string) =>
+    (await chain.send({ from, to, amount: "1", idempotencyKey })).txid;
 }
 
-it("upgrades a network of the previous release under load, and its clients still pay", async () => {
+it("upgrades a network of the previous release and its rules under load, and its clients still pay", async () => {
   await using held = new AsyncDisposableStack();
-  const checkout = held.use(mkdtempDisposableSync(join(tmpdir(), "timecoin-older-"))).path;
-  await checkOut(checkout, PREVIOUS_RELEASE);
-  linkDependencies(checkout);
-  const oldSdk = await importFrom<Sdk>(checkout, "packages/sdk/src/index.ts");
+  const { path: checkout, sdk: oldSdk } = held.use(await checkOutPreviousRelease());
   // Until such a chain has voted, validators of 0.3.0 send frames that this checkout only ignores.
   const parameters = { rulesVersion: 1, emptyBlockIntervalMs: 500, minBlockMs: 200 } as const;
-  const network = await LocalNetwork.create(4, parameters, { accounts: 9 });
+  const network = await LocalNetwork.create(4, parameters, { accounts: 10 });
   held.defer(() => network.remove());
   const oldNodes = await startOldNodes(network, checkout, held);
   const oldClients = new OldClients(network, checkout);
@@ -130,7 +111,11 @@ it("upgrades a network of the previous release under load, and its clients still
     await Promise.all(payers.map((payer) => payer.stop()));
   };
   held.defer(stopPayers);
-  const versions = await waitForProgress(network, payers);
+  const payByOld = await invoicePayer(oldSdk, network, shop, true);
+  const [versions, oldInvoice] = await Promise.all([
+    waitForProgress(network, payers),
+    payByOld("old"),
+  ]);
   expect(versions).not.toContain(manifest.version);
   const oldVersions = [...versions];
   const restart = async (index: number, release: "old" | "new", signal: NodeJS.Signals) => {
@@ -148,15 +133,23 @@ it("upgrades a network of the previous release under load, and its clients still
   // The previous release opens the database and the log that this checkout left in a crash.
   await restart(1, "old", "SIGKILL");
   await restart(1, "new", "SIGTERM");
-  await voteForNewestRules(network);
+  await voteForRules(network, NEWEST_RULES_OF_BOTH);
   for (const index of [2, 3]) await restart(index, "new", "SIGTERM");
+
+  const payByNew = await invoicePayer(currentSdk, network, shop, true);
+  await expect(payByNew("new")).rejects.toMatchObject({ code: "RULES_TOO_OLD" });
+  await voteForRules(network, PAYMENT_ID_RULES);
+  const [newInvoice] = await Promise.all([payByNew("new"), waitForProgress(network, payers)]);
+  const payWithoutStore = await invoicePayer(currentSdk, network, shop, false);
+  expect([await payByNew("old"), await payWithoutStore("new")]).toEqual([oldInvoice, newInvoice]);
+  await expect(payByOld("new")).rejects.toMatchObject({ code: "FORMAT_VERSION" });
   await stopPayers();
 
   // The first payment of each payer is in a block that only old daemons signed.
   const firstTxids = payers.slice(0, 2).flatMap(({ txids }) => txids.slice(0, 1));
   expect(await oldClients.paysByWallet(firstTxids)).toBe(true);
   expect(await network.forks(await network.settle(WAIT_MS))).toEqual([]);
-  const paid = payers.flatMap(({ txids }) => txids).length;
+  const paid = [oldInvoice, newInvoice, ...payers.flatMap(({ txids }) => txids)].length;
   for (const node of network.nodes) {
     expect(await node.rpc("getbalance", [shop])).toMatchObject({ amount: `${paid}` });
     expect((await node.answer()).self.signState).toBe("kept");

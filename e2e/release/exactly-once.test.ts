@@ -1,46 +1,50 @@
-// The trials of e2e/process/exactly-once.test.ts with other seeds, and the SDK in this process. Then
-// payers and shops across restores.
+// The seeded trial of e2e/process/exactly-once.test.ts with many more payments and restores. Then payments across the
+// vote for rules version 4, beside workers of the previous release.
 
 import * as sdk from "@timecoin/sdk";
 import { expect, it } from "vitest";
-import { FaultProxy } from "../harness/payments/fault-proxy.ts";
+import { FAULTS } from "../harness/payments/fault-proxy.ts";
 import { inProcessClient } from "../harness/payments/payment-clients.ts";
-import { describeFailure, eventCounts, runTrials } from "../harness/payments/payment-trial.ts";
-import { JOBS, RESTORE_VIOLATIONS, runRestores } from "../harness/payments/restore-trial.ts";
-import { startTrialNetwork } from "../harness/payments/trial-network.ts";
+import { runTrial } from "../harness/payments/payment-trial.ts";
+import { TrialNetwork } from "../harness/payments/trial-network.ts";
+import { runVoteTrial } from "../harness/payments/vote-trial.ts";
 import { workShare } from "./work-share.ts";
 
 const SCALE = workShare(import.meta.filename);
-const PAYMENTS = Math.ceil(10_000 * SCALE);
-const RESTORES = Math.ceil(20 * SCALE);
-const WALLETS = 10;
-const AT_ONCE = 30;
-const FIRST_SEED = 1_000_000;
-const REPORT_EVERY = 500;
+const PER_ROUND = 500;
+/** Each ends with a restore, but the last with a successor. */
+const ROUNDS = Math.max(3, Math.ceil(20 * SCALE));
+const ACROSS_THE_VOTE = Math.max(150, Math.ceil(600 * SCALE));
 
-it(`pays each of ${PAYMENTS} payments once through a proxy with faults, and reports no untrue result`, async () => {
-  await using network = await startTrialNetwork();
-  using proxy = await FaultProxy.start();
-  let done = 0;
-  const onResult = (): void => {
-    if (++done % REPORT_EVERY === 0) console.error(`${done} of ${PAYMENTS} payments`);
-  };
-  const results = await runTrials(
-    { network, proxy, client: inProcessClient(sdk, network) },
-    { firstSeed: FIRST_SEED, count: PAYMENTS, atOnce: AT_ONCE, onResult },
-  );
-  console.error(eventCounts(results));
-  expect(results).toHaveLength(PAYMENTS);
-  expect(results.filter(({ violations }) => violations.length > 0).map(describeFailure)).toEqual(
-    [],
-  );
+const expectReached = (
+  events: Readonly<Record<string, number>>,
+  wanted: readonly string[],
+): void => {
+  console.error(events);
+  const all = [...FAULTS, "final", "cancelled", "open", "killed", "two runs at once", ...wanted];
+  expect(all.filter((event) => !events[event])).toEqual([]);
+};
+
+it(`pays each of ${ROUNDS * PER_ROUND} payments once without a store, and reports no untrue result`, async () => {
+  await using network = await TrialNetwork.start();
+  const events = await runTrial(network, {
+    client: inProcessClient(sdk),
+    restores: ROUNDS - 1,
+    payments: PER_ROUND,
+    atOnce: 200,
+    say: console.error,
+  });
+  expect(events["payments"]).toBe(ROUNDS * PER_ROUND);
+  expectReached(events, [
+    "undone",
+    "signed again",
+    "expired",
+    "paid in a pruned block",
+    "paid on the earlier chain",
+  ]);
 });
 
-it(`pays once what ${RESTORES} restores undo, and leaves no silent gap in a shop's stream`, async () => {
-  const counts = await runRestores({ rounds: RESTORES, wallets: WALLETS, say: console.error });
-  expect(counts).toMatchObject({
-    restores: RESTORES,
-    "undone payments": RESTORES * WALLETS * JOBS,
-  });
-  for (const kind of RESTORE_VIOLATIONS) expect.soft(counts[kind], kind).toBe(0);
+it(`pays each of ${ACROSS_THE_VOTE} payments once across the vote, beside workers of 0.3.0`, async () => {
+  const events = await runVoteTrial(ACROSS_THE_VOTE);
+  expectReached(events, ["final for 0.3.0", "final for 0.3.0 after the vote"]);
 });

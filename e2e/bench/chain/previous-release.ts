@@ -1,16 +1,17 @@
-// The time-cli of the previous release, with a wallet, as a client of a local network.
+// The time-cli of the previous release, with a wallet, as a client of a local network, and the vote for newer rules.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { run } from "../../../tools/programs/run-command.ts";
-import type { LocalNetwork } from "../../harness/processes/local-network.ts";
+import { waitFor } from "../../../tools/programs/wait-for.ts";
+import { type LocalNetwork, TIME_CLI } from "../../harness/processes/local-network.ts";
 
 export const WAIT_MS = 120_000;
 const WALLET = ["wallet.json", "--passphrase-file", "passphrase"] as const;
 
 /** The `--json` output of a `time-cli` at the first node. Relative paths start at the network's directory. */
-export async function timeCli(
+async function timeCli(
   network: LocalNetwork,
   entry: string,
   args: readonly string[],
@@ -18,6 +19,29 @@ export async function timeCli(
   const command = [entry, "--json", "-r", rpcUrlOf(network.node(0).plan), ...args];
   const options = { cwd: network.directory, timeoutMs: WAIT_MS };
   return JSON.parse((await run(process.execPath, command, options)).stdout) as never;
+}
+
+/** The first three validators approve, and the first account pays. Waits until every node follows the rules. */
+export async function voteForRules(network: LocalNetwork, version: number): Promise<void> {
+  const { paths, nodes } = network;
+  const propose = ["governance", "propose", "--rules-version", `${version}`];
+  for (const { plan } of nodes.slice(0, 3)) {
+    const keys = [
+      "--validator-key",
+      paths.validatorKey(plan.name),
+      "--key",
+      paths.accountKey("account-1"),
+    ];
+    await timeCli(network, TIME_CLI, [...propose, ...keys]);
+  }
+  await waitFor("the new rules", WAIT_MS, async () => {
+    const versions = await Promise.all(
+      nodes.map(async (node) => (await node.answer()).rules?.version),
+    );
+    return versions.every((one) => one === version)
+      ? { done: undefined }
+      : { waiting: `the nodes follow the versions ${versions.join(", ")}` };
+  });
 }
 
 export class OldClients {

@@ -1,168 +1,166 @@
 // The programs that make the payments of the trials. Each makes one call, and reports its result.
 
-import { existsSync, writeFileSync } from "node:fs";
+import { AsyncLocalStorage } from "node:async_hooks";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import type * as Sdk from "@timecoin/sdk";
-import { fileStore } from "@timecoin/sdk/file-store";
+import { unlessAborted } from "@timecoin/sdk/client/pause";
 import { execa } from "execa";
 import type { BrowserContext } from "playwright-core";
 import { TIME_CLI } from "../processes/local-network.ts";
-import type { Connection } from "./fault-proxy.ts";
-import { plainFetch, type TrialNetwork } from "./trial-network.ts";
+import { type Route, serveRoute } from "./fault-proxy.ts";
 
 export interface Call {
-  readonly action: "send" | "submit" | "cancel";
-  readonly url: string;
-  /** The genesis, or only its hash. */
-  readonly pin: Pick<Sdk.ConnectOptions, "genesis" | "genesisHash">;
+  readonly action: "send" | "prepare" | "submit" | "cancel" | "find";
+  readonly genesisHash: string;
+  /** With it, the client proves each result. */
+  readonly genesis: string | undefined;
   readonly key: { readonly seed: readonly number[]; readonly publicKey: readonly number[] };
-  readonly order: { readonly to: string; readonly amount: string };
-  readonly fees: { readonly fee?: string; readonly maxFee?: string };
+  readonly order: {
+    readonly to: string;
+    readonly amount: string;
+    readonly fee?: string;
+    readonly createdAtMs?: number;
+  };
   readonly idempotencyKey: string | undefined;
-  readonly payment: Sdk.OpenPayment | undefined;
+  /** A transaction of the payment. */
+  readonly hex: string | undefined;
   readonly timeoutMs: number;
-  readonly requestTimeoutMs: number;
-  /** The signal is aborted while this request is under way. */
-  readonly abortAtRequest: number | undefined;
-  /** The client is killed before or after this many uses of its store. */
-  readonly killAtStoreStep: number | undefined;
+  /** Calls with the same number share a connection, as in one process. Without one, the call connects by itself. */
+  readonly worker: number | undefined;
 }
 
-export type Report =
-  | { readonly status: "final"; readonly txid: string }
-  | { readonly status: "conflict" | "cancelled"; readonly conflictTxid: string }
-  | { readonly status: "open"; readonly payment: Sdk.OpenPayment; readonly message?: string }
-  | { readonly status: "unpaid" | "no result"; readonly message: string }
-  | { readonly status: "killed" };
+/** "refused" is any other error. */
+export type Report = { readonly hex?: string | undefined; readonly message?: string } & (
+  | {
+      readonly status: "final";
+      readonly txid: string;
+      readonly height: number;
+      readonly blockhash: string;
+    }
+  | { readonly status: "conflict" | "cancelled"; readonly conflictTxid: string | undefined }
+  | { readonly status: "open" | "refused" | "killed" }
+);
 
-export type Client = (call: Call, connection: Connection) => Promise<Report>;
-
-interface Platform {
-  readonly store: Sdk.PaymentStore;
-  readonly fetch: NonNullable<Sdk.ConnectOptions["fetch"]>;
-  readonly killed?: AbortSignal;
-}
+export type Client = (call: Call, route: Route) => Promise<Report>;
 
 /** It also runs in a page, so it uses nothing but its arguments. */
-async function callSdk(sdk: typeof Sdk, call: Call, platform: Platform): Promise<Report> {
-  const { url, pin, requestTimeoutMs, timeoutMs, idempotencyKey } = call;
-  const { store, fetch: request, killed = [] } = platform;
-  const abort = new AbortController();
-  let requests = 0;
-  const fetch: Platform["fetch"] = (target, init) => {
-    if (++requests === call.abortAtRequest) setTimeout(() => abort.abort(), 1);
-    return request(target, init);
-  };
-  const network = await sdk.connect(url, { ...pin, store, fetch, requestTimeoutMs }).catch(String);
-  if (typeof network === "string") return { status: "no result", message: network };
-  const wait = { timeoutMs, signal: AbortSignal.any([abort.signal, killed].flat()) };
+async function callSdk(
+  sdk: typeof Sdk,
+  call: Call,
+  connecting: Promise<Sdk.Network>,
+  signal?: AbortSignal,
+): Promise<Report> {
+  const { action, order, idempotencyKey = "", hex = "", timeoutMs } = call;
   const from = {
     seed: Uint8Array.from(call.key.seed),
     publicKey: Uint8Array.from(call.key.publicKey),
   };
-  const terms = { from, idempotencyKey, ...wait };
-  const payment = call.payment ?? "";
+  const wait = { timeoutMs, signal };
+  const terms = { from, idempotencyKey: call.idempotencyKey, ...wait };
   try {
-    if (call.action === "cancel") {
-      const result = await network.cancel({ ...terms, payment });
-      return result.status === "paid" ? { status: "final", txid: result.txid } : result;
-    }
-    const { txid } = await (call.action === "submit"
-      ? network.submit(payment, wait)
-      : network.send({ ...terms, ...call.order, ...call.fees }));
-    return { status: "final", txid };
+    const network = await connecting;
+    if (action === "prepare")
+      return { status: "open", hex: (await network.prepare({ ...terms, ...order })).hex };
+    if (action === "submit") return { status: "final", ...(await network.submit(hex, wait)) };
+    if (action === "send")
+      return { status: "final", ...(await network.send({ ...terms, ...order })) };
+    const result = await (action === "cancel"
+      ? network.cancel({ ...terms, ...(hex !== "" && { payment: hex }) })
+      : network.findPayment({ payer: network.addressOf(from), idempotencyKey, ...wait }));
+    const { txid = "", height = -1, blockhash = "" } = result as Sdk.FoundPayment;
+    if (result.status === "paid" || result.status === "final")
+      return { status: "final", txid, height, blockhash };
+    if (result.status !== "cancelled") return { status: "open" };
+    return {
+      status: "cancelled",
+      conflictTxid: "conflictTxid" in result ? result.conflictTxid : txid,
+    };
   } catch (error) {
-    const message = String(error);
-    if (sdk.isPaymentOpen(error)) return { status: "open", payment: error.details, message };
-    if (sdk.isTimeCoinError(error) && error.code === "PAYMENT_STORE")
-      return { status: "no result", message };
-    if (!sdk.isPaymentConflict(error)) return { status: "unpaid", message };
+    if (!sdk.isTimeCoinError(error) && signal?.aborted !== true) throw error;
+    const message = `${(error as Sdk.CodedError).code}: ${error}`;
+    if (sdk.isPaymentOpen(error)) return { status: "open", hex: error.details.hex, message };
+    if (!sdk.isPaymentConflict(error)) return { status: "refused", message };
     const status = error.code === "PAYMENT_CANCELLED" ? "cancelled" : "conflict";
     return { status, conflictTxid: error.details.conflictTxid };
   }
 }
 
-/** A killed client reaches neither its store nor the proxy again, which is all that a process can affect. */
-export function inProcessClient(sdk: typeof Sdk, { directory }: TrialNetwork): Client {
-  const files = fileStore(join(directory, "payments"));
-  return async (call, connection) => {
-    let steps = 0;
-    const step = (): void => {
-      if (++steps === call.killAtStoreStep) connection.kill();
-      connection.killed.throwIfAborted();
-    };
-    const between = async <T>(use: () => T | Promise<T>): Promise<T> => {
-      step();
-      const result = await use();
-      step();
-      return result;
-    };
-    const store: Sdk.PaymentStore = {
-      get: (name) => between(() => files.get(name)),
-      add: (name, text) => between(() => files.add(name, text)),
-    };
-    const report = await callSdk(sdk, call, {
-      store,
-      fetch: plainFetch,
-      killed: connection.killed,
-    });
-    return connection.killed.aborted ? { status: "killed" } : report;
+/** Its requests go straight to the route of the call that makes them. The end of that route aborts the call. */
+export function inProcessClient(sdk: typeof Sdk, store?: Sdk.PaymentStore): Client {
+  const routes = new AsyncLocalStorage<Route>();
+  const workers = new Map<string, Sdk.Network>();
+  const fetch: Sdk.ConnectOptions["fetch"] = async (_url, { body = "", signal }) => {
+    const reply = await unlessAborted(routes.getStore()?.respond(body), signal);
+    if (reply === undefined) throw new TypeError("the connection was closed");
+    const [status, text] = typeof reply === "number" ? [reply, "<h1>Error</h1>"] : [200, reply];
+    return { status, headers: { get: () => null }, body: Readable.from([Buffer.from(text)]) };
   };
+  const connect = async ({ worker, genesis, genesisHash }: Call): Promise<Sdk.Network> => {
+    const name = `${worker} ${genesisHash} ${genesis === undefined}`;
+    const network =
+      workers.get(name) ??
+      (await sdk.connect("http://127.0.0.1", { genesis, genesisHash, store, fetch }));
+    if (worker !== undefined) workers.set(name, network);
+    return network;
+  };
+  return (call, route) => routes.run(route, () => callSdk(sdk, call, connect(call), route.killed));
 }
 
-/** Each call has a tab of its own, which is closed to kill it. `pageUrl` must serve the SDK as /sdk.js. */
+/** Each call has a tab of its own, which is closed to kill it. */
 export const browserClient =
-  (context: BrowserContext, pageUrl: string): Client =>
-  async (call, { killed }) => {
-    const page = await context.newPage();
-    await page.goto(pageUrl);
-    const closed = new Promise<Report>((resolve) =>
-      killed.addEventListener("abort", () => resolve({ status: "killed" })),
+  (context: BrowserContext, sdkScript: string): Client =>
+  async (call, route) => {
+    using server = await serveRoute(route, sdkScript);
+    await using page = await context.newPage();
+    await page.goto(server.url);
+    const { genesis, genesisHash } = call;
+    const connecting = `sdk.connect(location.origin, ${JSON.stringify({ genesis, genesisHash })})`;
+    const script = `import("/sdk.js").then((sdk) => (${callSdk})(sdk, ${JSON.stringify(call)}, ${connecting}))`;
+    return await unlessAborted(page.evaluate<Report>(script), route.killed).catch(
+      (error: unknown) => {
+        if (!route.killed.aborted) throw error;
+        return { status: "killed" };
+      },
     );
-    const script = `import("/sdk.js").then((sdk) => (${String(callSdk)})(sdk, ${JSON.stringify(call)}, { store: sdk.browserStore(), fetch }))`;
-    try {
-      return await Promise.race([closed, page.evaluate<Report>(script)]);
-    } finally {
-      await page.close();
-    }
   };
 
-interface CliResult extends Sdk.OpenPayment {
-  readonly status?: "final" | "paid" | "open" | "conflict" | "cancelled";
-  readonly conflictTxid: string;
+function cliArguments({ action, order, idempotencyKey, hex }: Call): readonly string[] {
+  const named = idempotencyKey === undefined ? undefined : ["--idempotency-key", idempotencyKey];
+  const key = ["--key", "key.json"];
+  if (action === "submit") return ["resume-payment", hex ?? ""];
+  if (action === "cancel") return ["cancel-payment", ...key, ...(named ?? [hex ?? ""])];
+  const fee = order.fee === undefined ? [] : ["--fee", order.fee];
+  return ["send", order.to, order.amount, ...key, ...(named ?? []), ...fee];
 }
 
-function cliArguments(call: Call, keyFile: string): readonly string[] {
-  const { action, order, fees, idempotencyKey, payment } = call;
-  const keyed = idempotencyKey === undefined ? [] : ["--idempotency-key", idempotencyKey];
-  const bytes = [payment?.hex ?? [], payment?.ancestors?.split(" ") ?? []].flat();
-  if (action === "submit") return ["resume-payment", ...bytes];
-  if (action === "cancel")
-    return ["cancel-payment", "--key", keyFile, ...(keyed.length > 0 ? keyed : bytes)];
-  const fixed = fees.fee === undefined ? [] : ["--fee", fees.fee, "--max-fee", fees.fee];
-  return ["send", order.to, order.amount, "--key", keyFile, ...keyed, ...fixed];
-}
-
-export const cliClient =
-  ({ directory, genesisFile }: TrialNetwork): Client =>
-  async (call, { killed }) => {
-    const keyFile = join(directory, `${call.order.to}.json`);
-    if (!existsSync(keyFile))
-      writeFileSync(keyFile, formatSeed(Uint8Array.from(call.key.seed)), { mode: 0o600 });
-    const common = ["--json", "--rpc-url", call.url, "--genesis", genesisFile];
-    const args = [...cliArguments(call, keyFile), ...common, "--timeout", `${call.timeoutMs}ms`];
-    const options = { reject: false, cancelSignal: killed, killSignal: "SIGKILL" } as const;
-    const { stdout, stderr, exitCode } = await execa(
-      process.execPath,
-      [TIME_CLI, ...args],
-      options,
-    );
-    if (killed.aborted) return { status: "killed" };
-    const { status, conflictTxid, ...payment } = JSON.parse(stdout || "{}") as CliResult;
-    const message = `exit ${exitCode}: ${stderr}`;
-    if (status === "final" || status === "paid") return { status: "final", txid: payment.txid };
-    if (status === "open") return { status, payment, message };
-    if (status !== undefined) return { status, conflictTxid };
-    return { status: stderr.includes("PAYMENT_UNKNOWN") ? "no result" : "unpaid", message };
-  };
+/** Each call has a new folder with a copy of the key, like a job in CI. It sends in place of "prepare" and "find". */
+export const cliClient: Client = async (call, route) => {
+  using server = await serveRoute(route);
+  using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-job-"));
+  const write = (name: string, text: string) =>
+    writeFileSync(join(folder.path, name), text, { mode: 0o600 });
+  write("key.json", formatSeed(Uint8Array.from(call.key.seed)));
+  write("genesis.json", call.genesis ?? "");
+  const args = [
+    ...cliArguments(call),
+    "--json",
+    "--rpc-url",
+    server.url,
+    "--timeout",
+    `${call.timeoutMs}ms`,
+  ];
+  const pin = call.genesis === undefined ? [] : ["--genesis", "genesis.json"];
+  const options = {
+    cwd: folder.path,
+    reject: false,
+    cancelSignal: route.killed,
+    killSignal: "SIGKILL",
+  } as const;
+  const { stdout, stderr } = await execa(process.execPath, [TIME_CLI, ...args, ...pin], options);
+  const { status = "refused", ...result } = JSON.parse(stdout || "{}") as { status?: string };
+  return { ...result, status: status === "paid" ? "final" : status, message: stderr } as Report;
+};

@@ -1,194 +1,198 @@
-// One payment under seeded faults. The client follows the guide after each result, until the payment is final or
-// cancelled. Then the chain must agree with every result that the client got.
+// Payments without any store, in rounds. In each round new jobs pay through the faults, and are stopped. The chain then
+// loses the later half of their blocks, and every job runs again while its old transactions are replayed. The last
+// round ends with a successor, and the others with a restore. The blocks judge all results before and after each loss.
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { generateKeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import type { KeyPair } from "@timecoin/sdk";
-import { createRpcClient } from "@timecoin/sdk/client/rpc-client";
-import { type FaultProxy, pick, type Route } from "./fault-proxy.ts";
-import type { Call, Client, Report } from "./payment-clients.ts";
-import {
-  CALM_TIMEOUT_MS,
-  MAX_CALM_CALLS,
-  PaymentHistory,
-  type Verdict,
-} from "./payment-history.ts";
-import type { TrialNetwork } from "./trial-network.ts";
+import { inParallel } from "../../bench/in-parallel.ts";
+import { ChainRecord } from "./chain-record.ts";
+import { pick } from "./fault-proxy.ts";
+import type { Client } from "./payment-clients.ts";
+import { countEvents, Job, judge, replay, type Stage } from "./payment-job.ts";
+import { Shop } from "./shop.ts";
+import { connectWhenReady, DAY_MS, type TrialNetwork } from "./trial-network.ts";
 
-export interface TrialResult extends Verdict {
-  readonly seed: number;
-}
-
-export interface TrialSetup {
-  readonly network: TrialNetwork;
-  readonly proxy: FaultProxy;
+export interface TrialPlan {
   readonly client: Client;
+  readonly restores: number;
+  /** In each round. */
+  readonly payments: number;
+  readonly atOnce: number;
+  readonly say?: (line: string) => void;
 }
 
-export const COIN = "10";
-const FAULTY_TIMEOUT_MS = 8_000;
-/** Of the open payments that are cancelled in the next call. */
-const CANCEL_PERMILLE = 300;
-const FUNDED_AT_ONCE = 150;
+const JOBS_PER_KEY = 4;
+/** The clock jumps so often in each half of a round, so that transactions expire and their markers end. */
+const JUMPS = 3;
+const MAX_JUMP_MS = 90_000;
+
+/** Some keys have one coin, so that payments spend pending change. Every fifth has small coins to tidy up. */
+export async function fundKeys(
+  network: TrialNetwork,
+  random: SeededRandom,
+  count: number,
+): Promise<KeyPair[]> {
+  const keys = Array.from({ length: count }, () => generateKeyPair(random.bytes(32)));
+  const coinsOf = (key: KeyPair, length: number, amount: string) =>
+    Array.from({ length }, () => ({ to: network.direct.addressOf(key), amount }));
+  await network.fund(
+    keys.flatMap((key, at) => [
+      ...coinsOf(key, 1 + random.below(8), "1000"),
+      ...coinsOf(key, at % 5 === 0 ? 150 : 0, "0.7"),
+    ]),
+  );
+  return keys;
+}
 
 class Trial {
-  readonly key: KeyPair;
-  readonly coins: number;
-  readonly #seed: number;
-  readonly #setup: TrialSetup;
-  readonly #random: SeededRandom;
-  readonly #route: Route;
-  readonly #terms: Pick<Call, "pin" | "key" | "order" | "fees" | "idempotencyKey">;
-  readonly #history: PaymentHistory;
-  readonly #rivals: Promise<unknown>[] = [];
-  #isCancelling = false;
+  readonly jobs: Job[] = [];
+  readonly #plan: TrialPlan;
+  readonly #random = new SeededRandom(1);
+  readonly #shopHash = this.#random.bytes(20);
+  readonly #orders = new Set<string>();
+  #stage: Stage;
+  #chain: ChainRecord;
+  #keys: readonly KeyPair[] = [];
+  undone = 0;
 
-  constructor(seed: number, setup: TrialSetup) {
-    const random = new SeededRandom(seed);
-    const { network, proxy } = setup;
-    const [{ genesisHash }] = network.direct;
-    [this.#seed, this.#setup, this.#random] = [seed, setup, random];
-    this.key = generateKeyPair(random.bytes(32));
-    this.coins = 1 + random.below(3);
-    const to = encodeAddress(random.bytes(20), "testnet");
-    this.#terms = {
-      pin: random.chance(250) ? { genesis: network.genesisText } : { genesisHash },
-      key: { seed: [...this.key.seed], publicKey: [...this.key.publicKey] },
-      order: { to, amount: this.coins === 3 && random.chance(300) ? "12" : "1" },
-      fees: random.chance(150) ? { fee: "0.05", maxFee: "0.05" } : {},
-      idempotencyKey: random.chance(500) ? `order ${seed}` : undefined,
-    };
-    this.#history = new PaymentHistory(network, this.#terms.order, (log) =>
-      proxy.route(new SeededRandom(random.uint32()), network.urls, log),
-    );
-    this.#route = this.#history.route;
+  constructor(plan: TrialPlan, network: TrialNetwork) {
+    [this.#plan, this.#stage] = [plan, { network, client: plan.client }];
+    this.#chain = new ChainRecord(network.direct);
   }
 
-  async run(): Promise<TrialResult> {
+  #shuffled(jobs: readonly Job[]): Job[] {
+    const ranked = jobs.map((job) => ({ job, rank: this.#random.uint32() }));
+    return ranked.toSorted((a, b) => a.rank - b.rank).map(({ job }) => job);
+  }
+
+  #newJob(seed: number): Job {
     const random = this.#random;
-    await this.#addRival();
-    this.#route.faultPermille = pick(random, [40, 80, 120]);
-    const faultyCalls = 1 + random.below(4);
-    for (let call = 0; call < faultyCalls && !this.#history.isDecided; call++)
-      await this.#step(true);
-    this.#route.heal();
-    let isStuck = false;
-    for (let call = 0; call < MAX_CALM_CALLS && !this.#history.isDecided && !isStuck; call++)
-      isStuck = (await this.#step(false)).some(({ status }) => status === "open");
-    await Promise.all(this.#rivals);
-    return { seed: this.#seed, ...(await this.#history.judge()) };
+    const isOrder = random.chance(500);
+    const to = isOrder
+      ? encodeAddress(this.#shopHash, "testnet", random.bytes(16))
+      : encodeAddress(random.bytes(20), "testnet");
+    if (isOrder) this.#orders.add(to);
+    const [from, createdAtMs] = [pick(random, this.#keys), this.#stage.network.nowMs];
+    return new Job({
+      seed,
+      from,
+      to,
+      createdAtMs,
+      isNamed: random.chance(600),
+      proves: random.chance(150),
+    });
   }
 
-  /** Another process pays from the same key. */
-  async #addRival(): Promise<void> {
-    const { direct, urls } = this.#setup.network;
-    const kind = pick(this.#random, ["none", "none", "races", "races", "loses an ancestor"]);
-    const node = pick(this.#random, direct);
-    const order = { from: this.key, to: node.addressOf(this.key), amount: "1.5" };
-    if (kind === "loses an ancestor" && this.coins === 1) {
-      const [lost, winner] = [await node.prepare(order), await node.prepare(order)];
-      const lagging = createRpcClient(urls.lagging, { timeoutMs: CALM_TIMEOUT_MS });
-      await lagging.call("sendrawtransaction", { hex: lost.hex }).catch(String);
-      this.#rivals.push(node.submit(winner).catch(String));
-      this.#route.divert(urls.lagging, 12);
-    } else if (kind === "races") {
-      const moment = pick(this.#random, ["listunspent", "sendrawtransaction"]);
-      const leadMs = this.#random.below(150);
-      this.#route.beforeRequest = async (method) => {
-        if (method !== moment || this.#rivals.length > 0) return;
-        this.#rivals.push(node.send(order).catch(String));
-        await sleep(leadMs);
-      };
+  /** Runs the jobs side by side, and meanwhile lets the clock jump. */
+  async #runAll(
+    jobs: readonly Job[],
+    work: (job: Job, index: number) => Promise<void>,
+  ): Promise<void> {
+    const every = Math.ceil(jobs.length / (JUMPS + 1));
+    await inParallel([...jobs.entries()], this.#plan.atOnce, async ([index, job]) => {
+      if (index > 0 && index % every === 0)
+        await this.#stage.network.skipTime(this.#random.below(MAX_JUMP_MS));
+      await work(job, index);
+    });
+  }
+
+  /** Returns the round's jobs, some of which are open. The backup has about half of them. */
+  async #payFirst(): Promise<readonly Job[]> {
+    const [stage, length] = [this.#stage, this.#plan.payments];
+    const jobs = Array.from({ length }, (_, at) => this.#newJob(this.jobs.length + at));
+    await this.#runAll(jobs, async (job, index) => {
+      if (index === Math.floor(length / 2)) await stage.network.backUp();
+      for (let calls = 1 + this.#random.below(3); calls > 0 && !job.isDecided; calls--)
+        await job.callWithFaults(stage);
+    });
+    await stage.network.drain();
+    await judge(this.#chain, jobs, false);
+    for (const job of jobs) job.forgetResults();
+    return jobs;
+  }
+
+  #countPaid(jobs: readonly Job[]): number {
+    return jobs.filter(({ plan }) => this.#chain.listOutputsTo(plan.to).length > 0).length;
+  }
+
+  /** @param older jobs of earlier rounds, which have ended. */
+  async #payAgain(jobs: readonly Job[], older: readonly Job[]): Promise<void> {
+    const [stage, random, paid] = [this.#stage, this.#random, this.#countPaid(jobs)];
+    await this.#chain.update();
+    this.undone += paid - this.#countPaid(jobs);
+    const old = new Set(older);
+    await this.#runAll(this.#shuffled([...jobs, ...older]), async (job) => {
+      if (old.has(job)) return await job.repeat(stage);
+      await Promise.all([
+        job.callWithFaults(stage),
+        random.chance(500) && replay(stage.network, [job]),
+      ]);
+      await job.settle(stage);
+    });
+    await replay(stage.network, [...jobs, ...older]);
+    await stage.network.drain();
+  }
+
+  async playRestores(): Promise<void> {
+    const [{ network }, { restores, payments, atOnce, say }] = [this.#stage, this.#plan];
+    this.#keys = await fundKeys(network, this.#random, Math.ceil(atOnce / JOBS_PER_KEY));
+    const connectShop = () => connectWhenReady([network.urls.pruned, network.urls.archive]);
+    await using running = new Shop(encodeAddress(this.#shopHash, "testnet"));
+    await using restarted = new Shop(encodeAddress(this.#shopHash, "testnet"));
+    for (const shop of [running, restarted]) shop.start(await connectShop());
+    for (let round = 1; round <= restores; round++) {
+      const jobs = await this.#payFirst();
+      await restarted.stop();
+      await network.restore();
+      await this.#payAgain(jobs, this.#shuffled(this.jobs).slice(0, payments / 5));
+      restarted.start(await connectShop());
+      this.jobs.push(...jobs);
+      await judge(this.#chain, this.jobs);
+      const sales = this.#chain.outputs.filter(({ to }) => this.#orders.has(to));
+      for (const shop of [running, restarted]) await shop.expectSales(network.direct, sales);
+      say?.(`${this.jobs.length} payments, of which ${round} restores have undone ${this.undone}`);
+      // From here on, only the history has the named payments of the first half of the rounds.
+      if (round === Math.floor(restores / 2)) await network.skipTime(36 * DAY_MS);
     }
   }
 
-  /** One call, or two at once with one idempotency key. */
-  async #step(isFaulty: boolean): Promise<readonly Report[]> {
-    const isKeyed = this.#terms.idempotencyKey !== undefined;
-    this.#isCancelling ||= this.#history.open !== undefined && this.#random.chance(CANCEL_PERMILLE);
-    const resume = isKeyed || this.#history.open === undefined ? "send" : "submit";
-    const actions: Call["action"][] = [this.#isCancelling ? "cancel" : resume];
-    if (isKeyed && isFaulty && this.#random.chance(250)) actions.push("send");
-    const reports = await Promise.all(actions.map((action) => this.#call(action, isFaulty)));
-    this.#history.add(reports);
-    if (this.#history.open === undefined) this.#isCancelling = false;
-    return reports;
-  }
-
-  async #call(action: Call["action"], isFaulty: boolean): Promise<Report> {
-    const random = this.#random;
-    // A program that is killed in send() without a key has lost its payment, so that is not tried.
-    const mayDie = isFaulty && (action !== "send" || this.#terms.idempotencyKey !== undefined);
-    const ends = ["timeout", "abort", ...(mayDie ? ["kill", "kill in store"] : [])];
-    const end = isFaulty ? pick(random, ends) : "result";
-    // The sixth request of a new payment is its submission.
-    const atRequest =
-      (action === "send" && this.#history.open === undefined ? 5 : 2) + random.below(8);
-    const killAt = end === "kill" ? atRequest : undefined;
-    const connection = this.#setup.proxy.connection(this.#route, killAt);
-    const call: Call = {
-      ...this.#terms,
-      action,
-      url: connection.url,
-      payment: this.#history.open,
-      timeoutMs: isFaulty
-        ? pick(random, end === "timeout" ? [500, 2_000, FAULTY_TIMEOUT_MS] : [FAULTY_TIMEOUT_MS])
-        : CALM_TIMEOUT_MS,
-      requestTimeoutMs: isFaulty ? pick(random, [500, 5_000, 5_000]) : CALM_TIMEOUT_MS,
-      abortAtRequest: end === "abort" ? atRequest : undefined,
-      killAtStoreStep: end === "kill in store" ? 5 + random.below(16) : undefined,
-    };
-    this.#history.log.push(
-      `${action} with key ${call.idempotencyKey}, ${call.timeoutMs} ms, ends by ${end}`,
+  /** No old transaction is valid on a successor, so only the named payments are repeated there. */
+  async playSuccessor(): Promise<void> {
+    const jobs = await this.#payFirst();
+    const { next, height } = await this.#stage.network.startSuccessor();
+    await using network = next;
+    const paid = this.#countPaid(jobs);
+    this.#stage = { ...this.#stage, network };
+    this.#chain = new ChainRecord(
+      network.direct,
+      this.#chain.outputs.filter((output) => output.height <= height),
     );
-    const report = await this.#setup.client(call, connection);
-    connection.kill();
-    return report;
+    await this.#chain.update();
+    this.undone += paid - this.#countPaid(jobs);
+    for (const job of this.jobs) job.forgetResults();
+    const [named, older] = [
+      jobs.filter(({ plan }) => plan.isNamed),
+      this.jobs.filter(({ plan }) => plan.isNamed),
+    ];
+    await this.#payAgain(named, older);
+    this.jobs.push(...jobs);
+    await judge(this.#chain, named);
+    await judge(this.#chain, this.jobs, false);
   }
 }
 
-export interface TrialRange {
-  readonly firstSeed: number;
-  readonly count: number;
-  readonly atOnce: number;
-  readonly onResult?: (result: TrialResult) => void;
+/**
+ * Ends the network's chain. Returns how many payments went through each event.
+ * @throws Error at the first round that has a violation.
+ */
+export async function runTrial(
+  network: TrialNetwork,
+  plan: TrialPlan,
+): Promise<Readonly<Record<string, number>>> {
+  const trial = new Trial(plan, network);
+  await trial.playRestores();
+  await trial.playSuccessor();
+  return { payments: trial.jobs.length, undone: trial.undone, ...countEvents(trial.jobs) };
 }
-
-/** A seed has one key, so it can run only once on a network. */
-export async function runTrials(setup: TrialSetup, range: TrialRange): Promise<TrialResult[]> {
-  const { firstSeed, count, atOnce, onResult } = range;
-  const [node] = setup.network.direct;
-  const results: TrialResult[] = [];
-  async function* funded(): AsyncGenerator<Trial> {
-    for (let done = 0; done < count; done += FUNDED_AT_ONCE) {
-      const length = Math.min(FUNDED_AT_ONCE, count - done);
-      const trials = Array.from({ length }, (_, at) => new Trial(firstSeed + done + at, setup));
-      const owners = trials.flatMap(({ key, coins }) => Array(coins).fill(node.addressOf(key)));
-      await setup.network.fund(owners as string[], COIN);
-      yield* trials;
-    }
-  }
-  const trials = funded();
-  const work = async (): Promise<void> => {
-    for await (const trial of trials) {
-      const result = await trial.run();
-      results.push(result);
-      onResult?.(result);
-    }
-  };
-  await Promise.all(Array.from({ length: atOnce }, work));
-  return results;
-}
-
-/** How often each event occurred. */
-export function eventCounts(results: readonly TrialResult[]): Readonly<Record<string, number>> {
-  const counts: Record<string, number> = {};
-  for (const event of results.flatMap(({ events }) => events))
-    counts[event] = (counts[event] ?? 0) + 1;
-  return counts;
-}
-
-export const describeFailure = ({ seed, violations, log }: TrialResult): string =>
-  [`seed ${seed}: ${violations.join(", ")}`, ...log].join("\n");

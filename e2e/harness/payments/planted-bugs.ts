@@ -6,7 +6,7 @@ import { basename, join } from "node:path";
 import { BROWSER_BUILD } from "@timecoin/console/browser-build";
 import { build, type Plugin } from "esbuild";
 import { type Client, inProcessClient } from "./payment-clients.ts";
-import type { Violation } from "./payment-history.ts";
+import type { Violation } from "./payment-job.ts";
 import { LOST_SEND, type Script } from "./scripted-trial.ts";
 import type { TrialNetwork } from "./trial-network.ts";
 
@@ -21,34 +21,20 @@ export interface PlantedBug {
   readonly violation: Violation;
 }
 
-export const PLANTED_BUGS: readonly [PlantedBug, ...PlantedBug[]] = [
+export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
-    name: "a rejection counts as proof, and the payment is built again",
-    edits: [
-      [
-        "deliver-transfer.ts",
-        "const isAccepted = refusal === undefined;",
-        `$& if (/^TX_|^MEMPOOL_/.test(codeOf(refusal) ?? "")) return { status: "conflict", conflictTxid: "0".repeat(64), conflictHeight: 0 };`,
-      ],
-    ],
+    name: "each attempt of a payment gets an id of its own",
+    edits: [["ledger-payment.ts", "terms ?? {", "{"]],
     script: {
-      hasIdempotencyKey: false,
-      steps: [{ action: "send", fault: "deliver the first submission, and report a rejection" }],
+      isNamed: false,
+      steps: [{ script: "report a rejection, and hide the payment until the next submission" }],
     },
     violation: "paid twice",
   },
   {
-    name: "a run ignores the transaction that an earlier run has saved",
-    edits: [
-      ["make-payment.ts", "const state = this.#state;", "const state = this.#own && this.#state;"],
-    ],
-    script: {
-      hasIdempotencyKey: true,
-      steps: [
-        { action: "send", fault: "drop responses to submissions", triesOnce: true },
-        { action: "send" },
-      ],
-    },
+    name: "a payment with an idempotency key gets the short marker of an unnamed one",
+    edits: [["ledger-payment.ts", "? orderHashOf(lines)", "? UNNAMED"]],
+    script: { isNamed: true, steps: [{}], isRepeated: true },
     violation: "paid twice",
   },
   {
@@ -56,35 +42,48 @@ export const PLANTED_BUGS: readonly [PlantedBug, ...PlantedBug[]] = [
     edits: [
       ["payment-errors.ts", "{ details, cause: problem }", "{ details: wasSeen ? details : {} }"],
     ],
-    script: { hasIdempotencyKey: false, steps: [LOST_SEND] },
+    script: { isNamed: false, steps: [LOST_SEND] },
     violation: "untrue result",
   },
   {
-    name: "a cancellation counts as soon as it is signed",
+    name: "the end of the call's time counts as the payment's expiry",
+    edits: [["ledger-payment.ts", "const isExpired =", "$& this.#route.leftMs() <= 0 ||"]],
+    script: { isNamed: false, steps: [LOST_SEND] },
+    violation: "untrue result",
+  },
+  {
+    name: "a payment whose marker has ended counts as not made",
     edits: [
       [
-        "deliver-transfer.ts",
-        "if (txid === undefined) return undefined;",
-        "$& return { conflictTxid: txid, conflictHeight: 0 };",
+        "ledger-payment.ts",
+        "import { UNNAMED_MARKER_MS }",
+        "const UNNAMED_MARKER_MS = Infinity; //",
       ],
     ],
-    script: {
-      hasIdempotencyKey: false,
-      steps: [LOST_SEND, { action: "cancel", fault: "drop submissions", triesOnce: true }],
-    },
+    script: { isNamed: false, steps: [{}], isRepeated: true },
+    violation: "untrue result",
+  },
+  {
+    name: "a final cancellation counts as the payment",
+    edits: [["ledger-payment.ts", "if (!cancelled) return", "return"]],
+    script: { isNamed: true, steps: [LOST_SEND, { action: "cancel" }] },
     violation: "untrue result",
   },
   {
     name: "the network is checked only when a node is first used",
-    edits: [
-      ["network-client.ts", "genesisHash === this.#genesisHash", "true"],
-      ["draft-transfer.ts", "pinned !== undefined && pinned !== chain.genesisHash", "false"],
-    ],
+    edits: [["network-client.ts", "genesisHash === this.#genesisHash", "true"]],
     script: {
-      hasIdempotencyKey: false,
-      steps: [{ action: "send", fault: "switch to the other chain after the first request" }],
+      isNamed: false,
+      steps: [
+        { action: "prepare" },
+        {
+          action: "cancel",
+          script: "switch to the other chain after the first request",
+          timeoutMs: 0,
+        },
+      ],
     },
-    violation: "wrong network",
+    violation: "untrue result",
   },
 ];
 
@@ -117,7 +116,7 @@ export async function bundleSdk(edits: readonly Edit[] = []): Promise<string> {
 }
 
 export async function clientWithBug({ edits }: PlantedBug, network: TrialNetwork): Promise<Client> {
-  const file = join(await mkdtemp(join(network.directory, "planted-")), "sdk.mjs");
+  const file = join(await mkdtemp(join(network.main.directory, "planted-")), "sdk.mjs");
   await writeFile(file, await bundleSdk(edits));
-  return inProcessClient(await import(file), network);
+  return inProcessClient(await import(file));
 }

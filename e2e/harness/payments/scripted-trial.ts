@@ -1,85 +1,74 @@
-// One payment under a fixed script of faults. No step depends on chance or on a timeout, so a script always gives the
-// same verdict. After the script the lost submissions arrive, and the client follows the guide without faults.
+// Payments under fixed scripts of faults. No step depends on chance or on a timeout, so a script always gives the same
+// verdict. After its steps the lost submissions arrive, and minutes pass. Then the client follows the guide.
 
-import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
 import { generateKey } from "@timecoin/sdk";
-import type { ScriptedFault } from "./fault-proxy.ts";
-import type { Call } from "./payment-clients.ts";
-import {
-  CALM_TIMEOUT_MS,
-  MAX_CALM_CALLS,
-  PaymentHistory,
-  type Verdict,
-} from "./payment-history.ts";
-import { COIN, type TrialSetup } from "./payment-trial.ts";
-
-interface ScriptedCall {
-  readonly action: Call["action"];
-  readonly fault?: ScriptedFault;
-  /** The call has a timeout of 0, with which the SDK tries each step once. Otherwise it waits for its result. */
-  readonly triesOnce?: true;
-  /** The client is killed while its submission is on the way to the node. */
-  readonly isKilled?: true;
-}
+import { ChainRecord } from "./chain-record.ts";
+import type { Client } from "./payment-clients.ts";
+import { Job, replay, type Step, type Violation } from "./payment-job.ts";
+import type { TrialNetwork } from "./trial-network.ts";
 
 export interface Script {
-  readonly hasIdempotencyKey: boolean;
-  readonly steps: readonly (ScriptedCall | "another process spends the coin")[];
+  readonly isNamed: boolean;
+  readonly steps: readonly Step[];
+  /** The next call is made even if the payment has ended. */
+  readonly isRepeated?: true;
+  /** The lost submissions arrive only after their expiry. */
+  readonly expires?: true;
 }
 
-/** Leaves a payment open that no node has seen. */
-export const LOST_SEND: ScriptedCall = {
-  action: "send",
-  fault: "drop submissions",
-  triesOnce: true,
-};
+export interface Verdict {
+  readonly statuses: readonly string[];
+  readonly violations: readonly Violation[];
+  readonly log: string;
+}
 
-export async function runScript(
-  { network, proxy, client }: TrialSetup,
-  script: Script,
-): Promise<Verdict> {
-  const [node] = network.direct;
-  const key = generateKey();
-  const order = { to: node.addressOf(generateKey()), amount: "1" };
-  const history = new PaymentHistory(network, order, (log) => {
-    // With both validators, a response would depend on how fast they exchange transactions.
-    const [url] = network.urls.validators;
-    return proxy.route(new SeededRandom(1), { ...network.urls, validators: [url, url] }, log);
+/** Leaves a payment open that no node has seen. With a timeout of 0, the SDK tries each step once. */
+export const LOST_SEND: Step = { script: "drop submissions", timeoutMs: 0 };
+/** Longer than a transaction and the marker of an unnamed payment last. */
+const LATER_MS = 600_000;
+
+/** The scripts run side by side, because they share the nodes' clock. */
+export async function runScripts(
+  network: TrialNetwork,
+  scripts: readonly (readonly [Script, Client])[],
+): Promise<Verdict[]> {
+  const { direct } = network;
+  const runs = scripts.map(([script, client]) => {
+    const plan = {
+      seed: 1,
+      from: generateKey(),
+      to: direct.addressOf(generateKey()),
+      isNamed: script.isNamed,
+    };
+    return { ...script, stage: { network, client }, job: new Job(plan) };
   });
-  const call = async ({ action, fault, triesOnce, isKilled }: ScriptedCall): Promise<void> => {
-    history.route.script(fault);
-    history.log.push(`${action}, with the fault: ${fault ?? "none"}`);
-    const connection = proxy.connection(history.route);
-    history.route.beforeRequest = (method) => {
-      if (isKilled && method === "sendrawtransaction") connection.kill();
-    };
-    const terms: Call = {
-      action,
-      order,
-      url: connection.url,
-      pin: { genesisHash: node.genesisHash },
-      key: { seed: [...key.seed], publicKey: [...key.publicKey] },
-      fees: {},
-      idempotencyKey: script.hasIdempotencyKey ? order.to : undefined,
-      payment: history.open,
-      timeoutMs: triesOnce ? 0 : CALM_TIMEOUT_MS,
-      requestTimeoutMs: CALM_TIMEOUT_MS,
-      abortAtRequest: undefined,
-      killAtStoreStep: undefined,
-    };
-    history.add([await client(terms, connection)]);
-    connection.kill();
+  const inEach = (work: (run: (typeof runs)[number]) => Promise<void>) =>
+    Promise.all(runs.map(work));
+  const replayAndWait = async (some: typeof runs): Promise<void> => {
+    await replay(
+      network,
+      some.map(({ job }) => job),
+    );
+    await network.drain();
   };
 
-  await network.fund([node.addressOf(key)], COIN);
-  for (const step of script.steps) {
-    if (typeof step === "object") await call(step);
-    else await node.send({ from: key, to: node.addressOf(key), amount: "1.5" });
-  }
-  await history.replay();
-  for (let calls = 0; calls < MAX_CALM_CALLS && !history.isDecided; calls++)
-    await call({
-      action: script.hasIdempotencyKey || history.open === undefined ? "send" : "submit",
-    });
-  return await history.judge();
+  await network.fund(
+    runs.map(({ job }) => ({ to: direct.addressOf(job.plan.from), amount: "10" })),
+  );
+  await inEach(async ({ job, stage, steps }) => {
+    for (const step of steps) await job.call(stage, step);
+  });
+  await replayAndWait(runs.filter(({ expires }) => !expires));
+  await network.skipTime(LATER_MS);
+  await inEach(async ({ job, stage, isRepeated }) => {
+    if (isRepeated || !job.isDecided) await job.call(stage);
+  });
+  await replayAndWait(runs);
+  const chain = new ChainRecord(direct);
+  await chain.update();
+  return runs.map(({ job }) => ({
+    statuses: job.statuses,
+    violations: job.listViolations(chain),
+    log: job.traffic.log.join("\n"),
+  }));
 }

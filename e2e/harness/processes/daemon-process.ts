@@ -1,7 +1,7 @@
 // A restartable daemon on the devnet's process runner, with its memory and CPU time from /proc. It is killed when this
 // process ends.
 
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { type NodeExit, type NodeProcess, startNode } from "@timecoin/node/devnet/node-process";
 import { waitFor } from "../../../tools/programs/wait-for.ts";
 import { endWithThisProcess } from "../child-processes.ts";
@@ -29,6 +29,17 @@ export class DaemonProcess {
 
   signal(signal: NodeJS.Signals): void {
     this.#process?.kill(signal);
+  }
+
+  /** Sends SIGSTOP, and waits until every thread has stopped. SIGCONT ends that. */
+  async freeze(): Promise<void> {
+    this.signal("SIGSTOP");
+    const probe = async () => {
+      const threads = readdirSync(`/proc/${this.#process?.pid}/task`);
+      const running = threads.find((id) => !/\) T /.test(this.#proc(`task/${id}/stat`)));
+      return running === undefined ? { done: undefined } : { waiting: `thread ${running}` };
+    };
+    await waitFor(`the process of ${this.#logFile} stops`, 60_000, probe, 5);
   }
 
   async ended(): Promise<NodeExit> {

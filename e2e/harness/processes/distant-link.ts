@@ -16,7 +16,11 @@ export class DistantLink implements Disposable {
       const server = connect({ host: hostname, port: Number(port), noDelay: true });
       server.on("data", (bytes) => void (this.receivedBytes += bytes.length));
       const connectedAtMs = performance.now() + roundTripMs;
-      this.#pass(client, server, () => Math.max(connectedAtMs, performance.now()) + roundTripMs / 2);
+      this.#pass(
+        client,
+        server,
+        () => Math.max(connectedAtMs, performance.now()) + roundTripMs / 2,
+      );
       this.#pass(server, client, () => performance.now() + roundTripMs / 2);
     });
   }

@@ -1,4 +1,4 @@
-// The SDK across a restore that undoes blocks, each case by itself. e2e/harness/payments/restore-trial.ts mixes them on
+// The SDK across a restore that undoes blocks, each case by itself. e2e/harness/payments/payment-trial.ts mixes them on
 // real nodes.
 
 import { once } from "node:events";
