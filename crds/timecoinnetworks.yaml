@@ -358,8 +358,8 @@ spec:
                                   - amount
                             copyOf:
                               description: A backup of another chain. The genesis takes its unspent outputs, in addition to
-                                allocations, and its active rules. No vote or payment of the copy is
-                                valid on the original
+                                allocations, and its active parameters. No vote or payment of the
+                                copy is valid on the original
                               type: object
                               properties:
                                 genesisHash:
@@ -757,9 +757,11 @@ spec:
                     - rule: self.matches(r'^[0-9a-f]{64}$')
                       message: must be 64 lowercase hex digits
                 rules:
-                  description: The rules that the chain should follow. A new genesis begins with them, except that of
-                    a copy. On a running chain the operator approves them with its validators, and
-                    the treasury pays. If unset, it starts no vote
+                  description: The rules that the chain should follow. A new genesis begins with them, but a copy
+                    takes only a version above its original's, and votes on the rest. On a running
+                    chain the operator approves them with its validators, and the treasury pays. If
+                    unset, a new chain gets the newest version that its images have, and no vote
+                    starts
                   type: object
                   properties:
                     version:
@@ -7493,11 +7495,12 @@ spec:
                     member down because its disk is full? False when healthy. StorageAtRisk: Does a
                     disk, or the last copy of the old blocks, need attention? False when healthy.
                     MembershipAtRisk: Was a validator voted out, or can one party of a consortium
-                    add validators alone? False when healthy. BackedUp: Does the bucket have the
-                    backups that spec.backup asks for? True when healthy. KeysSaved: Were the
-                    validators' keys saved outside the cluster? True when healthy. Reconciling: Is a
-                    creation or a change in progress? False when healthy. Stalled: Does the network
-                    need manual intervention to reach its spec? False when healthy."
+                    add validators alone? False when healthy. RulesOutdated: Should the chain vote
+                    for a newer version of the rules? False when healthy. BackedUp: Does the bucket
+                    have the backups that spec.backup asks for? True when healthy. KeysSaved: Were
+                    the validators' keys saved outside the cluster? True when healthy. Reconciling:
+                    Is a creation or a change in progress? False when healthy. Stalled: Does the
+                    network need manual intervention to reach its spec? False when healthy."
                   maxItems: 16
                   type: array
                   items:

@@ -1411,22 +1411,22 @@ export interface Methods {
     };
     result: ValidatorRequestStatus;
   };
-  /** Pays from admin.walletKeyFile, and returns once the payment is pending. Needs the admin token and admin.allowPayments. Without a requestId, an equal call within ten minutes pays nothing and fails with PAYMENT_REPEATED. */
+  /** Pays from admin.walletKeyFile, and returns once the payment is final. After 8 s it fails with NODE_PAYMENT_UNKNOWN: then repeat the call with its requestId. Needs the admin token and admin.allowPayments. Without a requestId, an equal call within ten minutes pays nothing and fails with PAYMENT_REPEATED. */
   sendtoaddress: {
     params: {
-      /** The receiver */
+      /** The receiver, with or without a reference */
       address: string;
       /** TIME with at most 8 decimals: a string, or a number below 10,000,000 */
       amount: string | number;
       /** Maximum fee in TIME. Default: 1 % of the amount, or 0.1 if that is more */
       maxFee?: string | number;
-      /** Names this payment. A call with the id of one of the last 1,000 payments returns that payment, also after a restart */
+      /** The payment's idempotency key, which the ledger remembers. All calls with one id together pay once. It needs rules version 4 */
       requestId?: string;
     };
-    /** Transaction id */
+    /** The final transaction */
     result: string;
   };
-  /** Turns the smallest coins of admin.walletKeyFile into one. Needs the admin token. While a merge is pending, an equal call returns it. */
+  /** Turns the smallest coins of admin.walletKeyFile into one, and waits as sendtoaddress does. Needs the admin token. */
   mergeutxos: {
     params: {
       /** Fail if there are fewer coins */
@@ -1437,7 +1437,7 @@ export interface Methods {
       address?: string | null;
       /** Maximum fee in TIME. Default: 1 % of the amount, or 0.1 if that is more */
       maxFee?: string | number;
-      /** Names this payment. A call with the id of one of the last 1,000 payments returns that payment, also after a restart */
+      /** The payment's idempotency key, which the ledger remembers. All calls with one id together pay once. It needs rules version 4 */
       requestId?: string;
     };
     result: {
