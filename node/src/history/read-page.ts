@@ -20,7 +20,7 @@ import { referencedOutputsOf, type StoredEntry } from "./records.ts";
 
 /** Entries that are read before the rest of the node gets a turn. */
 const SLICE = 32;
-/** A page ends early once it has so many references. One payment can have hundreds. */
+/** A page ends early once it has this many references. One payment can have hundreds. */
 const PAGE_REFERENCES = 10_000;
 
 const lost = ({ height }: ChainPosition): Error => unusable(`a payment of block ${height} is lost`);

@@ -185,7 +185,7 @@ describe("a payment with an idempotency key", () => {
     const createdAtMs = client.node.api.head().timestampMs;
     await network.send({ ...NAMED, createdAtMs });
     client.pass(36 * DAY_MS);
-    // The ledger would need 300 blocks to pass so many seconds, and to delete the marker.
+    // The ledger would need 300 blocks to pass this many seconds, and to delete the marker.
     client.node.utxos.splice(0, Infinity, ...client.node.utxos.filter(({ value }) => value > 0n));
     await expect(network.send({ ...NAMED, createdAtMs })).rejects.toMatchObject({
       code: "HISTORY_INCOMPLETE",

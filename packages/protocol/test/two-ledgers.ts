@@ -4,6 +4,7 @@
 import { expect } from "vitest";
 import { compareBytes, equalBytes, ZERO_HASH } from "../src/codec/bytes.ts";
 import { decodeBlock, encodeBlock } from "../src/codec/chain.ts";
+import { toHex } from "../src/codec/hex.ts";
 import { isMarkerRow } from "../src/codec/out-point.ts";
 import { certificateHashOf, validatorsHashOf } from "../src/crypto/ids.ts";
 import type { Genesis } from "../src/genesis/types.ts";
@@ -116,7 +117,7 @@ export class TwoLedgers {
 
   #notePayments({ transactions }: Block): void {
     for (const terms of transactions.flatMap(({ body }) => body.terms ?? [])) {
-      const id = `${terms.payer}/${terms.paymentId}`;
+      const id = `${toHex(terms.payer)}/${toHex(terms.paymentId)}`;
       if (this.#paidIds.has(id)) this.cases.add("an id is used again");
       this.#paidIds.add(id);
     }

@@ -32,6 +32,7 @@ import { lockDataDir } from "../../adapters/data-dir-lock.ts";
 import { type LevelDatabase, openDatabase } from "../../adapters/level-store/reads.ts";
 import {
   KEYS,
+  NEWEST_FORMAT_VERSION,
   seal,
   UTXO_RANGE,
   unseal,
@@ -152,7 +153,7 @@ it.each([
   ],
   ["format 3", "STORE_VERSION", setFormat(3)],
   ["format 4", "STORE_VERSION", setFormat(4)],
-  ["a later format", "STORE_VERSION", setFormat(10)],
+  ["a later format", "STORE_VERSION", setFormat(NEWEST_FORMAT_VERSION + 1)],
   ["a lost block", "STORE_CORRUPT", () => edit((db) => db.del(KEYS.block(7)))],
   ["a lost output", "STORE_CORRUPT", () => edit(loseOutput)],
   [

@@ -233,9 +233,11 @@ export const SELECT_COINS = defineMethod({
       .max(MAX_TX_INPUTS)
       .default(1)
       .describe("For how many such payments. Without `satoshi`: how many coins"),
-    replaces: hashParam(
-      "A pending transaction that the payment replaces. Its coins may be offered, and its change is not",
-    ).optional(),
+    replaces: hashParam("Transaction id")
+      .optional()
+      .describe(
+        "A pending transaction that the payment replaces. Its coins may be offered, and its change is not",
+      ),
   }),
   result: z.strictObject({
     coins: Coins.describe(

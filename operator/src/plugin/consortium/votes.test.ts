@@ -300,3 +300,18 @@ describe("a chain of rules version 2", () => {
     expect(await type(north, STATUS)).toMatch(/^admission +by vote$/m);
   });
 });
+
+describe("a chain of rules version 3", () => {
+  const [MOVE] = commandsOf("guides/production/rules.md", "In a consortium");
+  afterAll(() => north.bench.close());
+
+  it("moves to version 4, and still admits by vote", async () => {
+    await found("vote", ["--rules-version=3"]);
+    await type(north, MOVE);
+    await runUntil(north.bench, () => statusOf(north).rules?.proposal?.approvals === 1);
+    const change = { version: 4, parameters: {}, activationHeight: 0 };
+    for (const party of ["south", "west"]) await request(north, askToApprove(keyOf(party), change));
+    await runUntil(north.bench, () => statusOf(north).rules?.version === 4);
+    expect(statusOf(north).rules?.admitsByVote).toBe(true);
+  });
+});

@@ -195,7 +195,7 @@ describe("the deletion of markers", () => {
       .rows()
       .map(([key, bytes, height]) => [key.replace("/", ":"), toHex(bytes), height]);
     const actual = [...rows].map(([key, { address, height }]) => [key, toHex(address), height]);
-    expect(actual.sort()).toEqual(expected.sort());
+    expect(actual.map(String).toSorted()).toEqual(expected.map(String).toSorted());
     expect([block(4, endMs + 1, 0), rows.size]).toEqual([0, 0]);
   });
 });

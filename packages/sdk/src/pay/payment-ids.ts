@@ -2,7 +2,7 @@
 // later call must know if it has only the bytes of one attempt:
 //
 //   "once" ‖ 12 random bytes                 the payment has no other attempt, so a lost coin ends it
-//   "try" ‖ seconds (3) ‖ 10 random bytes    other attempts may exist, and none is older than so many seconds at the expiry
+//   "try" ‖ seconds (3) ‖ 10 random bytes    other attempts may exist, and none is older than this many seconds at the expiry
 //
 // Any other id is from another client, whose attempts may be as old as the ledger allows.
 

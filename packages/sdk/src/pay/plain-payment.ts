@@ -33,7 +33,7 @@ export interface PlainPlan {
   readonly cancelWith?: (FeeTerms & { readonly keyring: Keyring }) | undefined;
 }
 
-/** A cancellation spends at most so many coins of each attempt. One would exclude it, but may not pay the fee. */
+/** A cancellation spends at most this many coins of each attempt. One would exclude it, but may not pay the fee. */
 const MAX_CANCELLED_COINS = 100;
 
 /** A node that has pruned the recorded block may still have its hash. */
