@@ -22,7 +22,7 @@ import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { ChainSaved } from "@timecoin/sdk/node/backup";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { waitFor } from "../../tools/programs/wait-for.ts";
-import { LocalNetwork, TIME_CLI, TIMED } from "../harness/processes/local-network.ts";
+import { LocalNetwork, TIMED } from "../harness/processes/local-network.ts";
 
 const WAIT_MS = 60_000;
 
@@ -221,30 +221,4 @@ it("restores into an empty directory, after which the validator waits and then s
   expect(readSignState(signStatePath(data), systemDisk)?.last).toBe("unknown");
   await signsAgain();
   expect((await network.node(0).answer()).validators.ejected).toEqual([]);
-});
-
-it("prints the balances as allocations for a new genesis", async () => {
-  const args = [TIMED, "chain", "allocations", "-d", data, "--genesis-file", network.paths.genesis];
-  const [comment, list = ""] = spawnSync(process.execPath, args, { encoding: "utf8" }).stdout.split(
-    "\n",
-  );
-  expect(comment).toMatch(/^# blocks 1 to \d+/);
-  type Allocations = readonly { readonly address: string; readonly amount: string }[];
-  const genesis = JSON.parse(readFileSync(network.paths.genesis, "utf8")) as {
-    chainId: string;
-    validators: readonly object[];
-    allocations: Allocations;
-  };
-  const sumOf = (all: Allocations) => all.reduce((sum, { amount }) => sum + Number(amount), 0);
-  const printed = JSON.parse(list) as Allocations;
-  expect(printed.length).toBeGreaterThan(0);
-  for (const [address, own = []] of Map.groupBy(genesis.allocations, (each) => each.address))
-    expect(sumOf(printed.filter((each) => each.address === address))).toBeCloseTo(sumOf(own), 4);
-  const at = (name: string) => join(network.directory, name);
-  writeFileSync(at("member.json"), JSON.stringify(genesis.validators[0]));
-  const source = `chainId: ${genesis.chainId}\nprofile: Devnet\nmembers: [member.json]`;
-  writeFileSync(at("next.yaml"), `${source}\nallocations: ${list}\n`);
-  const create = ["genesis", "create", "--from", at("next.yaml"), "--out", at("next.json")];
-  spawnSync(process.execPath, [TIME_CLI, ...create]);
-  expect(JSON.parse(readFileSync(at("next.json"), "utf8"))).toHaveProperty("allocations", printed);
 });

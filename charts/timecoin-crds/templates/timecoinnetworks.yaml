@@ -728,6 +728,14 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^([0-9a-f]{64}|anyone|vote)$')
                                   message: must be 64 lowercase hex digits, vote, or anyone
+                            stateHash:
+                              description: The hash of the state that this party accepts from an earlier chain, as timed state
+                                create prints it. Without it, the genesis must inherit nothing
+                              type: string
+                              maxLength: 64
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[0-9a-f]{64}$')
+                                  message: must be 64 lowercase hex digits
                   required:
                     - id
                     - profile

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { CodedError, ok, orThrow, type Result } from "@timecoin/protocol/types/errors";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import type { NodeConfig } from "@timecoin/runtime/daemon/config";
-import { admittedByOption } from "@timecoin/runtime/founding-commands";
+import { admittedByOption, stateOption } from "@timecoin/runtime/founding-commands";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command } from "commander";
 import { createLog } from "../adapters/log.ts";
@@ -66,6 +66,7 @@ function addInitCommand(program: Command): void {
       "first check that this founding file has this party's entry, and write the genesis and the peers file",
     )
     .addOption(admittedByOption())
+    .addOption(stateOption())
     .option(
       "--party <file>",
       "this party's entry; defaults to party.json beside the configuration",
@@ -89,13 +90,14 @@ function foundingFilesOf({
   founding,
   admittedBy,
   party,
+  state,
   config,
 }: InitOptions): FoundingFiles | undefined {
-  if ((founding ?? admittedBy ?? party) === undefined) return undefined;
+  if ((founding ?? admittedBy ?? party ?? state) === undefined) return undefined;
   if (founding === undefined || admittedBy === undefined)
     throw new CodedError("CLI_USAGE", "a founding needs both --founding and --admitted-by");
   const directory = dirname(config ?? process.env[CONFIG_FILE_VARIABLE] ?? ".");
-  return { founding, admittedBy, party: party ?? join(directory, "party.json") };
+  return { founding, admittedBy, state, party: party ?? join(directory, "party.json") };
 }
 
 function requestOf(command: Command): ConfigRequest {

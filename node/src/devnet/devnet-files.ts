@@ -24,11 +24,12 @@ import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
 import type { NodeConfigInput } from "@timecoin/runtime/daemon/config";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
+import { type StateDirectory } from "@timecoin/runtime/state-summary";
 import { coinLadder } from "@timecoin/sdk/draft/coin-ladder";
 import { stringify } from "yaml";
 import { initSignState } from "../adapters/signer/init-sign-state.ts";
 import { signStatePath } from "../adapters/signer/sign-state-file.ts";
-import type { StateDirectory } from "../daemon/state/state-directory.ts";
+import { copyState } from "../daemon/state/state-directory.ts";
 import {
   type AccountPlan,
   adminPortOf,
@@ -39,7 +40,6 @@ import {
   type NodePlan,
   peersOf,
 } from "./devnet-plan.ts";
-import { copyState } from "./devnet-state.ts";
 import { limitForAllMs } from "./shared-machine.ts";
 
 /** Per account. The ladder for a million TIME has twenty coins. */

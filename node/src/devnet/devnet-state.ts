@@ -1,20 +1,11 @@
-// A devnet that inherits the state of another chain: each validator gets the chunks, and the devnet runs once the first
-// blocks have paid them out.
+// A devnet that inherits the state of another chain runs once its first blocks have paid that state out.
 
-import { constants, cpSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { readStatus } from "@timecoin/sdk/client/ops-client";
-import { type StateDirectory, stateDirectoryIn } from "../daemon/state/state-directory.ts";
 import { type DevnetPlan, opsUrlOf } from "./devnet-plan.ts";
 
 const POLL_MS = 250;
-
-/** A kept devnet then needs no other directory. */
-export function copyState({ directory }: StateDirectory, dataDir: string): void {
-  const options = { recursive: true, dereference: true, mode: constants.COPYFILE_FICLONE };
-  cpSync(directory, stateDirectoryIn(dataDir), options);
-}
 
 export interface AwaitStateOptions {
   /** For each block. */

@@ -26,6 +26,11 @@ export const GenesisAwaitedSchema = z
       .describe(
         `The public key that this party accepts as the chain's admission key, vote for a chain that admits by vote, or ${ANYONE} for a chain that anyone may join. Required together with from`,
       ),
+    stateHash: text(64, /^[0-9a-f]{64}$/, "must be 64 lowercase hex digits")
+      .optional()
+      .describe(
+        "The hash of the state that this party accepts from an earlier chain, as timed state create prints it. Without it, the genesis must inherit nothing",
+      ),
   })
   .optional()
   .describe(

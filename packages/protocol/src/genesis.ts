@@ -418,6 +418,10 @@ function withType(file: GenesisFile): TypedFile {
   return (parameters.rulesVersion ?? 1) === 1 ? file : { type: STORED_FORMATS.genesis, ...file };
 }
 
+/** Covers every field of a state, and so every coin and marker. Parties compare it before they found a chain. As hex. */
+export const stateHashOf = (state: InheritedState): string =>
+  toHex(sha256(DOMAINS.genesis, encodeWithState(new Uint8Array(32), state)));
+
 /** SHA-256 of the genesis domain and the SSZ of all fields: the network's identity. 32 bytes. */
 export function genesisHashOf(genesis: Genesis): Uint8Array {
   const encode = genesis.parameters.rulesVersion === 0 ? encodeGenesis0 : encodeGenesis;

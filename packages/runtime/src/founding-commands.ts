@@ -6,6 +6,7 @@ import {
   entryFault,
   entryIn,
   entryWarnings,
+  stateFault,
 } from "@timecoin/protocol/consortium/acceptance";
 import {
   admissionKeyNamed,
@@ -29,6 +30,7 @@ import { type Command, Option } from "commander";
 import { millisecondsOption } from "./duration-option.ts";
 import { readText, writeNewFile } from "./local-files.ts";
 import { formatForPeople } from "./pure/print.ts";
+import { openState } from "./state-summary.ts";
 import { wholeNumber } from "./whole-number.ts";
 
 export const PUBLIC_FILE_MODE = 0o644;
@@ -39,8 +41,16 @@ export const admittedByOption = (): Option =>
     "who admits later validators: vote for a quorum of the validators, the name of a party, a public key, or anyone",
   );
 
+export const stateOption = (): Option =>
+  new Option(
+    "--state <directory>",
+    "the coins and markers that the chain inherits, as this party has written them with `timed state create`",
+  );
+
 export interface AssembleOptions {
   readonly admittedBy: string;
+  /** A directory. */
+  readonly state?: string;
   readonly rulesVersion?: number;
   readonly maxSilentBlocks?: number;
   /** In milliseconds, as is the next. */
@@ -54,6 +64,7 @@ export const addAssemble = (parent: Command): Command =>
     .command("assemble <entries...>")
     .description("write founding.json, the genesis of a chain with the entries of its parties")
     .addOption(admittedByOption().makeOptionMandatory())
+    .addOption(stateOption())
     .option(
       "--rules-version <number>",
       "version of the chain's rules; defaults to the newest",
@@ -100,14 +111,15 @@ function reportOf(founding: Founding, warnings: readonly string[]): FoundingRepo
   return { value: { ...terms, genesisHash, warnings }, lines };
 }
 
-/** Writes the file of `--out`. @throws CodedError FOUNDING_REFUSED, CLI_FILE, CLI_FILE_EXISTS. */
+/** Writes the file of `--out`. @throws CodedError FOUNDING_REFUSED, CLI_FILE, CLI_FILE_EXISTS, and as openState. */
 export function writeFounding(
   entries: readonly PartyEntry[],
   { out, blockInterval, emptyBlockInterval, ...choices }: AssembleOptions,
   nowMs: number,
 ): FoundingReport {
   const intervals = { minBlockMs: blockInterval, emptyBlockIntervalMs: emptyBlockInterval };
-  const founding = orThrow(assemble(entries, { ...choices, ...intervals, timeMs: nowMs }));
+  const state = choices.state === undefined ? undefined : openState(choices.state).summary.state;
+  const founding = orThrow(assemble(entries, { ...choices, ...intervals, state, timeMs: nowMs }));
   writeNewFile(out, formatFounding(founding), PUBLIC_FILE_MODE);
   const { value, lines } = reportOf(founding, warningsOf(founding, nowMs));
   return { value, lines: [...lines, `wrote ${out}: send it to every party`] };
@@ -120,14 +132,23 @@ function ambiguityOf(founding: Founding, admittedBy: string): string | undefined
   return `a party is named ${VOTE}, so --admitted-by ${VOTE} is ambiguous. Write "${BY_VOTE}" to accept a vote of the validators, or ${namesake.admissionKey} to accept that party's key`;
 }
 
-/** @throws CodedError FOUNDING_REFUSED unless the founding has the party's entry, and its choice of who admits. */
+/** What a party agrees to. */
+export interface PartyChoices {
+  readonly entry: PartyEntry;
+  readonly admittedBy: string;
+  /** From stateHashOf; absent if the chain is to inherit nothing. */
+  readonly stateHash?: string | undefined;
+}
+
+/** @throws CodedError FOUNDING_REFUSED unless the founding has the party's choices. */
 export function checkFounding(
   founding: Founding,
-  { entry, admittedBy }: { readonly entry: PartyEntry; readonly admittedBy: string },
+  { entry, admittedBy, stateHash }: PartyChoices,
   nowMs: number,
 ): FoundingReport {
   const fault =
     entryFault(founding, entry) ??
+    stateFault(founding, stateHash) ??
     ambiguityOf(founding, admittedBy) ??
     admissionFault(founding, orThrow(admissionKeyNamed(founding.parties, admittedBy)));
   if (fault !== undefined) throw new CodedError("FOUNDING_REFUSED", fault);

@@ -33,6 +33,7 @@ import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors
 import { MAX_STATE_CHUNKS } from "@timecoin/protocol/types/limits";
 import { NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
 import { writeNewFile } from "@timecoin/runtime/local-files";
+import { summaryPath } from "@timecoin/runtime/state-summary";
 import type { Backup } from "@timecoin/sdk/node/backup";
 import { eachCoin, eachNamedMarker } from "../../adapters/level-store/read-state.ts";
 import { chainOfBackup } from "../../daemon/backup/chain-copy.ts";
@@ -45,7 +46,7 @@ import {
 } from "../../daemon/backup/last-state.ts";
 import { type GenesisReadings, hashesOf, readGenesis } from "../../daemon/genesis-file.ts";
 import { chainDirectory } from "../../daemon/open-chain.ts";
-import { chunkPath, openWholeState, summaryPath } from "../../daemon/state/state-directory.ts";
+import { chunkPath, openWholeState } from "../../daemon/state/state-directory.ts";
 import { sha256Of } from "../layout.ts";
 import type { Repository } from "../repository.ts";
 import { type CheckOptions, restoreFromBucket } from "../restore.ts";

@@ -4,8 +4,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { type StateDirectory } from "@timecoin/runtime/state-summary";
 import * as z from "zod";
-import { readChunk, type StateDirectory } from "../../daemon/state/state-directory.ts";
+import { readChunk } from "../../daemon/state/state-directory.ts";
 
 const RETRY_MS = 250;
 const REQUEST_MS = 30_000;

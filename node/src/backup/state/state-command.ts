@@ -1,10 +1,11 @@
 // `timed state create|send`: the coins and rules of one chain, for the genesis of another.
 
+import { stateHashOf } from "@timecoin/protocol/genesis";
 import type { StateReport } from "@timecoin/protocol/genesis/inherited-state";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
+import { openState } from "@timecoin/runtime/state-summary";
 import type { Command } from "commander";
 import { originOf } from "../../adapters/http/endpoint-flags.ts";
-import { openState } from "../../daemon/state/state-directory.ts";
 import {
   addChoiceOptions,
   addTrustOptions,
@@ -95,7 +96,8 @@ async function create(flags: CreateFlags, signal: AbortSignal): Promise<Outcome>
     state.markers === undefined ? "" : `, and ${state.markers} markers of named payments`;
   const text =
     `wrote the state of ${chainId} after block ${state.height} to ${out}; that block has the hash ${state.blockHash}\n` +
-    `${state.outputs} outputs with ${state.supply} TIME${markers}, under rules version ${parameters.rulesVersion}\n`;
+    `${state.outputs} outputs with ${state.supply} TIME${markers}, under rules version ${parameters.rulesVersion}\n` +
+    `state hash ${stateHashOf(openState(out).state)}\n`;
   return { result, report: { ...report, backup }, text };
 }
 

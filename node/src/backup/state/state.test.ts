@@ -21,6 +21,7 @@ import {
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import type { TxOutput } from "@timecoin/protocol/types/chain";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
+import { summaryPath } from "@timecoin/runtime/state-summary";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { saveChainOf } from "../../../test/saved-network.ts";
@@ -31,12 +32,7 @@ import { eachCoin } from "../../adapters/level-store/read-state.ts";
 import { readGenesis } from "../../daemon/genesis-file.ts";
 import { chainDirectory } from "../../daemon/open-chain.ts";
 import { heldChunk, receiveChunk } from "../../daemon/state/held-state.ts";
-import {
-  chunkPath,
-  openWholeState,
-  readChunk,
-  summaryPath,
-} from "../../daemon/state/state-directory.ts";
+import { chunkPath, openWholeState, readChunk } from "../../daemon/state/state-directory.ts";
 import { createOpsApp } from "../../ops/ops-app.ts";
 import { type CreateOptions, createState, type StateSource } from "./create-state.ts";
 import { sendState } from "./send-state.ts";

@@ -13,7 +13,6 @@ import type { Transaction } from "@timecoin/protocol/types/chain";
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { saveChainOf } from "../../../test/saved-network.ts";
-import { lastAllocations } from "../../daemon/backup/last-state.ts";
 import { openWholeState, readChunk } from "../../daemon/state/state-directory.ts";
 import { blockPayments } from "../../history/block-payments.ts";
 import { createState } from "./create-state.ts";
@@ -43,7 +42,7 @@ async function successorOf(network: DriverNetwork, scratch: string) {
   const next = new DriverNetwork({ ...OPTIONS, state: opened.state });
   next.at(0).stateChunks = opened.state.chunks.map((_, i) => readChunk(opened, i + 1).chunk);
   next.start();
-  return { next, source, summary: opened.summary };
+  return { next, summary: opened.summary };
 }
 
 it("refuses a second transaction with the id, also one that came before the markers", async () => {
@@ -56,9 +55,8 @@ it("refuses a second transaction with the id, also one that came before the mark
   const at = markerOutPointOf({ payer, paymentId: paymentIdOf(payer, "invoice-17") });
   const named = { txid: txidOf(paid.body), orderHash: paid.body.terms?.orderHash };
 
-  const { next: second, source, summary } = await successorOf(first, scratch.path);
+  const { next: second, summary } = await successorOf(first, scratch.path);
   expect(summary).toMatchObject({ type: "timecoin/state/2", state: { markers: 1 } });
-  expect(await lastAllocations(source)).toContain("forgets the named payments (1)");
   const again = paymentOn(second, { name: "invoice-17" });
   const { node, store } = second.at(0);
   expect(node.driver.submit(again).ok).toBe(true);

@@ -1,5 +1,5 @@
-// `timed chain save|check|restore|drop|move|allocations|last-state`, for the chain of a stopped node. The
-// operator runs all but `allocations` for a TimeCoinTask.
+// `timed chain save|check|restore|drop|move|last-state`, for the chain of a stopped node. The operator runs them for a
+// TimeCoinTask.
 
 import { writeFileSync } from "node:fs";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -16,7 +16,7 @@ import {
   saveChain,
   signStateWarning,
 } from "./chain-copy.ts";
-import { lastAllocations, readLastState } from "./last-state.ts";
+import { readLastState } from "./last-state.ts";
 import { type MoveOptions, moveData } from "./move-data.ts";
 import { addOldChainOptions } from "./old-chain.ts";
 import { reportFileOption } from "./report-file.ts";
@@ -90,15 +90,10 @@ export function addChainCommands(program: Command): void {
     "replace the chain with a verified copy of a backup",
     restoreAndWarn,
   );
-  const allocations = add(
-    "allocations",
-    "print all balances after the last block, for the genesis of a new chain",
-    lastAllocations,
-  );
-  for (const command of [save, check, restore, allocations])
-    command.requiredOption("--genesis-file <file>", "the network's genesis.json");
   for (const command of [save, check, restore])
-    command.requiredOption("--backup <directory>", "the directory of one backup");
+    command
+      .requiredOption("--genesis-file <file>", "the network's genesis.json")
+      .requiredOption("--backup <directory>", "the directory of one backup");
   for (const command of [check, restore])
     command.addOption(
       new Option(

@@ -1,5 +1,5 @@
-// Exports the balances after a stopped node's last block as the allocations of a new genesis, for a
-// chain that can never decide again (docs/design/backups.md#successors).
+// Reads and proves the last block of a stopped node, for a chain that can never decide again
+// (docs/design/backups.md#successors).
 
 import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -18,43 +18,19 @@ import type { TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
-import { requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { refuseIfHalted } from "../../adapters/halt-marker.ts";
 import { linkOrCopy } from "../../adapters/level-store/file-copies.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
-import { eachCoin, eachNamedMarker } from "../../adapters/level-store/read-state.ts";
+import { eachCoin } from "../../adapters/level-store/read-state.ts";
 import { refuseUnfinishedMigration } from "../../adapters/level-store/rebuild.ts";
 import type { Store } from "../../ports.ts";
 import { checkDataFormats } from "../data-formats.ts";
 import { type GenesisReadings, hashesOf } from "../genesis-file.ts";
 import { chainDirectory, finished } from "../open-chain.ts";
-import { audited, type ChainCopyOptions, describeChain, whileDown } from "./chain-copy.ts";
 import { proveChain } from "./prove-chain.ts";
-
-type Source = Pick<ChainCopyOptions, "dataDir" | "genesisFile">;
 
 /** A node that is at most this many blocks behind can be checked to be on the same chain. */
 const MAX_ANCESTORS = 1_000;
-
-/**
- * Two lines of YAML: a comment that names the block, and the list. Bonds return to their owners.
- * Fees not yet paid out belong to nobody and are left out. The comment warns of markers, which a list cannot hold.
- * @throws CodedError BACKUP_REFUSED, DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*.
- */
-export async function lastAllocations({ dataDir, genesisFile }: Source): Promise<string> {
-  requireDataDir(dataDir);
-  return await whileDown(dataDir, async () => {
-    const directory = chainDirectory(dataDir);
-    const found = await audited(directory, genesisFile);
-    const allocations = await balancesIn(directory, found.genesis, bondsOf(found.head), Infinity);
-    const markers = await eachNamedMarker(directory);
-    const warning =
-      markers === 0
-        ? ""
-        : `. Warning: a chain with these allocations pays a repeated idempotency key again. It forgets the named payments (${markers}), which \`timed state create\` keeps`;
-    return `# ${describeChain(found)}${warning}\n${JSON.stringify(allocations)}`;
-  });
-}
 
 const bondsOf = ({ validatorState }: ChainHead): TxOutput[] =>
   validatorState.members.map(({ owner, bond }) => ({ address: owner, value: bond }));
@@ -107,7 +83,7 @@ interface Reading {
 /**
  * Reads and proves the last state. It writes only below `workDir`, so `dataDir` may be read-only. It
  * takes no lock either: the result is final only if the node is stopped.
- * @throws as lastAllocations, and BACKUP_UNPROVEN.
+ * @throws CodedError BACKUP_REFUSED, BACKUP_UNPROVEN, DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*.
  */
 export async function readLastState(
   readings: GenesisReadings,

@@ -1,5 +1,6 @@
-// `timed init --founding`: checks a founding file against this party's entry, and writes the sign state, the peers file
-// and the genesis (docs/design/parties.md#founding). A refusal writes nothing, and no file is overwritten.
+// `timed init --founding`: checks a founding file against this party's entry, and writes the sign state, the chunks of
+// an inherited state, the peers file and the genesis (docs/design/parties.md#founding). A refusal writes nothing, and
+// only chunks are overwritten.
 //
 // The genesis file appears last, and no node runs without it. So an interrupted call can be repeated, and a genesis
 // file without a sign state means that the state was lost.
@@ -8,7 +9,7 @@ import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodesOf, type PartyEntry } from "@timecoin/protocol/consortium/party-entry";
-import { formatGenesis } from "@timecoin/protocol/genesis";
+import { formatGenesis, stateHashOf } from "@timecoin/protocol/genesis";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/runtime/daemon/config";
@@ -28,6 +29,7 @@ import {
   signStatePath,
 } from "../../adapters/signer/sign-state-file.ts";
 import { hashesOf, readGenesis } from "../genesis-file.ts";
+import { copyState, openWholeState } from "../state/state-directory.ts";
 import { initValidator } from "./init-command.ts";
 
 const UNCHANGED = "exists, and is unchanged";
@@ -37,12 +39,15 @@ export interface FoundingFiles {
   /** This party's entry. */
   readonly party: string;
   readonly admittedBy: string;
+  /** The directory of the state that this party accepts. */
+  readonly state?: string | undefined;
   readonly signedUpTo?: Height | undefined;
 }
 
 /**
  * Returns the terms and what was written, for the user.
- * @throws CodedError FOUNDING_REFUSED, INIT_STATE_LOST, PARTY_INVALID, INIT_WITHOUT_KEY, CLI_FILE, and as initValidator does.
+ * @throws CodedError FOUNDING_REFUSED, INIT_STATE_LOST, PARTY_INVALID, INIT_WITHOUT_KEY, CLI_FILE, and as openWholeState
+ * and initValidator do.
  */
 export async function acceptFounding(
   config: NodeConfig,
@@ -51,7 +56,10 @@ export async function acceptFounding(
 ): Promise<string> {
   const founding = readFounding(files.founding);
   const entry = readPartyEntry(files.party);
-  const { value, lines } = checkFounding(founding, { entry, admittedBy: files.admittedBy }, nowMs);
+  const inherited = files.state === undefined ? undefined : openWholeState(files.state);
+  const stateHash = inherited && stateHashOf(inherited.state);
+  const choices = { entry, admittedBy: files.admittedBy, stateHash };
+  const { value, lines } = checkFounding(founding, choices, nowMs);
   const fault = nodeFault(config, entry, files.party) ?? genesisFault(config, value.genesisHash);
   if (fault !== undefined) throw new CodedError("FOUNDING_REFUSED", fault);
   if (files.signedUpTo === undefined) refuseLostState(config);
@@ -67,6 +75,7 @@ export async function acceptFounding(
       isNew ? { ...config, genesisFile: pending } : config,
       files.signedUpTo,
     );
+    if (inherited !== undefined) copyState(inherited, config.dataDir);
     const ofPeers =
       p2p.peersFile === undefined
         ? "warning: p2p.peersFile is not set, so list the partners in p2p.peers"

@@ -39,7 +39,6 @@ import {
   VersionRecord,
 } from "../../adapters/level-store/records.ts";
 import { checkBackup, dropChain, restoreChain, saveChain } from "../backup/chain-copy.ts";
-import { lastAllocations } from "../backup/last-state.ts";
 import { readGenesis } from "../genesis-file.ts";
 import { initValidator } from "../keys/init-command.ts";
 import { finished, type OpenChain, openChain } from "../open-chain.ts";
@@ -137,7 +136,6 @@ it("is named by every command that opens the old database", async () => {
     () => openChain(config),
     () => initValidator(config, undefined),
     () => saveChain(options),
-    () => lastAllocations(options),
   ])
     await expect(command()).rejects.toThrow(/data\/chain: format 2.*`timed migrate`/);
   expect(filesBut(/^(lock|chain\/)/)).toEqual(others);

@@ -1,70 +1,47 @@
 // The files of an inherited state (docs/reference/inherited-state.md#the-files): a summary, and a chunk for each of the
 // first blocks. A chunk is checked against its hash whenever it is read, so nothing depends on where it came from.
 
-import { join } from "node:path";
+import { constants, cpSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeStateChunk } from "@timecoin/protocol/codec/state-chunk";
 import type { InheritedState } from "@timecoin/protocol/genesis";
-import {
-  STATE_FORMATS,
-  type StateSummary,
-  StateSummarySchema,
-  stateOf,
-} from "@timecoin/protocol/genesis/inherited-state";
 import { chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
 import { carriesMarkers } from "@timecoin/protocol/ledger/inherited-markers";
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
-import { CodedError, faultsOf, reasonOf } from "@timecoin/protocol/types/errors";
-import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
-import { refuseOtherVersion, typeInJson } from "@timecoin/protocol/types/stored-formats";
-import { decodeText } from "@timecoin/protocol/types/user-text";
+import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import { invalidStateFile, openState, type StateDirectory } from "@timecoin/runtime/state-summary";
 
 /** A full chunk has about 230,000 bytes of coins, or 250,000 of markers. */
 export const MAX_CHUNK_BYTES = 256 * 1024;
-const MAX_SUMMARY_BYTES = 1024 * 1024;
 
 /** Where a validator looks for the chunks. */
 export const stateDirectoryIn = (dataDir: string): string => join(dataDir, "genesis-state");
 
-export const summaryPath = (directory: string): string => join(directory, "state.json");
-
 export const chunkPath = (directory: string, height: Height): string =>
   join(directory, `${height}.bin`);
 
-const invalid = (name: string, cause: unknown): CodedError =>
-  new CodedError("GENESIS_STATE_INVALID", `${name}: ${reasonOf(cause)}`, { cause });
-
-export interface StateDirectory {
-  readonly directory: string;
-  readonly summary: StateSummary;
-  readonly state: InheritedState;
-}
-
-/** Reads the summary only. @throws CodedError GENESIS_STATE_INVALID, FORMAT_VERSION. */
-export function openState(directory: string): StateDirectory {
-  const path = summaryPath(directory);
-  try {
-    const text = decodeText(readPlainFile(path, MAX_SUMMARY_BYTES));
-    refuseOtherVersion(path, STATE_FORMATS, typeInJson(text));
-    const parsed = StateSummarySchema.safeParse(JSON.parse(plainJson(text)));
-    if (!parsed.success) throw new Error(faultsOf(parsed.error));
-    const faults: string[] = [];
-    const state = stateOf(parsed.data.state, faults);
-    if (state === undefined || faults.length > 0) throw new Error(faults.join("; "));
-    return { directory, summary: parsed.data, state };
-  } catch (cause) {
-    throw cause instanceof CodedError && cause.code === "FORMAT_VERSION"
-      ? cause
-      : invalid(path, cause);
-  }
-}
-
-/** The same, and reads every chunk. */
+/** Reads the summary and every chunk. @throws CodedError GENESIS_STATE_INVALID, FORMAT_VERSION. */
 export function openWholeState(directory: string): StateDirectory {
   const opened = openState(directory);
   for (let height = 1; height <= opened.state.chunks.length; height++) readChunk(opened, height);
   return opened;
+}
+
+/** Gives a validator the chunks, so that it needs no other directory. @throws CodedError CLI_FILE. */
+export function copyState({ directory }: StateDirectory, dataDir: string): void {
+  const target = stateDirectoryIn(dataDir);
+  if (resolve(directory) === resolve(target)) return;
+  try {
+    cpSync(directory, target, {
+      recursive: true,
+      dereference: true,
+      mode: constants.COPYFILE_FICLONE,
+    });
+  } catch (cause) {
+    throw new CodedError("CLI_FILE", `${target}: ${reasonOf(cause)}`, { cause });
+  }
 }
 
 /** @throws Error unless these bytes are the chunk of this height. */
@@ -96,6 +73,6 @@ export function readChunk(
     const bytes = new Uint8Array(readPlainFile(path, MAX_CHUNK_BYTES));
     return { bytes, chunk: chunkIn(bytes, state, height) };
   } catch (cause) {
-    throw invalid(path, cause);
+    throw invalidStateFile(path, cause);
   }
 }

@@ -9,6 +9,7 @@ import {
   admissionFault,
   entryFault,
   firstStartersOf,
+  stateFault,
 } from "@timecoin/protocol/consortium/acceptance";
 import { foundingOf } from "@timecoin/protocol/consortium/founding";
 import { validatorNameOf } from "@timecoin/protocol/consortium/party-entry";
@@ -32,9 +33,10 @@ export async function checkAwaited(
 ): Promise<Checked> {
   const founding = foundingOf(genesis, parties);
   if (!founding.ok) return { fault: `${founding.reason}. Accept a correct founding file` };
-  const { admissionKey = "" } = facts.network.spec.chain.genesis.awaited ?? {};
-  const ofAdmission = admissionFault(founding.value, admissionKey);
-  if (ofAdmission !== undefined) return { fault: ofAdmission };
+  const { admissionKey = "", stateHash } = facts.network.spec.chain.genesis.awaited ?? {};
+  const ofChoices =
+    admissionFault(founding.value, admissionKey) ?? stateFault(founding.value, stateHash);
+  if (ofChoices !== undefined) return { fault: ofChoices };
   const validators = facts.members.filter(isValidator);
   if (validators.some(({ identity }) => identity.state !== "Present")) return { firstClaims: {} };
   // This party has run this chain. Its validators may have changed since, and none starts for the first time.

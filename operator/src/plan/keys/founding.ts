@@ -24,6 +24,10 @@ export const awaitsGenesis = ({ spec: { chain } }: Network): boolean =>
 export const hasAcceptedGenesis = ({ spec: { chain } }: Network): boolean =>
   chain.genesis.awaited !== undefined && chain.genesis.from !== undefined;
 
+/** The operator has no copy of the state that a founding inherits. */
+export const HOW_TO_SEND =
+  "run `timed state send` for each validator (docs/incidents/consortium.md#the-keys-are-lost)";
+
 /** A party that has accepted a founding or an invitation. */
 export const hasPartyGenesis = ({ spec: { chain, consortium } }: Network): boolean =>
   consortium !== undefined && chain.genesis.from !== undefined;

@@ -5,14 +5,16 @@
 import { admissionKeyOf, lateStartersOf } from "@timecoin/protocol/consortium/acceptance";
 import { type Founding, formatParties } from "@timecoin/protocol/consortium/founding";
 import { BY_VOTE, nodesOf, type PartyEntry, VOTE } from "@timecoin/protocol/consortium/party-entry";
-import { formatGenesis } from "@timecoin/protocol/genesis";
+import { formatGenesis, stateHashOf } from "@timecoin/protocol/genesis";
 import { CodedError, firstFaults } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE } from "@timecoin/protocol/types/member-votes";
 import { checkFounding, readFounding, readPartyEntry } from "@timecoin/runtime/founding-commands";
+import { openState } from "@timecoin/runtime/state-summary";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { PARTIES_KEY } from "../../desired/consortium/party-entry.ts";
 import { GENESIS_KEY } from "../../desired/keys/genesis-config-map.ts";
 import { sha256Of } from "../../observe/keys/genesis-reader.ts";
+import { HOW_TO_SEND } from "../../plan/keys/founding.ts";
 import { PluginError } from "../errors.ts";
 import type { Kubectl } from "../kubectl.ts";
 import type { Output } from "../output.ts";
@@ -22,6 +24,8 @@ import { applyChange, howToBeginAgain, writeManifests } from "./spec-change.ts";
 
 export interface AcceptOptions {
   readonly admittedBy?: string;
+  /** The directory of the state that this party accepts. */
+  readonly state?: string;
   /** A file with this party's entry, in place of the published one. */
   readonly entry?: string;
   /** A directory. */
@@ -39,7 +43,9 @@ export async function accept(
 ): Promise<Output> {
   const founding = readFounding(file);
   const { network, entry } = await ownSide(kubectl, name, options);
-  const { admissionKey } = network?.spec.chain.genesis.awaited ?? {};
+  const { admissionKey, stateHash: inSpec } = network?.spec.chain.genesis.awaited ?? {};
+  const stateHash =
+    options.state === undefined ? inSpec : stateHashOf(openState(options.state).state);
   // The spec never names a party, not even one with the name "vote".
   const admittedBy = options.admittedBy ?? (admissionKey === VOTE ? BY_VOTE : admissionKey);
   if (admittedBy === undefined)
@@ -47,7 +53,7 @@ export async function accept(
       "PLUGIN_USAGE",
       "say with --admitted-by who may admit later validators: vote, the name of a party, a public key, or anyone",
     );
-  const { value, lines } = checkFounding(founding, { entry, admittedBy }, Date.now());
+  const { value, lines } = checkFounding(founding, { entry, admittedBy, stateHash }, Date.now());
   const running = network?.status.chain?.genesisHash;
   if (running !== undefined && running !== value.genesisHash)
     throw new PluginError(
@@ -65,7 +71,8 @@ export async function accept(
   if (running === value.genesisHash)
     return { value, lines: [...lines, `${name} has this genesis already; nothing is changed`] };
   await applyChange(kubectl, name, change);
-  return { value, lines: [...lines, `${name}: the members start with this genesis`] };
+  const next = stateHash === undefined ? [] : [`They need the inherited state: ${HOW_TO_SEND}`];
+  return { value, lines: [...lines, `${name}: the members start with this genesis`, ...next] };
 }
 
 /** Such validators wait for blocks, which a new chain may never decide without them. */
@@ -101,9 +108,13 @@ function changeOf(network: string, founding: Founding, own: PartyEntry) {
   const text = formatGenesis(founding.genesis);
   const data = { [GENESIS_KEY]: text, [PARTIES_KEY]: `${formatParties(founding.parties)}\n` };
   const key = admissionKeyOf(founding);
+  const { state } = founding.genesis;
   const genesis = {
     from: { configMapRef: { name, key: GENESIS_KEY }, sha256: sha256Of(text) },
-    awaited: { admissionKey: key === ADMISSION_BY_VOTE ? VOTE : key },
+    awaited: {
+      admissionKey: key === ADMISSION_BY_VOTE ? VOTE : key,
+      ...(state && { stateHash: stateHashOf(state) }),
+    },
   };
   const partners = founding.parties
     .filter(({ party }) => party !== own.party)

@@ -7,6 +7,7 @@ import {
   admittedByOption,
   PUBLIC_FILE_MODE,
   readPartyEntry,
+  stateOption,
   writeFounding,
 } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
@@ -64,6 +65,7 @@ function addAccept(consortium: Command, { connect, print }: ConsortiumTools): vo
       "check that a founding file has this party's entry, show its terms, and start with it",
     )
     .addOption(admittedByOption())
+    .addOption(stateOption())
     .addOption(new Option("--dry-run", "only check, and show the terms").conflicts("manifests"))
     .option(
       "--restored",

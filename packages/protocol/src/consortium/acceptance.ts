@@ -1,7 +1,9 @@
-// What a party checks before it starts: that a founding has its own entry unchanged, and the admission key that it has
-// chosen. Addresses and claims may differ, because addresses move and a restore brings new claims.
+// What a party checks before it starts: that a founding has its own entry unchanged, and the admission key and the
+// inherited state that it has chosen. Addresses and claims may differ, because addresses move and a restore brings
+// new claims.
 
 import { toHex } from "../codec/hex.ts";
+import { stateHashOf } from "../genesis.ts";
 import { ADMISSION_BY_VOTE } from "../types/member-votes.ts";
 import { differenceOf } from "./difference.ts";
 import type { Founding } from "./founding.ts";
@@ -27,6 +29,21 @@ export function admissionFault(founding: Founding, accepted: string): string | u
   const wanted = accepted === VOTE ? ADMISSION_BY_VOTE : accepted;
   if (key === wanted) return undefined;
   return `new validators are admitted by ${admitterOf(founding, key)}, and this party accepts ${admitterOf(founding, wanted)}`;
+}
+
+/** Undefined if the chain inherits the state with the accepted hash, or if it inherits none and none is accepted. */
+export function stateFault(
+  { genesis: { state } }: Founding,
+  accepted: string | undefined,
+): string | undefined {
+  const hash = state && stateHashOf(state);
+  if (hash === accepted) return undefined;
+  const found =
+    state === undefined
+      ? "no state"
+      : `the state ${hash}, of chain ${toHex(state.genesisHash)} after block ${state.height}`;
+  const wanted = accepted === undefined ? "none" : `the state ${accepted}`;
+  return `the genesis inherits ${found}, and this party accepts ${wanted}. Every party writes the state of the same block with \`timed state create\`, and passes it as --state`;
 }
 
 export const entryIn = ({ parties }: Founding, party: string): PartyEntry | undefined =>

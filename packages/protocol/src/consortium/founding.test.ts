@@ -4,7 +4,13 @@ import { toHex } from "../codec/hex.ts";
 import { type GenesisFile, genesisHashOf } from "../genesis.ts";
 import { orThrow, type Result } from "../types/errors.ts";
 import { NEWEST_RULES } from "../types/rules.ts";
-import { admissionFault, entryFault, entryWarnings, firstStartersOf } from "./acceptance.ts";
+import {
+  admissionFault,
+  entryFault,
+  entryWarnings,
+  firstStartersOf,
+  stateFault,
+} from "./acceptance.ts";
 import {
   assemble,
   type Founding,
@@ -242,12 +248,18 @@ describe("a changed entry", () => {
     expect(reasonOf(faulty)).toContain("faultInjection");
   });
 
-  it("is refused if the genesis inherits coins", () => {
+  it("is accepted only with the inherited state that the party has", () => {
     const hash = "01".repeat(32);
     const source = { genesisHash: hash, height: 1, blockHash: hash };
     const state = { ...source, outputs: 1, supply: "1", chunks: [hash] };
-    const richer = edited(({ genesis }) => Object.assign(genesis, { state }));
-    expect(reasonOf(richer)).toContain("inherits coins");
+    const inheriting = (change: object) =>
+      orThrow(edited(({ genesis }) => Object.assign(genesis, { state: { ...state, ...change } })));
+    const own = termsOf(found([NORTH, ...OTHERS], { state })).inherits?.stateHash;
+    expect(stateFault(inheriting({}), own)).toBeUndefined();
+    expect(stateFault(inheriting({}), undefined)).toContain("this party accepts none");
+    expect(stateFault(FOUNDING, own)).toContain("the genesis inherits no state");
+    for (const change of [{ supply: "2" }, { height: 2 }, { chunks: ["02".repeat(32)] }])
+      expect(stateFault(inheriting(change), own)).toContain(`accepts the state ${own}`);
   });
 
   it("is accepted with other addresses and claims, but gets no first start on those", () => {

@@ -1,6 +1,7 @@
 // A founding: the parties' entries, and the genesis that is assembled from them (docs/design/parties.md#founding). The
 // genesis holds exactly the validators and allocations of the entries, and its nonce is their hash. So parties with the
-// same genesis hash have the same entries, and the assembler needs no trust.
+// same genesis hash have the same entries, and the assembler needs no trust. No entry lists an inherited state, so each
+// party compares that with its own (acceptance.ts).
 
 import * as z from "zod";
 import { DOMAINS } from "../codec/domains.ts";
@@ -61,6 +62,8 @@ export interface FoundingChoices {
   readonly maxSilentBlocks?: number | undefined;
   readonly emptyBlockIntervalMs?: number | undefined;
   readonly minBlockMs?: number | undefined;
+  /** The coins and markers of an earlier chain. */
+  readonly state?: GenesisFile["state"];
 }
 
 const byName = (entries: readonly PartyEntry[]): readonly PartyEntry[] =>
@@ -156,7 +159,7 @@ export function assemble(
   };
   const { chainId, profile } = parties[0] ?? {};
   const file = { chainId, profile, nonce: nonceOf(parties), timeMs: choices.timeMs, parameters };
-  const genesis = parseGenesis({ ...file, ...union }, VERIFIED);
+  const genesis = parseGenesis({ ...file, ...union, state: choices.state }, VERIFIED);
   return genesis.ok
     ? ok({ parties, genesis: genesis.value })
     : refused(`the genesis would be invalid: ${genesis.reason}`);
@@ -193,7 +196,6 @@ function unionFault(genesis: Genesis, parties: readonly PartyEntry[]): string | 
     return "the genesis allows faultInjection, which a chain of several parties must not";
   if ((parameters.rulesVersion ?? 1) < FIRST_RULES)
     return `the genesis has a rules version below ${FIRST_RULES}, which no assembly gives`;
-  if (genesis.state !== undefined) return "the genesis inherits coins, which no entry lists";
   const difference = differenceOf(holdingsOf(genesis), unionOf(parties), "the entries");
   if (difference !== undefined) return `in the genesis, ${difference}`;
   if (toHex(nonce) === nonceOf(parties)) return undefined;

@@ -2,7 +2,13 @@
 
 import { formatTime, parseTime } from "../codec/amount.ts";
 import { toHex } from "../codec/hex.ts";
-import { type Genesis, GenesisFileSchema, genesisHashOf } from "../genesis.ts";
+import {
+  type Genesis,
+  GenesisFileSchema,
+  genesisHashOf,
+  type InheritedState,
+  stateHashOf,
+} from "../genesis.ts";
 import { DEFAULT_EVIDENCE_AGE_MS } from "../ledger/params.ts";
 import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "../types/member-votes.ts";
 import { BONDS_OF_TIER, bondOfTier, TIERS } from "../types/tiers.ts";
@@ -42,6 +48,15 @@ export function mainParametersOf({ parameters }: Genesis) {
   };
 }
 
+const inheritanceOf = (state: InheritedState) => ({
+  genesisHash: toHex(state.genesisHash),
+  height: state.height,
+  blockHash: toHex(state.blockHash),
+  coins: formatTime(state.supply),
+  markers: state.markers ?? 0,
+  stateHash: stateHashOf(state),
+});
+
 export function termsOf(founding: Founding) {
   const { genesis, parties } = founding;
   const bondsOf = (validators: PartyEntry["validators"]): string =>
@@ -57,6 +72,7 @@ export function termsOf(founding: Founding) {
     time: new Date(Math.min(genesis.timeMs, LAST_MS)).toISOString(),
     admittedBy: admitterOf(founding, admissionKeyOf(founding)),
     parameters: mainParametersOf(genesis),
+    ...(genesis.state && { inherits: inheritanceOf(genesis.state) }),
     parties: parties.map((entry) => ({
       party: entry.party,
       validators: entry.validators.length,

@@ -1,6 +1,6 @@
 // Several parties found a chain. Each starts only from a genesis with its own entry, and only on the claims in it.
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { PartyEntry, PartyValidator } from "@timecoin/protocol/consortium/party-entry";
@@ -8,7 +8,9 @@ import { partyEntry } from "@timecoin/protocol/test/parties";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { VAULT } from "../../../../test/fake-signers.ts";
+import { ACTIVE_PARAMETERS, stateAfter } from "../../../../test/fake-state-pods.ts";
 import { Founder } from "../../../../test/founder.ts";
+import { chainOf, runUntil } from "../../../../test/joint-chain.ts";
 import { isFirstStart } from "../../../../test/key-holder.ts";
 import { Crash, OWNED } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
@@ -39,7 +41,11 @@ function saved(value: unknown): string {
 }
 
 /** The founding file of this entry and three others. */
-async function assembled(entry: PartyEntry, admittedBy = "north"): Promise<string> {
+async function assembled(
+  entry: PartyEntry,
+  admittedBy = "north",
+  ...more: readonly string[]
+): Promise<string> {
   const out = newPath();
   const entries = [entry, EAST, SOUTH, WEST].map(saved);
   const { code, text } = await north.consortium(
@@ -47,6 +53,7 @@ async function assembled(entry: PartyEntry, admittedBy = "north"): Promise<strin
     ...entries,
     `--admitted-by=${admittedBy}`,
     `--out=${out}`,
+    ...more,
   );
   expect(code, text).toBe(0);
   for (const { validators } of [EAST, SOUTH, WEST])
@@ -113,6 +120,51 @@ it("founds with a key in Vault, checks the genesis without it, and restarts its 
   bench.cluster.turnHolder = parseNode(bench.object("TimeCoinNode", "demo-val-0")).status.nodeID;
   await bench.settle();
   expect(bench.cluster.evicted).toEqual(["demo-val-0-signer-0", "demo-val-0-0"]);
+});
+
+describe("a successor", () => {
+  /** What `timed state create` writes for this many owners and one marker. */
+  function stateWith(owners: number) {
+    const block = { genesisHash: "0a".repeat(32), height: 70, blockHash: "0b".repeat(32) };
+    const { summary, chunks } = stateAfter(block, owners, {
+      ...ACTIVE_PARAMETERS,
+      rulesVersion: 4,
+    });
+    const directory = newPath();
+    mkdirSync(directory);
+    writeFileSync(join(directory, "state.json"), JSON.stringify(summary));
+    return { flag: `--state=${directory}`, chunks };
+  }
+
+  it("is accepted only with the party's own state, and asks for it until the chain has its markers", async () => {
+    await north.apply();
+    const [own, entry] = [stateWith(3), await north.entry()];
+    const file = await assembled(entry, "north", own.flag);
+    expect((await accept(file)).text).toContain("this party accepts none");
+    expect((await accept(file, stateWith(4).flag)).text).toContain("this party accepts the state");
+    expect((await accept(await assembled(entry), own.flag)).text).toContain("inherits no state");
+    expectNotStarted();
+    expect((await accept(file, own.flag)).text).toContain("timed state send");
+    const { bench } = north;
+    await runUntil(bench, () =>
+      bench.condition("Progressing").message.includes("timed state send"),
+    );
+    chainOf(bench).stateChunks = own.chunks;
+    await runUntil(bench, () => bench.condition("Ready").status === "True");
+    expect(chainOf(bench).genesis.state?.markers).toBe(1);
+    expect(network()?.status?.["copiedFrom"]).toMatchObject({ height: 70, payoutBlocks: 2 });
+    expect((await accept(file)).text).toContain("has this genesis already");
+  });
+
+  it("does not start if the spec accepts another state", async () => {
+    await north.apply();
+    const { flag } = stateWith(3);
+    await accept(await assembled(await north.entry(), "north", flag), flag);
+    await north.patch({ chain: { genesis: { awaited: { stateHash: "0c".repeat(32) } } } });
+    await north.bench.converge();
+    expect(accepted().message).toContain(`this party accepts the state ${"0c".repeat(32)}`);
+    expectNotStarted();
+  });
 });
 
 describe("while the genesis is awaited", () => {
