@@ -107,13 +107,18 @@ export class NodePayments {
     });
   }
 
+  /** On a halted chain, a payment can be pending for longer than REPEAT_MS. */
+  #isRecent({ txid, atMs }: Recent, { nowMs }: PaymentRoute): boolean {
+    return nowMs() - atMs < REPEAT_MS || this.#options.api.mempool.getByTxid(txid) !== undefined;
+  }
+
   /** Undefined unless the call repeats a payment of 0.3.0 that is final, or can still be. */
   async #resumeStored({ order, route }: CallContext): Promise<WalletPayment | undefined> {
     this.#stored ??= readSentPayments(this.#options.dataDir);
     const [text, { requestId }] = [textOf(order), order];
     const sent = this.#stored.findLast((one) =>
       refusesRepeats(order)
-        ? one.order === text && route.nowMs() - one.atMs < REPEAT_MS
+        ? one.order === text && this.#isRecent(one, route)
         : requestId !== undefined && one.requestId === requestId,
     );
     if (sent === undefined) return undefined;
@@ -148,7 +153,7 @@ export class NodePayments {
     const before = this.#recent.get(textOf(order));
     const payInTurn = async (): Promise<Outcome> => {
       const earlier = refusesRepeats(order) ? await before : undefined;
-      if (earlier && route.nowMs() - earlier.atMs < REPEAT_MS) throw repeated(earlier.txid);
+      if (earlier && this.#isRecent(earlier, route)) throw repeated(earlier.txid);
       return await this.#makePayment(context);
     };
     const outcome = payInTurn();
@@ -187,8 +192,9 @@ export class NodePayments {
     const idempotencyKey = nameAt(nowMs - REPEAT_MS);
     const payers = [addressOf(key.publicKey, route.network)];
     const { status, height } = await getPayment(route, { payers, idempotencyKey });
-    const paidAtMs = status === "final" ? api.store.header(height)?.header.timestampMs : undefined;
-    const isRecent = status === "pending" || nowMs - (paidAtMs ?? 0) < REPEAT_MS;
+    // A payment that is pending, or whose header the node lacks, counts as made now.
+    const header = status === "final" ? api.store.header(height)?.header : undefined;
+    const isRecent = status !== "unknown" && nowMs - (header?.timestampMs ?? nowMs) < REPEAT_MS;
     return isRecent ? idempotencyKey : nameAt(nowMs);
   }
 }
