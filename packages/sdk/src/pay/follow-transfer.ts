@@ -5,6 +5,7 @@ import { paymentIdOf } from "@timecoin/protocol/crypto/payment-id";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { codeOf } from "../client/error-code.ts";
+import { isPassing } from "../client/node-pool.ts";
 import { unlessAborted } from "../client/pause.ts";
 import { ask, RemoteError, type RpcClient } from "../client/rpc-client.ts";
 import { inChunks } from "../draft/coin-offer.ts";
@@ -49,9 +50,10 @@ export type PaymentQuery = { readonly payers: readonly string[] } & (
   | { readonly paymentId: string }
 );
 
-/** A node without a free slot for a wait can still look. */
+/** A node may have no free slot for a wait, and a proxy may cut one off. A look without a wait can still succeed. */
 function unlessRefused(error: unknown): undefined {
-  if (!(error instanceof RemoteError) && codeOf(error) !== "RPC_TIMEOUT") throw error;
+  if (!(error instanceof RemoteError || isPassing(error) || codeOf(error) === "RPC_TIMEOUT"))
+    throw error;
 }
 
 export const decodeShownPayment = (client: RpcClient, hex: string): DecodedPayment =>
