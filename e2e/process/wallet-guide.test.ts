@@ -69,11 +69,12 @@ it("leads from a new wallet to an empty one", async () => {
   expect(await balanceOf(ALICE)).toMatch(/^54\.749/);
 });
 
-it("verifies a genesis coin offline only with the genesis file", async () => {
+it("reviews the draft of a genesis coin without a proof, and signs it only with the genesis file", async () => {
   await type(`time-cli draft-payment ${BOB} 400000 --from funded.json --out large.json`);
   const sign = "time-cli sign-payment large.json --key funded.json";
-  expect(await type(`${sign} --dry-run 2>&1 || ${sign} --genesis genesis.json`)).toMatch(
-    /^error DRAFT_UNPROVEN: .*genesis coin.*^hex: /ms,
+  expect(await type(`${sign} --dry-run`)).toMatch(/^fee: /m);
+  expect(await type(`${sign} 2>&1 || ${sign} --genesis genesis.json`)).toMatch(
+    /^error CLI_USAGE: give --genesis.*^hex: /ms,
   );
 });
 
@@ -141,4 +142,18 @@ it("lets the node pay, only with the token and once if a response is lost", asyn
   expect(printed).not.toContain("no response in time");
   expect(printed).toMatch(/Retrying with --request-id.*final: +true/s);
   expect(await balanceOf(BOB)).toBe("9.25");
+});
+
+it("reports the node's payment as open while the chain is halted, and continues it", async () => {
+  const to = newAddress();
+  const send = `time-cli send-to-address ${to} 1 --token-file admin-token --request-id halted`;
+  network.node(1).signal("SIGSTOP");
+  const printed = await type(`${send} --timeout 0 2>&1 || echo "exit $?"`);
+  network.node(1).signal("SIGCONT");
+  expect(printed).toMatch(/^txid: .*PAYMENT_PENDING.*--request-id halted.*exit 7\n$/s);
+  expect(await type(send)).toMatch(/status: +final/);
+  await type(
+    `time-cli find-payment ${network.paths.accountKey("account-2")} --idempotency-key halted`,
+  );
+  expect(await balanceOf(to)).toBe("1");
 });

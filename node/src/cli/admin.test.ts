@@ -5,7 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { NODE } from "../../test/fake-node.ts";
+import { FakeNode, NODE } from "../../test/fake-node.ts";
+import { memoryFetch } from "../../test/memory-cli.ts";
+import { TO } from "../../test/paying-client.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { openNodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
 import { writeDevnet } from "../devnet/devnet-files.ts";
@@ -182,6 +184,29 @@ it("changes the other nodes of a devnet if one fails, and names that one", async
   ]);
   expect([code, err]).toEqual([3, expect.stringContaining("not confirmed on node-1")]);
 });
+
+it.each(["", " --no-wait"])(
+  "reports the node's payment as final although its block is pruned%s",
+  async (flag) => {
+    const txid = "ab".repeat(32);
+    const node = new FakeNode();
+    node.rulesVersion = 4;
+    Object.assign(node.api.store, { base: () => 2 });
+    const intercept = (method: string) => (method === "sendtoaddress" ? txid : undefined);
+    const serve = memoryFetch({ node, intercept }, () => expect.unreachable());
+    respond = (response) =>
+      void serve("", { body: seen.at(-1)?.body ?? "" }).then(async (one) =>
+        response.end(await one.text()),
+      );
+    const { code, out } = await run(
+      `--json send-to-address ${TO} 1 --request-id a --timeout 0${flag}`,
+    );
+    expect([code, JSON.parse(out)]).toEqual([
+      0,
+      { txid, requestId: "a", final: true, status: "final" },
+    ]);
+  },
+);
 
 it("says what log-level lacks: a target, a devnet, a node or the tokens", async () => {
   const bare = await run("log-level debug", { TIME_ADMIN_TOKEN_FILE: undefined });

@@ -68,17 +68,25 @@ interface Order {
   readonly method: string;
   readonly params: Readonly<Record<string, unknown>> & { readonly requestId?: string };
   readonly deadlineMs: number;
+  /** False if the node may be of 0.3.0, whose result is a pending transaction. */
+  readonly returnsFinal: boolean;
 }
 
-type Paid = z.output<typeof Paid>;
+interface Reply {
+  readonly paid: z.output<typeof Paid>;
+  readonly isFinal: boolean;
+}
 
-/** The final transaction, or the pending one. A node of 0.3.0 returns that as its result, and a later one in an error. */
-const callWallet = ({ client, method, params }: Order): Promise<Paid> =>
-  ask(client, method, params, Paid).catch((error: unknown) => {
-    const pending = isOperatingError(error) ? Paid.safeParse(error.details).data : undefined;
-    if (pending === undefined) throw error;
-    return { txid: pending.txid };
-  });
+/** The node names a pending transaction in an error. */
+const callWallet = ({ client, method, params, returnsFinal }: Order): Promise<Reply> =>
+  ask(client, method, params, Paid).then(
+    (paid) => ({ paid, isFinal: returnsFinal }),
+    (error: unknown) => {
+      const pending = isOperatingError(error) ? Paid.safeParse(error.details).data : undefined;
+      if (pending === undefined) throw error;
+      return { paid: { txid: pending.txid }, isFinal: false };
+    },
+  );
 
 function unknownError(cause: Error, requestId: string | undefined): CodedError {
   const what = requestId === undefined ? "" : ` --request-id ${requestId}`;
@@ -88,7 +96,7 @@ function unknownError(cause: Error, requestId: string | undefined): CodedError {
 }
 
 /** Repeats the call while the node is busy or, with a request id, its response is lost. */
-async function submit(io: CliIo, command: Command, order: Order): Promise<Paid> {
+async function submit(io: CliIo, command: Command, order: Order): Promise<Reply> {
   const { requestId } = order.params;
   for (let isLost = false; ; await io.pause(PAUSE_MS)) {
     try {
@@ -108,23 +116,26 @@ async function submit(io: CliIo, command: Command, order: Order): Promise<Paid> 
 }
 
 /** If the node lacks the transaction, the call is repeated. Its wallet then pays with another, unless it has paid. */
-async function follow(io: CliIo, order: Order, first: Paid) {
+async function follow(io: CliIo, order: Order, first: Reply) {
   const { client, method, params, deadlineMs } = order;
   const leftMs = (): number => Math.max(0, deadlineMs - io.monotonicMs());
-  const repeat = async (before: Paid): Promise<Paid> =>
+  const repeat = async (before: Reply): Promise<Reply> =>
     params.requestId === undefined
       ? before
       : await callWallet(order).catch((error: unknown) =>
           codeOf(error) === "PAYMENT_CANCELLED" ? Promise.reject(error) : before,
         );
-  for (let paid = first; ; await io.pause(Math.min(PAUSE_MS, leftMs()))) {
-    const waitMs = Math.min(leftMs(), WAIT_CALL_MS);
+  for (let reply = first; ; await io.pause(Math.min(PAUSE_MS, leftMs()))) {
+    const { paid, isFinal } = reply;
+    const waitMs = isFinal ? 0 : Math.min(leftMs(), WAIT_CALL_MS);
     const state = await getTransactionState(client, paid.txid, waitMs).catch(() => undefined);
     const lacksFigures = method === "mergeutxos" && !("merged_count" in paid);
     if (typeof state === "object")
-      return { paid: lacksFigures ? await repeat(paid) : paid, final: state };
+      return { paid: lacksFigures ? (await repeat(reply)).paid : paid, final: state };
+    // The ledger knows the payment, although the node lacks its block.
+    if (isFinal) return { paid, final: {} };
     if (leftMs() === 0) return { paid, final: undefined };
-    if (state === "absent" || state === "unsure") paid = await repeat(paid);
+    if (state === "absent" || state === "unsure") reply = await repeat(reply);
   }
 }
 
@@ -140,18 +151,27 @@ export async function payByNode(
   const client = adminRpcOf(command, "give --key, or --token-file to let the node's wallet pay");
   // A wrong URL or token fails here, where nothing can have been paid.
   const { active } = await getRules(client);
-  const isNamed = given !== undefined || active.version >= PAYMENT_ID_RULES;
+  const returnsFinal = active.version >= PAYMENT_ID_RULES;
+  const isNamed = given !== undefined || returnsFinal;
   const named = isNamed ? { requestId: given ?? toHex(io.randomBytes(16)) } : {};
   const deadlineMs = io.monotonicMs() + msOfSeconds(timeout);
-  const order = { client, method, params: { ...terms, maxFee, ...named }, deadlineMs };
-  const first = await submit(io, command, order);
+  const order = {
+    client,
+    method,
+    params: { ...terms, maxFee, ...named },
+    deadlineMs,
+    returnsFinal,
+  };
+  const reply = await submit(io, command, order);
+  const first = reply.paid;
   const action = isNamed
     ? `Run the command again with --request-id ${named.requestId}. It waits for the same payment, and cannot pay twice.`
     : `Do not pay again. To learn its result: time-cli resume-payment ${first.txid}`;
   io.handedOver(first.txid, action);
   if (isJson(command)) io.err(`${JSON.stringify({ sent: { txid: first.txid, isTaken: true } })}\n`);
   else show(io, command, { ...first, ...named });
-  const { paid, final } = wait ? await follow(io, order, first) : { paid: first, final: undefined };
+  const { paid, final } =
+    wait || reply.isFinal ? await follow(io, order, reply) : { paid: first, final: undefined };
   if (paid.txid !== first.txid)
     warn(io, command, `${paid.txid} replaces ${first.txid}. At most one of them becomes final`);
   const outcome = { final: final !== undefined, status: final ? "final" : "open", ...final };
