@@ -43,7 +43,7 @@ allocations:
 - {address: TIME0…, amount: "1000000"}
 \`\`\`
 
-A source with \`nonce\` and \`timeMs\` always gives the same genesis. Except on a Devnet, a source with a \`nonce\` or with rules version 1 or 2 must name its \`admissionKey\`.
+A source with \`nonce\` and \`timeMs\` always gives the same genesis, so a source with a \`nonce\` must name its \`rulesVersion\`. Except on a Devnet, a source with a \`nonce\` or with rules version 1 or 2 must name its \`admissionKey\`.
 `;
 
 const BY_HAND = `## Running a validator by hand

@@ -131,6 +131,19 @@ function defaultAdmissionKey({ profile, nonce }: GenesisSource, rulesVersion: un
   return ADMISSION_BY_VOTE;
 }
 
+/** The default differs between releases, and a source with a nonce must give the same genesis in each. */
+function requireRulesVersion({ nonce, parameters }: GenesisSource): void {
+  if (nonce !== undefined && parameters["rulesVersion"] === undefined)
+    throw new CodedError(
+      "GENESIS_INVALID",
+      "a source with a nonce must name its rules version, because that changes its hash",
+      {
+        action:
+          "For a new chain, pass --rules-version 4. To reproduce a genesis of 0.3.0, pass --rules-version 3.",
+      },
+    );
+}
+
 /** Without an owner, a validator earns for the key on its node. */
 function requireOwners({ validators }: Genesis): void {
   const names = validators.filter(({ owner }) => owner === undefined).map(({ name }) => name);
@@ -160,6 +173,7 @@ export function createGenesis(
   };
   const { admissionKey = defaultAdmissionKey(source, parameters["rulesVersion"]), ...others } =
     parameters;
+  requireRulesVersion(source);
   const genesis = orThrow(
     parseGenesis({
       ...fields,
