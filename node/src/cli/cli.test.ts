@@ -248,7 +248,7 @@ describe("genesis", () => {
       allocations: [{ address: RICH_ADDRESS, amount: "12.5" }],
     });
     const nonce = (JSON.parse(readFileSync(path("g.json"), "utf8")) as { nonce: string }).nonce;
-    const source = `chainId: c-1\nprofile: Testnet\nnonce: "${nonce}"\nmembers: [a.json, b.json]\nparameters: {admissionKey: vote}\nallocations:\n- {address: ${RICH_ADDRESS}, amount: "12.5"}\n`;
+    const source = `chainId: c-1\nprofile: Testnet\nnonce: "${nonce}"\nmembers: [a.json, b.json]\nparameters: {admissionKey: vote, rulesVersion: 4}\nallocations:\n- {address: ${RICH_ADDRESS}, amount: "12.5"}\n`;
     writeFileSync(path("g.yaml"), source);
     const again = await json(`genesis create --from ${path("g.yaml")} --out ${path("g2.json")}`);
     expect(again.genesisHash).toBe(made.genesisHash);
@@ -295,7 +295,8 @@ describe("genesis", () => {
       writeFileSync(path("g.yaml"), `chainId: c-1\nprofile: Mainnet\nmembers: [a.json]\n${fixed}`);
       const from = `--from ${path("g.yaml")}`;
       expect(await create(from)).toMatch(/has no admission key, pass --admission-key anyone/);
-      expect(await create(`${from} --admission-key anyone`)).toMatchObject({
+      expect(await create(`${from} --admission-key anyone`)).toMatch(/pass --rules-version 3/);
+      expect(await create(`${from} --admission-key anyone --rules-version 3`)).toMatchObject({
         genesisHash: "1a3299a4bed415904ea2fe34abae9d01c42dd05a70f9643424fcde5a513d2741",
       });
       expect(await create(`${from} --profile Testnet`)).toContain("cannot be used with");
@@ -357,9 +358,8 @@ describe("send", () => {
       from: RICH_ADDRESS,
       to: OTHER_ADDRESS,
       amount: "12.5",
-      // With a salt of 257 satoshi.
-      fee: "0.09990267",
-      change: "87.40009733",
+      fee: "0.0999001",
+      change: "87.4000999",
       inputs: 1,
       final: true,
       status: "final",
@@ -395,9 +395,9 @@ describe("send", () => {
     const send = `send ${OTHER_ADDRESS} 1000000 --key ${path("rich.json")}`;
     expect((await run(send)).err).toContain("pending payments spend coins of");
     expect(await failure(send)).toEqual([5, "FUNDS_INSUFFICIENT"]);
-    expect((await run(send)).err).not.toContain("merge small ones");
+    expect((await run(send)).err).not.toContain("Merge small coins");
     for (let n = 0; n < 10_000; n++) node.fund(100 + n, 546n);
-    expect((await run(send)).err).toContain("merge small ones");
+    expect((await run(send)).err).toContain("Merge small coins");
   });
 
   it("names the txid and says that it is pending when it is not final in time", async () => {
@@ -411,7 +411,6 @@ describe("send", () => {
     node.pending.clear();
     const json = await run(`--json ${line}`);
     const again = toHex(txidOf(submitted().body));
-    expect(again).not.toBe(txid);
     expect(JSON.parse(json.out)).toMatchObject({ txid: again, final: false });
     expect(json.err.split("\n")[0]).toBe(JSON.stringify({ sent: { txid: again, isTaken: true } }));
     expect(json.code).toBe(7);
@@ -477,7 +476,7 @@ describe("send", () => {
   ])("polls if the node %s, and reports no failure", async (_how, response) => {
     let asked = 0;
     distort = (text, method) => {
-      if (method === "gettransaction" && ++asked === 3) node.commit([submitted()]);
+      if (method === "gettransactionfinality" && ++asked === 3) node.commit([submitted()]);
       return text;
     };
     intercept = (method) => (method === "waitfortransaction" ? response : undefined);
@@ -497,8 +496,9 @@ describe("send", () => {
   it("says once that the node has gone while it waits, and that it is back", async () => {
     let asked = 0;
     intercept = (method) => {
-      if (method === "gettransaction" && ++asked === 5) node.commit([submitted()]);
-      const isGone = method === "waitfortransaction" || (method === "gettransaction" && asked < 4);
+      if (method === "gettransactionfinality" && ++asked === 5) node.commit([submitted()]);
+      const isGone =
+        method === "waitfortransaction" || (method === "gettransactionfinality" && asked < 4);
       if (isGone) throw new Error("refused");
       return undefined;
     };
@@ -556,9 +556,7 @@ describe("send", () => {
     );
     expect(await failure(`${send} --max-fee 199.8`)).toEqual([5, "FEE_TOO_HIGH"]);
     expect(node.pending.size).toBe(0);
-    expect(await json(`${send} --max-fee 200`)).toMatchObject({
-      fee: expect.stringMatching(/^199\.8002/) as string,
-    });
+    expect(await json(`${send} --max-fee 200`)).toMatchObject({ fee: "199.80019981" });
   });
 
   it("refuses bad amounts, addresses and the wrong network", async () => {

@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { addressOf } from "@timecoin/protocol/crypto/address";
+import { addressOf, encodeAddress } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
@@ -39,7 +39,7 @@ const path = (name: string): string => join(directory, name);
 beforeEach(() => {
   const made = mkdtempSync(join(tmpdir(), "timecoin-open-"));
   onTestFinished(() => rmSync(made, { recursive: true }));
-  [node, directory] = [new LedgerNode(), made];
+  [node, directory] = [new LedgerNode(4), made];
   writeFileSync(path("key"), formatSeed(RICH.seed), { mode: 0o600 });
   node.reward(RICH, 5n * TIME, 9n * TIME);
 });
@@ -76,10 +76,11 @@ async function openPayment(more = "") {
   return { ...open, hex };
 }
 
-/** Spends the coins of a transaction otherwise. */
+/** Spends the coins of a transaction otherwise, in version 1. */
 function rivalOf({ body }: Transaction, genesisHash = node.genesisHash): Transaction {
-  const outputs = [{ address: keyHashOf(VALIDATOR.publicKey), value: TIME / 2n }];
-  return signTransfer({ ...body, outputs }, RICH, genesisHash);
+  const { terms: _terms, ...plain } = body;
+  const outputs = [{ address: keyHashOf(VALIDATOR.publicKey), value: 4n * TIME }];
+  return signTransfer({ ...plain, version: 1, outputs }, RICH, genesisHash);
 }
 
 /** Makes a transaction final, without checking it. */
@@ -118,22 +119,30 @@ describe("a rejection", () => {
 });
 
 describe("a payment that loses its coin", () => {
-  it("is built again, but only once the other transaction is final", async () => {
+  it("is signed again with another, and pays once", async () => {
     const { submit } = node;
     const sent: Transaction[] = [];
     node.submit = (own) => {
       if (sent.push(own) === 1) submit(rivalOf(own));
       return submit(own);
     };
-    let waits = 0;
-    const onWait = (): void => {
-      if (++waits === 5) expect(new Set(sent.map(({ body }) => toHex(txidOf(body)))).size).toBe(1);
-      if (waits >= 5) node.settle();
-    };
-    expect(await run(SEND, { onWait })).toMatchObject({ code: 0, status: "final" });
+    expect(await run(SEND, makingBlocks)).toMatchObject({ code: 0, status: "final" });
     expect(sent.at(-1)?.body.inputs).not.toEqual(sent[0]?.body.inputs);
     expect(coinsOfReceiver()).toBe(1);
   });
+
+  it("stays open for resume-payment until it has expired", async () => {
+    const { hex, expiresAtMs } = await openPayment();
+    commit(rivalOf(decode(hex)));
+    expect(await run("resume-payment @open.json --timeout 2")).toMatchObject({ status: "open" });
+    node.delayMs = expiresAtMs - node.api.head().timestampMs;
+    node.settle();
+    expect(await run("resume-payment @open.json")).toMatchObject({ code: 5, status: "conflict" });
+  });
+});
+
+describe("under older rules, a payment that loses its coin", () => {
+  beforeEach(() => void (node.rulesVersion = 3));
 
   it("is reported with the transaction that took it", async () => {
     const { txid, hex } = await openPayment();
@@ -166,27 +175,41 @@ describe("a payment that loses its coin", () => {
   });
 });
 
-describe("a payment from pending change", () => {
-  async function chain() {
-    node.utxos.pop();
-    const first = await run(`${SEND} --no-wait`);
-    await run(`${SEND} --no-wait`);
-    const last = await run(`${SEND} --no-wait`);
-    expect(last.ancestors.split(" ")).toHaveLength(2);
-    return { first, resume: `resume-payment ${last.hex} ${last.ancestors}` };
+it("refuses an idempotency key under older rules, and names the vote", async () => {
+  node.rulesVersion = 3;
+  for (const line of [SEND, "cancel-payment --key @key", "find-payment @key"]) {
+    const { code, errorCode, error } = await run(`${line} --idempotency-key a`, makingBlocks);
+    expect([code, errorCode, error.action]).toEqual([
+      5,
+      "RULES_TOO_OLD",
+      expect.stringMatching(/vote/i),
+    ]);
   }
+  expect([node.pending.size, coinsOfReceiver()]).toEqual([0, 0]);
+});
 
-  it("submits its ancestors again if the node has lost them", async () => {
-    const { resume } = await chain();
-    node.pending.clear();
-    expect([(await run(resume, makingBlocks)).status, coinsOfReceiver()]).toEqual(["final", 3]);
-  });
+it("makes two payments of two equal runs, also from one coin", async () => {
+  node.utxos.pop();
+  for (let n = 0; n < 2; n++) await run(`${SEND} --no-wait`);
+  node.settle();
+  expect(coinsOfReceiver()).toBe(2);
+});
 
-  it("can never be final once an ancestor cannot", async () => {
-    const { first, resume } = await chain();
-    const conflictTxid = commit(rivalOf(decode(first.hex)));
-    expect(await run(resume)).toMatchObject({ status: "conflict", conflictTxid });
-  });
+it("pays an address with a reference, from arguments and from a CSV file", async () => {
+  const reference = new Uint8Array(16).fill(7);
+  const order = encodeAddress(keyHashOf(NODE.publicKey), "testnet", reference);
+  writeFileSync(path("list"), `address,amount\n${order},2\n`);
+  const row = { address: order, amount: "2", reference: toHex(reference) };
+  for (const [name, line] of [
+    ["a", `send ${order} 2`],
+    ["b", "send-many --csv @list"],
+  ]) {
+    const keyed = `${line} --key @key --idempotency-key ${name}`;
+    expect((await run(`${keyed} --preview`)).rows).toEqual([row]);
+    expect(await run(keyed, makingBlocks)).toMatchObject({ status: "final", to: order });
+    const { outputs } = await run(`find-payment @key --idempotency-key ${name}`);
+    expect(outputs[0]).toMatchObject({ amount: "2", reference: row.reference });
+  }
 });
 
 it("resumes nothing that is not signed for the node's network, and keeps it open without a node", async () => {
@@ -219,17 +242,16 @@ it("knows a final payment at a node that has pruned its block", async () => {
 describe("an idempotency key", () => {
   const KEYED = `${SEND} --idempotency-key ../Rechnung/17`;
 
-  it("pays once by any path to the key, and is final only while a node shows that", async () => {
-    const { txid } = await openPayment(" --request-id ../Rechnung/17");
-    const unreachable = await run(`${KEYED} --timeout 1`, DOWN);
-    expect(unreachable).toMatchObject({ txid, status: "open", errorCode: "PAYMENT_UNKNOWN" });
-    expect(unreachable.error.action).toMatch(/^Run the same command again/);
-    symlinkSync(path("key"), path("link"));
-    const paid = { code: 0, txid, status: "final", repeated: true };
-    expect(await run(KEYED.replace("@key", "@link"), makingBlocks)).toMatchObject(paid);
-    expect(await run(`${KEYED} --timeout 1`, DOWN)).toMatchObject({ txid, status: "open" });
+  it("pays once from any copy of the key, and stores nothing", async () => {
+    const { hex } = await openPayment(" --request-id ../Rechnung/17");
+    cpSync(path("key"), path("copy"));
+    const { txid, status } = await run(KEYED.replace("@key", "@copy"), makingBlocks);
+    expect(status).toBe("final");
+    expect(await run(KEYED)).toMatchObject({ code: 0, txid, status, repeated: true });
+    node.submit(decode(hex));
+    node.settle();
     expect(coinsOfReceiver()).toBe(1);
-    expect(readdirSync(directory).toSorted()).toEqual(["key", "key.payments", "link", "open.json"]);
+    expect(readdirSync(directory).toSorted()).toEqual(["copy", "key", "open.json"]);
   });
 
   it("pays once for runs at the same time, and for rows in another order", async () => {
@@ -242,80 +264,86 @@ describe("an idempotency key", () => {
     expect([new Set(results.map(({ txid }) => txid)).size, coinsOfReceiver()]).toEqual([1, 1]);
   });
 
-  it("is refused for another amount, and on another network", async () => {
-    await run(KEYED, makingBlocks);
-    const refused = { code: 2, errorCode: "IDEMPOTENCY_MISMATCH" };
-    const error = { message: expect.stringContaining("to be final in block 1") };
-    expect(await run(KEYED.replace(" 1 ", " 2 "))).toMatchObject({ ...refused, error });
-    Object.assign(node.api, { genesisHash: fakeHash(1) });
-    const action = expect.stringMatching(/Do not pay with another key or store.*successor/);
-    expect(await run(KEYED)).toMatchObject({ ...refused, error: { ...error, action } });
-    expect(node.pending.size).toBe(0);
-  });
-
-  it("pays nothing if its record is damaged, of a later release, or cannot be written", async () => {
-    await openPayment(" --idempotency-key a");
-    const [name = ""] = readdirSync(path("key.payments")).filter((one) => one.startsWith("pay"));
-    const [file, keyed] = [join(path("key.payments"), name), `${SEND} --idempotency-key a`];
-    const text = readFileSync(file, "utf8");
-    for (const damaged of ["", text.replace(/("hex":"\w{40})\w\w/, "$1zz")]) {
-      writeFileSync(file, damaged);
-      expect(await run(keyed)).toMatchObject({ code: 3, errorCode: "PAYMENT_STORE" });
-    }
-    writeFileSync(file, text.replace("payment/1", "payment/2"));
-    expect(await run(keyed)).toMatchObject({ errorCode: "FORMAT_VERSION" });
-    expect(await run(`${keyed} --payments-dir @key/x`)).toMatchObject({
-      errorCode: "PAYMENT_STORE",
+  it("is refused for another amount, and if it is empty", async () => {
+    const { txid } = await run(KEYED, makingBlocks);
+    expect(await run(KEYED.replace(" 1 ", " 2 "))).toMatchObject({
+      code: 2,
+      errorCode: "IDEMPOTENCY_MISMATCH",
+      error: { message: expect.stringContaining(txid) },
     });
     expect(await run(`${SEND} --idempotency-key=`)).toMatchObject({ code: 2 });
     expect(node.pending.size).toBe(0);
   });
 
-  it("is built again after a restore, once the undone payments before it are repeated", async () => {
-    await run(`send ${addressOf(RICH.publicKey, "testnet")} all --key @key`, makingBlocks);
-    const restore = node.backUp();
-    const other = `send ${addressOf(VALIDATOR.publicKey, "testnet")} 1 --key @key`;
-    const { hex } = await run(`${other} --sign-only`);
-    for (const line of [`resume-payment ${hex}`, other, `${SEND} --idempotency-key a`])
-      await run(line, makingBlocks);
-    restore();
-    await run(other.replace(" 1 ", " 2 "), makingBlocks);
-    const repeated = await run(`resume-payment ${hex} --payments-dir @key.payments`, makingBlocks);
-    expect(repeated.errorCode).toBe("PAYMENT_CONFLICT");
-    const job = await run(`${SEND} --idempotency-key a`, makingBlocks);
-    expect([job.status, coinsOfReceiver()]).toEqual(["final", 1]);
-  });
-
   it("is not final after a restore, until it has paid again", async () => {
     const restore = node.backUp();
-    const { txid } = await run(KEYED, makingBlocks);
+    await run(`send ${addressOf(RICH.publicKey, "testnet")} all --key @key`, makingBlocks);
+    await run(KEYED, makingBlocks);
     restore();
     node.settle();
-    expect(await run(`${KEYED} --timeout 1`)).toMatchObject({ txid, status: "open", code: 7 });
-    expect(await run(KEYED, makingBlocks)).toMatchObject({ txid, status: "final", height: 2 });
+    const open = await run(`${KEYED} --timeout 1`);
+    expect(open).toMatchObject({ status: "open", code: 7 });
+    expect(open.error.action).toMatch(/^Run the same command again/);
+    const paid = { txid: open.txid, status: "final", height: 2 };
+    expect([await run(KEYED, makingBlocks), coinsOfReceiver()]).toMatchObject([paid, 1]);
+  });
+
+  it("is found without the paying key, and only a final payment gives exit code 0", async () => {
+    const find = (name: string) =>
+      run(`find-payment ${addressOf(RICH.publicKey, "testnet")} --idempotency-key ${name}`);
+    expect(await find("a")).toMatchObject({ code: 6, status: "unknown" });
+    const { txid } = await run(`${SEND} --idempotency-key a --no-wait`);
+    expect(await find("a")).toMatchObject({ code: 7, status: "pending", txid });
+    node.settle();
+    expect(await find("a")).toMatchObject({ code: 0, status: "final", txid, height: 1 });
+    await run("cancel-payment --key @key --idempotency-key b", makingBlocks);
+    expect(await find("b")).toMatchObject({ code: 5, status: "cancelled" });
+  });
+});
+
+describe("a record of 0.3.0", () => {
+  const ENTRY = "key.payments/payment-stored-0.972eefcac948301d1c68f5e0dfed75c6";
+  const KEYED = `${SEND} --idempotency-key stored`;
+
+  beforeEach(() => {
+    cpSync(new URL("../../../fixtures/payment-1.json", import.meta.url), path(ENTRY));
+  });
+
+  it.each([1, 4])("pays once by any path to it, under rules version %i", async (version) => {
+    node.rulesVersion = version;
+    const { txid } = JSON.parse(readFileSync(path(ENTRY), "utf8")).transfer;
+    symlinkSync(path("key"), path("link"));
+    cpSync(path("key"), path("copy"));
+    const paid = { code: 0, txid, status: "final" };
+    for (const key of ["@link", "@key", "@copy --payments-dir @key.payments"])
+      expect(await run(KEYED.replace("@key", key), makingBlocks)).toMatchObject(paid);
+    expect(await run("find-payment @key --idempotency-key stored")).toMatchObject(paid);
     expect(coinsOfReceiver()).toBe(1);
   });
 
-  it("survives the loss of its older entries", async () => {
-    const { txid } = await run(KEYED, makingBlocks);
-    const [first = ""] = readdirSync(path("key.payments")).filter((one) =>
-      /^payment.*-0\./.test(one),
-    );
-    rmSync(join(path("key.payments"), first));
-    expect(await run(KEYED, makingBlocks)).toMatchObject({ txid, repeated: true });
+  it("is cancelled, and then never pays", async () => {
+    const cancelled = await run("cancel-payment --key @key --idempotency-key stored", makingBlocks);
+    expect(cancelled).toMatchObject({ code: 0, status: "cancelled" });
+    const again = await run(KEYED, makingBlocks);
+    expect([again.errorCode, coinsOfReceiver()]).toEqual(["PAYMENT_CANCELLED", 0]);
   });
 
-  it("resumes a record of version 1", async () => {
-    const stored = new URL("../../../fixtures/payment-1.json", import.meta.url);
-    cpSync(stored, path("stored/payment-stored-0.972eefcac948301d1c68f5e0dfed75c6"));
-    const paid = await run(`${SEND} --idempotency-key stored --payments-dir @stored`, makingBlocks);
-    expect([paid.status, paid.repeated, coinsOfReceiver()]).toEqual(["final", true, 1]);
+  it("pays nothing if it is damaged, of a later release, or cannot be read", async () => {
+    const text = readFileSync(path(ENTRY), "utf8");
+    for (const damaged of ["", text.replace(/("hex": ?"\w{40})\w\w/, "$1zz")]) {
+      writeFileSync(path(ENTRY), damaged);
+      expect(await run(KEYED)).toMatchObject({ code: 3, errorCode: "PAYMENT_STORE" });
+    }
+    writeFileSync(path(ENTRY), text.replace("payment/1", "payment/3"));
+    expect(await run(KEYED)).toMatchObject({ errorCode: "FORMAT_VERSION" });
+    expect((await run(`${KEYED} --payments-dir @key/x`)).errorCode).toBe("PAYMENT_STORE");
+    expect(node.pending.size).toBe(0);
   });
 });
 
 describe("a cancellation", () => {
-  it("returns the coin less a fee, and its key never pays", async () => {
-    const { txid, hex } = await openPayment(" --idempotency-key a");
+  it("replaces a pending payment, whose key then never pays", async () => {
+    const { txid, hex } = await run(`${SEND} --idempotency-key a --no-wait`);
     const cancel = "cancel-payment --key @key --idempotency-key a";
     const action = expect.stringContaining("cancel-payment again");
     expect(await run(`${cancel} --timeout 1`)).toMatchObject({
@@ -324,22 +352,20 @@ describe("a cancellation", () => {
       error: { action },
     });
     const { conflictTxid, ...cancelled } = await run(cancel, makingBlocks);
-    expect(cancelled).toMatchObject({ code: 0, txid, status: "cancelled" });
+    expect(cancelled).toMatchObject({ code: 0, status: "cancelled" });
     const back = node.utxos.find(({ outPoint }) => toHex(outPoint.txid) === conflictTxid);
     expect(back?.address).toEqual(keyHashOf(RICH.publicKey));
-    expect(back?.value).toBeGreaterThan(499_000_000n);
     const again = await run(`${SEND} --idempotency-key a`, makingBlocks);
     expect(again).toMatchObject({ code: 5, errorCode: "PAYMENT_CANCELLED", conflictTxid });
     expect([node.submit(decode(hex)).ok, coinsOfReceiver()]).toEqual([false, 0]);
-    expect(await run(`${cancel}b`)).toMatchObject({ code: 6, errorCode: "IDEMPOTENCY_UNKNOWN" });
   });
 
   it.each(["@open.json", "HEX", "TXID"])("by %s also ends the payment's key", async (form) => {
     const { txid, hex } = await openPayment(" --idempotency-key a");
+    node.submit(decode(hex));
     const named = form.replace("HEX", hex).replace("TXID", txid);
-    expect((await run(`cancel-payment ${named} --key @key`, makingBlocks)).status).toBe(
-      "cancelled",
-    );
+    const { status } = await run(`cancel-payment ${named} --key @key`, makingBlocks);
+    expect(status).toBe("cancelled");
     const again = await run(`${SEND} --idempotency-key a`, makingBlocks);
     expect([again.errorCode, coinsOfReceiver()]).toEqual(["PAYMENT_CANCELLED", 0]);
   });
@@ -358,6 +384,7 @@ describe("a cancellation", () => {
 
   it("reports a payment that became final first", async () => {
     const { txid, hex } = await run(`${SEND} --no-wait`);
+    node.settle();
     const late = await run(`cancel-payment ${hex} --key @key`, makingBlocks);
     expect(late).toMatchObject({ code: 5, errorCode: "PAYMENT_FINAL", txid, status: "paid" });
   });
@@ -365,36 +392,8 @@ describe("a cancellation", () => {
   it("needs the key that paid", async () => {
     await openPayment();
     writeFileSync(path("other"), formatSeed(NODE.seed), { mode: 0o600 });
-    const { status, error } = await run("cancel-payment @open.json --key @other");
-    expect([status, error.message]).toEqual(["open", expect.stringContaining("KEY_NOT_OWNER")]);
-  });
-});
-
-describe("two equal payments from one coin", () => {
-  it("differ in their change if the fee is fixed", async () => {
-    const line = `${SEND} --fee 0.05 --max-fee 0.05 --sign-only`;
-    const [first, second] = [await run(line), await run(line)];
-    expect(first).toMatchObject({ amount: "1", fee: "0.05", change: "3.95" });
-    expect(second.txid).not.toBe(first.txid);
-    expect(node.submit(decode(first.hex)).ok).toBe(true);
-  });
-
-  const EXACT = `send ${TO} 4.99 --fee 0.01 --key @key`;
-
-  it("are not one transaction for two keys of a store, if nothing can vary", async () => {
-    using _ = rejectingAll("MEMPOOL_FULL");
-    await run(`${EXACT} --timeout 0 --idempotency-key a`);
-    expect(await run(`${EXACT} --idempotency-key b`)).toMatchObject({ errorCode: "PAYMENT_KNOWN" });
-  });
-
-  it("get a warning without a store, if nothing can vary", async () => {
-    const { submit } = node;
-    node.submit = (equal) => (submit(equal), submit(equal));
-    const { status, err } = await run(EXACT, makingBlocks);
-    expect([status, err]).toEqual([
-      "final",
-      expect.stringContaining("both are this one transaction"),
-    ]);
+    const { errorCode } = await run("cancel-payment @open.json --key @other");
+    expect([errorCode, node.pending.size]).toEqual(["KEY_NOT_OWNER", 0]);
   });
 });
 

@@ -1,6 +1,6 @@
 // --preview, --dry-run and --sign-only of the commands that send a transaction.
 
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { addressOf } from "@timecoin/protocol/crypto/address";
@@ -22,7 +22,7 @@ const path = (name: string): string => join(directory, name);
 beforeEach(() => {
   const made = mkdtempSync(join(tmpdir(), "timecoin-preview-"));
   onTestFinished(() => rmSync(made, { recursive: true }));
-  [node, directory] = [new LedgerNode(), made];
+  [node, directory] = [new LedgerNode(4), made];
   writeFileSync(path("key"), formatSeed(RICH.seed), { mode: 0o600 });
   writeFileSync(path("validator"), formatSeed(VALIDATOR.seed), { mode: 0o600 });
   node.reward(RICH, 5n * TIME, 9n * TIME);
@@ -47,13 +47,14 @@ it.each([
     await run(`--json ${line} --dry-run`),
     await run(`--json ${line} --sign-only`),
   ];
-  const { txid: _txid, hex, fee, change: _change, ...same } = JSON.parse(signed.out);
-  const shown = JSON.parse(preview.out);
-  expect(shown).toEqual({ ...same, fee: expect.any(String), change: expect.any(String) });
-  expect(Math.abs(fee - shown.fee)).toBeLessThan(0.0001);
+  const { txid: _txid, paymentId: _id, hex, expiresAtMs, ...same } = JSON.parse(signed.out);
+  // Each run chooses its coin at random.
+  expect(JSON.parse(preview.out)).toEqual({ ...same, change: expect.any(String) });
+  expect(signed.err).toContain(`until ${new Date(expiresAtMs).toISOString()}`);
   expect(hex).toMatch(/^[0-9a-f]{400,}$/);
   expect(signed.err).toMatch(/^\{"warning":.*Anyone who has it can submit it/m);
-  expect([dry.out, dry.err]).toEqual([preview.out, expect.stringContaining("use --sign-only")]);
+  expect(JSON.parse(dry.out)).toEqual({ ...same, change: expect.any(String) });
+  expect(dry.err).toContain("use --sign-only");
   const forPeople = await run(`${line} --dry-run`);
   expect(forPeople.out + forPeople.err + preview.err).not.toMatch(/[0-9a-f]{128}|can submit/);
   for (const { code } of [preview, dry, signed, forPeople]) expect(code).toBe(0);
@@ -63,7 +64,6 @@ it.each([
 it("leaves an idempotency key free for the corrected payment, and reports a used one", async () => {
   const keyed = (amount: number) => `send ${TO} ${amount} --key @key --idempotency-key a`;
   expect(await run(`${keyed(8)} --preview`)).toMatchObject({ code: 0, err: "" });
-  expect(existsSync(path("key.payments"))).toBe(false);
   expect(await run(`${keyed(2)} --no-wait`)).toMatchObject({ code: 0 });
   expect((await run(`${keyed(2)} --preview`)).err).toMatch(/has payment \w+ already/);
   expect(node.pending.size).toBe(1);

@@ -7,7 +7,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RpcClient } from "@timecoin/sdk/client/rpc-client";
 import { keysOfPhrase } from "@timecoin/sdk/keys/phrase";
 import { MAX_ADDRESSES } from "@timecoin/sdk/keys/wallet-file";
-import { balanceOf, chainAt, requireHistory, SEARCH_GAP, searchUsed } from "./used-addresses.ts";
+import { chainAt, getBalance, requireHistory, SEARCH_GAP, searchUsed } from "./used-addresses.ts";
 
 interface ListedWallet {
   readonly file: string;
@@ -33,7 +33,7 @@ export async function refuseUnlistedCoins(
   const search = await searchUsed(client, addressAt, limits);
   let total = 0n;
   for (let index = known; index < search.used; index++)
-    total += await balanceOf(client, addressAt(index));
+    total += (await getBalance(client, addressAt(index))).satoshi;
   if (total > 0n)
     throw new CodedError(
       "CLI_USAGE",

@@ -2,7 +2,6 @@
 
 import type { AddressNetwork } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
-import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
 import * as z from "zod";
@@ -12,7 +11,14 @@ const Chain = z.object({
   caughtUp: z.boolean(),
   inheritsState: z.boolean().default(false),
 });
-const Balance = z.object({ satoshi: z.string().regex(/^\d{1,20}$/) });
+const Balance = z.object({
+  satoshi: z
+    .string()
+    .regex(/^\d{1,20}$/)
+    .transform(BigInt),
+  /** A node of 0.3.0 does not report it. */
+  height: z.int().optional(),
+});
 const Page = z.object({
   payments: z.array(z.unknown()),
   completeFrom: z.int(),
@@ -38,8 +44,8 @@ export async function chainAt(client: RpcClient): Promise<ChainFacts> {
   return { network: addressNetworkOf(profile), ...facts };
 }
 
-export const balanceOf = async (client: RpcClient, address: string): Promise<Satoshi> =>
-  BigInt((await ask(client, "getbalance", { address }, Balance)).satoshi);
+export const getBalance = (client: RpcClient, address: string): Promise<z.output<typeof Balance>> =>
+  ask(client, "getbalance", { address }, Balance);
 
 /** Undefined if the node finds none, and lacks some or all of the history. */
 async function hasPayments(client: RpcClient, address: string): Promise<boolean | undefined> {
@@ -56,7 +62,7 @@ async function hasPayments(client: RpcClient, address: string): Promise<boolean 
 
 /** Undefined if the address has no coins, and the node cannot show whether it ever had any. */
 const isUsed = async (client: RpcClient, address: string): Promise<boolean | undefined> =>
-  (await balanceOf(client, address)) > 0n || (await hasPayments(client, address));
+  (await getBalance(client, address)).satoshi > 0n || (await hasPayments(client, address));
 
 /** The index of the last used address among the last `SEARCH_GAP`; -1 if there is none. */
 export async function findLastUsed(

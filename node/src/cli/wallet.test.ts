@@ -268,6 +268,7 @@ describe("a payment from a wallet", () => {
     write("key", formatSeed(NODE.seed));
     expect(await json("wallet balance @key")).toMatchObject({
       amount: expect.stringMatching(/^9\.97/),
+      addresses: [{ address: TO, height: node.blocks.length }],
     });
   });
 
@@ -293,6 +294,8 @@ describe("a payment from a wallet", () => {
   it("merges the smallest coins, of one address or of all", async () => {
     node.reward(keyAt(0), TIME);
     node.reward(keyAt(1), 2n * TIME, 3n * TIME, 9n * TIME);
+    // The rewards are of blocks 0 to 3.
+    while (node.blocks.length < 3) node.settle();
     expect(await failure(`merge-utxos -m 5 ${PAY}`)).toMatch(/^5 NOTHING_TO_MERGE/);
     expect(await failure(`merge-utxos -a ${TO} ${PAY}`)).toMatch(/^5 KEY_NOT_OWNER/);
     expect(await json(`merge-utxos -x 2 -a ${addressAt(1)} ${PAY}`)).toMatchObject({
@@ -378,7 +381,7 @@ describe("signing offline", () => {
       [JSON.stringify({ ...file, proofs: [] }), /^5 DRAFT_UNPROVEN/],
       [text.replace(addressAt(1), addressAt(2)), /^3 DRAFT_INVALID.*owner/],
       [text.replace(addressAt(1), TO), /^5 KEY_NOT_OWNER/],
-      [text.replace("draft/1", "draft/2"), /^3 DRAFT_INVALID.*another release/],
+      [text.replace("draft/1", "draft/3"), /^3 DRAFT_INVALID.*another release/],
       [text.slice(0, 200), /^3 DRAFT_INVALID/],
       [withoutChange, /^3 DRAFT_INVALID.*--raw/],
     ] as const) {

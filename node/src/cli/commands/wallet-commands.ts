@@ -19,9 +19,9 @@ import {
   refuseSharedInput,
 } from "../secrets.ts";
 import {
-  balanceOf,
   chainAt,
   findLastUsed,
+  getBalance,
   requireHistory,
   SEARCH_GAP,
   type Search,
@@ -182,12 +182,13 @@ async function balance({ io, file, command }: Call): Promise<void> {
   const { network, caughtUp } = await chainAt(client);
   if (!caughtUp)
     warn(io, command, `${client.url} is still catching up, so this may be out of date`);
-  const rows: { readonly address: string; readonly amount: string }[] = [];
+  const rows: { readonly address: string; readonly amount: string; readonly height?: number }[] =
+    [];
   let total = 0n;
   for (const publicKey of publicKeys) {
     const address = addressOf(publicKey, network);
-    const satoshi = await balanceOf(client, address);
-    rows.push({ address, amount: formatTime(satoshi) });
+    const { satoshi, height } = await getBalance(client, address);
+    rows.push({ address, amount: formatTime(satoshi), ...(height !== undefined && { height }) });
     total += satoshi;
   }
   show(io, command, { amount: formatTime(total), satoshi: total.toString(), addresses: rows });
@@ -252,7 +253,11 @@ export function addWalletCommands(program: Command, io: CliIo): void {
     "add this many",
     addressCount,
   );
-  add("balance", "the final coins of a wallet or key file, in total and by address", balance);
+  add(
+    "balance",
+    "the final coins of a wallet or key file, in total, and by address with the height of each balance",
+    balance,
+  );
   addPassphraseOption(
     add("change-passphrase", "encrypt the file with another passphrase", changePassphrase),
   ).option("--new-passphrase-file <file>", "file with the new passphrase, or - for standard input");
