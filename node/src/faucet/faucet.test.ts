@@ -1,9 +1,11 @@
 // What a running devnet does not show: a Mainnet, and payments that fail or hang. e2e/process/faucet.test.ts has the rest.
 
-import { addressOf } from "@timecoin/protocol/crypto/address";
+import { addressOf, encodeAddress } from "@timecoin/protocol/crypto/address";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { generateKey } from "@timecoin/sdk/keys/keys";
-import { expect, it, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
+import { PayingClient, TIME } from "../../test/paying-client.ts";
 import { limitsOf } from "./allowance.ts";
 import { Faucet, type FaucetParts, MAX_WAITING, MAX_WAITING_PER_CLIENT } from "./faucet.ts";
 
@@ -54,11 +56,11 @@ it.each([
   expect(await codeOf(faucet.fund({ address }, client))).toBe(second);
 });
 
-const open = { txid: "first", hex: "00", ancestors: "01 02" };
+const open = { txid: "first", hex: "00" };
 const pending = new CodedError("PAYMENT_PENDING", "the chain is halted", { details: open });
 const request = { address, requestId: "a" };
 
-it("resumes the open payment of a repeated request until it is final, and signs no other", async () => {
+it("resumes an open payment without an idempotency key until it is final, and signs no other", async () => {
   const send = vi.fn().mockRejectedValue(pending);
   const submit = vi
     .fn()
@@ -89,6 +91,51 @@ it("pays a repeated request again if its open payment can never be final", async
   expect(await codeOf(faucet.fund(request, client))).toBe("FAUCET_PENDING");
   expect(await faucet.fund(request, client)).toMatchObject({ txid: "second" });
   expect(await codeOf(faucet.fund({ address }, client))).toBe("FAUCET_LIMIT");
+});
+
+describe("on a ledger", () => {
+  const receiver = generateKey();
+  const to = addressOf(receiver.publicKey, "testnet");
+  const orderAddress = (n: number): string =>
+    encodeAddress(keyHashOf(receiver.publicKey), "testnet", new Uint8Array(16).fill(n));
+
+  async function openChain(rulesVersion: number) {
+    const chain = new PayingClient(rulesVersion);
+    chain.node.reward(key, 10n * TIME);
+    const network = await chain.connect();
+    const start = () =>
+      faucetOf({
+        send: (order) => network.send(order),
+        submit: (...args) => network.submit(...args),
+      });
+    return { chain, network, start };
+  }
+
+  it("pays a request id once, also after a restart at a node that has pruned", async () => {
+    const { chain, network, start } = await openChain(4);
+    const first = await start().fund({ address: to, requestId: "a" }, client);
+    chain.node.settle();
+    chain.prune();
+    expect(await start().fund({ address: to, requestId: "a" }, client)).toEqual(first);
+    expect(await network.balance(to)).toBe("1");
+  });
+
+  it("pays a request id once under older rules, and refuses a reference there", async () => {
+    const { network, start } = await openChain(3);
+    const faucet = start();
+    expect(await codeOf(faucet.fund({ address: orderAddress(1) }, client))).toBe("RULES_TOO_OLD");
+    const ask = () => faucet.fund({ address: to, requestId: "a" }, client);
+    expect([await ask(), await network.balance(to)]).toEqual([await ask(), "1"]);
+  });
+
+  it("counts all references of an address against one limit", async () => {
+    const faucet = (await openChain(4)).start();
+    const ask = (n: number) => codeOf(faucet.fund({ address: orderAddress(n) }, client));
+    expect([await ask(1), await ask(2)]).toMatchObject([
+      { address: orderAddress(1) },
+      "FAUCET_LIMIT",
+    ]);
+  });
 });
 
 it("bounds the waiting requests of a client and of all, and ends them when it stops", async () => {
