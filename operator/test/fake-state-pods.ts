@@ -4,6 +4,7 @@
  */
 import { parseArgs } from "node:util";
 import { fromHex } from "@timecoin/protocol/codec/hex";
+import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
 import { markerOutPointOf } from "@timecoin/protocol/crypto/payment-id";
 import {
   formatsOf,
@@ -11,7 +12,7 @@ import {
   stateFileOf,
 } from "@timecoin/protocol/genesis/inherited-state";
 import { ChunkMaker, chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
-import { markerChunkOf } from "@timecoin/protocol/ledger/inherited-markers";
+import { markerChunkOf, pathTransactionOf } from "@timecoin/protocol/ledger/inherited-markers";
 import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import type { Backup, BackupFailed } from "@timecoin/sdk/node/backup";
 import { rfc3339 } from "../src/api/rfc3339.ts";
@@ -62,18 +63,19 @@ export function stateAfter(block: Block, owners: number, parameters = ACTIVE_PAR
     return maker.add({ value: COIN, address });
   }).filter((chunk) => chunk !== undefined);
   const hasMarker = parameters.rulesVersion >= PAYMENT_ID_RULES;
-  if (hasMarker) chunks.push(markerChunkOf([MARKER]));
+  const ofMarker = markerChunkOf([MARKER]);
   const state = stateFileOf({
     ...source,
     genesisHash: fromHex(block.genesisHash),
     height: block.height,
     outputs: owners,
-    markers: hasMarker ? 1 : undefined,
+    ...(hasMarker && { markers: 1, markerRoot: merkleRoot([chunkHashOf(ofMarker)]) }),
     chunks: chunks.map(chunkHashOf),
   });
+  if (hasMarker) chunks.push([...ofMarker, pathTransactionOf([])]);
   const own = { type: formatsOf(state).summary, chainId: "old-1", profile: "Mainnet" } as const;
   const summary: StateSummary = { ...own, state, parameters };
-  return { summary, chunks, report: { ...state, chunks: chunks.length } };
+  return { summary, chunks, report: { ...state, chunks: state.chunks.length } };
 }
 
 export const readArgsOf = ({ spec }: KubeObject): string[] =>

@@ -19,6 +19,7 @@ import {
   parseGenesis,
 } from "@timecoin/protocol/genesis";
 import { inheritedParametersOf } from "@timecoin/protocol/genesis/inherited-state";
+import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
@@ -201,7 +202,7 @@ export function writeDevnet(spec: DevnetSpec): DevnetPlan {
     chainId,
     nodes: [...spec.nodes],
     accounts: writeAccounts(spec),
-    ...(spec.state && { stateBlocks: spec.state.state.chunks.length }),
+    ...(spec.state && { stateBlocks: countStateBlocks(spec.state.state) }),
   };
   const genesisHash = writeGenesis(spec, plan, members);
   for (const [index, { name, publicKey }] of members.entries()) {

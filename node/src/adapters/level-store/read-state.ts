@@ -1,9 +1,8 @@
-// Reads the coins and the markers of a closed database, in the order of their outpoints.
+// Reads the coins and the markers of a closed database. The same state always gives the same order.
 
-import { MARKER_INDEX } from "@timecoin/protocol/codec/out-point";
 import type { InheritedMarker } from "@timecoin/protocol/ledger/inherited-markers";
-import { findMarker } from "@timecoin/protocol/ledger/markers";
-import type { OutPoint, TxOutput } from "@timecoin/protocol/types/chain";
+import { findMarker, lastingMarkersFrom } from "@timecoin/protocol/ledger/markers";
+import type { OutPoint, TxOutput, UnixMs } from "@timecoin/protocol/types/chain";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { eachBatch } from "./audit.ts";
 import { openDatabase, readRecord } from "./reads.ts";
@@ -25,10 +24,11 @@ export async function eachCoin(directory: string, take: (coin: TxOutput) => void
   });
 }
 
-/** Returns their number. */
+/** Those that have not ended at `timeMs`, the earliest end first. Returns their number. */
 export async function eachNamedMarker(
   directory: string,
-  take: (marker: InheritedMarker) => void = () => undefined,
+  timeMs: UnixMs,
+  take: (marker: InheritedMarker) => void,
 ): Promise<number> {
   await using db = await openDatabase(directory);
   const utxo = (outPoint: OutPoint): Utxo | undefined => {
@@ -37,13 +37,13 @@ export async function eachNamedMarker(
   };
   let count = 0;
   await eachBatch(db, MARKER_RANGE, (records) => {
-    for (const [key] of records) {
-      const at = outPointOfKey(key);
-      const named = at.index === MARKER_INDEX ? findMarker({ utxo }, at)?.named : undefined;
-      if (named === undefined) continue;
-      take({ at, named });
-      count++;
-    }
+    for (const [key] of records)
+      for (const at of lastingMarkersFrom({ utxo }, outPointOfKey(key), timeMs)) {
+        const named = findMarker({ utxo }, at)?.named;
+        if (named === undefined) continue;
+        take({ at, named });
+        count++;
+      }
   });
   return count;
 }

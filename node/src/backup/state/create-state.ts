@@ -11,9 +11,11 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { encodeStateChunk } from "@timecoin/protocol/codec/state-chunk";
+import { decodeStateChunk, encodeStateChunk } from "@timecoin/protocol/codec/state-chunk";
+import { merklePaths, merkleRoot } from "@timecoin/protocol/crypto/merkle";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import {
   activeSettingsOf,
@@ -27,8 +29,10 @@ import {
   type InheritedMarker,
   MARKERS_PER_CHUNK,
   markerChunkOf,
+  pathTransactionOf,
 } from "@timecoin/protocol/ledger/inherited-markers";
-import type { Transaction, TxOutput } from "@timecoin/protocol/types/chain";
+import type { StateBlocks } from "@timecoin/protocol/ledger/params";
+import type { Height, Transaction, TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_STATE_CHUNKS } from "@timecoin/protocol/types/limits";
 import { NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
@@ -197,10 +201,8 @@ function finishedState(out: string, { head }: Opened): StateSummary | undefined 
   );
 }
 
-async function writeState(
-  { directory, head, genesis }: Opened,
-  { out, signal }: CreateOptions,
-): Promise<StateSummary> {
+async function writeState(opened: Opened, options: CreateOptions): Promise<StateSummary> {
+  const [{ directory, head, genesis }, { out, signal }] = [opened, options];
   for (const name of readdirSync(out)) rmSync(join(out, name));
   const { height, blockHash } = head;
   const returned = returnedCoinsOf(head);
@@ -209,9 +211,7 @@ async function writeState(
   const write = (chunk: readonly Transaction[]): void => {
     signal.throwIfAborted();
     if (chunks.push(chunkHashOf(chunk)) > MAX_STATE_CHUNKS)
-      throw refused(
-        `its outputs and markers need more than the ${MAX_STATE_CHUNKS} chunks of a genesis`,
-      );
+      throw refused(`its outputs need more than the ${MAX_STATE_CHUNKS} chunks of a genesis`);
     writeFileSync(chunkPath(out, chunks.length), encodeStateChunk(chunk));
   };
   const maker = new ChunkMaker({ blockHash, supply });
@@ -226,9 +226,17 @@ async function writeState(
   await eachCoin(directory, add);
   for (const coin of returned) add(coin);
   invariant(maker.isFinished, "the audit has compared the outputs with the supply");
-  const markers = await writeMarkers(directory, write);
+  const markers = await writeMarkers(opened, chunks.length + 1, options);
   const genesisHash = genesisHashOf(genesis);
-  const state = stateFileOf({ genesisHash, height, blockHash, outputs, supply, markers, chunks });
+  const state = stateFileOf({
+    genesisHash,
+    height,
+    blockHash,
+    outputs,
+    supply,
+    ...markers,
+    chunks,
+  });
   const summary: StateSummary = {
     type: formatsOf(state).summary,
     chainId: genesis.chainId,
@@ -240,15 +248,29 @@ async function writeState(
   return summary;
 }
 
-/** Returns their number, or undefined if there is none. */
+/** Writes the chunks from the height `first` on. Their audit paths are known only once all are written. */
 async function writeMarkers(
-  directory: string,
-  write: (chunk: readonly Transaction[]) => void,
-): Promise<number | undefined> {
-  const unwritten: InheritedMarker[] = [];
-  const count = await eachNamedMarker(directory, (marker) => {
-    if (unwritten.push(marker) === MARKERS_PER_CHUNK) write(markerChunkOf(unwritten.splice(0)));
+  { directory, head }: Opened,
+  first: Height,
+  { out, signal }: CreateOptions,
+): Promise<Omit<StateBlocks, "chunks">> {
+  const [unwritten, hashes]: [InheritedMarker[], Uint8Array[]] = [[], []];
+  const write = (): void => {
+    signal.throwIfAborted();
+    const chunk = markerChunkOf(unwritten.splice(0));
+    writeFileSync(chunkPath(out, first + hashes.length), encodeStateChunk(chunk));
+    hashes.push(chunkHashOf(chunk));
+  };
+  const markers = await eachNamedMarker(directory, head.timestampMs, (marker) => {
+    if (unwritten.push(marker) === MARKERS_PER_CHUNK) write();
   });
-  if (unwritten.length > 0) write(markerChunkOf(unwritten));
-  return count === 0 ? undefined : count;
+  if (unwritten.length > 0) write();
+  let height = first;
+  for (const path of merklePaths(hashes)) {
+    signal.throwIfAborted();
+    const file = chunkPath(out, height++);
+    const chunk = decodeStateChunk(new Uint8Array(await readFile(file)));
+    writeFileSync(file, encodeStateChunk([...chunk, pathTransactionOf(path)]));
+  }
+  return markers === 0 ? {} : { markers, markerRoot: merkleRoot(hashes) };
 }

@@ -2,6 +2,7 @@
 // of their blocks, so the chain can begin with the first one.
 
 import { setTimeout as pause } from "node:timers/promises";
+import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { type StateDirectory } from "@timecoin/runtime/state-summary";
@@ -32,7 +33,7 @@ export async function sendState(state: StateDirectory, options: SendOptions): Pr
 }
 
 async function sendTo(node: URL, opened: StateDirectory, options: SendOptions): Promise<void> {
-  for (let height = 1; height <= opened.state.chunks.length; ) {
+  for (let height = 1; height <= countStateBlocks(opened.state); ) {
     const receipt = await upload(node, height, readChunk(opened, height).bytes, options);
     if (!receipt.ok)
       throw new CodedError(

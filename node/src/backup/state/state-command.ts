@@ -2,6 +2,7 @@
 
 import { stateHashOf } from "@timecoin/protocol/genesis";
 import type { StateReport } from "@timecoin/protocol/genesis/inherited-state";
+import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { openState } from "@timecoin/runtime/state-summary";
 import type { Command } from "commander";
@@ -110,6 +111,6 @@ async function send(flags: SendFlags, signal: AbortSignal): Promise<Outcome> {
   });
   const opened = openState(flags.state);
   await sendState(opened, { to, waitMs: msOfSeconds(flags.wait), signal });
-  const text = `each node has what it needs; balances are complete from block ${opened.state.chunks.length} on\n`;
+  const text = `each node has what it needs; balances are complete from block ${countStateBlocks(opened.state)} on\n`;
   return { result: {}, text };
 }

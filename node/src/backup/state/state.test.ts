@@ -94,13 +94,13 @@ describe("create", () => {
     const { genesis, genesisHash } = readGenesis(join(fixture, "successor.json")).choose(undefined);
     expect(genesis.state).toEqual({ ...openWholeState(out).state, markers: 1 });
     expect(toHex(genesisHash)).toBe(
-      "8ac9ee422db1d75febbeb3a5befc6fc9449996447b188975267d4f129e54141e",
+      "568d4fb8bb64176b8d900377377428caa5589f209d81da01feff20996f905f53",
     );
     writeFileSync(
       summaryPath(out),
       readFileSync(summaryPath(out), "utf8").replace('"markers": 1,', ""),
     );
-    expect(() => openWholeState(out)).toThrow("it has markers, and the state counts none");
+    expect(() => openWholeState(out)).toThrow("state.markerRoot: must be present exactly");
   });
 
   it("removes the database that a killed run has left, but not that of a run for another state", async () => {

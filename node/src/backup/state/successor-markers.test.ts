@@ -5,8 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { merklePaths, merkleRoot } from "@timecoin/protocol/crypto/merkle";
 import { markerOutPointOf, paymentIdOf } from "@timecoin/protocol/crypto/payment-id";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
+import { chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
+import {
+  countStateBlocks,
+  MARKERS_PER_CHUNK,
+  markerChunkOf,
+  pathTransactionOf,
+} from "@timecoin/protocol/ledger/inherited-markers";
 import { countMarkers, findMarker } from "@timecoin/protocol/ledger/markers";
 import { type PaymentChoice, payOnce, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import type { Transaction } from "@timecoin/protocol/types/chain";
@@ -40,7 +48,10 @@ async function successorOf(network: DriverNetwork, scratch: string) {
   await createState(source, { out, signal: new AbortController().signal });
   const opened = openWholeState(out);
   const next = new DriverNetwork({ ...OPTIONS, state: opened.state });
-  next.at(0).stateChunks = opened.state.chunks.map((_, i) => readChunk(opened, i + 1).chunk);
+  next.at(0).stateChunks = Array.from(
+    { length: countStateBlocks(opened.state) },
+    (_, i) => readChunk(opened, i + 1).chunk,
+  );
   next.start();
   return { next, summary: opened.summary };
 }
@@ -75,4 +86,36 @@ it("refuses a second transaction with the id, also one that came before the mark
   expect(findMarker(third.at(0).store, at)).toEqual({ height: 0, position: 0, named });
   const refusal = third.at(0).node.driver.submit(paymentOn(third, { name: "invoice-17" }));
   expect(refusal).toMatchObject({ code: "TX_PAYMENT_ID_USED" });
+});
+
+it("passes on several chunks of markers, but none that has ended and is not yet deleted", async () => {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "timecoin-successor-"));
+  const named = { txid: new Uint8Array(32), orderHash: new Uint8Array(8).fill(1) };
+  const all = Array.from({ length: MARKERS_PER_CHUNK + 1 }, (_, i) => ({
+    at: markerOutPointOf({ payer, paymentId: paymentIdOf(payer, `invoice-${i}`) }),
+    named,
+  }));
+  const chunks = [all.slice(0, -1), all.slice(-1)].map(markerChunkOf);
+  const hashes = chunks.map(chunkHashOf);
+  const block = { genesisHash: named.txid, height: 1, blockHash: named.txid };
+  const markers = { markers: all.length, markerRoot: merkleRoot(hashes) };
+  const state = { ...block, outputs: 0, supply: 0n, chunks: [], ...markers };
+  const first = new DriverNetwork({ ...OPTIONS, state });
+  first.at(0).stateChunks = [...merklePaths(hashes)].map((path, i) => [
+    ...(chunks[i] ?? []),
+    pathTransactionOf(path),
+  ]);
+  first.start();
+  first.untilHeight(2);
+
+  const { next: second } = await successorOf(first, scratch.path);
+  second.untilHeight(3);
+  const { store } = second.at(0);
+  expect(all.filter(({ at }) => findMarker(store, at) === undefined)).toEqual([]);
+
+  second.clock.skew(43 * 86_400_000);
+  expect(second.at(0).node.driver.submit(paymentOn(second, { name: "later" })).ok).toBe(true);
+  second.until("the later payment is final", () => countMarkers(store) === all.length + 1);
+  const { summary } = await successorOf(second, scratch.path);
+  expect(summary.state.markers).toBe(1);
 });

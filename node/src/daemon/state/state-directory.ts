@@ -6,8 +6,8 @@ import { join, resolve } from "node:path";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeStateChunk } from "@timecoin/protocol/codec/state-chunk";
 import type { InheritedState } from "@timecoin/protocol/genesis";
-import { chunkHashOf } from "@timecoin/protocol/ledger/inheritance";
-import { carriesMarkers } from "@timecoin/protocol/ledger/inherited-markers";
+import { isChunkOf } from "@timecoin/protocol/ledger/inheritance";
+import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
@@ -25,7 +25,8 @@ export const chunkPath = (directory: string, height: Height): string =>
 /** Reads the summary and every chunk. @throws CodedError GENESIS_STATE_INVALID, FORMAT_VERSION. */
 export function openWholeState(directory: string): StateDirectory {
   const opened = openState(directory);
-  for (let height = 1; height <= opened.state.chunks.length; height++) readChunk(opened, height);
+  for (let height = 1; height <= countStateBlocks(opened.state); height++)
+    readChunk(opened, height);
   return opened;
 }
 
@@ -47,16 +48,14 @@ export function copyState({ directory }: StateDirectory, dataDir: string): void 
 /** @throws Error unless these bytes are the chunk of this height. */
 export function chunkIn(
   bytes: Uint8Array,
-  { chunks, blockHash, supply, markers }: InheritedState,
+  state: InheritedState,
   height: Height,
 ): readonly Transaction[] {
-  const [chunk, hash] = [decodeStateChunk(bytes), chunks[height - 1]];
-  if (hash === undefined || !equalBytes(chunkHashOf(chunk), hash))
-    throw new Error(`it is not chunk ${height} of this state`);
+  const chunk = decodeStateChunk(bytes);
+  if (!isChunkOf(state, height, chunk)) throw new Error(`it is not chunk ${height} of this state`);
   // A leader cannot build a block that the ledger refuses, as it would after an edit of these fields.
-  if (markers === undefined && chunk.some(carriesMarkers))
-    throw new Error("it has markers, and the state counts none");
-  if (height > 1 || (supply === 0n && chunk.every(carriesMarkers))) return chunk;
+  const { blockHash, supply } = state;
+  if (height > 1 || supply === 0n) return chunk;
   const { inputs: [input] = [], outputs = [] } = chunk[0]?.body ?? {};
   const sum = outputs.reduce((all, { value }) => all + value, 0n);
   if (input !== undefined && equalBytes(input.txid, blockHash) && sum === supply) return chunk;

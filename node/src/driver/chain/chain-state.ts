@@ -9,6 +9,7 @@ import type { VerifyFunction } from "@timecoin/protocol/crypto/verify/verify";
 import { type AppliedBlock, applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type BlockDraft, buildBlock } from "@timecoin/protocol/ledger/build-block";
 import { oldestEvidenceHeight } from "@timecoin/protocol/ledger/horizons";
+import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { identify, type TxRules } from "@timecoin/protocol/ledger/validate-transaction";
 import { ejectedOf, leadersOf, validatorsAt } from "@timecoin/protocol/ledger/validator-state";
@@ -86,7 +87,7 @@ export class ChainState {
 
   /** Whether the next block pays out a chunk of the inherited state. */
   get isInheriting(): boolean {
-    return this.#head.height < (this.#rules.params.stateChunks?.length ?? 0);
+    return this.#head.height < countStateBlocks(this.#rules.params.inherited);
   }
 
   /** The commit certificate of the head with all precommits held; undefined at height 0. */

@@ -5,6 +5,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
+import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
 import {
   type CheckedTransaction,
@@ -108,8 +109,8 @@ function poolTime({ store, clock }: WaitingTransactionsOptions): PoolTime {
 }
 
 /** The markers that a block inherits from an earlier chain. They belong to none of its transactions' terms. */
-const inheritedMarkers = ({ head, created }: AppliedBlock, { stateChunks = [] }: LedgerParams) =>
-  head.height > stateChunks.length
+const inheritedMarkers = ({ head, created }: AppliedBlock, { inherited }: LedgerParams) =>
+  head.height > countStateBlocks(inherited)
     ? []
     : created.map(({ outPoint }) => outPoint).filter(isMarkerRow);
 

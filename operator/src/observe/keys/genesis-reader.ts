@@ -10,6 +10,7 @@ import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { stateFileOf } from "@timecoin/protocol/genesis/inherited-state";
 import { evidenceAgeMsOf } from "@timecoin/protocol/ledger/horizons";
+import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -269,8 +270,8 @@ function firstRulesIn({ parameters }: Genesis): NonNullable<GenesisFacts["firstR
 
 function inheritedIn({ state }: Genesis): Pick<GenesisFacts, "inherited"> {
   if (state === undefined) return {};
-  const { genesisHash, height, blockHash, chunks } = stateFileOf(state);
-  return { inherited: { genesisHash, height, blockHash, blocks: chunks.length } };
+  const { genesisHash, height, blockHash } = stateFileOf(state);
+  return { inherited: { genesisHash, height, blockHash, blocks: countStateBlocks(state) } };
 }
 
 function parsedState(

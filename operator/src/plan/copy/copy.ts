@@ -7,6 +7,7 @@
  * 3. Once the first blocks have paid out the state, the source is never read again.
  */
 
+import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import type { ConditionState } from "../../api/condition.ts";
 import type { CopiedFrom } from "../../api/copy-spec.ts";
 import { type Advice, type NextAction, type NextStep } from "../../api/next-steps.ts";
@@ -165,7 +166,7 @@ export function copiedFromOf({ genesis, network, copy }: Facts): CopiedFrom | un
   const source =
     genesis.state === "Present"
       ? genesis.genesis.inherited
-      : read && { ...read, blocks: read.chunks.length };
+      : read && { ...read, blocks: countStateBlocks(read) };
   if (source === undefined)
     return genesis.state !== "Present" && chain?.genesisHash !== undefined ? before : undefined;
   const { genesisHash, height, blockHash, blocks: payoutBlocks } = source;

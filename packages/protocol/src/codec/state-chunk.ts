@@ -6,7 +6,8 @@ import { MARKER_CHUNK_TXS, MAX_BLOCK_BYTES } from "../types/limits.ts";
 import { decodeSsz } from "./decode.ts";
 import { TransactionSchema } from "./transaction-schemas.ts";
 
-const ChunkSchema = new ListCompositeType(TransactionSchema, MARKER_CHUNK_TXS);
+/** The longest is a chunk of markers, which ends with its audit path. */
+const ChunkSchema = new ListCompositeType(TransactionSchema, MARKER_CHUNK_TXS + 1);
 
 export const encodeStateChunk = (chunk: readonly Transaction[]): Uint8Array =>
   ChunkSchema.serialize(chunk as ValueOf<typeof ChunkSchema>);

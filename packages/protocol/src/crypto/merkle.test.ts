@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { concatBytes } from "../codec/bytes.ts";
 import { fromHex, toHex } from "../codec/hex.ts";
 import { sha256 } from "./hash.ts";
-import { merkleRoot, rememberingMerkleRoot } from "./merkle.ts";
+import { merklePaths, merkleRoot, rememberingMerkleRoot, rootOfPath } from "./merkle.ts";
 
 /** The eight leaves and nine roots that implementations of RFC 6962 are commonly checked with. */
 const LEAVES = [
@@ -80,4 +80,20 @@ describe("rememberingMerkleRoot", () => {
     const rootOf = rememberingMerkleRoot();
     expect(rootOf([Uint8Array.of(1)])).toBe(rootOf([Uint8Array.of(1)]));
   });
+});
+
+it("an audit path leads to the root only from its own leaf and position", () => {
+  for (let size = 1; size <= 33; size++) {
+    const leaves = Array.from({ length: size }, (_, i) => Uint8Array.of(i));
+    const root = merkleRoot(leaves);
+    const paths = [...merklePaths(leaves)];
+    expect(paths).toHaveLength(size);
+    for (const [index, path] of paths.entries()) {
+      const [leaf, at] = [Uint8Array.of(index), { index, size }];
+      expect(rootOfPath(leaf, path, at)).toEqual(root);
+      expect(rootOfPath(Uint8Array.of(99), path, at)).not.toEqual(root);
+      expect(rootOfPath(leaf, [...path, root], at)).toBeUndefined();
+      if (index > 0) expect(rootOfPath(leaf, path, { index: index - 1, size })).not.toEqual(root);
+    }
+  }
 });

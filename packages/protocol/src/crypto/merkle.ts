@@ -1,5 +1,6 @@
-// The Merkle tree hash of RFC 6962 §2.1, for a block's transactions and evidence. Leaves and inner nodes have different
-// prefixes. An odd node is carried up, not duplicated, which would let two lists share a root (CVE-2012-2459).
+// The Merkle tree hash of RFC 6962 §2.1, for a block's transactions and evidence, and for the chunks of inherited markers.
+// Leaves and inner nodes have different prefixes. An odd node is carried up, not duplicated, which would let two lists
+// share a root (CVE-2012-2459).
 
 import { equalBytes } from "../codec/bytes.ts";
 import { invariant } from "../types/errors.ts";
@@ -10,7 +11,7 @@ const LEAF_PREFIX = Uint8Array.of(0);
 const NODE_PREFIX = 1;
 const HASH_BYTES = 32;
 
-/** Far above any list of the chain (5,000), and small enough for exact 32-bit arithmetic. */
+/** Far above any list of the chain, and small enough for exact 32-bit arithmetic. */
 const MAX_MERKLE_LEAVES = 2 ** 30;
 
 // Hashes inside the tree stay in the text form of sha256Text.
@@ -70,4 +71,41 @@ function subtreeHash(
   const middle = start + splitOf(size);
   const left = subtreeHash(hashes, start, middle, node);
   return nodeHash(left, subtreeHash(hashes, middle, end, node), node);
+}
+
+const parentOf = (left: Uint8Array, right: Uint8Array): Uint8Array =>
+  sha256(Uint8Array.of(NODE_PREFIX), left, right);
+
+/** The audit path of each leaf (RFC 6962 §2.1.1), from its sibling upwards. */
+export function* merklePaths(leaves: readonly Uint8Array[]): Generator<Uint8Array[]> {
+  const levels: Uint8Array[][] = [];
+  for (let level = leaves.map((leaf) => sha256(LEAF_PREFIX, leaf)); level.length > 1; ) {
+    levels.push(level);
+    level = level.flatMap((left, i, all) => {
+      if (i % 2 === 1) return [];
+      const right = all[i + 1];
+      return [right === undefined ? left : parentOf(left, right)];
+    });
+  }
+  for (const index of leaves.keys())
+    yield levels
+      .map((level, depth) => level[(index >> depth) ^ 1])
+      .filter((one) => one !== undefined);
+}
+
+/** The root of a list of `size` leaves, given one leaf and its audit path. Undefined if the path has another length. */
+export function rootOfPath(
+  leaf: Uint8Array,
+  path: readonly Uint8Array[],
+  { index, size }: { readonly index: number; readonly size: number },
+): Uint8Array | undefined {
+  if (size > MAX_MERKLE_LEAVES) return undefined;
+  let [hash, used] = [sha256(LEAF_PREFIX, leaf), 0];
+  for (let at = index, last = size - 1; last > 0; at >>= 1, last >>= 1) {
+    if ((at ^ 1) > last) continue;
+    const sibling = path[used++];
+    if (sibling === undefined) return undefined;
+    hash = at % 2 === 0 ? parentOf(hash, sibling) : parentOf(sibling, hash);
+  }
+  return used === path.length ? hash : undefined;
 }

@@ -144,15 +144,24 @@ const InheritingSchema = new ContainerType({
   chunks: new ListCompositeType(bytes32, MAX_STATE_CHUNKS),
 });
 
-const WithMarkersSchema = new ContainerType({ ...InheritingSchema.fields, markers: uint64 });
+const WithMarkersSchema = new ContainerType({
+  ...InheritingSchema.fields,
+  markers: uint64,
+  markerRoot: bytes32,
+});
 
 /** `ownHash` is the hash that the genesis would have without its state. */
 export function encodeWithState(
   ownHash: Uint8Array,
-  { markers, ...state }: InheritedState,
+  { markers, markerRoot, ...state }: InheritedState,
 ): Uint8Array {
   const fields = { ownHash, ...state, chunks: [...state.chunks] };
-  return markers === undefined
+  return markers === undefined || markerRoot === undefined
     ? InheritingSchema.serialize({ version: INHERITING_VERSION, ...fields })
-    : WithMarkersSchema.serialize({ version: WITH_MARKERS_VERSION, ...fields, markers });
+    : WithMarkersSchema.serialize({
+        version: WITH_MARKERS_VERSION,
+        ...fields,
+        markers,
+        markerRoot,
+      });
 }

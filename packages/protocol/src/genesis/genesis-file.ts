@@ -78,6 +78,7 @@ export const InheritedStateSchema = z.strictObject({
   outputs: z.int().min(0),
   supply: timeAmount,
   markers: z.int().min(1).optional(),
+  markerRoot: hex(32).optional(),
   chunks: z.array(hex(32)).max(MAX_STATE_CHUNKS),
 });
 

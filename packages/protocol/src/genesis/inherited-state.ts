@@ -32,12 +32,14 @@ export const firstSupplyOf = ({
 export function stateOf(file: StateFile, faults: string[]): InheritedState | undefined {
   const supply = parseTime(file.supply);
   if (!supply.ok) return void faults.push(`state.supply: ${supply.reason}`);
-  if ((supply.value === 0n && file.markers === undefined) !== (file.chunks.length === 0))
-    faults.push(
-      "state.chunks: must be empty exactly if the supply is zero and there are no markers",
-    );
+  if ((supply.value === 0n) !== (file.chunks.length === 0))
+    faults.push("state.chunks: must be empty exactly if the supply is zero");
+  const { markerRoot, ...fields } = file;
+  if ((file.markers === undefined) !== (markerRoot === undefined))
+    faults.push("state.markerRoot: must be present exactly if there are markers");
   return {
-    ...file,
+    ...fields,
+    ...(markerRoot !== undefined && { markerRoot: fromHex(markerRoot, 32) }),
     genesisHash: fromHex(file.genesisHash, 32),
     blockHash: fromHex(file.blockHash, 32),
     supply: supply.value,
@@ -52,6 +54,7 @@ export const stateFileOf = (state: InheritedState): StateFile => ({
   outputs: state.outputs,
   supply: formatTime(state.supply),
   ...(state.markers !== undefined && { markers: state.markers }),
+  ...(state.markerRoot !== undefined && { markerRoot: toHex(state.markerRoot) }),
   chunks: state.chunks.map(toHex),
 });
 

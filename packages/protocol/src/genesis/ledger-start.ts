@@ -4,6 +4,7 @@ import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
 import { LtHash } from "../crypto/lthash.ts";
 import { firstRemainderOf } from "../ledger/inheritance.ts";
+import { countStateBlocks } from "../ledger/inherited-markers.ts";
 import type { LedgerParams } from "../ledger/params.ts";
 import { stateRootOf, utxoElement } from "../ledger/state-root.ts";
 import { genesisValidatorState } from "../ledger/validator-state.ts";
@@ -23,12 +24,11 @@ export const ledgerParamsOf = (
   genesisHash,
   genesisTimeMs: timeMs,
   ...parameters,
-  ...(state && { stateChunks: state.chunks }),
+  ...(state && { inherited: state }),
 });
 
 /** The number of blocks that pay out the inherited state. Balances are complete from this height on. */
-export const stateBlocksOf = ({ state }: Pick<Genesis, "state">): Height =>
-  state?.chunks.length ?? 0;
+export const stateBlocksOf = ({ state }: Pick<Genesis, "state">): Height => countStateBlocks(state);
 
 /** The output at this outpoint before block 1: an allocation, or all inherited coins as one. */
 export function genesisOutput(

@@ -1,6 +1,6 @@
 // A validated genesis, with bytes and numbers instead of text.
 
-import type { LedgerParams } from "../ledger/params.ts";
+import type { LedgerParams, StateBlocks } from "../ledger/params.ts";
 import type { Height, Satoshi, UnixMs } from "../types/chain.ts";
 import type { Tier } from "../types/tiers.ts";
 
@@ -8,7 +8,7 @@ export type GenesisProfile = "Mainnet" | "Testnet" | "Devnet";
 
 /** The same on every node. A vote can replace some of them: see paramsAfter(). */
 export interface GenesisParameters
-  extends Omit<LedgerParams, "genesisHash" | "genesisTimeMs" | "stateChunks"> {
+  extends Omit<LedgerParams, "genesisHash" | "genesisTimeMs" | "inherited"> {
   /** Minimum time between blocks while transactions are pending. */
   readonly minBlockMs: number;
   readonly precisionMs: number;
@@ -37,7 +37,7 @@ export interface GenesisAllocation {
 }
 
 /** The coins and markers of another chain after one of its blocks, which the first blocks of this chain hold. */
-export interface InheritedState {
+export interface InheritedState extends StateBlocks {
   /** 32 bytes: that of the other chain. */
   readonly genesisHash: Uint8Array;
   readonly height: Height;
@@ -47,10 +47,6 @@ export interface InheritedState {
   readonly outputs: number;
   /** Their sum. */
   readonly supply: Satoshi;
-  /** The number of markers of named payments. Absent instead of 0. */
-  readonly markers?: number | undefined;
-  /** The txRoot of block 1, 2 and so on. */
-  readonly chunks: readonly Uint8Array[];
 }
 
 export interface Genesis {

@@ -13,7 +13,8 @@ import { type BlockEffects, BlockState } from "./block-state.ts";
 import { type BlockErrorCode, checkHeader } from "./check-header.ts";
 import { endBlock } from "./end-block.ts";
 import { convict, evidenceRootOf } from "./evidence.ts";
-import { applyChunk } from "./inheritance.ts";
+import { applyChunk, isChunkOf } from "./inheritance.ts";
+import { countStateBlocks } from "./inherited-markers.ts";
 import { refuseLatePrecommits } from "./late-precommits.ts";
 import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
 import { checkExpiry } from "./payment-terms.ts";
@@ -67,9 +68,8 @@ export function executeBlock(
   const { header, lastCommit, latePrecommits } = block;
   const headerCheck = checkHeader(block, head);
   if (!headerCheck.ok) return headerCheck;
-  const chunk = rules.params.stateChunks?.[head.height];
-  const identified =
-    chunk === undefined ? identifyPayments(block, rules.params) : identifyChunk(block, chunk);
+  const isChunk = head.height < countStateBlocks(rules.params.inherited);
+  const identified = (isChunk ? identifyChunk : identifyPayments)(block, rules.params);
   if (!identified.ok) return identified;
   if (!equalBytes(header.txRoot, txRootOf(identified.value, rules))) {
     return fail("BLOCK_TX_ROOT", "its transactions are not those of its root");
@@ -79,10 +79,10 @@ export function executeBlock(
   const state = new BlockState(view, header.height, rules.accumulate);
   const { params } = rules;
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
-  const applied =
-    chunk === undefined
-      ? applyTransactions(identified.value, { state, members, timeMs: header.timestampMs }, rules)
-      : applyChunk(identified.value, { state, timeMs: header.timestampMs }, params);
+  const timeMs = header.timestampMs;
+  const applied = isChunk
+    ? applyChunk(identified.value, { state, height: header.height, timeMs }, params)
+    : applyTransactions(identified.value, { state, members, timeMs }, rules);
   if (!applied.ok) return applied;
   const { timestampMs, proposer } = header;
   const onHead = { head, lastCommit, latePrecommits, timestampMs, proposer };
@@ -106,8 +106,8 @@ function identifyPayments({ header, transactions }: Block, params: LedgerParams)
 }
 
 /** The genesis has fixed these transactions, so no limit on their size applies. */
-const identifyChunk = ({ header, transactions }: Block, chunk: Uint8Array): Identified =>
-  equalBytes(header.txRoot, chunk)
+const identifyChunk = ({ header, transactions }: Block, { inherited }: LedgerParams): Identified =>
+  inherited !== undefined && isChunkOf(inherited, header.height, transactions)
     ? ok(transactions.map(identify))
     : fail("BLOCK_TX_ROOT", "it does not hold the chunk of the state that the genesis names");
 

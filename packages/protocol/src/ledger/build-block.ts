@@ -22,6 +22,7 @@ import { BlockMembers } from "./block-members.ts";
 import { BlockState } from "./block-state.ts";
 import { convict, evidenceRootOf, selectEvidence } from "./evidence.ts";
 import { applyChunk } from "./inheritance.ts";
+import { countStateBlocks } from "./inherited-markers.ts";
 import { selectLatePrecommits } from "./late-precommits.ts";
 import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
 import { checkExpiry } from "./payment-terms.ts";
@@ -84,7 +85,7 @@ export function buildBlock(draft: BlockDraft, genesisRules: TxRules): BuiltBlock
   const { params } = rules;
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
   const { included, refused } =
-    params.stateChunks?.[head.height] === undefined
+    height > countStateBlocks(params.inherited)
       ? include(draft, { state, members }, params)
       : includeChunk(draft, state, params);
   const latePrecommits = selectLatePrecommits(head, draft.latePrecommits ?? [], rules);
@@ -115,12 +116,12 @@ export function buildBlock(draft: BlockDraft, genesisRules: TxRules): BuiltBlock
 }
 
 function includeChunk(
-  { stateChunk, timestampMs }: BlockDraft,
+  { head, stateChunk, timestampMs }: BlockDraft,
   state: BlockState,
   params: LedgerParams,
 ) {
   const included = stateChunk?.map(identify);
-  const block = { state, timeMs: timestampMs };
+  const block = { state, height: head.height + 1, timeMs: timestampMs };
   invariant(
     included !== undefined && applyChunk(included, block, params).ok,
     "a leader has its chunk",

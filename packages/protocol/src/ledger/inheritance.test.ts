@@ -8,6 +8,7 @@ import { txSignBytes } from "../codec/sign-bytes.ts";
 import { decodeStateChunk, encodeStateChunk } from "../codec/state-chunk.ts";
 import { addressOf } from "../crypto/address.ts";
 import { txidOf } from "../crypto/ids.ts";
+import { merklePaths, merkleRoot } from "../crypto/merkle.ts";
 import { markerOutPointOf } from "../crypto/payment-id.ts";
 import { verifySignature as verify } from "../crypto/verify/verify.ts";
 import { activeSettingsOf, votedParametersOf } from "../genesis/inherited-state.ts";
@@ -23,11 +24,17 @@ import {
 import type { Block, Transaction, TxOutput } from "../types/chain.ts";
 import { orThrow } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
+import { MAX_STATE_CHUNKS } from "../types/limits.ts";
 import { firstRuleState } from "../types/rules.ts";
 import { applyBlock } from "./apply-block.ts";
 import { buildBlock } from "./build-block.ts";
-import { ChunkMaker, chunkHashOf } from "./inheritance.ts";
-import { MARKERS_PER_CHUNK, markerChunkOf } from "./inherited-markers.ts";
+import { ChunkMaker, chunkHashOf, isChunkOf } from "./inheritance.ts";
+import {
+  countStateBlocks,
+  MARKERS_PER_CHUNK,
+  markerChunkOf,
+  pathTransactionOf,
+} from "./inherited-markers.ts";
 import { BlockMarkers, countMarkers, findMarker } from "./markers.ts";
 import { outPointKey } from "./utxo-view.ts";
 import { checkSpend, checkWitnesses, identify } from "./validate-transaction.ts";
@@ -165,15 +172,15 @@ it("accepts only the chunk of each height, and none after the last", () => {
   const { params } = chain.rules;
   const other = stateOf(coinsOf(3).toReversed()).chunks[0] ?? [];
   const [chunk = []] = SMALL.chunks;
-  const empty = chain.build(undefined, { ...params, stateChunks: [] });
+  const empty = chain.build(undefined, { ...params, inherited: undefined });
   const block = chain.build(chunk);
   for (const wrong of [empty, chain.build(other), { ...block, transactions: other }])
     expect(chain.apply(wrong)).toBe("BLOCK_TX_ROOT");
   expect(chunk.map(chain.judge)).toEqual(["TX_WITNESS_COUNT"]);
   const short = chainOf({ state: { ...STATE, chunks: STATE.chunks.slice(0, 1) } });
   expect(short.apply(short.build(CHUNKS[0]))).toBe("applied");
-  const stateChunks = CHUNKS.map(chunkHashOf);
-  expect(short.apply(short.build(CHUNKS[1], { ...params, stateChunks }))).toBe("BLOCK_TRANSACTION");
+  const inherited = { chunks: CHUNKS.map(chunkHashOf) };
+  expect(short.apply(short.build(CHUNKS[1], { ...params, inherited }))).toBe("BLOCK_TRANSACTION");
 });
 
 it("refuses a chunk that does not conserve the coins, although the genesis names it", () => {
@@ -190,17 +197,26 @@ describe("inherited markers", () => {
       named: { txid: bytes(i), orderHash: new Uint8Array(8).fill(i + 1) },
     }));
   const parameters = { rulesVersion: 4 };
-  const stateWith = (chunk: readonly Transaction[]) => ({
-    ...SMALL.state,
-    markers: 1,
-    chunks: [toHex(chunkHashOf(chunk))],
-  });
+  /** A state without coins, and the transactions of its blocks. */
+  function stateWith(chunks: readonly (readonly Transaction[])[]) {
+    const hashes = chunks.map(chunkHashOf);
+    const blocks = [...merklePaths(hashes)].map((path, i) => [
+      ...(chunks[i] ?? []),
+      pathTransactionOf(path),
+    ]);
+    const markers = (chunks.length - 1) * MARKERS_PER_CHUNK + 1;
+    return {
+      state: { ...stateOf([]).state, markers, markerRoot: toHex(merkleRoot(hashes)) },
+      blocks,
+    };
+  }
+  const singles = (length: number) => markersOf(length).map((marker) => markerChunkOf([marker]));
 
   it("have the height 0 and their payment's details, and last 42 days from their block", () => {
     const markers = markersOf(19);
-    const chunk = decodeStateChunk(encodeStateChunk(markerChunkOf(markers)));
-    const chain = chainOf({ parameters, state: stateWith(chunk) });
-    const block = chain.build(chunk);
+    const { state, blocks } = stateWith([markerChunkOf(markers)]);
+    const chain = chainOf({ parameters, state });
+    const block = chain.build(decodeStateChunk(encodeStateChunk(blocks[0] ?? [])));
     using add = vi.spyOn(BlockMarkers.prototype, "add");
     expect(chain.apply(block)).toBe("applied");
     expect(countMarkers(chain.view)).toBe(19);
@@ -211,41 +227,81 @@ describe("inherited markers", () => {
   });
 
   it("fill a chunk that a node still accepts", () => {
-    const encoded = encodeStateChunk(markerChunkOf(markersOf(MARKERS_PER_CHUNK)));
+    const longestPath = pathTransactionOf(Array.from({ length: 30 }, (_, i) => bytes(i)));
+    const encoded = encodeStateChunk([...markerChunkOf(markersOf(MARKERS_PER_CHUNK)), longestPath]);
     expect(encoded.length).toBeLessThan(256 * 1024);
-    expect(decodeStateChunk(encoded)).toHaveLength(240);
+    expect(decodeStateChunk(encoded)).toHaveLength(241);
+  });
+
+  it("may have more chunks than a genesis could list", () => {
+    const { state, blocks } = stateWith(singles(MAX_STATE_CHUNKS + 3));
+    const chain = chainOf({ parameters, state });
+    const { inherited = { chunks: [] } } = chain.rules.params;
+    expect(countStateBlocks(inherited)).toBe(blocks.length);
+    expect(blocks.every((block, i) => isChunkOf(inherited, i + 1, block))).toBe(true);
+    expect(chain.apply(chain.build(blocks[0]))).toBe("applied");
+  });
+
+  it("come in the order of the genesis, each chunk with nothing but its path", () => {
+    const { state, blocks } = stateWith(singles(3));
+    const chain = chainOf({ parameters, state });
+    const [first = [], second = []] = blocks;
+    const [markers, path] = [first.slice(0, 1), first.slice(1)];
+    const changed = (change: (body: Transaction["body"]) => Partial<Transaction["body"]>) => [
+      ...markers,
+      ...path.map(({ body }) => ({ body: { ...body, ...change(body) }, witnesses: [] })),
+    ];
+    for (const wrong of [
+      [],
+      second,
+      markers,
+      path,
+      changed(() => ({ outputs: coinsOf(1) })),
+      changed(({ payload }) => ({ payload: Uint8Array.of(...payload, 0) })),
+    ])
+      expect(chain.apply(chain.build(wrong))).toBe("BLOCK_TX_ROOT");
+    for (const block of [...blocks, undefined])
+      expect(chain.apply(chain.build(block))).toBe("applied");
+    expect(countMarkers(chain.view)).toBe(3);
   });
 
   it("are refused if repeated or malformed, although the genesis names them", () => {
     const sound = markerChunkOf(markersOf(1));
     const changed = (change: (body: Transaction["body"]) => Partial<Transaction["body"]>) =>
       sound.map(({ body }) => ({ body: { ...body, ...change(body) }, witnesses: [] }));
-    for (const transactions of [
+    for (const chunk of [
       [...sound, ...sound],
       changed(({ payload }) => ({ payload: payload.subarray(0, -1) })),
       changed(({ payload }) => ({ payload: payload.with(0, 1) })),
       changed(({ payload }) => ({ payload: payload.slice().fill(0, 1, 17) })),
       changed(() => ({ outputs: coinsOf(1) })),
     ]) {
-      const chain = chainOf({ parameters, state: stateWith(transactions) });
-      const block = chain.build(sound);
+      const {
+        state,
+        blocks: [transactions = []],
+      } = stateWith([chunk]);
+      const chain = chainOf({ parameters, state });
+      const block = chain.build(stateWith([sound]).blocks[0]);
       const header = { ...block.header, txRoot: chunkHashOf(transactions) };
       expect(chain.apply({ ...block, header, transactions })).toBe("BLOCK_TRANSACTION");
     }
   });
 
-  it("need rules version 4, and a file of format 4 whose hash covers their number", () => {
-    const state = { ...SMALL.state, markers: 1 };
+  it("need rules version 4, and a file of format 4 whose hash covers their number and root", () => {
+    const state = { ...SMALL.state, markers: 1, markerRoot: toHex(bytes(5)) };
     expect(() => genesisOf({ parameters: { rulesVersion: 3 }, state })).toThrow(
       "state.markers: needs rulesVersion 4",
     );
     const genesis = genesisOf({ parameters, state });
     expect(JSON.parse(formatGenesis(genesis))).toMatchObject({ type: "timecoin/genesis/4", state });
     expect(parseGenesis(formatGenesis(genesis))).toEqual({ ok: true, value: genesis });
-    const hashes = [SMALL.state, state, { ...state, markers: 2 }].map((one) =>
-      toHex(genesisHashOf(genesisOf({ parameters, state: one }))),
-    );
-    expect(new Set(hashes).size).toBe(3);
+    const hashes = [
+      SMALL.state,
+      state,
+      { ...state, markers: 2 },
+      { ...state, markerRoot: toHex(bytes(6)) },
+    ].map((one) => toHex(genesisHashOf(genesisOf({ parameters, state: one }))));
+    expect(new Set(hashes).size).toBe(4);
   });
 });
 
@@ -301,6 +357,7 @@ it("has a genesis hash that covers each field of the state", () => {
 it.each([
   [{ supply: formatTime(MAX_SATOSHI) }, "allocations: the sum with the state is more than"],
   [{ supply: "many" }, "state.supply: "],
+  [{ markers: 1 }, "state.markerRoot: must be present exactly if there are markers"],
   [{ chunks: [] }, "state.chunks: must be empty exactly if the supply is zero"],
 ])("refuses a state with %j", (change, reason) => {
   expect(() => genesisOf({ state: { ...SMALL.state, ...change } })).toThrow(reason);

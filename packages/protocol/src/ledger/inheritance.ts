@@ -4,10 +4,10 @@
 // blocks, so no other transaction is exempt. Afterwards the coins are ordinary outputs of ordinary blocks. Further
 // such blocks carry the markers of named payments (inherited-markers.ts).
 
-import { isZero } from "../codec/bytes.ts";
+import { equalBytes, isZero } from "../codec/bytes.ts";
 import { txidOf, witnessIdOf } from "../crypto/ids.ts";
-import { merkleRoot } from "../crypto/merkle.ts";
-import type { OutPoint, Satoshi, Transaction, TxOutput, UnixMs } from "../types/chain.ts";
+import { merkleRoot, rootOfPath } from "../crypto/merkle.ts";
+import type { Height, OutPoint, Satoshi, Transaction, TxOutput, UnixMs } from "../types/chain.ts";
 import { fail, invariant, ok, type Result } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
 import {
@@ -16,14 +16,13 @@ import {
   MAX_TX_OUTPUTS,
   NAMED_MARKER_MS,
 } from "../types/limits.ts";
-import { PAYMENT_ID_RULES } from "../types/rules.ts";
 import type { BlockState } from "./block-state.ts";
-import { carriesMarkers, decodeMarkers } from "./inherited-markers.ts";
-import { type LedgerParams, TX_VERSION } from "./params.ts";
+import { countStateBlocks, decodeMarkers, pathIn, pathTransactionOf } from "./inherited-markers.ts";
+import { type LedgerParams, type StateBlocks, TX_VERSION } from "./params.ts";
 import { findSpent, type IdentifiedTx } from "./validate-transaction.ts";
 
 const NOBODY = new Uint8Array(20);
-/** A marker does not store its end, so an inherited one lasts as long as any can. */
+/** An inherited marker does not state its end, so it lasts as long as any can. */
 const INHERITED_MARKER_MS = MAX_TX_LIFETIME_MS + NAMED_MARKER_MS;
 
 export interface StateSource {
@@ -41,26 +40,51 @@ export const firstRemainderOf = ({ blockHash, supply }: StateSource): Utxo[] =>
     ? []
     : [{ outPoint: { txid: blockHash, index: 0 }, value: supply, address: NOBODY, height: 0 }];
 
-/** What the genesis lists for a chunk: the txRoot of its block. */
+/** The txRoot of a block with these transactions. */
 export const chunkHashOf = (chunk: readonly Transaction[]): Uint8Array =>
   merkleRoot(chunk.map(witnessIdOf));
 
 const sumOf = (coins: readonly TxOutput[]): Satoshi =>
   coins.reduce((sum, { value }) => sum + value, 0n);
 
-/** Applies transactions whose root the genesis names. Whatever it names, they can only split a coin or add markers. */
+/** Whether these are exactly the transactions that the genesis fixes for this block. */
+export function isChunkOf(
+  state: StateBlocks,
+  height: Height,
+  chunk: readonly Transaction[],
+): boolean {
+  const { chunks, markerRoot } = state;
+  const listed = chunks[height - 1];
+  if (listed !== undefined) return equalBytes(chunkHashOf(chunk), listed);
+  const at = { index: height - 1 - chunks.length, size: countStateBlocks(state) - chunks.length };
+  const last = chunk.at(-1);
+  if (markerRoot === undefined || last === undefined || at.index >= at.size) return false;
+  const path = pathIn(last);
+  // The root does not cover the last transaction, so that may hold nothing but the path.
+  if (!equalBytes(witnessIdOf(last), witnessIdOf(pathTransactionOf(path)))) return false;
+  const root = rootOfPath(chunkHashOf(chunk.slice(0, -1)), path, at);
+  return root !== undefined && equalBytes(root, markerRoot);
+}
+
+/** Applies a chunk that the genesis names. Whatever it names, a chunk can only split a coin or add markers. */
 export function applyChunk(
   chunk: readonly IdentifiedTx[],
-  { state, timeMs }: { readonly state: BlockState; readonly timeMs: UnixMs },
-  { rulesVersion = 1 }: LedgerParams,
+  {
+    state,
+    height,
+    timeMs,
+  }: { readonly state: BlockState; readonly height: Height; readonly timeMs: UnixMs },
+  { inherited }: LedgerParams,
 ): Result<undefined, "BLOCK_TRANSACTION"> {
-  for (const [i, identified] of chunk.entries()) {
-    if (rulesVersion >= PAYMENT_ID_RULES && carriesMarkers(identified.tx)) {
-      if (!addMarkers(identified.tx, state, timeMs + INHERITED_MARKER_MS))
-        return fail("BLOCK_TRANSACTION", `transaction ${i} has malformed or repeated markers`);
-    } else if (!splitCoin(identified, state))
-      return fail("BLOCK_TRANSACTION", `transaction ${i} does not split the inherited coins`);
+  if (height <= (inherited?.chunks.length ?? 0)) {
+    for (const [i, identified] of chunk.entries())
+      if (!splitCoin(identified, state))
+        return fail("BLOCK_TRANSACTION", `transaction ${i} does not split the inherited coins`);
+    return ok(undefined);
   }
+  for (const [i, { tx }] of chunk.slice(0, -1).entries())
+    if (!addMarkers(tx, state, timeMs + INHERITED_MARKER_MS))
+      return fail("BLOCK_TRANSACTION", `transaction ${i} has malformed or repeated markers`);
   return ok(undefined);
 }
 

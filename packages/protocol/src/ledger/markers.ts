@@ -23,11 +23,12 @@ import type { UtxoView } from "./utxo-view.ts";
 
 const HEAD_INDEX = MARKER_INDEX + 1;
 const TAIL_INDEX = MARKER_INDEX + 2;
+const SECOND_INDEX = MARKER_INDEX + 3;
 const SUMMARY: OutPoint = { txid: new Uint8Array(32), index: MARKER_INDEX + 4 };
 
 const secondAt = (second: number): OutPoint => ({
   txid: concatBytes(new Uint8Array(24), uint64BigEndian(second)),
-  index: MARKER_INDEX + 3,
+  index: SECOND_INDEX,
 });
 
 const KEY_BYTES = 16;
@@ -70,6 +71,25 @@ export function findMarker(view: UtxoView, at: OutPoint): Marker | undefined {
   if (address[IS_NAMED_AT] === 0) return { height, position };
   const details = concatBytes(...detailRowsOf(view, at).map((one) => one.address));
   return { height, position, named: { txid: details.slice(0, 32), orderHash: details.slice(32) } };
+}
+
+/**
+ * The markers in the list that the row at this outpoint begins, if that list ends after `timeMs`. A state may still hold
+ * ended markers, because a block deletes only so many. Any other row gives none.
+ */
+export function* lastingMarkersFrom(
+  view: UtxoView,
+  row: OutPoint,
+  timeMs: UnixMs,
+): Generator<OutPoint> {
+  if (row.index !== SECOND_INDEX) return;
+  const second = new DataView(row.txid.buffer, row.txid.byteOffset).getBigUint64(24);
+  if (Number(second) * 1_000 <= timeMs) return;
+  for (let key = keyIn(view.utxo(row)); !isZero(key); ) {
+    const at = { txid: concatBytes(NO_KEY, key), index: MARKER_INDEX };
+    yield at;
+    key = keyIn(view.utxo(at));
+  }
 }
 
 /** How many markers the state holds. */

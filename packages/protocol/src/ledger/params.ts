@@ -49,8 +49,17 @@ export interface LedgerParams {
   readonly rewardSlotMs: number;
   /** The start of the first reward slot. */
   readonly genesisTimeMs: UnixMs;
-  /** The txRoot of each block that pays out an inherited state, from block 1 on (inheritance.ts). */
-  readonly stateChunks?: readonly Uint8Array[] | undefined;
+  readonly inherited?: StateBlocks | undefined;
+}
+
+/** How a genesis fixes the first blocks, which pay out an inherited state (inheritance.ts). */
+export interface StateBlocks {
+  /** The txRoot of each block with coins, from block 1 on. */
+  readonly chunks: readonly Uint8Array[];
+  /** The number of markers of named payments, which the following blocks carry. Absent instead of 0. */
+  readonly markers?: number | undefined;
+  /** The Merkle root of their chunks. Present exactly if there are markers. */
+  readonly markerRoot?: Uint8Array | undefined;
 }
 
 export const DEFAULT_EVIDENCE_AGE_MS = 7 * 86_400_000;

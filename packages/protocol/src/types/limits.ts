@@ -61,9 +61,9 @@ export const MAX_PEER_ADDRESSES = 64;
 export const MAX_PEER_ADDRESS_BYTES = 300;
 export const MAX_CHAIN_ID_BYTES = 48;
 export const MAX_ALLOCATIONS = 4_096;
-/** The chunks of an inherited state, each of which is the body of one block. */
+/** The chunks of inherited coins, each of which is the body of one block. Chunks of markers have no limit. */
 export const MAX_STATE_CHUNKS = 4_096;
-/** The transactions of a chunk that pays out coins, and of one that carries markers. */
+/** The transactions of a chunk that pays out coins, and those with markers in a chunk of markers. */
 export const COIN_CHUNK_TXS = 16;
 export const MARKER_CHUNK_TXS = 240;
 /** An unspent output in a chunk of a snapshot: txid, index, value, address, height. */
