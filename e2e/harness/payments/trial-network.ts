@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { Agent } from "node:http";
 import { join } from "node:path";
 import { createState } from "@timecoin/node/backup/state/create-state";
-import { openState } from "@timecoin/node/daemon/state/state-directory";
+import { openState } from "@timecoin/runtime/state-summary";
 import {
   type ConnectOptions,
   connect,
