@@ -9,6 +9,7 @@ import { readSection } from "@timecoin/protocol/test/manual";
 import { ERRORS } from "@timecoin/protocol/types/errors";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import {
+  adminEndpoint,
   type Endpoint,
   FEE,
   type HeldChain,
@@ -25,6 +26,9 @@ const published = OpenRpcDocument.parse(file);
 
 let network: LocalNetwork;
 let chain: HeldChain;
+/** The wallet returns only final payments, so it needs a chain that makes blocks. */
+let running: LocalNetwork;
+let paying: Endpoint;
 let document: ReturnType<typeof OpenRpcDocument.parse>;
 
 beforeAll(async () => {
@@ -33,11 +37,16 @@ beforeAll(async () => {
     rulesVersion: 2,
     minValidators: 1,
   });
+  running = await LocalNetwork.create(1);
+  paying = await adminEndpoint(running, running.node(0), "account-2");
+  paying.node.start();
   chain = await holdChain(network);
+  await paying.node.waitForHeight(1, 60_000);
   document = OpenRpcDocument.parse(await chain.open.call("rpc.discover", []));
 });
 afterAll(async () => {
   await network.remove();
+  await running.remove();
   await chain.outsider.node.end("SIGKILL");
 });
 
@@ -167,8 +176,8 @@ function validatorCalls({ admin, outsider, self, absent, height, shop }: HeldCha
     ["readyvalidator", [], undefined, { status: "done" }, admin],
     ["exitvalidator", { force: true }, undefined, { status: "sent" }, admin],
     ["registervalidator", [], undefined, { status: "sent" }, outsider],
-    ["sendtoaddress", [shop, 1], undefined, anyOf(String), admin],
-    ["mergeutxos", [2, 3, null], undefined, { merged_count: 3 }, admin],
+    ["sendtoaddress", [shop, 1], undefined, anyOf(String), paying],
+    ["mergeutxos", [2, 3, null], undefined, { merged_count: 3 }, paying],
     ["stop", [], undefined, "TIME Coin server stopping", outsider],
   ];
 }

@@ -106,7 +106,7 @@ function openEndpoint(node: LocalNode): Endpoint {
 }
 
 /** Configures the admin API, with the account's key as the wallet. */
-async function adminEndpoint(
+export async function adminEndpoint(
   network: LocalNetwork,
   node: LocalNode,
   account: string,

@@ -3,7 +3,7 @@
 
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { NODE, RICH, VALIDATOR } from "@timecoin/node/test/fake-node";
+import { GENESIS_TIME_MS, NODE, RICH, VALIDATOR } from "@timecoin/node/test/fake-node";
 import { LedgerNode } from "@timecoin/node/test/ledger-node";
 import { runInMemory } from "@timecoin/node/test/memory-cli";
 import { addressOf } from "@timecoin/protocol/crypto/address";
@@ -53,8 +53,10 @@ export async function takeInMemory(scratch: string): Promise<Entry[]> {
   };
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(folder, name), text, { mode: 0o600 });
-  const node = new LedgerNode();
+  const node = new LedgerNode(4);
   node.reward(RICH, COIN, COIN, COIN);
+  node.delayMs = Date.now() - GENESIS_TIME_MS;
+  node.settle();
 
   const take = async (name: string, line: string, exitCode = 0): Promise<Entry[]> => {
     const args = line

@@ -142,6 +142,7 @@ async function takePayments(chain: Chain): Promise<void> {
   const payment = [address, "1", "--key", "payer.json"];
   const { txid } = await cli<{ txid: string }>("send", ...payment);
   await cli("send --idempotency-key", "surface", ...payment);
+  await cli("find-payment", "payer.json", "--idempotency-key", "surface");
   const { hex } = await cli<{ hex: string }>("send --sign-only", ...payment);
   const request = "--key payer.json --validator-key validator.json";
   await runLines(cli, [

@@ -296,7 +296,8 @@ describe("an idempotency key", () => {
     expect(await find("a")).toMatchObject({ code: 7, status: "pending", txid });
     node.settle();
     expect(await find("a")).toMatchObject({ code: 0, status: "final", txid, height: 1 });
-    await run("cancel-payment --key @key --idempotency-key b", makingBlocks);
+    const unused = await run("cancel-payment --key @key --idempotency-key b", makingBlocks);
+    expect(unused).toMatchObject({ status: "cancelled", txid: "" });
     expect(await find("b")).toMatchObject({ code: 5, status: "cancelled" });
   });
 });

@@ -130,11 +130,11 @@ async function cancel(
   const name = await nameOf(session, given, true);
   const result = await cancelPayment(session.route, name, { ...fees, keyring: keyringOf(keys) });
   if (result.status === "open") return session.finish(result);
-  const txid = result.transfer.txid || given.txid;
+  const txid = result.transfer.txid || (given.txid ?? "");
   if (result.status === "conflict") {
     const { conflictTxid } = result;
     const cancelled = { status: "cancelled", ...(conflictTxid && { conflictTxid }) };
-    return show(io, command, { ...(txid && { txid }), ...cancelled });
+    return show(io, command, { txid, ...cancelled });
   }
   const { height, blockhash } = result;
   show(io, command, { txid, status: "paid", height, blockhash });
