@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { RECORD_PAGES, readRecord } from "../e2e/bench/record/record.ts";
 import { operatorFiles } from "../operator/gen/generate.ts";
+import { BROWSER_ACTIONS_PATH, browserActions } from "./generators/browser-actions.ts";
 import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { conditionsReference } from "./generators/conditions-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
@@ -40,6 +41,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/rpc.md", render: rpcReference },
   { path: "docs/reference/status.md", render: statusReference },
   { path: "docs/reference/test-vectors.json", render: testVectors },
+  { path: BROWSER_ACTIONS_PATH, render: browserActions },
   { path: SDK_METHODS_PATH, render: sdkMethods },
   ...operatorFiles().map(({ path, text }) => ({
     path,

@@ -141,6 +141,7 @@ function linkOrCopy(from: string, to: string): void {
 
 const PUBLISHED_PATHS = [
   "@timecoin/sdk",
+  "@timecoin/sdk/pay",
   "@timecoin/sdk/testing",
   "@timecoin/sdk/file-store",
   "@timecoin/sdk/node/backup",

@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { formatKey, generateKey, generateReference, satoshiOf, timeOf } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
+import { build } from "esbuild";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { blocksOf, installPrograms, listingOf } from "../../tools/network/guides.ts";
@@ -278,6 +279,23 @@ it("pays once by the listings of the guides, and signs with Web Crypto", async (
   expect(late.stdout).toMatch(/status: +paid.*status: +paid.*5$/s);
   await expect.poll(() => devnet.network.balance(`${ALICE}`)).toBe("13");
   expect(await devnet.network.balance(`${address}`)).toBe("3");
+});
+
+it("pays through the small entry, which the package ships in at most 156 kB", async () => {
+  const key = devnet.accounts[0]?.key ?? expect.unreachable();
+  const address = devnet.network.addressOf(generateKey());
+  const given = [devnet.nodes[0]?.rpcUrl, address, devnet.network.genesisHash];
+  const contents = `import { parseKey } from "@timecoin/sdk/pay";
+    const [urls, address, genesisHash] = ${JSON.stringify(given)};
+    const key = parseKey(${JSON.stringify(formatKey(key))});
+    ${listingOf("reference/sdk.md", "A page that only pays")}
+    const code = (error) => error.code;
+    console.log(receipt.amount, await network.balance(address), await connect(urls, { genesis: {} }).catch(code));`;
+  const outfile = join(project, "small.mjs");
+  const stdin = { contents, resolveDir: project };
+  await build({ stdin, outfile, bundle: true, format: "esm", minify: true });
+  expect(readFileSync(outfile).length).toBeLessThanOrEqual(156_000);
+  expect((await bash("node small.mjs")).stdout).toBe("1.5 1.5 SDK_USAGE");
 });
 
 it("starts a devnet for a test in one call", async () => {

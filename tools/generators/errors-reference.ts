@@ -49,6 +49,6 @@ export function errorsReference(): string {
     return `## ${title}\n\n${where}\n\n${entryList(entries)}`;
   });
   const source =
-    "packages/protocol/src/types/errors.ts, operator/src/kube/errors.ts, operator/src/plugin/errors.ts, operator/src/client/client.ts and tools/programs/tooling-errors.ts";
+    "packages/protocol/src/types/errors/catalogue.ts, operator/src/kube/errors.ts, operator/src/plugin/errors.ts, operator/src/client/client.ts and tools/programs/tooling-errors.ts";
   return [pageHead("Error codes", source, INTRO), ...sections].join("\n");
 }

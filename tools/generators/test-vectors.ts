@@ -2,9 +2,9 @@
 // e2e/harness/python/check-vectors.py reproduces all of them without this code.
 
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { encodeTransactionBody } from "@timecoin/protocol/codec/encode-transaction";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
-import { encodeTransactionBody } from "@timecoin/protocol/codec/transaction-schemas";
 import {
   CANCELLATION_REFERENCE,
   decodeReceiver,

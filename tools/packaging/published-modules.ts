@@ -14,9 +14,11 @@ import { compileDeclarations } from "./declarations.ts";
 export type Modules = Readonly<Record<string, string>>;
 
 const SDK_ENTRY = "packages/sdk/src/index.ts";
+const PAY_ENTRY = "packages/sdk/src/pay.ts";
 
 export const SDK_MODULES: Modules = {
   ".": SDK_ENTRY,
+  "./pay": PAY_ENTRY,
   "./file-store": "packages/sdk/src/file-store.ts",
   "./testing": "packages/sdk/src/testing.ts",
   "./node/backup": "packages/sdk/src/node/backup.ts",
@@ -30,7 +32,7 @@ export const SCHEMA_LIBRARY = "zod";
 /** The manual tells users to copy this file to a web site. */
 const SDK_BUNDLE = "timecoin-sdk.js";
 
-/** The SDK's other modules import its main entry, so that a program has one copy of each class. */
+/** The SDK's modules for Node import its main entry, so that a program has one copy of each class. */
 const SHARE_SDK_ENTRY: Plugin = {
   name: "share-sdk-entry",
   setup(bundler) {
@@ -54,7 +56,7 @@ export async function bundleModules(modules: Modules, lib: string): Promise<stri
     Object.entries(modules).map(([path, source]) =>
       build({
         ...BROWSER_BUILD,
-        ...(source !== SDK_ENTRY && secondary),
+        ...(source !== SDK_ENTRY && source !== PAY_ENTRY && secondary),
         entryPoints: [source],
         outfile: join(lib, bundleName(path)),
       }),

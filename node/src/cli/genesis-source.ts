@@ -6,7 +6,6 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { holdingsOf, validatorDifference } from "@timecoin/protocol/consortium/difference";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import {
-  addressNetworkOf,
   formatGenesis,
   type Genesis,
   GenesisFileSchema,
@@ -16,6 +15,7 @@ import {
   parseGenesis,
   parseGenesisFor,
 } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { inheritedParametersOf } from "@timecoin/protocol/genesis/inherited-state";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { ADMISSION_BY_VOTE, MEMBER_VOTES_RULES } from "@timecoin/protocol/types/member-votes";

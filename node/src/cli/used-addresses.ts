@@ -1,7 +1,7 @@
 // What a node knows of a wallet's addresses: their balances, and how many of them were ever used.
 
 import type { AddressNetwork } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/client/rpc-client";
 import * as z from "zod";

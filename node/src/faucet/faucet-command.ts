@@ -17,6 +17,7 @@ import { readKeyFile } from "@timecoin/runtime/local-files";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { UrlArgument } from "@timecoin/sdk/arguments";
+import { validate } from "@timecoin/sdk/validate";
 import { type Command, InvalidArgumentError } from "commander";
 import { createLog } from "../adapters/log.ts";
 import type { FaucetLimits } from "./allowance.ts";
@@ -67,7 +68,7 @@ function hashOption(text: string): string {
 
 /** Not a parser of commander, whose message would show a password in the URL. */
 function checkedUrl(url: string): string {
-  const { error } = UrlArgument.safeParse(url);
+  const { error } = validate(UrlArgument, url);
   if (error === undefined) return url;
   throw new CodedError("CLI_USAGE", `--rpc-url: ${error.issues[0]?.message}`);
 }

@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Height, OutPoint, TxOutput } from "@timecoin/protocol/types/chain";
-import { MAX_PARTIES } from "@timecoin/sdk/node/payment-schema";
+import { MAX_PARTIES } from "@timecoin/protocol/types/limits";
 import {
   type AddressPayment,
   addressName,

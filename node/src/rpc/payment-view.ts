@@ -2,7 +2,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { decodeReceiver, type Receiver } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import {

@@ -14,7 +14,7 @@ import {
   type OpenPayment,
   type SigningRequest,
 } from "@timecoin/sdk";
-import { parseDraft, reviewDraft } from "@timecoin/sdk/draft/draft-file";
+import { parseDraft, reviewDraft } from "@timecoin/sdk/draft/review-draft";
 import { decodePayment } from "@timecoin/sdk/pay/signed-payment";
 import { beforeEach, describe, expect, it } from "vitest";
 import { NODE, RICH } from "../../test/fake-node.ts";

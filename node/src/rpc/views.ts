@@ -9,7 +9,7 @@ import { decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address"
 import { blockHashOf, idsOf } from "@timecoin/protocol/crypto/ids";
 import { isNamed } from "@timecoin/protocol/crypto/payment-id";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import { ejectedFrom } from "@timecoin/protocol/ledger/validator-state";
 import type {

@@ -6,9 +6,10 @@ import * as z from "zod";
 import { formatTime, MAX_SATOSHI, parseTime } from "./codec/amount.ts";
 import { DOMAINS } from "./codec/domains.ts";
 import { fromHex, toHex } from "./codec/hex.ts";
-import { type AddressNetwork, decodeAddress, encodeAddress } from "./crypto/address.ts";
+import { decodeAddress, encodeAddress } from "./crypto/address.ts";
 import { sha256 } from "./crypto/hash.ts";
 import { isTorsionFree, type PossessionCheck, verifyPossession } from "./crypto/pure-keys.ts";
+import { addressNetworkOf } from "./genesis/address-network.ts";
 import { encodeGenesis0, Genesis0FileSchema, parametersOfFormat0 } from "./genesis/genesis-0.ts";
 import { encodeGenesis, encodeWithState } from "./genesis/genesis-encoding.ts";
 import {
@@ -21,7 +22,6 @@ import { possessionContext } from "./genesis/possession.ts";
 import type {
   Genesis,
   GenesisAllocation,
-  GenesisProfile,
   InheritedState,
 } from "./genesis/types.ts";
 import { DEFAULT_EVIDENCE_AGE_MS } from "./ledger/params.ts";
@@ -98,10 +98,6 @@ function withoutType(value: unknown): Result<unknown, "GENESIS_INVALID"> {
         `parameters.rulesVersion: must be ${rulesVersion}${rulesVersion === 2 ? " or more" : ""} in a file of type ${type}`,
       );
 }
-
-/** Which addresses belong to a network of this profile. */
-export const addressNetworkOf = (profile: GenesisProfile): AddressNetwork =>
-  profile === "Mainnet" ? "mainnet" : "testnet";
 
 /**
  * Parses JSON text or a parsed value. `isPossessed` verifies the validators' proofs. A failure names the path and

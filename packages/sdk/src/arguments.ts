@@ -6,9 +6,10 @@ import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
-import * as z from "zod";
+import * as z from "zod/mini";
 import type { PayingKey, Signer } from "./keys/signer.ts";
 import { advised, withAdvice } from "./pay/advice.ts";
+import { type Schema, validate } from "./validate.ts";
 
 /** TIME as a decimal string, such as "1.5", or satoshi as a bigint. */
 export type Amount = (string & { readonly unit?: "TIME" }) | bigint;
@@ -40,46 +41,52 @@ export const KeyArgument = z.custom<PayingKey>((value) => {
   );
 }, "expected a key from generateKey() or parseKey(), or a signer with publicKey and sign()");
 
-export const AmountArgument = z
-  .custom<Amount>((value) => value !== undefined, "an amount is missing")
-  .transform(satoshiOf);
+export const AmountArgument = z.pipe(
+  z.custom<Amount>((value) => value !== undefined, "an amount is missing"),
+  z.transform(satoshiOf),
+);
 
 export const HashArgument = z
   .string()
-  .overwrite(plainHex)
-  .regex(/^[0-9a-f]{64}$/, "expected 64 hex digits");
+  .check(z.overwrite(plainHex), z.regex(/^[0-9a-f]{64}$/, "expected 64 hex digits"));
 
-export const UrlArgument = z
-  .string("expected a URL as a string")
-  .trim()
-  .refine((text) => !/,\s*https?:/i.test(text), {
+export const UrlArgument = z.string("expected a URL as a string").check(
+  z.trim(),
+  z.refine((text) => !/,\s*https?:/i.test(text), {
     error: "give several URLs as a list",
     abort: true,
-  })
-  .refine((text) => /^https?:\/\//i.test(text) && URL.canParse(text), {
+  }),
+  z.refine((text) => /^https?:\/\//i.test(text) && URL.canParse(text), {
     error: "expected an http:// or https:// URL",
     abort: true,
-  })
-  .refine((text) => {
+  }),
+  z.refine((text) => {
     const { username, password } = new URL(text);
     return username === "" && password === "";
-  }, "must not hold a user name or password");
+  }, "must not hold a user name or password"),
+);
+
+export const AddressArgument = z
+  .string("expected an address; addressOf() gives that of a key")
+  .check(z.trim());
 
 export const TimeoutArgument = z.union(
-  [z.number().min(0), z.literal(Infinity)],
+  [z.number().check(z.gte(0)), z.literal(Infinity)],
   "expected milliseconds",
 );
 
 export const WAIT_FIELDS = {
-  timeoutMs: TimeoutArgument.optional(),
-  signal: z
-    .custom<AbortSignal>((value) => value instanceof AbortSignal, "expected an AbortSignal")
-    .optional(),
+  timeoutMs: z.optional(TimeoutArgument),
+  signal: z.optional(
+    z.custom<AbortSignal>((value) => value instanceof AbortSignal, "expected an AbortSignal"),
+  ),
 };
 
+export const WaitArgument = z.strictObject(WAIT_FIELDS);
+
 /** @throws CodedError SDK_USAGE, or AMOUNT_INVALID. */
-export function checked<T>(what: string, schema: z.ZodType<T>, value: unknown): T {
-  const parsed = schema.safeParse(value);
+export function checked<T>(what: string, schema: Schema<T>, value: unknown): T {
+  const parsed = validate(schema, value);
   if (parsed.success) return parsed.data;
   throw new CodedError("SDK_USAGE", `${what}: ${faultsOf(parsed.error)}`);
 }

@@ -3,38 +3,25 @@
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import {
-  addressOf,
-  decodeAddress,
-  decodeReceiver,
-  encodeAddress,
-  type Receiver,
-} from "@timecoin/protocol/crypto/address";
-import {
-  addressNetworkOf,
-  type Genesis,
-  genesisHashOf,
-  parseGenesisFor,
-} from "@timecoin/protocol/genesis";
+import { decodeReceiver, encodeAddress, type Receiver } from "@timecoin/protocol/crypto/address";
+import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import {
+  AddressArgument,
   type Amount,
   checked,
   HashArgument,
-  KeyArgument,
   satoshiOf,
   TimeoutArgument,
   UrlArgument,
   WAIT_FIELDS,
 } from "./arguments.ts";
-import { type Access, checkedHeaders } from "./client/endpoint.ts";
 import { codeOf } from "./client/error-code.ts";
 import { type Funding, requestFunds } from "./client/faucet-client.ts";
-import { type Budget, type Chain, isOperatingError, NodePool } from "./client/node-pool.ts";
+import { type Budget, isOperatingError } from "./client/node-pool.ts";
 import { MAX_TIMER_MS } from "./client/pause.ts";
-import { retryFor } from "./client/retry-busy.ts";
-import type { PreparedTransfer } from "./draft/send-transfer.ts";
 import { AddressList } from "./follow/address-list.ts";
 import {
   anchoredBlocks,
@@ -67,26 +54,18 @@ import {
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
 import { rethrowAdvised, withAdvice } from "./pay/advice.ts";
-import type { FoundPayment } from "./pay/find-payment.ts";
-import { type Cancellation, Payer, type Receipt } from "./pay/payer.ts";
+import { type Wait } from "./pay/payment-order.ts";
 import {
-  type CancelOrder,
-  checkCancel,
-  checkMerge,
-  checkOrder,
-  Find,
-  type FindOptions,
-  type MergeOrder,
-  type OrderOptions,
-  type PaymentOrder,
-  Signed,
-  type SignedInput,
-  type Wait,
-  withOptions,
-} from "./pay/payment-order.ts";
-import type { FinalTransfer } from "./pay/payment-result.ts";
+  budgetOf,
+  CONNECT_FIELDS,
+  type Connection,
+  checkAddress,
+  openPool,
+  PayingNetwork,
+  type PayingOptions,
+} from "./paying-network.ts";
 import { checkMark } from "./prove/check-block.ts";
-import { PaymentProver } from "./prove/payment-prover.ts";
+import { createProver, type PaymentProver } from "./prove/payment-prover.ts";
 import {
   type Anchor,
   anchorOfGenesis,
@@ -94,25 +73,14 @@ import {
   proveFinality,
   type TrustedBlock,
 } from "./prove/prove-finality.ts";
-import { type PaymentStore, StoreArgument } from "./records/payment-store.ts";
 
-export interface ConnectOptions extends Access {
+export interface ConnectOptions extends PayingOptions {
   /** The URL of the network's faucet, for fund(). It gets neither `headers` nor `fetch`. */
   readonly faucet?: string | undefined;
-  /** Nodes of another network are not used. Default: that of the first node that responds. */
-  readonly genesisHash?: string | undefined;
   /** genesis.json, as text or parsed. It sets genesisHash, proves each receipt and the values of genesis coins, and anchors verify(). */
   readonly genesis?: string | object | undefined;
   /** A block, or its HEIGHT:HASH, from which proofs begin in place of the genesis. It needs `genesis`. */
   readonly trust?: TrustedBlock | string | undefined;
-  /** How long an operation keeps trying. Default: 60,000. */
-  readonly timeoutMs?: number | undefined;
-  /** How long one node may take to respond, before the next is tried. Default: 10,000. */
-  readonly requestTimeoutMs?: number | undefined;
-  /** Believe a node that a payment is final, and about the value of a coin whose transaction it has pruned. */
-  readonly trustNode?: boolean | undefined;
-  /** Needed only if a client of 0.3.0 has used it, or still does: fileStore(), browserStore(), or your own. */
-  readonly store?: PaymentStore | undefined;
 }
 
 export interface BlocksOptions extends Wait {
@@ -163,9 +131,6 @@ type CallArguments<M extends keyof Methods> =
 const FUND_WAIT_MS = 30_000;
 const HOUR_MS = 3_600_000;
 
-const functionOf = <T>() =>
-  z.custom<T>((value) => typeof value === "function", "expected a function");
-
 /** Splits HEIGHT:HASH. Any other value stays. */
 function blockIn(value: unknown): unknown {
   const [, height, hash] = (typeof value === "string" && /^\s*(\d+):(.*)$/s.exec(value)) || [];
@@ -181,21 +146,10 @@ const TrustArgument = z.preprocess(
 );
 
 const Settings = z.strictObject({
-  headers: z
-    .custom<Access["headers"]>()
-    .transform((given) => (typeof given === "function" ? given : checkedHeaders(given)))
-    .optional(),
-  fetch: functionOf<Access["fetch"]>().optional(),
-  webSocket: functionOf<Access["webSocket"]>().optional(),
-  batch: z.boolean().optional(),
-  faucet: UrlArgument.optional(),
-  genesisHash: HashArgument.optional(),
+  ...CONNECT_FIELDS,
+  faucet: z.optional(UrlArgument),
   genesis: z.unknown().optional(),
   trust: TrustArgument.optional(),
-  timeoutMs: TimeoutArgument.default(60_000),
-  requestTimeoutMs: z.number().min(1).max(HOUR_MS).default(10_000),
-  trustNode: z.boolean().default(false),
-  store: StoreArgument.optional(),
 });
 const Waiting = z.strictObject(WAIT_FIELDS);
 const Blocks = Waiting.extend({ fromHeight: z.int().min(0).optional() });
@@ -206,25 +160,19 @@ const paymentsAfter = (cursor: z.ZodString) =>
   );
 const [Payments, PaymentsOfList] = [paymentsAfter(AddressCursor), paymentsAfter(ListCursor)];
 
-const AddressText = z.string("expected an address; addressOf() gives that of a key").trim();
 const Order = z.strictObject({ reference: ReferenceText }).optional();
 
 const Verify = Waiting.extend({
-  txid: HashArgument.optional(),
+  txid: z.optional(HashArgument),
   address: z.string().optional(),
   ownAddresses: z.array(z.string()).default([]),
   height: z.int().min(1).optional(),
   trust: TrustArgument.optional(),
-  trustPeriodMs: TimeoutArgument.optional(),
+  trustPeriodMs: z.optional(TimeoutArgument),
 }).refine(
   ({ txid, address }) => txid !== undefined || address === undefined,
   "address needs a txid",
 );
-
-const budgetOf = (timeoutMs: number, signal?: AbortSignal): Budget => ({
-  ...retryFor(timeoutMs, signal),
-  signal,
-});
 
 /**
  * Connects to a network. Each node is tried once, so a wrong URL fails at once.
@@ -235,7 +183,6 @@ export async function connect(
   urls: string | readonly string[],
   options: ConnectOptions = {},
 ): Promise<Network> {
-  const list = checked("the URLs of nodes", z.array(UrlArgument).min(1), [urls].flat());
   const { genesis: file, ...settings } = checked("the options", Settings, options);
   const text = typeof file === "string" ? file.trim() : file;
   const genesis =
@@ -250,28 +197,21 @@ export async function connect(
     );
   if (settings.trust !== undefined && genesis === undefined)
     throw new CodedError("SDK_USAGE", "the option trust needs the option genesis");
-  const pool = new NodePool({ ...settings, urls: [...new Set(list)], genesisHash });
-  const chain = await pool.run((node) => Promise.resolve(node.chain), budgetOf(0));
-  return new Network({ ...settings, pool, chain, genesis });
+  return new Network({
+    ...settings,
+    ...(await openPool(urls, { ...settings, genesisHash })),
+    genesis,
+  });
 }
 
-interface Parts {
-  readonly pool: NodePool;
-  readonly chain: Chain;
+interface Parts extends Connection {
   readonly genesis: Genesis | undefined;
   readonly trust?: TrustedBlock | undefined;
   readonly faucet?: string | undefined;
-  readonly timeoutMs: number;
-  readonly trustNode: boolean;
-  readonly store?: PaymentStore | undefined;
 }
 
-export class Network {
-  readonly chainId: string;
-  readonly genesisHash: string;
-  readonly profile: Chain["profile"];
+export class Network extends PayingNetwork {
   readonly #parts: Parts;
-  readonly #payer: Payer;
   /** Undefined if the nodes are believed. */
   readonly #prover: PaymentProver | undefined;
   /** Settles when all iterators know their first height. Payments wait for it, so that those iterators see them. */
@@ -279,20 +219,11 @@ export class Network {
 
   /** Use connect(). */
   constructor(parts: Parts) {
-    this.#parts = parts;
     const { genesis, trust, trustNode } = parts;
-    this.#prover =
-      genesis === undefined || trustNode ? undefined : new PaymentProver(genesis, trust);
-    this.#payer = new Payer({
-      ...parts,
-      prover: this.#prover,
-      store: parts.store,
-      isNodeTrusted: parts.trustNode,
-      whenReady: () => this.#started,
-    });
-    this.chainId = parts.chain.chainId;
-    this.genesisHash = parts.chain.genesisHash;
-    this.profile = parts.chain.profile;
+    const prover = createProver(genesis, trustNode, trust);
+    super(parts, { genesis, prover, whenReady: () => this.#started });
+    this.#parts = parts;
+    this.#prover = prover;
   }
 
   /** A node before version 0.4.0 does not report it. */
@@ -311,35 +242,24 @@ export class Network {
     return payment;
   }
 
-  #keyHashOf(text: string): Uint8Array {
-    const address = checked("the address", AddressText, text);
-    return orThrow(decodeAddress(address, addressNetworkOf(this.profile)), "the address ");
-  }
-
   #receiverOf(text: string): Receiver {
-    const address = checked("the address", AddressText, text);
+    const address = checked("the address", AddressArgument, text);
     return orThrow(decodeReceiver(address, addressNetworkOf(this.profile)), "the address ");
-  }
-
-  #address(text: string): string {
-    // A valid address has one spelling.
-    this.#keyHashOf(text);
-    return text.trim();
   }
 
   /**
    * The address of a key on this network. With a reference, the address for one order, whose coins belong to the same
    * key. That needs no secret: `owner` may be the key's address.
    */
-  addressOf(owner: PayingKey | string, order?: { readonly reference: string }): string {
-    const network = addressNetworkOf(this.profile);
-    const plain =
-      typeof owner === "string"
-        ? this.#address(owner)
-        : addressOf(checked("the key", KeyArgument, owner).publicKey, network);
+  override addressOf(owner: PayingKey | string, order?: { readonly reference: string }): string {
+    const plain = super.addressOf(owner);
     const reference = checked("the options", Order, order)?.reference;
     if (reference === undefined) return plain;
-    return encodeAddress(this.#keyHashOf(plain), network, fromHex(reference));
+    return encodeAddress(
+      this.#receiverOf(plain).address,
+      addressNetworkOf(this.profile),
+      fromHex(reference),
+    );
   }
 
   /** Calls a method of the RPC, with parameters by name. The result is what the node returned, but listpayments reports payments as payments() does. */
@@ -355,14 +275,13 @@ export class Network {
     return (await result) as Methods[M]["result"];
   }
 
-  /** The final balance, in TIME. */
-  async balance(address: string, wait?: Wait): Promise<string> {
-    return (await this.call("getbalance", { address: this.#address(address) }, wait)).amount;
-  }
-
   /** The final balance with its block. payments() continues from there with `cursor` as `after`. */
   async balanceWithHeight(address: string, wait?: Wait): Promise<Balance> {
-    const balance = await this.call("getbalance", { address: this.#address(address) }, wait);
+    const balance = await this.call(
+      "getbalance",
+      { address: checkAddress(this.profile, address) },
+      wait,
+    );
     if (typeof balance.cursor === "string") return balance;
     throw new CodedError("SDK_USAGE", "balanceWithHeight() needs a node of 0.4.0 or newer");
   }
@@ -373,7 +292,7 @@ export class Network {
     if (faucet === undefined)
       throw new CodedError("SDK_USAGE", "fund() needs the option faucet of connect()");
     const request = {
-      address: this.#address(address),
+      address: checkAddress(this.profile, address),
       amount: amount === undefined ? undefined : formatTime(satoshiOf(amount)),
     };
     const { timeoutMs = this.#parts.timeoutMs, signal } = checked("the options", Waiting, wait);
@@ -395,58 +314,6 @@ export class Network {
         throw new CodedError("FAUCET_PENDING", reason, { cause });
       });
     return this.#final(funding);
-  }
-
-  /**
-   * Pays, and resolves when the payment is final.
-   * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if the payment may still become final: pass `details` to
-   * submit() or cancel(), and do not send again. After any other error nothing was paid. With an idempotency key, call
-   * send() again after any error.
-   */
-  async send(order: PaymentOrder, options?: OrderOptions): Promise<Receipt> {
-    return await this.#payer.send(checkOrder(withOptions(order, options)));
-  }
-
-  /** Turns the smallest coins of the keys into one. Resolves and fails as send() does. */
-  async merge(order: MergeOrder, options?: OrderOptions): Promise<Receipt> {
-    return await this.#payer.send(checkMerge(withOptions(order, options)));
-  }
-
-  /** Builds and signs a payment without sending it. It expires after 6 days. */
-  async prepare(order: PaymentOrder, options?: Wait): Promise<PreparedTransfer> {
-    const payment = checkOrder(withOptions(order, options));
-    if (payment.idempotencyKey === undefined) return await this.#payer.prepare(payment);
-    throw new CodedError(
-      "SDK_USAGE",
-      "prepare() takes no idempotencyKey. Use send() with it, or keep the prepared payment",
-    );
-  }
-
-  /**
-   * Sends a signed transaction, and resolves when it is final. It is safe to repeat.
-   * @throws CodedError PAYMENT_CONFLICT if it can never be final; PAYMENT_PENDING or PAYMENT_UNKNOWN as send() does.
-   */
-  async submit(
-    signed: SignedInput,
-    wait: Wait = {},
-  ): Promise<FinalTransfer & { readonly txid: string }> {
-    const payment = checked("the transaction", Signed, signed);
-    return await this.#payer.submit(payment, checked("the options", Waiting, wait));
-  }
-
-  /**
-   * Uses up the payment's id with a payment to its payer, and resolves when one of the two is final.
-   * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if neither is yet. It is safe to repeat.
-   */
-  async cancel(order: CancelOrder, options?: OrderOptions): Promise<Cancellation> {
-    return await this.#payer.cancel(checkCancel(withOptions(order, options)));
-  }
-
-  /** What has become of the payment with this idempotency key. It needs no paying key. */
-  async findPayment(options: FindOptions): Promise<FoundPayment> {
-    const { payer, idempotencyKey, ...wait } = checked("the options", Find, options);
-    const payers = payer.map((text) => this.#address(text));
-    return await this.#payer.find(payers, idempotencyKey, wait);
   }
 
   /** Asked at once, not at the first read of the iterator. */
@@ -513,7 +380,7 @@ export class Network {
     }
     const given = checked("the options", PaymentsOfList, options);
     const normal = (texts: string | readonly string[]): string[] =>
-      [texts].flat().map((text) => this.#address(text));
+      [texts].flat().map((text) => checkAddress(this.profile, text));
     const list = new AddressList(normal(addresses));
     const add: ListedPayments["add"] = async (more) => await list.add(normal(more));
     return Object.assign(

@@ -4,12 +4,8 @@ import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, encodeAddress } from "@timecoin/protocol/crypto/address";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import {
-  addressNetworkOf,
-  type Genesis,
-  genesisHashOf,
-  parseGenesis,
-} from "@timecoin/protocol/genesis";
+import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { firstSupplyOf, stateFileOf } from "@timecoin/protocol/genesis/inherited-state";
 import { admitsByVote } from "@timecoin/protocol/ledger/params";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";

@@ -11,16 +11,14 @@ import { decodeText, plainHex } from "@timecoin/protocol/types/user-text";
 import { readUpTo } from "@timecoin/runtime/bounded-read";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
+import { formatDraft, paymentIn, showTerms } from "@timecoin/sdk/draft/draft-file";
+import { type ProvenBody, proveBody } from "@timecoin/sdk/draft/draft-transfer";
 import {
-  formatDraft,
   MAX_DRAFT_BYTES,
   parseDraft,
-  paymentIn,
   type Review,
   reviewDraft,
-  showTerms,
-} from "@timecoin/sdk/draft/draft-file";
-import { type ProvenBody, proveBody } from "@timecoin/sdk/draft/draft-transfer";
+} from "@timecoin/sdk/draft/review-draft";
 import { signWithKeys } from "@timecoin/sdk/keys/signer";
 import { looksLikeWallet } from "@timecoin/sdk/keys/wallet-file";
 import { draftPayment } from "@timecoin/sdk/pay/make-payment";

@@ -39,7 +39,7 @@ const Txid = z.string().overwrite(plainHex).length(64);
 /** A result of `send --json`. That of 0.3.0 has no hex if it has a key. */
 const Printed = z.object({
   txid: Txid.optional().catch(undefined),
-  idempotencyKey: IdempotencyKey.optional(),
+  idempotencyKey: z.optional(IdempotencyKey),
   paymentsDir: z.string().min(1).optional(),
 });
 

@@ -15,11 +15,8 @@ import {
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import {
-  addressNetworkOf,
-  GenesisFileSchema,
-  type GenesisProfile,
-} from "@timecoin/protocol/genesis";
+import { GenesisFileSchema, type GenesisProfile } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";

@@ -3,7 +3,8 @@
 // (exit 7 or 4). A user who repeated a payment that was reported as failed would pay twice.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { addressNetworkOf, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
+import { genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { msOfSeconds } from "@timecoin/runtime/duration-option";
 import { readText } from "@timecoin/runtime/local-files";
@@ -20,6 +21,7 @@ import type { OpenDelivery, PaymentResult } from "@timecoin/sdk/pay/payment-resu
 import type { PaymentRoute } from "@timecoin/sdk/pay/payment-route";
 import { decodePayment, isCancellation } from "@timecoin/sdk/pay/signed-payment";
 import { chainAt } from "@timecoin/sdk/prove/check-block";
+import { createProver } from "@timecoin/sdk/prove/payment-prover";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { inWords } from "../in-words.ts";
@@ -131,6 +133,7 @@ export class PaymentSession {
       genesisHash,
       network: addressNetworkOf((genesis ?? chain).profile),
       isNodeTrusted: options.trustNode,
+      prover: createProver(genesis, options.trustNode),
       coins: new CoinQueue(),
       store: paymentsDir === undefined ? undefined : fileStore(paymentsDir),
       timeoutMs: timeout.totalMs,

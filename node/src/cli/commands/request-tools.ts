@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readKeyFile } from "@timecoin/runtime/local-files";

@@ -20,6 +20,7 @@ import { type PreparedTransfer, transferOf } from "@timecoin/sdk/draft/send-tran
 import { findPayment } from "@timecoin/sdk/pay/find-payment";
 import { draftPayment, makePayment, preparePayment } from "@timecoin/sdk/pay/make-payment";
 import { IdempotencyKey } from "@timecoin/sdk/records/payment-store";
+import { validate } from "@timecoin/sdk/validate";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
@@ -60,7 +61,9 @@ export function idempotencyKeyOf({
 }: Pick<KeyOptions, "idempotencyKey" | "requestId">): string | undefined {
   if (idempotencyKey !== undefined && requestId !== undefined)
     throw new CodedError("CLI_USAGE", "give --idempotency-key or --request-id, not both");
-  const parsed = IdempotencyKey.optional().safeParse(idempotencyKey ?? requestId);
+  const given = idempotencyKey ?? requestId;
+  if (given === undefined) return undefined;
+  const parsed = validate(IdempotencyKey, given);
   if (parsed.success) return parsed.data;
   throw new CodedError("CLI_USAGE", `--idempotency-key: ${faultsOf(parsed.error)}`);
 }

@@ -3,7 +3,8 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { decodeReceiver, type Receiver } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { ask, type RpcClient } from "@timecoin/sdk/client/rpc-client";

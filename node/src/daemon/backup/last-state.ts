@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type {
   LastBlockReport,
   LastState,

@@ -42,9 +42,9 @@ const Params = z.strictObject({
     .regex(/^[0-9a-f]{32}$/, "expected 32 hex digits")
     .optional()
     .describe("The payment id. Give this or idempotencyKey"),
-  idempotencyKey: IdempotencyKey.optional().describe(
-    "The name of the payment, from which the node computes the id for each payer",
-  ),
+  idempotencyKey: z
+    .optional(IdempotencyKey)
+    .describe("The name of the payment, from which the node computes the id for each payer"),
   timeoutMs: z
     .int()
     .min(0)

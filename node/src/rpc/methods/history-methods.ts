@@ -2,7 +2,7 @@
 
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { AddressCursor, PaymentSchema, ReferenceText } from "@timecoin/sdk/node/payment-schema";
 import * as z from "zod";

@@ -5,7 +5,7 @@ import { MAX_SATOSHI } from "@timecoin/protocol/codec/amount";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { decodeReceiver } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { feeUnitsOf, requiredFee, TX_VERSION } from "@timecoin/protocol/ledger/params";
 import type { Transaction, TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, orThrow } from "@timecoin/protocol/types/errors";

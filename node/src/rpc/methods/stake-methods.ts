@@ -3,7 +3,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { bondsOf } from "@timecoin/protocol/ledger/block-members";
 import { releaseTimeOf } from "@timecoin/protocol/ledger/horizons";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";

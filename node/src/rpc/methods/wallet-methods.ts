@@ -3,7 +3,7 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { decodeReceiver } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type { OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";

@@ -97,10 +97,10 @@ const StatusSchema = z.object({
   validators: z
     .object({
       listHash: z.string().optional(),
-      signedRecently: boundedArray(z.string(), 256).catch([]),
+      signedRecently: z.catch(boundedArray(z.string(), 256), []),
     })
     .optional(),
-  faults: boundedArray(z.object({ id: z.string(), endsAtMs: z.number() }), MAX_FAULTS).optional(),
+  faults: z.optional(boundedArray(z.object({ id: z.string(), endsAtMs: z.number() }), MAX_FAULTS)),
   rules: NodeStatusSchema.shape.rules.optional(),
   limitedPeer: NodeStatusSchema.shape.limitedPeer.catch(undefined),
   turn: NodeStatusSchema.shape.turn.catch(undefined),

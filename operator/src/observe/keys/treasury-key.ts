@@ -2,7 +2,7 @@
 
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { type KeyPair, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type { BuildContext } from "../../desired/context.ts";
 import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
 import { treasuryName } from "../../desired/names.ts";

@@ -5,7 +5,8 @@
 
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf, type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
+import { type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type { ConditionState } from "../../api/condition.ts";
 import { advice, nextStep } from "../../api/next-steps.ts";
 import { durationMs } from "../../api/quantity.ts";

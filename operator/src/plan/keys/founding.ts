@@ -8,7 +8,8 @@
 
 import { ANYONE } from "@timecoin/protocol/consortium/party-entry";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf, checkGenesisPlan } from "@timecoin/protocol/genesis";
+import { checkGenesisPlan } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type { ConditionState } from "../../api/condition.ts";
 import { nextStep } from "../../api/next-steps.ts";
 import { coinsOf, genesisPlanOf } from "../../desired/keys/genesis-config-map.ts";

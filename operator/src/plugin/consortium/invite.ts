@@ -5,7 +5,8 @@ import { nodeIdIn, nodesOf, type PartyEntry } from "@timecoin/protocol/consortiu
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { admissionOf } from "@timecoin/protocol/crypto/member-request";
 import { type KeyPair, publicKeyOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { firstFaults, orThrow } from "@timecoin/protocol/types/errors";
 import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
 import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";

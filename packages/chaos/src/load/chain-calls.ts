@@ -3,7 +3,7 @@
 
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { nameOf, type Target } from "@timecoin/sdk/client/endpoint";
 import {
@@ -15,6 +15,7 @@ import {
   type RpcCall,
   rpcCall,
 } from "@timecoin/sdk/client/rpc-client";
+import type { Schema } from "@timecoin/sdk/validate";
 import * as z from "zod";
 import type { FeeRules } from "./accounts.ts";
 import type { Coin } from "./signed-payment.ts";
@@ -56,7 +57,7 @@ export interface ChainRules {
   readonly rules: FeeRules;
 }
 
-async function askOne<T>(url: Target, call: RpcCall, schema: z.ZodType<T>): Promise<T> {
+async function askOne<T>(url: Target, call: RpcCall, schema: Schema<T>): Promise<T> {
   const [result] = await askAll(url, [call], schema);
   if (result === undefined) throw new RangeError("a call without a result");
   return result;

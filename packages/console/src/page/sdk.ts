@@ -4,6 +4,6 @@ import "./without-eval.ts";
 
 export { toHex } from "@timecoin/protocol/codec/hex";
 export { decodeReceiver, encodeAddress } from "@timecoin/protocol/crypto/address";
-export { addressNetworkOf } from "@timecoin/protocol/genesis";
+export { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 export { connect } from "@timecoin/sdk";
 export { lightBlockAt } from "@timecoin/sdk/prove/follow-chain";

@@ -1,4 +1,4 @@
-// Byte-array equality, order, concatenation and big-endian numbers.
+// Byte-array equality, order, concatenation and numbers as bytes.
 
 /** Not constant time: for public data only. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
@@ -38,5 +38,13 @@ export const ZERO_HASH: Uint8Array = new Uint8Array(32);
 export function uint64BigEndian(value: number | bigint): Uint8Array {
   const bytes = new Uint8Array(8);
   new DataView(bytes.buffer).setBigUint64(0, BigInt(value));
+  return bytes;
+}
+
+/** An unsigned number as SSZ encodes it. */
+export function littleEndian(value: number | bigint, sizeBytes: 2 | 4 | 8): Uint8Array {
+  const bytes = new Uint8Array(sizeBytes);
+  let rest = BigInt(value);
+  for (let at = 0; at < sizeBytes; at++, rest >>= 8n) bytes[at] = Number(rest & 0xffn);
   return bytes;
 }

@@ -27,7 +27,10 @@ import {
   ParsedTransactionSchema,
   ValidatorSetSchema,
 } from "./schemas.ts";
-import { TransactionSchema, type TransactionWire } from "./transaction-schemas.ts";
+import { ParsedTransaction } from "./transaction.ts";
+import type { TransactionWire } from "./transaction-schemas.ts";
+
+export { encodeTransaction } from "./encode-transaction.ts";
 
 export type BlockWire = ValueOf<typeof BlockSchema> & {
   latePrecommits?: LatePrecommit[] | undefined;
@@ -62,17 +65,19 @@ export function blockFromWire(wire: BlockWire): Block {
 export const encodeHeader = (header: BlockHeader): Uint8Array =>
   BlockHeaderSchema.serialize(header);
 
-/** Encodes the fields, also of a decoded transaction. */
-export const encodeTransaction = (tx: Transaction): Uint8Array =>
-  TransactionSchema.serialize(tx as TransactionWire);
-
 /** The encoded size, computed without encoding. */
 export const transactionSizeBytes = (tx: Transaction): number =>
   ParsedTransactionSchema.value_serializedSize(tx as TransactionWire);
 
+/** Not slice(), which does not copy a Buffer. */
+const PARSER_OF_COPY = {
+  deserialize: (bytes: Uint8Array): Transaction =>
+    new ParsedTransaction(new DataView(new Uint8Array(bytes).buffer)),
+};
+
 /** The result must not be changed in place. */
 export const decodeTransaction = (bytes: Uint8Array): Transaction =>
-  decodeSsz(ParsedTransactionSchema, bytes, "transaction", MAX_TX_BYTES);
+  decodeSsz(PARSER_OF_COPY, bytes, "transaction", MAX_TX_BYTES);
 
 export const encodeCertificate = (certificate: Certificate): Uint8Array =>
   CertificateSchema.serialize(certificateToWire(certificate));

@@ -45,6 +45,7 @@ import {
   encodeValidatorSet,
 } from "./chain.ts";
 import { DOMAINS } from "./domains.ts";
+import { encodeTransactionBody } from "./encode-transaction.ts";
 import { EVIDENCE_BYTES, encodeEvidence } from "./evidence.ts";
 import { decodeFrame, encodeFrame, type Message } from "./frames.ts";
 import { fromHex, toHex } from "./hex.ts";
@@ -62,7 +63,6 @@ import {
   voteSignBytes,
   withdrawSignBytes,
 } from "./sign-bytes.ts";
-import { encodeTransactionBody } from "./transaction-schemas.ts";
 import { encodeValidatorState } from "./validator-state.ts";
 
 type Golden = Readonly<Record<string, string>>;

@@ -221,13 +221,6 @@ export const ValidatorSchema = new ContainerType({
   power: uint32,
 });
 
-/** A reward or released bond, as hashed into its id. */
-export const PayoutSchema = new ContainerType({
-  height: uint64,
-  value: uint64Big,
-  address: bytes20,
-});
-
 export const ValidatorSetSchema = new ListCompositeType(ValidatorSchema, MAX_VALIDATORS);
 
 /** `height`: the activation height of a change, or the first block under the active rules. */

@@ -1,5 +1,5 @@
 // The SSZ schemas of a transaction, in its two layouts. The first offset of the body is the size of its fixed part, so
-// it shows which layout follows. transaction.ts parses the same bytes by hand.
+// it shows which layout follows. transaction.ts parses the same bytes by hand, and encode-transaction.ts writes them.
 
 import {
   ByteListType,
@@ -94,10 +94,6 @@ function withTermsFromWire(wire: ValueOf<typeof WithTerms>): Transaction {
   });
   return { body: { version, inputs, outputs, payload, terms }, witnesses };
 }
-
-/** What the txid is the hash of. */
-export const encodeTransactionBody = (body: TransactionBody): Uint8Array =>
-  (body.terms === undefined ? BodyWithoutTerms : BodyWithTerms).serialize(flatten(body));
 
 export class TransactionType extends ContainerType<typeof WITHOUT_TERMS> {
   override readonly maxSize: number = WithTerms.maxSize;

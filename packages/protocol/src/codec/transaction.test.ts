@@ -133,6 +133,15 @@ function expectSame<T>(ours: Type<T>, library: Type<T>, bytes: Uint8Array): bool
 const isAccepted = (bytes: Uint8Array): boolean =>
   expectSame(ParsedTransactionSchema, TransactionSchema, bytes);
 
+it("encodes a transaction as the SSZ library does", () => {
+  fc.assert(
+    fc.property(transaction, (tx) => {
+      expect(toHex(encodeTransaction(tx))).toBe(toHex(TransactionSchema.serialize(tx)));
+    }),
+    RUNS,
+  );
+});
+
 describe("the parser and the SSZ library", () => {
   it("agree on transactions, whole or damaged", () => {
     const verdicts = new Set<boolean>();

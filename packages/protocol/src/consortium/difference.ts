@@ -3,7 +3,8 @@
 import { formatTime } from "../codec/amount.ts";
 import { toHex } from "../codec/hex.ts";
 import { encodeAddress } from "../crypto/address.ts";
-import { addressNetworkOf, type Genesis, type GenesisFile } from "../genesis.ts";
+import { addressNetworkOf } from "../genesis/address-network.ts";
+import { type Genesis, type GenesisFile } from "../genesis.ts";
 
 type Validator = Pick<
   GenesisFile["validators"][number],

@@ -1,14 +1,16 @@
 // Ids and hashes: each is SHA-256 over its own domain and SSZ, so values of different kinds never share an id.
 
 import type { ValueOf } from "@chainsafe/ssz";
+import { littleEndian } from "../codec/bytes.ts";
 import { encodeCertificate, encodeHeader, encodeValidatorSet } from "../codec/chain.ts";
 import { DOMAINS } from "../codec/domains.ts";
+import { encodeTransactionBody } from "../codec/encode-transaction.ts";
 import { encodeEvidence } from "../codec/evidence.ts";
 import { outPointKey } from "../codec/out-point.ts";
 import { encodeRuleChange } from "../codec/rules.ts";
-import { LatePrecommitSchema, PayoutSchema } from "../codec/schemas.ts";
+import { LatePrecommitSchema } from "../codec/schemas.ts";
 import { bodyWithin, ParsedTransaction } from "../codec/transaction.ts";
-import { encodeTransactionBody, TransactionSchema } from "../codec/transaction-schemas.ts";
+import { TransactionSchema } from "../codec/transaction-schemas.ts";
 import { encodeValidatorState } from "../codec/validator-state.ts";
 import type {
   BlockHeader,
@@ -41,7 +43,7 @@ export const txidOf = (body: TransactionBody): Uint8Array =>
  * The txid of a reward or released bond. It commits to the value, so a wallet need not trust a node for it. 32 bytes.
  */
 export const payoutIdOf = ({ height, value, address }: Omit<Utxo, "outPoint">): Uint8Array =>
-  sha256(DOMAINS.payout, PayoutSchema.serialize({ height, value, address }));
+  sha256(DOMAINS.payout, littleEndian(height, 8), littleEndian(value, 8), address);
 
 /** Id of a transaction with its witnesses; blocks and gossip name transactions by it. 32 bytes. */
 export const witnessIdOf = (tx: Transaction): Uint8Array =>
@@ -66,9 +68,12 @@ function computeIds(tx: Transaction, bytes: Uint8Array): TransactionIds {
   };
 }
 
+/** The block hash of an encoded header. 32 bytes. */
+export const hashEncodedHeader = (header: Uint8Array): Uint8Array => sha256(DOMAINS.header, header);
+
 /** The block hash. 32 bytes. */
 export const blockHashOf = (header: BlockHeader): Uint8Array =>
-  sha256(DOMAINS.header, encodeHeader(header));
+  hashEncodedHeader(encodeHeader(header));
 
 /** Adds the hashes by which a block is indexed. */
 export const storedBlockOf = (certified: CertifiedBlock): StoredBlock => ({
@@ -90,12 +95,12 @@ export const latePrecommitIdOf = (precommit: LatePrecommit): Uint8Array =>
   sha256(DOMAINS.latePrecommit, LatePrecommitSchema.serialize(precommit));
 
 /** The name of a proposal. 32 bytes. */
-export const changeIdOf = oncePer(
+export const changeIdOf = /* @__PURE__ */ oncePer(
   (change: RuleChange): Uint8Array => sha256(DOMAINS.ruleChange, encodeRuleChange(change)),
 );
 
 /** What header.validatorsHash holds. 32 bytes. */
-export const validatorsHashOf = oncePer(
+export const validatorsHashOf = /* @__PURE__ */ oncePer(
   (set: ValidatorSet): Uint8Array => sha256(DOMAINS.validatorSet, encodeValidatorSet(set)),
 );
 

@@ -1,38 +1,11 @@
-// The node's error catalogue: every code, its meaning and the next step. The entries are grouped by
-// area, and docs/reference/errors.md is generated from them.
-//
-// An operating error is a Result or a CodedError with one of these codes. A broken invariant throws
+// An operating error is a Result or a CodedError with a code of the catalogue. A broken invariant throws
 // InvariantError, which is never caught and ends the process; the write-ahead log makes that safe.
 
-import { API_ERRORS } from "./errors/api-errors.ts";
-import { BACKUP_ERRORS } from "./errors/backup-errors.ts";
-import { CHAIN_ERRORS } from "./errors/chain-errors.ts";
-import { CHAOS_ERRORS } from "./errors/chaos-errors.ts";
-import { CONSOLE_ERRORS } from "./errors/console-errors.ts";
-import type { ErrorEntry } from "./errors/error-entry.ts";
-import { FAUCET_ERRORS } from "./errors/faucet-errors.ts";
-import { HISTORY_ERRORS } from "./errors/history-errors.ts";
-import { LINK_ERRORS } from "./errors/link-errors.ts";
-import { PAYMENT_ERRORS } from "./errors/payment-errors.ts";
-import { SIGNER_ERRORS } from "./errors/signer-errors.ts";
-import { WALLET_ERRORS } from "./errors/wallet-errors.ts";
+import { findAction } from "./errors/action.ts";
+import type { ErrorCode } from "./errors/catalogue.ts";
 import { shortened } from "./user-text.ts";
 
-export const ERRORS = {
-  ...CHAIN_ERRORS,
-  ...API_ERRORS,
-  ...HISTORY_ERRORS,
-  ...PAYMENT_ERRORS,
-  ...WALLET_ERRORS,
-  ...FAUCET_ERRORS,
-  ...CONSOLE_ERRORS,
-  ...LINK_ERRORS,
-  ...SIGNER_ERRORS,
-  ...BACKUP_ERRORS,
-  ...CHAOS_ERRORS,
-} as const satisfies Record<string, ErrorEntry>;
-
-export type ErrorCode = keyof typeof ERRORS;
+export { ERRORS, type ErrorCode } from "./errors/catalogue.ts";
 
 /** An operating error: a catalogue code, and a message that says what failed, where and why. */
 export class CodedError extends Error {
@@ -58,7 +31,7 @@ export class CodedError extends Error {
 
   /** The next step: the catalogue's, unless the error was given another. */
   get action(): string {
-    return this.#action ?? ERRORS[this.code].action;
+    return this.#action ?? findAction(this.code);
   }
 }
 

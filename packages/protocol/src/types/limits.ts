@@ -73,3 +73,6 @@ export const MAX_CHUNK_OUTPUTS = 8_192;
 export const MAX_SNAPSHOT_CHUNKS = 900;
 /** A part is sent in place of a chunk's records, and is no larger than they may be. */
 export const MAX_PART_CHUNKS = 256;
+
+/** Most addresses in `from`, and in `to`, of a listed payment. gettransaction has all of them. */
+export const MAX_PARTIES = 16;

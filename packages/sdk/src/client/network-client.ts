@@ -6,8 +6,9 @@
 // unless a load balancer sends the call to another node than both checks.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
-import { hasReplaced } from "../node/payment-schema.ts";
+import * as z from "zod/mini";
+import { hasReplaced } from "../node/chain-head.ts";
+import { HashText, validate, WholeNumber } from "../validate.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { pause } from "./pause.ts";
 import {
@@ -25,14 +26,14 @@ import {
 
 const ChainSchema = z.object({
   chainId: z.string(),
-  genesisHash: z.string().regex(/^[0-9a-f]{64}$/),
+  genesisHash: HashText,
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
-  blocks: z.int().min(0),
+  blocks: WholeNumber,
   bestblockhash: z.string(),
   timeMs: z.int(),
   baseHeight: z.int(),
   /** A node of 0.3.0 does not report it. */
-  inheritsState: z.boolean().optional(),
+  inheritsState: z.optional(z.boolean()),
   caughtUp: z.boolean(),
 });
 export type Chain = z.output<typeof ChainSchema>;
@@ -95,7 +96,7 @@ type Outcome = ReturnType<typeof outcomeOf>;
 
 /** @throws CodedError RPC_BAD_ANSWER. */
 export function chainIn(result: unknown, name: string): Chain {
-  const chain = ChainSchema.safeParse(result);
+  const chain = validate(ChainSchema, result);
   if (chain.success) return chain.data;
   throw new CodedError("RPC_BAD_ANSWER", `${name}: ${IDENTITY}: ${faultsOf(chain.error)}`);
 }

@@ -17,7 +17,7 @@ export type { Chain };
 export interface PoolOptions extends Access {
   readonly urls: readonly Target[];
   /** Default: that of the first node that responds. */
-  readonly genesisHash: string | undefined;
+  readonly genesisHash?: string | undefined;
   /** For one request to one node. */
   readonly requestTimeoutMs: number;
 }

@@ -1,7 +1,8 @@
 // Repeats a payment that the node refused with RPC_BUSY. The refusal admitted nothing, and each
 // attempt sends the same bytes, so this cannot pay twice.
 
-import * as z from "zod";
+import * as z from "zod/mini";
+import { orAbsent } from "../validate.ts";
 import { pause } from "./pause.ts";
 
 const MIN_DELAY_MS = 50;
@@ -11,7 +12,7 @@ const MAX_DELAY_MS = 10_000;
 const JITTER = 0.5;
 
 /** `error.data.retryAfterMs` of a response. An unusable value counts as absent. */
-export const RetryAfterMs = z.number().min(0).optional().catch(undefined);
+export const RetryAfterMs = orAbsent(z.number().check(z.gte(0)));
 
 /**
  * The pause before the next attempt. The jitter keeps refused clients from returning together.

@@ -3,7 +3,8 @@
 // while the node refuses it as busy; a batch is not. Both are repeated after a 429.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
+import * as z from "zod/mini";
+import { orAbsent, type Schema, validate } from "../validate.ts";
 import { type Endpoint, endpointAt, type Target } from "./endpoint.ts";
 import { type HttpOptions, parseJson } from "./http-request.ts";
 import {
@@ -48,38 +49,32 @@ export interface RpcClient {
 
 const ID = 1;
 
-const Details = z
-  .object({
-    replacedCode: z.string().exactOptional(),
-    preciseCode: z.string().exactOptional(),
-    txid: z.string().exactOptional(),
-  })
-  .optional()
-  .catch(undefined);
+const Detail = z.exactOptional(z.string());
+const Details = orAbsent(z.object({ replacedCode: Detail, preciseCode: Detail, txid: Detail }));
 
 /** A result or an error. The id is null if the node could not read the request. */
 const RpcResponse = z.union([
   z.object({
     jsonrpc: z.literal("2.0"),
     id: z.number(),
-    result: z.unknown().refine((result) => result !== undefined),
-    error: z.undefined().optional(),
+    result: z.unknown().check(z.refine((result) => result !== undefined)),
+    error: z.optional(z.undefined()),
   }),
   z.object({
     jsonrpc: z.literal("2.0"),
-    id: z.number().nullable(),
-    result: z.undefined().optional(),
+    id: z.nullable(z.number()),
+    result: z.optional(z.undefined()),
     error: z.object({
       code: z.number(),
       message: z.string(),
-      data: z
-        .object({
+      data: z.optional(
+        z.object({
           code: z.string(),
           action: z.string(),
           retryAfterMs: RetryAfterMs,
           details: Details,
-        })
-        .optional(),
+        }),
+      ),
     }),
   }),
 ]);
@@ -234,16 +229,17 @@ export function createRpcClient(target: Target, options: RpcClientOptions): RpcC
  * A list in a response, whose length is checked before its items. With `z.array().max()`, each of a million invalid
  * items would become an issue, which takes a hundred times the memory of the response.
  */
-export const boundedArray = <T extends z.ZodType>(item: T, maxItems: number) =>
-  z
-    .custom<z.input<T>[]>(
+export const boundedArray = <T extends Schema>(item: T, maxItems: number) =>
+  z.pipe(
+    z.custom<z.input<T>[]>(
       (value) => Array.isArray(value) && value.length <= maxItems,
       `expected a list of at most ${maxItems}`,
-    )
-    .pipe(z.array(item));
+    ),
+    z.array(item),
+  );
 
 /** No list from an honest node is longer: the transactions of a block, signers, validators, coins. */
-export const listOf = <T extends z.ZodType>(item: T) => boundedArray(item, 65_536);
+export const listOf = <T extends Schema>(item: T) => boundedArray(item, 65_536);
 
 /**
  * Calls a method and validates its result.
@@ -253,9 +249,9 @@ export async function ask<T>(
   client: RpcClient,
   method: string,
   params: object,
-  schema: z.ZodType<T>,
+  schema: Schema<T>,
 ): Promise<T> {
-  const parsed = schema.safeParse(await client.call(method, { ...params }));
+  const parsed = validate(schema, await client.call(method, { ...params }));
   if (parsed.success) return parsed.data;
   throw new CodedError("RPC_BAD_ANSWER", `${client.url}: ${method}: ${faultsOf(parsed.error)}`);
 }
@@ -276,7 +272,7 @@ const BATCH_TIMEOUT_MS = 30_000;
 /** A node limits the results of one request to 8 MiB. The rest is for their envelopes. */
 const MAX_BATCH_BYTES = 9 * 1024 * 1024;
 
-const Numbered = z.looseObject({ id: z.int(), result: z.unknown().optional() });
+const Numbered = z.looseObject({ id: z.int(), result: z.optional(z.unknown()) });
 
 function badBatch(endpoint: Endpoint, calls: readonly RpcCall[], json: unknown): CodedError {
   const methods = [...new Set(calls.map(({ method }) => method))].join(", ");
@@ -342,14 +338,14 @@ function* batchesOf(calls: Iterable<RpcCall>): Generator<readonly RpcCall[]> {
 export async function askAll<T>(
   target: Target,
   calls: Iterable<RpcCall>,
-  schema: z.ZodType<T>,
+  schema: Schema<T>,
   timeoutMs?: number,
 ): Promise<readonly T[]> {
   const endpoint = endpointAt(target);
   const results: T[] = [];
   for (const batch of batchesOf(calls)) {
     for (const response of await callBatch(endpoint, batch, timeoutMs)) {
-      const result = schema.safeParse(response.result);
+      const result = validate(schema, response.result);
       if (!result.success) throw badBatch(endpoint, batch, response);
       results.push(result.data);
     }

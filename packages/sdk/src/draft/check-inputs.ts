@@ -10,7 +10,7 @@ import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import type { Satoshi, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
+import * as z from "zod/mini";
 import { isNotShown } from "../client/error-code.ts";
 import type { RpcClient } from "../client/rpc-client.ts";
 import type { Coin } from "./build-transfer.ts";

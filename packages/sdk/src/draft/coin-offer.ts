@@ -4,10 +4,11 @@
 import type { Satoshi, UnixMs } from "@timecoin/protocol/types/chain";
 import { MAX_TX_INPUTS } from "@timecoin/protocol/types/limits";
 import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
-import * as z from "zod";
+import * as z from "zod/mini";
 import { isUnknownMethod } from "../client/error-code.ts";
 import { chainIn } from "../client/network-client.ts";
 import { ask, boundedArray, type RpcClient } from "../client/rpc-client.ts";
+import { WholeNumber } from "../validate.ts";
 import { sumOf, type TransferRequest } from "./build-transfer.ts";
 import { CoinRow, coinIn, listCoins, type OwnedCoin, SatoshiText } from "./list-coins.ts";
 
@@ -18,12 +19,12 @@ const LISTED_COINS = 1_000;
 
 const Rules = z.object({
   minFeeSatoshi: SatoshiText,
-  feePermille: z.int().min(0).max(1000).default(0),
+  feePermille: z._default(WholeNumber.check(z.lte(1000)), 0),
   dustSatoshi: SatoshiText,
-  rulesVersion: z.int().min(0),
+  rulesVersion: WholeNumber,
 });
-const Rows = boundedArray(CoinRow.extend({ address: z.string() }), 2 * MAX_TX_INPUTS);
-const Selected = Rules.extend({
+const Rows = boundedArray(z.extend(CoinRow, { address: z.string() }), 2 * MAX_TX_INPUTS);
+const Selected = z.extend(Rules, {
   coins: Rows,
   smallCoins: Rows,
   balanceSatoshi: SatoshiText,

@@ -32,8 +32,9 @@ import {
   type Result,
 } from "@timecoin/protocol/types/errors";
 import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
-import * as z from "zod";
+import * as z from "zod/mini";
 import { ask, type RpcClient } from "../client/rpc-client.ts";
+import { HashText } from "../validate.ts";
 import {
   buildSweep,
   buildTransfer,
@@ -335,7 +336,7 @@ async function prove(
   return inputs;
 }
 
-const Ready = z.object({ readyblockhash: z.string().regex(/^[0-9a-f]{64}$/) });
+const Ready = z.object({ readyblockhash: HashText });
 
 async function withPayload(
   body: TransactionBody,

@@ -1,29 +1,30 @@
 // The largest coins of some addresses, from listunspent, which a node of every release has.
 
 import { fromHex } from "@timecoin/protocol/codec/hex";
-import * as z from "zod";
+import * as z from "zod/mini";
 import { ask, boundedArray, type RpcClient } from "../client/rpc-client.ts";
+import { HashText, WholeNumber } from "../validate.ts";
 import type { Coin } from "./build-transfer.ts";
 
 export const MAX_UNSPENT = 10_000;
 /** Ends the wait for two equal lists if other processes keep paying from the address. */
 const MAX_LOOKS = 8;
 
-export const SatoshiText = z
-  .string()
-  .regex(/^\d{1,20}$/)
-  .transform(BigInt);
+export const SatoshiText = z.pipe(
+  z.string().check(z.regex(/^\d{1,20}$/)),
+  z.transform((text) => BigInt(text)),
+);
 
 export const CoinRow = z.object({
-  txid: z.string().regex(/^[0-9a-f]{64}$/),
-  vout: z.int().min(0),
+  txid: HashText,
+  vout: WholeNumber,
   satoshi: SatoshiText,
-  height: z.int().min(0),
-  confirmations: z.int().optional(),
+  height: WholeNumber,
+  confirmations: z.optional(z.int()),
 });
 
 /** Final outputs, and as many pending ones. */
-const Unspent = boundedArray(CoinRow.extend({ spentByPending: z.boolean() }), 2 * MAX_UNSPENT);
+const Unspent = boundedArray(z.extend(CoinRow, { spentByPending: z.boolean() }), 2 * MAX_UNSPENT);
 
 export interface OwnedCoin extends Coin {
   readonly address: string;

@@ -4,9 +4,10 @@
 // - Every cursor names the network and the block, so no other chain accepts it.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { MAX_PARTIES } from "@timecoin/protocol/types/limits";
 import * as z from "zod";
 import { ask, type RpcClient } from "../client/rpc-client.ts";
-import { AnyNodesPayment, Cursor, MAX_PARTIES, type Payment } from "../node/payment-schema.ts";
+import { AnyNodesPayment, Cursor, type Payment } from "../node/payment-schema.ts";
 
 type SentPayment = z.output<typeof AnyNodesPayment>;
 

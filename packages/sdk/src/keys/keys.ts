@@ -3,7 +3,7 @@
 import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { generateKeyPair, type KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { orThrow } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
+import * as z from "zod/mini";
 import { checked } from "../arguments.ts";
 
 export const withHiddenSeed = (key: KeyPair): KeyPair =>
@@ -18,7 +18,7 @@ export const parseKey = (text: string): KeyPair =>
   withHiddenSeed(
     orThrow(
       loadSeed(
-        checked("the key", z.string("expected the text of a key file").trim(), text),
+        checked("the key", z.string("expected the text of a key file").check(z.trim()), text),
         "the key",
       ),
     ),

@@ -2,11 +2,10 @@
 // payment with the same cursor, so a client may continue at another node.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { MAX_PARTIES } from "@timecoin/protocol/types/limits";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
-
-/** Most addresses in `from`, and in `to`. gettransaction has all of them. */
-export const MAX_PARTIES = 16;
+import { type Head, hasReplaced } from "./chain-head.ts";
 
 /** Of the genesis hash, in a cursor. They tell networks apart, and prove nothing. */
 const NETWORK_DIGITS = 16;
@@ -61,16 +60,6 @@ export function markOf(cursor: string): BlockMark {
   const [, hash = "", timeMs = Infinity] = cursor.split(".");
   return { height: partsOf(cursor).height, hash, timeMs: Number(timeMs) };
 }
-
-/** A chain's newest block. */
-interface Head {
-  readonly height: number;
-  readonly timeMs: number;
-}
-
-/** Block times never fall, so a node that merely lags has no block that is both lower and newer. */
-export const hasReplaced = (head: Head, seen: Head): boolean =>
-  head.height <= seen.height && head.timeMs > seen.timeMs;
 
 /**
  * @param hash that of the chain's block at the mark's height, if the node has one.

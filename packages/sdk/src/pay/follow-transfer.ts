@@ -3,7 +3,7 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { paymentIdOf } from "@timecoin/protocol/crypto/payment-id";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
+import * as z from "zod/mini";
 import { codeOf } from "../client/error-code.ts";
 import { isPassing } from "../client/node-pool.ts";
 import { unlessAborted } from "../client/pause.ts";
@@ -11,8 +11,8 @@ import { ask, RemoteError, type RpcClient } from "../client/rpc-client.ts";
 import { inChunks } from "../draft/coin-offer.ts";
 import { keyHashIn } from "../draft/draft-transfer.ts";
 import { blockHashAt } from "../prove/check-block.ts";
-import { decodeShown } from "../prove/follow-chain.ts";
-import { proverOf } from "../prove/payment-prover.ts";
+import { decodeShown } from "../prove/shown-blocks.ts";
+import { HashText, WholeNumber } from "../validate.ts";
 import type { FinalTransfer } from "./payment-result.ts";
 import type { PaymentRoute } from "./payment-route.ts";
 import {
@@ -22,20 +22,17 @@ import {
   isSamePayment,
 } from "./signed-payment.ts";
 
-const hash = z.string().regex(/^[0-9a-f]{64}$/);
-const height = z.int().min(0);
-
 const State = z.object({
   status: z.enum(["final", "pending", "unknown"]),
   payer: z.string(),
   paymentId: z.string(),
-  txid: hash.optional(),
-  orderHash: z.string().optional(),
-  hex: z.string().optional(),
-  height: height.default(0),
-  blockhash: hash.default(""),
-  cancelled: z.boolean().default(false),
-  head: z.object({ height, timeMs: z.int() }),
+  txid: z.optional(HashText),
+  orderHash: z.optional(z.string()),
+  hex: z.optional(z.string()),
+  height: z._default(WholeNumber, 0),
+  blockhash: z._default(HashText, ""),
+  cancelled: z._default(z.boolean(), false),
+  head: z.object({ height: WholeNumber, timeMs: z.int() }),
   completeFromMs: z.int(),
 });
 
@@ -102,8 +99,11 @@ export async function getPayment(
   return state;
 }
 
-const Waited = z.object({ txid: hash, finality: z.object({ height, blockhash: hash }) });
-const Finality = z.object({ txid: hash, height: height.optional() });
+const Waited = z.object({
+  txid: HashText,
+  finality: z.object({ height: WholeNumber, blockhash: HashText }),
+});
+const Finality = z.object({ txid: HashText, height: z.optional(WholeNumber) });
 
 /**
  * "absent": the node has all blocks, and none has the transaction. "unsure": it has found none, and lacks blocks.
@@ -114,8 +114,8 @@ export async function getTransactionState(
   txid: string,
   waitMs = 0,
 ): Promise<FinalTransfer | "pending" | "absent" | "unsure"> {
-  const about = <T extends { readonly txid: string }>(schema: z.ZodType<T>) =>
-    schema.refine((found) => found.txid === txid, "it is about another transaction");
+  const about = <T extends { readonly txid: string }>(schema: z.ZodMiniType<T>) =>
+    schema.check(z.refine((found) => found.txid === txid, "it is about another transaction"));
   if (waitMs > 0) {
     const params = { txid, timeoutMs: Math.ceil(waitMs) };
     const waited = await ask(client, "waitfortransaction", params, about(Waited)).catch(
@@ -136,12 +136,12 @@ export async function getTransactionState(
 
 /** @throws CodedError CHAIN_UNPROVEN if results are proven. */
 export function refuseUnprovable(route: PaymentRoute, claim: string): void {
-  if (proverOf(route) === undefined) return;
+  if (route.prover === undefined) return;
   const reason = `${route.client.url} reports ${claim}, which no signature proves. If you trust that node, repeat the call with trustNode or --trust-node`;
   throw new CodedError("CHAIN_UNPROVEN", reason);
 }
 
-/** Proves the block if the route has a genesis, and makes later reads include it. @throws CodedError CHAIN_UNPROVEN */
+/** Proves the block if the route has a prover, and makes later reads include it. @throws CodedError CHAIN_UNPROVEN */
 export async function confirmFinal(
   route: PaymentRoute,
   txid: string,
@@ -149,7 +149,7 @@ export async function confirmFinal(
 ): Promise<FinalTransfer> {
   if (claimed.height === 0) refuseUnprovable(route, `that ${txid} is final on an earlier chain`);
   const claim = { height: claimed.height, blockhash: claimed.blockhash };
-  const proof = proverOf(route)?.prove(route.client, { txid, ...claim });
+  const proof = route.prover?.prove(route.client, { txid, ...claim });
   const final = proof ? await unlessAborted(proof, route.signal) : claim;
   route.onFinal?.(final.height);
   return final;

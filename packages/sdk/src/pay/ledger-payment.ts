@@ -22,7 +22,6 @@ import {
 } from "../draft/draft-transfer.ts";
 import { notOwner, type PreparedTransfer } from "../draft/send-transfer.ts";
 import type { Keyring } from "../keys/signer.ts";
-import { proverOf } from "../prove/payment-prover.ts";
 import type { Delivery, PaymentSteps } from "./delivery.ts";
 import {
   confirmFinal,
@@ -303,7 +302,7 @@ export class LedgerPayment implements PaymentSteps {
   /** An unnamed payment has one expiry, so it is final now or never. */
   async #findExpiredEnd(terms: PaymentTerms, head: PaymentState["head"]): Promise<PaymentResult> {
     const [route, paying] = [this.#route, this.#paying];
-    if (proverOf(route) === undefined) route.onFinal?.(head.height);
+    if (route.prover === undefined) route.onFinal?.(head.height);
     let found =
       head.timeMs < terms.expiresAtMs + UNNAMED_MARKER_MS ? "absent" : await this.#findOwn();
     if (typeof found === "object") return found;

@@ -1,14 +1,13 @@
 // Makes the payments of an application over a pool of nodes. make-payment.ts decides what is signed and sent. This adds
 // a deadline that holds at every step, and turns results into receipts and errors.
 
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import { codeOf } from "../client/error-code.ts";
 import type { Budget, Chain, NodePool } from "../client/node-pool.ts";
 import { MAX_TIMER_MS, unlessAborted } from "../client/pause.ts";
 import { retryFor } from "../client/retry-busy.ts";
 import { CoinQueue, notStarted, waitInTime } from "../draft/coin-queue.ts";
 import type { PreparedTransfer } from "../draft/send-transfer.ts";
-import type { ProofTerms } from "../prove/payment-prover.ts";
 import type { PaymentStore } from "../records/payment-store.ts";
 import { advised } from "./advice.ts";
 import { type FoundPayment, findPayment } from "./find-payment.ts";
@@ -31,7 +30,7 @@ export type Cancellation =
   /** `txid` is empty if no attempt was seen, and `conflictTxid` if the payment has expired. */
   | { readonly status: "cancelled"; readonly txid: string; readonly conflictTxid: string };
 
-export interface PayerOptions extends ProofTerms {
+export interface PayerOptions extends Pick<PaymentRoute, "genesis" | "isNodeTrusted" | "prover"> {
   readonly pool: NodePool;
   readonly chain: Pick<Chain, "genesisHash" | "profile">;
   readonly timeoutMs: number;

@@ -3,11 +3,12 @@
 import { parseTime } from "@timecoin/protocol/codec/amount";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
-import * as z from "zod";
+import * as z from "zod/mini";
 import { type Amount, AmountArgument, checked, KeyArgument, WAIT_FIELDS } from "../arguments.ts";
 import type { FeeTerms, Spending } from "../draft/draft-transfer.ts";
 import { type Keyring, keyringOf, type PayingKey } from "../keys/signer.ts";
 import { IdempotencyKey } from "../records/payment-store.ts";
+import { orAbsent, type Schema, WholeNumber } from "../validate.ts";
 import { decodePayment, type SignedBytes } from "./signed-payment.ts";
 
 export interface Wait {
@@ -83,41 +84,45 @@ export interface FindOptions extends Wait {
   readonly idempotencyKey: string;
 }
 
-const Terms = z.strictObject({
-  from: z.preprocess((keys) => (Array.isArray(keys) ? keys : [keys]), z.array(KeyArgument).min(1)),
-  fee: AmountArgument.optional(),
-  maxFee: AmountArgument.optional(),
-  idempotencyKey: IdempotencyKey.optional(),
-  createdAtMs: z.int().min(0).optional(),
-  ...WAIT_FIELDS,
-});
-const to = z.string("expected an address").trim();
-const Receiver = z.strictObject({ to, amount: AmountArgument });
-const ToOne = Terms.extend(Receiver.shape);
-const All = Terms.extend({ to, amount: z.literal("all") });
-const ToMany = Terms.extend({ receivers: z.tuple([Receiver], Receiver) });
-const Merge = Terms.extend({ maxCoins: z.int().min(2).optional() });
+/** One item, or a list of at least one. */
+const oneOrMore = <T extends Schema>(item: T) =>
+  z.pipe(
+    z.transform((given: unknown): unknown => (Array.isArray(given) ? given : [given])),
+    z.array(item).check(z.minLength(1)),
+  );
 
-const Hex = z.string().overwrite(plainHex);
-export const Signed = z.preprocess(
-  (value) => (typeof value === "string" ? { hex: value } : value),
+const OPTION_FIELDS = { idempotencyKey: z.optional(IdempotencyKey), ...WAIT_FIELDS };
+
+const Terms = z.strictObject({
+  from: oneOrMore(KeyArgument),
+  fee: z.optional(AmountArgument),
+  maxFee: z.optional(AmountArgument),
+  createdAtMs: z.optional(WholeNumber),
+  ...OPTION_FIELDS,
+});
+const to = z.string("expected an address").check(z.trim());
+const Receiver = z.strictObject({ to, amount: AmountArgument });
+const ToOne = z.extend(Terms, Receiver.shape);
+const All = z.extend(Terms, { to, amount: z.literal("all") });
+const ToMany = z.extend(Terms, { receivers: z.tuple([Receiver], Receiver) });
+const Merge = z.extend(Terms, { maxCoins: z.optional(z.int().check(z.gte(2))) });
+
+const Fee = z.string().check(z.refine((text) => parseTime(text).ok));
+export const Signed = z.pipe(
+  z.transform((value: unknown): unknown => (typeof value === "string" ? { hex: value } : value)),
   z.object(
     {
-      hex: Hex,
-      fee: z
-        .string()
-        .refine((text) => parseTime(text).ok)
-        .optional()
-        .catch(undefined),
-      idempotencyKey: IdempotencyKey.optional(),
+      hex: z.string().check(z.overwrite(plainHex)),
+      fee: orAbsent(Fee),
+      idempotencyKey: z.optional(IdempotencyKey),
     },
     "expected its hex, or the result of prepare()",
   ),
 );
-const Cancel = Terms.extend({ payment: Signed.optional() });
+const Cancel = z.extend(Terms, { payment: z.optional(Signed) });
 
 export const Find = z.strictObject({
-  payer: z.preprocess((payers) => [payers].flat(), z.array(to).min(1)),
+  payer: oneOrMore(to),
   idempotencyKey: IdempotencyKey,
   ...WAIT_FIELDS,
 });
@@ -140,7 +145,7 @@ const orderOf = (terms: z.output<typeof Terms>, spending: Spending): CheckedOrde
 /** Other methods take their options last, so a caller may put these there. To ignore a key would pay twice. */
 export type OrderOptions = Pick<OrderTerms, "idempotencyKey" | "timeoutMs" | "signal">;
 
-const Options = Terms.pick({ idempotencyKey: true, timeoutMs: true, signal: true });
+const Options = z.strictObject(OPTION_FIELDS);
 
 /** The order with the options that follow it. Array.map passes an index there. @throws CodedError SDK_USAGE */
 export function withOptions<T extends OrderTerms>(order: T, options: OrderOptions | undefined): T {

@@ -1,7 +1,8 @@
 // What a program gives its payments: a node, its network, the time, and callbacks that report progress.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { addressNetworkOf, genesisHashOf } from "@timecoin/protocol/genesis";
+import { genesisHashOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type { UnixMs } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { NetworkGuard } from "../client/network-client.ts";
@@ -11,10 +12,12 @@ import { CoinQueue } from "../draft/coin-queue.ts";
 import type { DraftSource } from "../draft/draft-transfer.ts";
 import type { PreparedTransfer } from "../draft/send-transfer.ts";
 import { chainAt } from "../prove/check-block.ts";
-import type { ProofTerms } from "../prove/payment-prover.ts";
+import { createProver, type PaymentProver } from "../prove/payment-prover.ts";
 import type { PaymentStore } from "../records/payment-store.ts";
 
-export interface PaymentRoute extends DraftSource, ProofTerms, BusyRetry {
+export interface PaymentRoute extends DraftSource, BusyRetry {
+  /** Proves each result by the validators' signatures. Undefined if the node is believed. */
+  readonly prover: PaymentProver | undefined;
   /** The whole time of the call, of which `leftMs` is left. With 0, each step is tried once. */
   readonly timeoutMs: number;
   readonly nowMs: () => UnixMs;
@@ -43,7 +46,7 @@ export async function openRoute(
   client: RpcClient,
   options: Partial<PaymentRoute> = {},
 ): Promise<PaymentRoute> {
-  const { genesis, timeoutMs = 0, signal } = options;
+  const { genesis, isNodeTrusted = false, timeoutMs = 0, signal } = options;
   const chain = await chainAt(client);
   new NetworkGuard(genesis ? toHex(genesisHashOf(genesis)) : options.genesisHash).requireNetwork(
     client.url,
@@ -57,13 +60,14 @@ export async function openRoute(
   return {
     client,
     genesis,
-    isNodeTrusted: false,
+    isNodeTrusted,
     coins: new CoinQueue(),
     timeoutMs,
     ...retryFor(timeoutMs, signal),
     nowMs: Date.now,
     monotonicMs: () => performance.now(),
     ...options,
+    prover: options.prover ?? createProver(genesis, isNodeTrusted),
     genesisHash: chain.genesisHash,
     network: addressNetworkOf(chain.profile),
   };

@@ -8,13 +8,14 @@ import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import type { OutPoint, PaymentTerms, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
+import { MAX_PARTIES } from "@timecoin/protocol/types/limits";
+import * as z from "zod/mini";
 import { codeOf, isUnknownMethod } from "../client/error-code.ts";
 import { ask, boundedArray, type RpcClient } from "../client/rpc-client.ts";
 import { sumOf } from "../draft/build-transfer.ts";
-import { MAX_PARTIES } from "../node/payment-schema.ts";
 import { chainAt } from "../prove/check-block.ts";
-import { blockAt } from "../prove/follow-chain.ts";
+import { transactionsAt } from "../prove/shown-blocks.ts";
+import { WholeNumber } from "../validate.ts";
 import { confirmFinal, decodeShownPayment } from "./follow-transfer.ts";
 import { earliestTimeOf } from "./payment-ids.ts";
 import type { PaymentRoute } from "./payment-route.ts";
@@ -30,7 +31,7 @@ const MIN_SEARCH_MS = 500;
 const Entry = z.object({
   txid: z.string(),
   kind: z.string(),
-  height: z.int().min(0),
+  height: WholeNumber,
   timeMs: z.int(),
   satoshi: z.string(),
   from: z.array(z.string()),
@@ -38,7 +39,7 @@ const Entry = z.object({
 type Entry = z.output<typeof Entry>;
 const Page = z.object({
   payments: boundedArray(Entry, PAGE_SIZE),
-  next: z.string().nullable(),
+  next: z.nullable(z.string()),
   completeFrom: z.int(),
 });
 
@@ -129,8 +130,7 @@ export class ChainSearch {
       height >= Math.max(1, baseHeight, blocks - MAX_BLOCKS) && this.#hasTime;
       height--
     )
-      for (const transaction of (await blockAt(client, height)).transactions)
-        yield [transaction, height];
+      for (const transaction of await transactionsAt(client, height)) yield [transaction, height];
   }
 
   /**

@@ -1,17 +1,13 @@
 // Finds out whether a block that the client has seen is still on the node's chain. A restore from a backup replaces the
 // later blocks, and keeps the genesis (docs/design/payments.md#restores).
 
-import { toHex } from "@timecoin/protocol/codec/hex";
-import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
 import { isNotShown } from "../client/error-code.ts";
 import { type Chain, chainIn } from "../client/network-client.ts";
 import { ask, type RpcClient } from "../client/rpc-client.ts";
 import { type BlockMark, refuseUndone } from "../node/payment-schema.ts";
-import { lightBlockAt } from "./follow-chain.ts";
-
-const Hash = z.string().regex(/^[0-9a-f]{64}$/);
+import { HashText } from "../validate.ts";
+import { lightBlockHashAt } from "./shown-blocks.ts";
 
 export function unlessNotFound(error: unknown): undefined {
   if (!isNotShown(error)) throw error;
@@ -23,10 +19,8 @@ export const chainAt = async (client: RpcClient): Promise<Chain> =>
 
 /** Undefined above the head, and if the node has pruned both the block and its header. */
 export async function blockHashAt(client: RpcClient, height: number): Promise<string | undefined> {
-  const hash = await ask(client, "getblockhash", { height }, Hash).catch(unlessNotFound);
-  if (hash !== undefined) return hash;
-  const kept = await lightBlockAt(client, height).catch(unlessNotFound);
-  return kept && toHex(blockHashOf(kept.header));
+  const hash = await ask(client, "getblockhash", { height }, HashText).catch(unlessNotFound);
+  return hash ?? (await lightBlockHashAt(client, height).catch(unlessNotFound));
 }
 
 /**

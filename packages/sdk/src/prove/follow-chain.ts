@@ -3,7 +3,6 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeBlock } from "@timecoin/protocol/codec/chain";
-import { fromHex } from "@timecoin/protocol/codec/hex";
 import { decodeLightBlock } from "@timecoin/protocol/codec/light-block";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import {
@@ -13,40 +12,17 @@ import {
 } from "@timecoin/protocol/ledger/light-client";
 import type { Block, BlockHeader, Height, LightBlock } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
-import { ask, RemoteError, type RpcClient } from "../client/rpc-client.ts";
-
-const Encoded = z.object({ hex: z.string() });
-
-/**
- * Decodes hex from an untrusted node.
- * @throws CodedError RPC_BAD_ANSWER
- */
-export function decodeShown<T>(
-  { url }: RpcClient,
-  hex: string,
-  decode: (bytes: Uint8Array) => T,
-): T {
-  try {
-    return decode(fromHex(hex));
-  } catch (cause) {
-    if (!(cause instanceof CodedError)) throw cause;
-    throw new CodedError("RPC_BAD_ANSWER", `${url}: ${cause.message}`, { cause });
-  }
-}
+import { RemoteError, type RpcClient } from "../client/rpc-client.ts";
+import { decodeShown, getBlockHex, getLightBlockHex } from "./shown-blocks.ts";
 
 /** The light block of `height` as the node shows it; nothing of it is proven yet. */
 export async function lightBlockAt(client: RpcClient, height: Height): Promise<LightBlock> {
-  const { hex } = await ask(client, "getlightblock", { height }, Encoded);
-  const block = decodeShown(client, hex, decodeLightBlock);
-  if (block.header.height === height) return block;
-  throw new CodedError("RPC_BAD_ANSWER", `${client.url} shows another block than ${height}`);
+  return decodeShown(client, await getLightBlockHex(client, height), decodeLightBlock);
 }
 
 /** The block of `height` as the node shows it; nothing of it is proven yet. */
 export async function blockAt(client: RpcClient, height: Height): Promise<Block> {
-  const hex = await ask(client, "getblock", { block: height, verbosity: 0 }, z.string());
-  return decodeShown(client, hex, decodeBlock);
+  return decodeShown(client, await getBlockHex(client, height), decodeBlock);
 }
 
 /** Concurrent requests while following parent hashes. */

@@ -116,20 +116,10 @@ export class PaymentProver {
   }
 }
 
-/** What decides whether results are proven. */
-export interface ProofTerms {
-  /** If set, the validators' signatures must prove each result. */
-  readonly genesis: Genesis | undefined;
-  /** Believe the node, although there is a genesis. */
-  readonly isNodeTrusted: boolean;
-  /** That of a client with many payments. Default: a new one. */
-  readonly prover?: PaymentProver | undefined;
-}
-
 /** Undefined if the node is believed. */
-export const proverOf = ({
-  genesis,
-  isNodeTrusted,
-  prover,
-}: ProofTerms): PaymentProver | undefined =>
-  genesis === undefined || isNodeTrusted ? undefined : (prover ?? new PaymentProver(genesis));
+export const createProver = (
+  genesis: Genesis | undefined,
+  isNodeTrusted: boolean,
+  trust?: TrustedBlock,
+): PaymentProver | undefined =>
+  genesis === undefined || isNodeTrusted ? undefined : new PaymentProver(genesis, trust);

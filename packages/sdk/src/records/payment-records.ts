@@ -13,19 +13,19 @@ import {
   STORED_FORMATS,
   typeInJson,
 } from "@timecoin/protocol/types/stored-formats";
-import * as z from "zod";
+import * as z from "zod/mini";
 import { parseJson } from "../client/http-request.ts";
 import type { Spending } from "../draft/draft-transfer.ts";
 import { decodePayment } from "../pay/signed-payment.ts";
+import { HashText } from "../validate.ts";
 import type { PaymentStore } from "./payment-store.ts";
 
-const hash = z.string().regex(/^[0-9a-f]{64}$/);
-const Entry = z.strictObject({ idempotencyKey: z.string(), genesisHash: hash });
+const Entry = z.strictObject({ idempotencyKey: z.string(), genesisHash: HashText });
 
-const ClaimSchema = Entry.extend({
+const ClaimSchema = z.extend(Entry, {
   type: z.literal(STORED_FORMATS.payment),
   /** Its key hash. */
-  payer: z.string().regex(/^[0-9a-f]{40}$/),
+  payer: z.string().check(z.regex(/^[0-9a-f]{40}$/)),
   createdAtMs: z.int(),
 });
 
@@ -38,29 +38,29 @@ function hasOwnTxid({ txid, hex }: { readonly txid: string; readonly hex: string
   }
 }
 
-const PlainSchema = Entry.extend({
+const PlainSchema = z.extend(Entry, {
   type: z.literal(STORED_FORMATS.payment1),
-  orderHash: hash,
+  orderHash: HashText,
   transfer: z
     .object({
-      txid: hash,
+      txid: HashText,
       hex: z.string(),
       from: z.string(),
       to: z.string(),
       amount: z.string(),
-      receivers: z.int().exactOptional(),
+      receivers: z.exactOptional(z.int()),
       fee: z.string(),
       change: z.string(),
       inputs: z.int(),
     })
-    .refine(hasOwnTxid),
+    .check(z.refine(hasOwnTxid)),
   isCancelled: z.boolean(),
-  end: z
-    .union([
+  end: z.optional(
+    z.union([
       z.strictObject({ height: z.int(), blockhash: z.string() }),
-      z.strictObject({ conflictTxid: hash, conflictHeight: z.int() }),
-    ])
-    .optional(),
+      z.strictObject({ conflictTxid: HashText, conflictHeight: z.int() }),
+    ]),
+  ),
 });
 const EntrySchema = z.union([ClaimSchema, PlainSchema]);
 

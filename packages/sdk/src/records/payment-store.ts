@@ -1,6 +1,6 @@
 // The optional store of a client, and the keys that name payments.
 
-import * as z from "zod";
+import * as z from "zod/mini";
 
 /** A durable map from names to texts. Neither holds a secret. */
 export interface PaymentStore {
@@ -20,6 +20,8 @@ export const StoreArgument = z.custom<PaymentStore>((value) => {
 
 export const IdempotencyKey = z
   .string("expected a text")
-  .trim()
-  .normalize()
-  .regex(/^\P{Cc}{1,200}$/u, "expected 1 to 200 characters on one line");
+  .check(
+    z.trim(),
+    z.normalize(),
+    z.regex(/^\P{Cc}{1,200}$/u, "expected 1 to 200 characters on one line"),
+  );

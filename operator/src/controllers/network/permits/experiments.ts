@@ -8,7 +8,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type { NetworkHead } from "../../../api/network.ts";
 import { chaosSecret, hasFaultInjection } from "../../../desired/keys/chaos-secret.ts";
 import { chaosSecretName, workloadName } from "../../../desired/names.ts";
