@@ -46,5 +46,9 @@ it(`pays each of ${ROUNDS * PER_ROUND} payments once without a store, and report
 
 it(`pays each of ${ACROSS_THE_VOTE} payments once across the vote, beside workers of 0.3.0`, async () => {
   const events = await runVoteTrial(ACROSS_THE_VOTE);
-  expectReached(events, ["final for 0.3.0", "final for 0.3.0 after the vote"]);
+  expectReached(events, [
+    "final for 0.3.0 before the vote",
+    "open for 0.3.0 before the vote",
+    "final for 0.3.0 after the vote",
+  ]);
 });

@@ -45,6 +45,9 @@ const AMOUNT = "1";
 const WORKERS = 4;
 /** Of the open or repeated payments that are cancelled in the next call. */
 const CANCEL_PERMILLE = 150;
+const SHORT_TIMEOUTS_MS = [500, 2_000, 4_000];
+/** On a busy machine, a call with a short timeout often ends before it has signed. */
+const LONG_MS = 30_000;
 const BATCH = 100;
 
 const listPaying = (hexes: Iterable<string>): string[] =>
@@ -154,10 +157,11 @@ export class Job {
     const withFaults = (step: Step): Step => ({
       ...step,
       nodes: random.chance(250) ? [pruned] : [archive, pruned],
-      faultPermille: pick(random, [40, 80, 120]),
-      timeoutMs: pick(random, [500, 2_000, 4_000]),
+      faultPermille: pick(random, [10, 40, 80, 120]),
+      timeoutMs:
+        step.action === "send" && random.chance(600) ? LONG_MS : pick(random, SHORT_TIMEOUTS_MS),
       worker: random.chance(300) ? undefined : random.below(WORKERS),
-      killAtRequest: random.chance(500) ? 2 + random.below(8) : undefined,
+      killAtRequest: random.chance(500) ? 2 + random.below(pick(random, [8, 24])) : undefined,
       // A program that is killed in send() without a key has lost its payment, so that is not tried.
       isFatal: (isNamed || isOpen) && random.chance(500),
     });

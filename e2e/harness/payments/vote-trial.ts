@@ -26,16 +26,16 @@ export async function runVoteTrial(payments: number): Promise<Readonly<Record<st
   await using network = await TrialNetwork.start({ rulesVersion: PAYMENT_ID_RULES - 1 });
   const [random, store] = [new SeededRandom(1), fileStore(join(network.main.directory, "store"))];
   const [previous, current] = [inProcessClient(release.sdk, store), inProcessClient(sdk, store)];
-  const finals = { "final for 0.3.0": 0, "final for 0.3.0 after the vote": 0 };
+  const byPrevious: Record<string, number> = {};
   let voting: Promise<void> | undefined;
   let hasVoted = false;
   const either: Client = async (call, route) => {
     if (call.action === "find" || random.chance(hasVoted ? 500 : 250))
       return await current(call, route);
-    const isLate = hasVoted;
+    const when = hasVoted ? "after" : "before";
     const report = await previous(call, route);
-    if (report.status === "final")
-      finals[isLate ? "final for 0.3.0 after the vote" : "final for 0.3.0"]++;
+    const event = `${report.status} for 0.3.0 ${when} the vote`;
+    byPrevious[event] = (byPrevious[event] ?? 0) + 1;
     return report;
   };
 
@@ -49,7 +49,8 @@ export async function runVoteTrial(payments: number): Promise<Readonly<Record<st
     if (job.plan.seed >= payments / 3)
       voting ??= voteForRules(network.main, PAYMENT_ID_RULES).then(() => void (hasVoted = true));
     if (job.plan.seed >= (2 * payments) / 3) await voting;
-    await job.callWithFaults(mixed);
+    for (let calls = 1 + random.below(3); calls > 0 && !job.isDecided; calls--)
+      await job.callWithFaults(mixed);
   });
   await inParallel(jobs, AT_ONCE, async (job) => {
     await Promise.all([job.callWithFaults(mixed), random.chance(500) && replay(network, [job])]);
@@ -59,5 +60,5 @@ export async function runVoteTrial(payments: number): Promise<Readonly<Record<st
   await replay(network, jobs);
   await network.drain();
   await judge(new ChainRecord(network.direct), jobs);
-  return { payments, ...finals, ...countEvents(jobs) };
+  return { payments, ...byPrevious, ...countEvents(jobs) };
 }
