@@ -75,11 +75,11 @@ it("blocks follow a rollout of a longer budget under load, and its reversal", ()
     seed,
     budgetsMs: [undefined, undefined, undefined, undefined],
     bottleneck: "processors",
-    heights: 58,
-    restarts: [...rollout(12, LONG), ...rollout(36, undefined)],
+    heights: 66,
+    restarts: [...rollout(12, LONG), ...rollout(44, undefined)],
   });
-  const [long, reverted] = [blocks.slice(28, 36), blocks.slice(50)];
+  const [long, reverted] = [blocks.slice(28, 44), blocks.slice(58)];
   for (const steady of [long, reverted]) expectSteady(steady);
-  expect(mean(long, "tookMs")).toBeGreaterThan(2_000);
+  expect(mean(long, "tookMs")).toBeGreaterThan(DEFAULT_MS);
   expect(mean(reverted, "tookMs")).toBeLessThan(DEFAULT_MS);
 });

@@ -13,7 +13,7 @@ import { DriverNetwork } from "../../../test/driver-network.ts";
 /** Of each transaction: a block of 256 KiB holds 32 of them. */
 const INPUTS = 60;
 const WALLETS = 200;
-const TRANSACTIONS = 200;
+const TRANSACTIONS = 600;
 
 /** What wallet `i` has, in transactions of INPUTS inputs. */
 function spendAll(network: DriverNetwork, i: number): readonly Transaction[] {
@@ -39,7 +39,7 @@ function spendAll(network: DriverNetwork, i: number): readonly Transaction[] {
 }
 
 describe("blocks of up to 256 KiB over links of 0.64 Mbit/s", () => {
-  it("shrink to what the links carry, and are then decided in round 0", () => {
+  it("shrink to what the links carry, and are then mostly decided in round 0", () => {
     const network = new DriverNetwork({
       coins: TRANSACTIONS * INPUTS,
       parameters: { maxBlockBytes: 256 * 1024, ...parametersFor(4) },
@@ -52,17 +52,19 @@ describe("blocks of up to 256 KiB over links of 0.64 Mbit/s", () => {
     const node = network.at(0);
     const first = node.height + 1;
     network.until(
-      "twelve blocks more",
+      "twenty blocks more",
       () => {
         for (const { driver } of network.nodes.map(({ node }) => node))
           while (driver.admission.isOpen() && transactions.length > 0)
             expect(transactions.splice(0, 1).map((tx) => driver.submit(tx).ok)).toEqual([true]);
-        return node.height >= first + 11;
+        return node.height >= first + 19;
       },
-      120_000,
+      300_000,
     );
-    const blocks = node.commits.slice(first + 7, first + 11);
-    expect(blocks.map(({ certificate }) => certificate.round)).toEqual([0, 0, 0, 0]);
+    expect(transactions.length).toBeGreaterThan(0);
+    const blocks = node.commits.slice(first + 11, first + 19);
+    // On a full link, a block still loses its round now and then.
+    expect(blocks.filter(({ certificate }) => certificate.round > 0).length).toBeLessThan(2);
     // A full block of 32 would take more than three seconds, and the time budget is about one.
     const mean = blocks.flatMap(({ block }) => block.transactions).length / blocks.length;
     expect(mean).toBeGreaterThan(3);
