@@ -87,8 +87,9 @@ export interface Findings {
   readonly noRpcEndpoint?: ConditionState | undefined;
   /** progress.ts: the creation, rollout, upgrade or scaling that is in progress, or Complete. */
   readonly change: ConditionState;
-  /** Sentences for the message of `change`, while its reason is Creating, Scaling or Complete respectively. */
+  /** A sentence for the message of `change`, while the inherited coins are paid out. */
   readonly payoutNote?: string | undefined;
+  /** Sentences for that message otherwise, while its reason is Scaling or Complete respectively. */
   readonly rulesNote?: string | undefined;
   readonly votesNote?: string | undefined;
   /** upgrade/: the state of the upgrade, also while another change goes on. */

@@ -163,11 +163,10 @@ export function assess(decision: Decision, results: ActionResults = {}): Assessm
 function describeChange({ findings }: Decision): ConditionState {
   const { change, payoutNote, rulesNote, votesNote } = findings;
   const notes: Partial<Record<ConditionState["reason"], string | undefined>> = {
-    Creating: payoutNote,
     Scaling: rulesNote,
     Complete: votesNote,
   };
-  const note = notes[change.reason];
+  const note = payoutNote ?? notes[change.reason];
   return note === undefined ? change : { ...change, message: `${change.message}; ${note}` };
 }
 
