@@ -13,6 +13,7 @@ import { checkOutPreviousRelease, type Sdk } from "./earlier-checkout.ts";
 import { atLeast, atMost, exactly, type Figure, figure, timed } from "./figure.ts";
 
 const COINS = 10_000;
+const COIN_TIME = 5;
 const PAYMENTS = 50;
 const ROUND_TRIP_MS = 50;
 const PAIRS = 3;
@@ -21,6 +22,8 @@ const MAX_KILOBYTES = 20;
 const COINS_PER_TRANSACTION = 500;
 const WAIT = { timeoutMs: 600_000 };
 
+type Key = ReturnType<Sdk["generateKey"]>;
+
 interface Turn {
   readonly perSecond: number;
   readonly kilobytesEach: number;
@@ -28,14 +31,10 @@ interface Turn {
   readonly paid: number;
 }
 
-async function takeTurn(nodes: LocalNetwork, sdk: Sdk, scale: number): Promise<Turn> {
-  const [url = ""] = nodes.rpcUrls;
-  const direct = await currentSdk.connect(url, WAIT);
+async function takeTurn(url: string, sdk: Sdk, rich: Key, scale: number): Promise<Turn> {
+  const direct = await sdk.connect(url, WAIT);
   const [from, to] = [sdk.generateKey(), direct.addressOf(sdk.generateKey())];
-  const [rich, coin] = [
-    sdk.parseKey(nodes.payerKeyText),
-    { to: direct.addressOf(from), amount: "5" },
-  ];
+  const coin = { to: direct.addressOf(from), amount: String(COIN_TIME) };
   for (let left = Math.ceil(COINS * scale); left > 0; left -= COINS_PER_TRANSACTION) {
     const length = Math.min(left, COINS_PER_TRANSACTION);
     await direct.send({ from: rich, receivers: Array.from({ length }, () => coin) });
@@ -59,10 +58,18 @@ async function figuresOf(
   count: number,
 ): Promise<Figure[]> {
   using release = await checkOutPreviousRelease();
+  // The previous release cannot spend a coin that this one has made, so each funds its turns from a key of its own.
+  const [[url = ""], rich] = [nodes.rpcUrls, currentSdk.generateKey()];
+  const [funder, from] = [
+    await release.sdk.connect(url, WAIT),
+    release.sdk.parseKey(nodes.payerKeyText),
+  ];
+  const amount = String(count * COINS * (COIN_TIME + 1));
+  await funder.send({ from, to: funder.addressOf(rich), amount });
   const pairs: (readonly [current: Turn, previous: Turn])[] = [];
   while (pairs.length < count) {
-    const current = await takeTurn(nodes, currentSdk, scale);
-    const previous = await takeTurn(nodes, release.sdk, scale);
+    const current = await takeTurn(url, currentSdk, rich, scale);
+    const previous = await takeTurn(url, release.sdk, from, scale);
     say(JSON.stringify({ current, previous }));
     pairs.push([current, previous]);
   }

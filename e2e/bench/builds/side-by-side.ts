@@ -117,7 +117,9 @@ async function payRound(sides: readonly Side[], size: number): Promise<void> {
   const offer = { mode: "window", size, seconds: WAIT_MS / 1_000, drainMs: WAIT_MS } as const;
   for (const outcome of await Promise.all(sides.map(({ load }) => load.send(offer)))) {
     const final = countFinal(outcome);
-    if (final < size) throw new Error(`${final} of ${size} payments became final`);
+    const codes = [...outcome.refusals.keys()].join(", ") || "none";
+    if (final < size)
+      throw new Error(`${final} of ${size} payments became final; refusals: ${codes}`);
   }
 }
 

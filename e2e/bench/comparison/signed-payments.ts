@@ -77,12 +77,16 @@ const encoded = (tx: Transaction): Encoded => ({
   txid: txidOf(tx.body),
 });
 
-/** Twice the default minimum of one permille. */
-const feeOf = ({ value }: Coin): bigint => value / 500n + 1_000n;
+/** Enough for a split under any rules. */
+const splitFeeOf = ({ value }: Coin): bigint => value / 500n + 1_000n;
+
+/** Rules version 1 ask for one permille. A node refuses a fee that is far above what its rules ask for. */
+const feeOf = ({ value }: Coin, { rulesVersion }: Signing): bigint =>
+  FLAT_FEE + (rulesVersion < 2 ? value / 1_000n : 0n);
 
 /** Equal parts for the accounts from number `first` on. */
 function split(coin: OwnedCoin, parts: number, first: number, genesisHash: Uint8Array) {
-  const value = (coin.value - feeOf(coin)) / BigInt(parts);
+  const value = (coin.value - splitFeeOf(coin)) / BigInt(parts);
   const outputs = Array.from({ length: parts }, (_, index) => ({
     value,
     address: accountAt(first + index).address,
@@ -133,12 +137,13 @@ export function paymentMaker(
       throw new Error("there are no coins to pay with");
     // Multiples of numbers that share no factor with 1,000 visit every account.
     const [owner, payee] = [accountAt(7 * index + 1), accountAt(13 * index + 500)];
-    const value = coin.value - PAID - feeOf(first);
+    const terms = signing();
+    const value = coin.value - PAID - feeOf(first, terms);
     const outputs = [
       { value, address: owner.address },
       { value: PAID, address: payee.address },
     ];
-    const payment = encoded(payAsClient(coin, outputs, coin.owner.key, signing()));
+    const payment = encoded(payAsClient(coin, outputs, coin.owner.key, terms));
     heads[chain] = { value, owner, outPoint: { txid: payment.txid, index: 0 } };
     return payment;
   };
