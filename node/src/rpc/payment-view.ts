@@ -5,6 +5,7 @@ import { decodeReceiver, type Receiver } from "@timecoin/protocol/crypto/address
 import { addressNetworkOf } from "@timecoin/protocol/genesis/address-network";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { refuseOtherNetwork } from "@timecoin/sdk/node/cursor-network";
 import {
   blockCursorOf,
   END_OF_BLOCK,
@@ -12,7 +13,6 @@ import {
   networkCursorOf,
   type Payment,
   partsOf,
-  refuseOtherNetwork,
   refuseUndone,
 } from "@timecoin/sdk/node/payment-schema";
 import type { AddressPayment, ChainPosition, KnownBlock, PaymentHistory } from "../history/api.ts";

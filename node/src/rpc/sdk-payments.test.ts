@@ -79,6 +79,7 @@ function serveHistory(): void {
       .flatMap(({ block: { header, transactions } }) =>
         transactions.map(({ body }) => ({
           txid: toHex(txidOf(body)),
+          networkCursor: `${header.height}:0`,
           kind: "transaction",
           height: header.height,
           timeMs: header.timestampMs,
@@ -88,6 +89,7 @@ function serveHistory(): void {
       );
     const reward = {
       txid: rewardId,
+      networkCursor: "0:0",
       kind: "payout",
       height: 0,
       timeMs: Date.now(),

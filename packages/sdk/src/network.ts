@@ -42,6 +42,7 @@ import {
 } from "./follow/subscribe.ts";
 import type { PayingKey } from "./keys/signer.ts";
 import type { Methods } from "./methods.ts";
+import { refuseOtherNetwork } from "./node/cursor-network.ts";
 import {
   AddressCursor,
   type BlockMark,
@@ -50,7 +51,6 @@ import {
   markOf,
   type Payment,
   ReferenceText,
-  refuseOtherNetwork,
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
 import { rethrowAdvised, withAdvice } from "./pay/advice.ts";

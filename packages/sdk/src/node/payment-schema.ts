@@ -6,9 +6,8 @@ import { MAX_PARTIES } from "@timecoin/protocol/types/limits";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import { type Head, hasReplaced } from "./chain-head.ts";
+import { NETWORK_DIGITS } from "./cursor-network.ts";
 
-/** Of the genesis hash, in a cursor. They tell networks apart, and prove nothing. */
-const NETWORK_DIGITS = 16;
 const PLACE = "(0|[1-9]\\d{0,14}):(0|[1-9]\\d{0,8})";
 const PARTY = ":(0|[1-9]\\d{0,8})";
 const NETWORK = `@[0-9a-f]{${NETWORK_DIGITS}}`;
@@ -76,14 +75,6 @@ export function refuseUndone(mark: BlockMark, head: Head, hash: string | undefin
   throw new CodedError("NODE_BEHIND", reason);
 }
 
-/** @throws CodedError CURSOR_NETWORK if the cursor names another network. */
-export function refuseOtherNetwork(cursor: string, genesisHash: string): void {
-  const [, network = ""] = cursor.split(/[@.]/);
-  if (genesisHash.startsWith(network)) return;
-  const own = genesisHash.slice(0, NETWORK_DIGITS);
-  throw new CodedError("CURSOR_NETWORK", `the cursor ${cursor} is not of this network, ${own}`);
-}
-
 export interface CursorParts {
   readonly height: number;
   readonly position: number;
@@ -111,7 +102,7 @@ export const ReferenceText = z
   .string("expected 32 hex digits, or a UUID")
   .overwrite((text) => plainHex(text).replace(/^(\w{8})-(\w{4})-(\w{4})-(\w{4})-/, "$1$2$3$4"))
   .regex(/^[0-9a-f]{32}$/, "expected 32 hex digits, or a UUID")
-  .refine((text) => !/^f+$/.test(text), "32 times f marks a cancellation, and is no reference");
+  .refine((text) => !/^(0+|f+)$/.test(text), "32 times 0 or f is reserved, and is no reference");
 
 const PaidReferenceSchema = z.object({
   reference: z

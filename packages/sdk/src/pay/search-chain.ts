@@ -5,7 +5,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { outPointText } from "@timecoin/protocol/codec/out-point";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import type { OutPoint, PaymentTerms, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_PARTIES } from "@timecoin/protocol/types/limits";
@@ -13,10 +13,12 @@ import * as z from "zod/mini";
 import { codeOf, isUnknownMethod } from "../client/error-code.ts";
 import { ask, boundedArray, type RpcClient } from "../client/rpc-client.ts";
 import { sumOf } from "../draft/build-transfer.ts";
+import { keyHashIn } from "../draft/draft-transfer.ts";
+import { refuseOtherNetwork } from "../node/cursor-network.ts";
 import { chainAt } from "../prove/check-block.ts";
 import { transactionsAt } from "../prove/shown-blocks.ts";
 import { WholeNumber } from "../validate.ts";
-import { confirmFinal, decodeShownPayment } from "./follow-transfer.ts";
+import { confirmFinal, decodeShownPayment, refuseUnprovable } from "./follow-transfer.ts";
 import { earliestTimeOf } from "./payment-ids.ts";
 import type { PaymentRoute } from "./payment-route.ts";
 import { type DecodedPayment, isSamePayment, isSignedFor, signersOf } from "./signed-payment.ts";
@@ -30,10 +32,11 @@ const MIN_SEARCH_MS = 500;
 
 const Entry = z.object({
   txid: z.string(),
+  networkCursor: z.string(),
   kind: z.string(),
   height: WholeNumber,
   timeMs: z.int(),
-  satoshi: z.string(),
+  satoshi: z.string().check(z.regex(/^-?\d{1,19}$/)),
   from: z.array(z.string()),
 });
 type Entry = z.output<typeof Entry>;
@@ -46,8 +49,8 @@ const Page = z.object({
 interface History {
   /** The newest first. */
   readonly entries: readonly Entry[];
-  /** "found": it ends before the wanted entry. "whole": the address has no older ones. */
-  readonly end: "found" | "whole" | "cut";
+  /** The wanted entry, before which the list ends. "whole": the address has no older ones. */
+  readonly end: Entry | "whole" | "cut";
 }
 
 /** Undefined if the node keeps no history. */
@@ -65,8 +68,8 @@ async function listBackTo(
     });
     if (page === undefined) return undefined;
     for (const entry of page.payments) {
-      if (isEnd(entry)) return { entries, end: "found" };
-      if (entry.kind === "transaction") entries.push(entry);
+      if (isEnd(entry)) return { entries, end: entry };
+      entries.push(entry);
     }
     if (page.next === null) return { entries, end: page.completeFrom === 0 ? "whole" : "cut" };
     after = page.next;
@@ -74,8 +77,25 @@ async function listBackTo(
   return { entries, end: "cut" };
 }
 
-const maySpendOf = ({ from }: Entry, addresses: readonly string[]): boolean =>
-  from.length >= MAX_PARTIES || from.some((sender) => addresses.includes(sender));
+const maySpendOf = ({ kind, from }: Entry, addresses: readonly string[]): boolean =>
+  kind === "transaction" &&
+  (from.length >= MAX_PARTIES || from.some((sender) => addresses.includes(sender)));
+
+/**
+ * The reward that has replaced the owner's previous one, if the history ends at that. The id of a payout commits to its
+ * whole value, and the history has the change of the balance. The two differ if the payout has replaced a reward.
+ */
+function findReplacement({ entries, end }: History, address: Uint8Array): Entry | undefined {
+  if (typeof end === "string" || end.kind !== "payout") return undefined;
+  const next = entries.findLast(({ kind, height }) => kind === "payout" && height > end.height);
+  if (next === undefined) return undefined;
+  const hasValue = ({ txid, height }: Entry, value: bigint): boolean =>
+    value >= 0n && txid === toHex(payoutIdOf({ height, value, address }));
+  const [first, added] = [BigInt(end.satoshi), BigInt(next.satoshi)];
+  // A payout that has replaced nothing may be a returned bond, which no reward replaces.
+  const replaces = hasValue(end, first) ? hasValue(next, first + added) : !hasValue(next, added);
+  return replaces ? next : undefined;
+}
 
 /** The searches for one payment. Each throws what the client throws. */
 export class ChainSearch {
@@ -106,17 +126,19 @@ export class ChainSearch {
     return found;
   }
 
-  /** The final transactions that may have spent a coin of one of these owners. */
+  /** The final transactions that may have spent a coin of one of these owners, or the reward that has replaced it. */
   async *#listSpends(
     coin: OutPoint,
     owners: readonly string[],
-  ): AsyncGenerator<[Transaction, number]> {
-    const { client } = this.#route;
+  ): AsyncGenerator<[Transaction, number] | Entry> {
+    const { client, network } = this.#route;
     for (const owner of owners) {
       const history = await listBackTo(client, owner, ({ txid }) => txid === toHex(coin.txid));
       if (history === undefined) return yield* this.#listRecent();
       // The coin is another owner's, or its transaction is not final.
       if (history.end === "whole") continue;
+      const reward = findReplacement(history, keyHashIn(owner, network));
+      if (reward !== undefined) return yield reward;
       for (const entry of history.entries.toReversed())
         if (maySpendOf(entry, [owner])) yield [await this.#fetch(entry.txid), entry.height];
     }
@@ -135,7 +157,8 @@ export class ChainSearch {
 
   /**
    * The txid of a final transaction of another payment that spends one of this attempt's coins. It must have a signature
-   * by one of the attempt's keys, so no node or proxy can invent it.
+   * by one of the attempt's keys, so no node or proxy can invent it. It may also be the reward that has replaced the coin,
+   * which no signature proves.
    * @param own the txids of the payment's attempts.
    */
   async findConflict(attempt: DecodedPayment, own: readonly string[]): Promise<string | undefined> {
@@ -145,10 +168,9 @@ export class ChainSearch {
     for (const coin of attempt.body.inputs) {
       const params = { txid: toHex(coin.txid), n: coin.index, includeMempool: false };
       if ((await route.client.call("gettxout", params)) !== null) continue;
-      for await (const [{ body, witnesses }, height] of this.#listSpends(
-        coin,
-        signersOf(attempt, route.network),
-      )) {
+      for await (const found of this.#listSpends(coin, signersOf(attempt, route.network))) {
+        if (!Array.isArray(found)) return this.#believe(found);
+        const [{ body, witnesses }, height] = found;
         if (!body.inputs.map(outPointText).includes(outPointText(coin))) {
           if (this.#hasTime) continue;
           return undefined;
@@ -164,6 +186,14 @@ export class ChainSearch {
       }
     }
     return undefined;
+  }
+
+  #believe({ txid, height, networkCursor }: Entry): string {
+    // Without batches, a load balancer may pass on the history of another network, whose rewards can have the same ids.
+    refuseOtherNetwork(networkCursor, this.#route.genesisHash);
+    refuseUnprovable(this.#route, `that the reward ${txid} has replaced a coin of this payment`);
+    this.#route.onFinal?.(height);
+    return txid;
   }
 
   /**
@@ -188,6 +218,7 @@ export class ChainSearch {
     const senders = [receiver, ...signersOf(attempt, network)];
     // Another attempt may spend the coins of other keys, and one without change may pay another amount.
     const mayBeAttempt = (entry: Entry): boolean =>
+      entry.kind === "transaction" &&
       entry.timeMs <= terms.expiresAtMs &&
       (outputs.length === 1 || entry.satoshi === satoshi || maySpendOf(entry, senders));
     for (const { txid } of history?.entries.filter(mayBeAttempt) ?? []) {
