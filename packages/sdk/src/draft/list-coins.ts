@@ -63,14 +63,16 @@ export interface CoinList {
  * and lacks its change. So a list with spent coins counts only if the next one agrees with it.
  */
 async function listOf(address: string, { client, limit, pendingChange }: CoinQuery) {
-  for (let looks = 1, before = ""; ; looks++) {
-    const rows = await ask(client, "listunspent", { address, limit, pendingChange }, Unspent);
-    const spent = rows
-      .flatMap((row) => (row.spentByPending ? `${row.txid}:${row.vout}` : []))
-      .join();
-    if (!pendingChange || spent === "" || spent === before || looks === MAX_LOOKS) return rows;
-    before = spent;
+  const look = () => ask(client, "listunspent", { address, limit, pendingChange }, Unspent);
+  const spentIn = (rows: z.output<typeof Unspent>): string =>
+    rows.flatMap((row) => (row.spentByPending ? `${row.txid}:${row.vout}` : [])).join();
+  let rows = await look();
+  for (let looks = 1; pendingChange && spentIn(rows) !== "" && looks < MAX_LOOKS; looks++) {
+    const next = await look();
+    if (spentIn(next) === spentIn(rows)) break;
+    rows = next;
   }
+  return rows;
 }
 
 export async function listCoins(query: CoinQuery): Promise<CoinList> {
