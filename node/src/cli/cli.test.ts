@@ -374,7 +374,7 @@ describe("send", () => {
 
   it("returns at once with --no-wait, and submits nothing with --sign-only", async () => {
     const dry = await json(
-      `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --sign-only --fee 2`,
+      `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --sign-only --fee 2 --max-fee 2`,
     );
     expect(node.pending.size).toBe(0);
     expect(dry).toMatchObject({ fee: "2", submitted: false });

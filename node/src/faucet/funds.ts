@@ -38,7 +38,7 @@ export class Funds {
   async #ask(): Promise<FundsReport> {
     const { amount, balance } = this.#options;
     const satoshi = orThrow(parseTime(await balance()));
-    const needed = amount + usualFeeLimit({ amount, leastFee: 0n });
+    const needed = amount + usualFeeLimit(amount);
     return { balance: formatTime(satoshi), empty: satoshi < needed };
   }
 }

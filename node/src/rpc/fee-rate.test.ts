@@ -59,7 +59,16 @@ it.each<[string, string, Partial<Genesis["parameters"]>, boolean]>([
   ]);
 });
 
-const ORDER = { from: RICH, to: TO, amount: "1", fee: "5000" };
+const ORDER = { from: RICH, to: TO, amount: "1", fee: "5000", maxFee: "5000" };
+
+it("refuses a fee above the usual limit unless maxFee allows it", async () => {
+  await expect(
+    network.send({ from: RICH, to: TO, amount: "1", fee: "5000" }),
+  ).rejects.toMatchObject({
+    code: "FEE_TOO_HIGH",
+  });
+  expect(node.pending.size).toBe(0);
+});
 
 it("lets the SDK pay a high fee that its caller has asked for", async () => {
   expect(await network.send(ORDER)).toMatchObject({ height: 1 });

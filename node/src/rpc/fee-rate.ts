@@ -32,7 +32,8 @@ function defaultLimit(api: NodeApi, { body, witnesses }: Transaction, fee: Satos
   const amount = sumOf(body.outputs.filter(({ address }) => !senders.has(toHex(address))));
   const feeFor = (outputsSum: Satoshi): Satoshi =>
     requiredFee({ inputs: body.inputs.length, outputs: body.outputs.length, outputsSum }, rules);
-  const excess = usualFeeLimit({ amount, leastFee: URGENT_FACTOR * feeFor(0n) });
+  const [usual, urgent] = [usualFeeLimit(amount), URGENT_FACTOR * feeFor(0n)];
+  const excess = usual > urgent ? usual : urgent;
   // Rules version 1 charge a share of the outputs, which a client may estimate from the inputs.
   return feeFor(sumOf(body.outputs) + fee) + excess + rules.dust;
 }

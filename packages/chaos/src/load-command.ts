@@ -158,7 +158,7 @@ export async function runLoad(options: LoadRunOptions): Promise<LoadResult> {
       "FEE_TOO_HIGH",
       `--max-fee is ${formatTime(maxFee)} TIME, but ${text}. A lower rate or a shorter run costs less`,
     );
-  const usualLimit = usualFeeLimit({ amount: plan.parked, leastFee: 0n });
+  const usualLimit = usualFeeLimit(plan.parked);
   if (isOnMainnet && maxFee === undefined && plan.splitFee > usualLimit)
     throw new CodedError("FEE_TOO_HIGH", `${text}. Pay from a smaller coin, or pass --max-fee`);
   say(text);

@@ -176,7 +176,7 @@ async function vote(
       command,
       `if this change wins, the chain no longer admits by vote, and ${admissionKey === NO_ADMISSION_KEY ? "anyone who locks the bond" : "the holder of that key"} can add validators alone`,
     );
-  if ((change.parameters.minFee ?? 0n) > usualFeeLimit({ amount: 0n, leastFee: 0n }))
+  if ((change.parameters.minFee ?? 0n) > usualFeeLimit(0n))
     warn(io, command, "with this minFee, small payments and further votes need --max-fee");
   const mayHalt = rules.memberProposals !== undefined && change.version < SAFE_REMOVAL_RULES;
   if (mayHalt && relaxesLimits(change, rules))

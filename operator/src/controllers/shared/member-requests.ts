@@ -275,8 +275,7 @@ async function pay(
   const { minFee, dust, rulesVersion } = await getFeeRules(client);
   const amount = refundAmount(validatorRequest);
   const usual =
-    coins.maxFeeFor(validatorRequest.locked) ??
-    usualFeeLimit({ amount, ...validatorRequest, leastFee: 0n });
+    coins.maxFeeFor(validatorRequest.locked) ?? usualFeeLimit(amount + validatorRequest.locked);
   const route = await openTreasuryRoute(client);
   const send = (idempotencyKey?: string) =>
     makePayment(route, {

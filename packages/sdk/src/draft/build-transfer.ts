@@ -120,19 +120,14 @@ function selectCoins(
   return undefined;
 }
 
-/** The fee limit without --max-fee: the largest of 1 % of the amount, 0.1 TIME and the requested minimum fee. */
-export const usualFeeLimit = ({
-  amount,
-  locked = 0n,
-  leastFee,
-}: Pick<TransferRequest, "amount" | "locked" | "leastFee">): Satoshi =>
-  max(max((amount + locked) / 100n, SMALL_FEE), leastFee);
+/** The fee limit without --max-fee: 1 % of what is paid and locked, or 0.1 TIME if that is more. */
+export const usualFeeLimit = (satoshi: Satoshi): Satoshi => max(satoshi / 100n, SMALL_FEE);
 
 /** What all receivers get. */
 const paidBy = ({ amount, others = [] }: TransferRequest): Satoshi => amount + sumOf(others);
 
 const feeLimit = (request: TransferRequest): Satoshi =>
-  request.maxFee ?? usualFeeLimit({ ...request, amount: paidBy(request) });
+  request.maxFee ?? usualFeeLimit(paidBy(request) + (request.locked ?? 0n));
 
 function feeTooHigh(request: TransferRequest, { fee, change, coins }: Transfer) {
   const [amount, { rules }] = [paidBy(request), request];

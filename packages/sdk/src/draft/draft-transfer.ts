@@ -40,9 +40,9 @@ import {
   buildTransfer,
   byValue,
   MAX_COINS,
-  SMALL_FEE,
   sumOf,
   type Transfer,
+  usualFeeLimit,
 } from "./build-transfer.ts";
 import { checkInput, type InputTrust } from "./check-inputs.ts";
 import type { CoinOffer } from "./coin-offer.ts";
@@ -265,8 +265,8 @@ class Chooser {
   ): Result<Transfer> {
     const { spending, validatorRequest, leastFee: least = 0n, maxFee, replaces } = this.#request;
     const outbid = replaces === undefined ? 0n : replaces.fee + (rules.minFee || 1n);
-    // The usual limit allows any `leastFee`, and so would allow whatever minimum the node has stated.
-    const limit = maxFee ?? (replaces && replaces.fee + least + SMALL_FEE);
+    // The payer has accepted the fee of the transaction that this one replaces.
+    const limit = maxFee ?? (replaces && replaces.fee + usualFeeLimit(sumOf(this.lines)));
     const terms = { coins, rules, maxFee: limit, leastFee: outbid > least ? outbid : least };
     const [first, ...others] = this.lines.map(({ address, value }) => ({ address, value }));
     invariant(first !== undefined, "an order has a line");

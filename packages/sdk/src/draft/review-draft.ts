@@ -160,7 +160,7 @@ export function reviewDraft(draft: ProvenBody, terms: ReviewTerms): Review {
   const receivers = outputs.filter(({ to }) => !own.has(to));
   const paid = receivers.length === 0 ? outputs : receivers;
   const amount = paid.reduce((sum, one) => sum + one.amount, 0n);
-  const limit = terms.maxFee ?? usualFeeLimit({ amount, leastFee: 0n });
+  const limit = terms.maxFee ?? usualFeeLimit(amount);
   if (fee > limit) {
     const reason = `the fee is ${formatTime(fee)} TIME for a payment of ${formatTime(amount)} TIME, above the limit of ${formatTime(limit)}`;
     throw new CodedError("FEE_TOO_HIGH", reason);
