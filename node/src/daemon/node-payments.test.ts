@@ -195,6 +195,16 @@ describe.each([3, 4])("a call without a request id, under rules version %i,", (r
   });
 });
 
+it("continues an expired payment without a request id when its call is repeated", async () => {
+  chain.isHalted = true;
+  expect(await send(1)).toBe("NODE_PAYMENT_UNKNOWN");
+  node.pending.clear();
+  vi.advanceTimersByTime(TEN_MINUTES_MS / 2);
+  chain.isHalted = false;
+  makeBlock();
+  expect([await send(1), await send(1), paid()]).toEqual([TXID, "PAYMENT_REPEATED", [TIME]]);
+});
+
 it.each([
   [0, "kept"],
   [TEN_MINUTES_MS - 10_000, "kept"],
@@ -209,7 +219,7 @@ it.each([
 });
 
 describe.each([1, 4])("a record of an earlier release, under rules version %i,", (rulesVersion) => {
-  let stored: Required<SentPayment>;
+  let stored: SentPayment & { hex: string };
   const file = (): string => join(dataDir, SENT_PAYMENTS_FILE);
 
   function startWith(payment: SentPayment): void {

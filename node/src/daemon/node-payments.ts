@@ -54,6 +54,8 @@ type Outcome = PaymentResult & { readonly requestId: string | undefined };
 interface Recent {
   readonly txid: string;
   readonly atMs: number;
+  /** The request id that the node gave it, if it was still open when its call ended. */
+  readonly openId?: string | undefined;
 }
 
 /** Equal for equal calls. sent-payments.json has these texts. */
@@ -67,7 +69,16 @@ const refusesRepeats = ({ kind, requestId }: WalletOrder): boolean =>
   kind === "send" && requestId === undefined;
 
 const repeated = (txid: string): CodedError =>
-  new CodedError("PAYMENT_REPEATED", `payment ${txid} pays this amount to this address`);
+  new CodedError(
+    "PAYMENT_REPEATED",
+    `payment ${txid} of this amount to this address is final, or may become final`,
+  );
+
+const otherOrder = (reason: string): CodedError =>
+  new CodedError(
+    "RPC_INVALID_PARAMS",
+    `requestId: ${reason}. This call paid nothing. Use a new id only if you want a second payment`,
+  );
 
 function spendingOf({ order, key, route: { network } }: CallContext): Spending {
   if (order.kind === "send") return { kind: "pay", receivers: [order] };
@@ -124,8 +135,7 @@ export class NodePayments {
     if (sent === undefined) return undefined;
     const { txid, hex, inputs } = sent;
     if (sent.order !== text) {
-      const reason = `this requestId belongs to another payment, ${txid}: ${sent.order}`;
-      throw new CodedError("RPC_INVALID_PARAMS", reason);
+      throw otherOrder(`it belongs to another payment, ${txid}: ${sent.order}`);
     }
     const figures = { inputs, amount: BigInt(sent.satoshi), fee: BigInt(sent.feeSatoshi) };
     const result = hex && (await resumePayment(route, { hex, fee: formatTime(figures.fee) }));
@@ -153,32 +163,38 @@ export class NodePayments {
     const before = this.#recent.get(textOf(order));
     const payInTurn = async (): Promise<Outcome> => {
       const earlier = refusesRepeats(order) ? await before : undefined;
-      if (earlier && this.#isRecent(earlier, route)) throw repeated(earlier.txid);
-      return await this.#makePayment(context);
+      if (!earlier || !this.#isRecent(earlier, route)) return await this.#makePayment(context);
+      // An open payment may have expired, and would then never be paid.
+      if (earlier.openId !== undefined) return await this.#makePayment(context, earlier.openId);
+      throw repeated(earlier.txid);
     };
     const outcome = payInTurn();
     const newest = outcome.then(
       (one) =>
         one.status === "conflict" || one.isResumed || isRejected(one)
           ? before
-          : { txid: one.transfer.txid, atMs: route.nowMs() },
+          : {
+              txid: one.transfer.txid,
+              atMs: route.nowMs(),
+              openId: one.status === "open" && refusesRepeats(order) ? one.requestId : undefined,
+            },
       () => before,
     );
     this.#recent.set(textOf(order), newest);
     return outcome;
   }
 
-  async #makePayment(context: CallContext): Promise<Outcome> {
+  async #makePayment(context: CallContext, openId?: string): Promise<Outcome> {
     const { order, key, route } = context;
-    const requestId = refusesRepeats(order) ? await this.#nameByTime(context) : order.requestId;
+    const requestId =
+      openId ?? (refusesRepeats(order) ? await this.#nameByTime(context) : order.requestId);
     const result = await makePayment(route, {
       keyring: keyringOf([key]),
       spending: spendingOf(context),
       maxFee: order.maxFee,
       idempotencyKey: requestId,
     }).catch((error: unknown) => {
-      if (codeOf(error) !== "IDEMPOTENCY_MISMATCH") throw error;
-      throw new CodedError("RPC_INVALID_PARAMS", `requestId: ${reasonOf(error)}`);
+      throw codeOf(error) === "IDEMPOTENCY_MISMATCH" ? otherOrder(reasonOf(error)) : error;
     });
     return { ...result, requestId };
   }
