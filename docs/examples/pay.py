@@ -80,7 +80,7 @@ def decode_address(prefix, text):
     size = 40 if len(text) == 60 else 24
     content = (number % 256**size).to_bytes(size, "big")[:-4]
     owner, reference = content[:20], content[20:]
-    if encode_address(prefix, owner, reference) != text or reference == b"\xff" * 16:
+    if encode_address(prefix, owner, reference) != text or reference in (bytes(16), b"\xff" * 16):
         raise Failure(f"{text} is not an address of this network")
     return owner, reference
 

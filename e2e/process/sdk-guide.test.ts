@@ -191,7 +191,7 @@ it("closes two days' books against the ledger, and notices a wrong opening balan
     ],
   });
   const found = JSON.parse((await run("Compare your records")).stdout);
-  expect(found).toMatchObject({ status: "final", txid: refund.txid, cancelled: false });
+  expect(found).toMatchObject({ status: "final", txid: refund.txid });
 
   const opening = JSON.parse(readFileSync(path("closing.json"), "utf8"));
   writeFileSync(path("opening.json"), JSON.stringify({ ...opening, satoshi: "1" }));

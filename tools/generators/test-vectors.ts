@@ -54,6 +54,7 @@ function invalidAddresses() {
     "a wrong digit": `${valid.slice(0, -1)}${valid.endsWith("2") ? "3" : "2"}`,
     "without its padding": valid.replace("TIME01", "TIME0"),
     "of Mainnet": valid.replace("TIME0", "TIME1"),
+    "with a reference of zeros": encodeAddress(hashOf(SHOP), "testnet", new Uint8Array(16)),
     "with the reference of a cancellation": encodeAddress(
       hashOf(SHOP),
       "testnet",

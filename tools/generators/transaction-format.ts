@@ -63,5 +63,5 @@ An address has 38 characters, or 60 with a reference. It is not Base58Check, who
 4. **Pad the number on the left with \`1\` to 33 digits, or to 55 with a reference.**
 5. Put \`TIME1\` in front on Mainnet, and \`TIME0\` elsewhere. The checksum does not cover this prefix.
 
-To decode, write the number as exactly 24 or 40 bytes. Refuse the reference of 16 bytes 0xff, which marks a cancellation. \`validateaddress\` shows the parts of an address.
+To decode, write the number as exactly 24 or 40 bytes. Refuse the reference of 16 bytes 0xff, which marks a cancellation, and that of 16 zeros, which an order hash cannot tell from none. \`validateaddress\` shows the parts of an address.
 `;

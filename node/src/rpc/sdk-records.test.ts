@@ -81,7 +81,7 @@ describe.each([
   });
 
   it("refuses an idempotency key and a reference, names the vote, and claims nothing", async () => {
-    const to = encodeAddress(keyHashOf(NODE.publicKey), "testnet", new Uint8Array(16));
+    const to = encodeAddress(keyHashOf(NODE.publicKey), "testnet", new Uint8Array(16).fill(1));
     for (const call of [
       () => network.send(NAMED),
       () => network.send({ ...ORDER, to }),

@@ -759,7 +759,7 @@ export interface Methods {
       timeoutMs?: number;
     };
     result: {
-      /** With several payers, final comes before pending. An unknown payment may be pending at another node */
+      /** With several payers, a paid payment comes first, then a pending one, then a cancelled one. An unknown payment may be pending at another node */
       status: "final" | "pending" | "unknown";
       /** Of the payment that was found, otherwise the first payer */
       payer: string;
@@ -1420,7 +1420,7 @@ export interface Methods {
       amount: string | number;
       /** Maximum fee in TIME. Default: 1 % of the amount, or 0.1 if that is more */
       maxFee?: string | number;
-      /** The payment's idempotency key, which the ledger remembers. All calls with one id together pay once. It needs rules version 4 */
+      /** The payment's idempotency key, which the ledger remembers: 1 to 64 letters, digits or _ . : -. All calls with one id together pay once. It needs rules version 4 */
       requestId?: string;
     };
     /** The final transaction */
@@ -1437,7 +1437,7 @@ export interface Methods {
       address?: string | null;
       /** Maximum fee in TIME. Default: 1 % of the amount, or 0.1 if that is more */
       maxFee?: string | number;
-      /** The payment's idempotency key, which the ledger remembers. All calls with one id together pay once. It needs rules version 4 */
+      /** The payment's idempotency key, which the ledger remembers: 1 to 64 letters, digits or _ . : -. All calls with one id together pay once. It needs rules version 4 */
       requestId?: string;
     };
     result: {

@@ -98,8 +98,8 @@ export function addPaymentCommands(program: Command, io: CliIo): void {
     .option(...CSV_OPTION);
   addIdempotencyOptions(addPayOptions(many)).action(
     (words: string[], options: SendOptions & { readonly csv?: string }, command: Command) => {
-      const warnInPreview = options.preview && ((message: string) => warn(io, command, message));
-      return pay(io, { spending: spendingOf(words, options.csv, warnInPreview) }, options, command);
+      const spending = spendingOf(words, options.csv, (message) => warn(io, command, message));
+      return pay(io, { spending }, options, command);
     },
   );
   for (const command of [one, many])

@@ -69,14 +69,23 @@ it("reports a payment as unknown, pending and final, by its key or its id", asyn
   expect(await get({ ...RENT, idempotencyKey: " rent " })).toEqual(final);
 });
 
-it("prefers a final payment of a later payer to a pending one", async () => {
+it("refuses a key with half a character, which UTF-8 would turn into another key", async () => {
+  const { get } = await scene();
+  await expect(get({ ...RENT, idempotencyKey: "rent \ud83d" })).rejects.toMatchObject({
+    code: "RPC_INVALID_PARAMS",
+  });
+});
+
+it("prefers a paid payment to a pending one, and that to a cancelled one", async () => {
   const { node, get, attempt, commit } = await scene();
-  await commit(await attempt(2));
+  const cancellation = await attempt(0, { name: "rent", orderHash: orderHashOf([]) });
+  await commit(cancellation, await attempt(2));
   node.submit(await attempt(1));
   const among = (...payers: number[]) => get({ ...RENT, payer: payers.map(shown) });
   expect(await among(0, 1, 2)).toMatchObject({ status: "final", payer: shown(2) });
   expect(await among(0, 1)).toMatchObject({ status: "pending", payer: shown(1) });
-  expect(await among(3, 0)).toMatchObject({ status: "unknown", payer: shown(3) });
+  expect(await among(3, 0)).toMatchObject({ cancelled: true, payer: shown(0) });
+  expect(await among(3, 4)).toMatchObject({ status: "unknown", payer: shown(3) });
 });
 
 it("recognizes both kinds of cancellation, and reports what a marker knows of a pruned block", async () => {

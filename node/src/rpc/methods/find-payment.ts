@@ -59,7 +59,7 @@ const PaymentState = z.strictObject({
   status: z
     .enum(["final", "pending", "unknown"])
     .describe(
-      "With several payers, final comes before pending. An unknown payment may be pending at another node",
+      "With several payers, a paid payment comes first, then a pending one, then a cancelled one. An unknown payment may be pending at another node",
     ),
   payer: z.string().describe("Of the payment that was found, otherwise the first payer"),
   paymentId: z.string().describe("That payer's payment id, as 32 hex digits"),
@@ -170,16 +170,19 @@ function readState(
     head: { height: headHeight, timeMs: timestampMs },
     completeFromMs: completeFromMs(api),
   });
+  let cancelled: PaymentState | undefined;
   for (const one of wanted) {
     const marker = findMarker(api.store, one.marker) ?? findInHistory(api, one);
-    if (marker !== undefined) return stateOf(one, describeFinal(api, marker, newBlock));
+    const state = marker && stateOf(one, describeFinal(api, marker, newBlock));
+    if (state !== undefined && !state.cancelled) return state;
+    cancelled ??= state;
   }
   for (const one of wanted) {
     const tx = api.mempool.getByPayment(one.marker)?.tx;
     if (tx !== undefined) return stateOf(one, { status: "pending", ...describeTransaction(tx) });
   }
   invariant(wanted[0] !== undefined, "there is a payer");
-  return stateOf(wanted[0], { status: "unknown" });
+  return cancelled ?? stateOf(wanted[0], { status: "unknown" });
 }
 
 /** Resolves with the block that has one of the payments, or without one if the wait ends otherwise. */

@@ -20,7 +20,7 @@ const terms = {
     .regex(/^[\w.:-]{1,64}$/, "expected 1 to 64 letters, digits or _ . : -")
     .optional()
     .describe(
-      "The payment's idempotency key, which the ledger remembers. All calls with one id together pay once. It needs rules version 4",
+      "The payment's idempotency key, which the ledger remembers: 1 to 64 letters, digits or _ . : -. All calls with one id together pay once. It needs rules version 4",
     ),
 };
 

@@ -131,8 +131,9 @@ describe("an address with a reference", () => {
   });
 
   it("goes there and back in 60 characters", () => {
-    const references = fc.uint8Array({ minLength: 16, maxLength: 16, max: 0xfe });
-    const edges = [zeros, zeros.map(() => 0xff)].map((edge) => [edge, zeros.slice(4), "mainnet"]);
+    const references = fc.uint8Array({ minLength: 16, maxLength: 16, min: 1, max: 0xfe });
+    const least = Uint8Array.of(...zeros.slice(5), 1);
+    const edges = [zeros, zeros.map(() => 0xff)].map((edge) => [edge, least, "mainnet"]);
     fc.assert(
       fc.property(keyHashes, references, networks, (owner, own, network) => {
         const encoded = encodeAddress(owner, network, own);
@@ -157,6 +158,7 @@ describe("an address with a reference", () => {
     ["a character too few", text.slice(0, -1), "ADDRESS_LENGTH"],
     ["mainnet", `TIME1${text.slice(5)}`, "ADDRESS_NETWORK"],
     ["a number beyond 40 bytes", `TIME0${"z".repeat(55)}`, "ADDRESS_CHECKSUM"],
+    ["zeros", encodeAddress(keyHash, "testnet", new Uint8Array(16)), "ADDRESS_REFERENCE"],
     [
       "the reference of a cancellation",
       encodeAddress(keyHash, "testnet", CANCELLATION_REFERENCE),

@@ -93,6 +93,9 @@ export function decodeReceiver(
   const address = content.slice(0, KEY_HASH_BYTES);
   if (!hasReference) return ok({ address });
   const reference = content.slice(KEY_HASH_BYTES);
+  // In an order hash, zeros stand for no reference.
+  if (reference.every((byte) => byte === 0))
+    return fail("ADDRESS_REFERENCE", "has a reference of only zeros");
   return equalBytes(reference, CANCELLATION_REFERENCE)
     ? fail("ADDRESS_REFERENCE", "has the reference that marks a cancellation")
     : ok({ address, reference });

@@ -48,7 +48,10 @@ function actionOf({ code, details }: CodedError): string | undefined {
   if (code === "IDEMPOTENCY_MISMATCH" && "genesisHash" in details) return undefined;
   if ("prunedBelow" in details)
     return "Do not pay again. Add an archive, which keeps all blocks, to connect(), and repeat the call.";
-  if (details["isCancelling"] === true) return "Do not pay again yet. Call cancel() again.";
+  if (details["lastError"] === "CHAIN_UNPROVEN")
+    return "Do not pay again yet. Repeat the call at a node that keeps all blocks, or set trustNode if you trust this one.";
+  if (details["isCancelling"] === true)
+    return "Do not pay again yet. The payment is being cancelled: call cancel(), which waits for the result.";
   if (ACTIONS[code] !== RESUBMIT) return ACTIONS[code];
   if (details["idempotencyKey"] !== undefined) return RESEND;
   // verify() also reports a pending payment, and has no bytes to submit.

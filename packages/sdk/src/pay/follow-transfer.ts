@@ -83,6 +83,8 @@ async function askForPayment(
   return { ...state, shown, txid: shown.txid, orderHash, cancelled: isCancellation(shown.body) };
 }
 
+const isPaid = ({ status, cancelled }: PaymentState): boolean => status === "final" && !cancelled;
+
 /** Waits up to `waitMs` for the payment to become final. @throws what the client throws. */
 export async function getPayment(
   route: PaymentRoute,
@@ -92,9 +94,9 @@ export async function getPayment(
   const [first = [], ...more] = inChunks(query.payers);
   let state = await askForPayment(route, { ...query, payers: first }, waitMs);
   for (const payers of more) {
-    if (state.status === "final") break;
+    if (isPaid(state)) break;
     const next = await askForPayment(route, { ...query, payers }, 0);
-    if (next.status !== "unknown") state = next;
+    if (next.status !== "unknown" && (state.status !== "pending" || isPaid(next))) state = next;
   }
   return state;
 }

@@ -23,5 +23,5 @@ export const IdempotencyKey = z
   .check(
     z.trim(),
     z.normalize(),
-    z.regex(/^\P{Cc}{1,200}$/u, "expected 1 to 200 characters on one line"),
+    z.regex(/^[^\p{Cc}\p{Cs}]{1,200}$/u, "expected 1 to 200 characters on one line"),
   );

@@ -51,7 +51,7 @@ export const CHAIN_ERRORS = {
   ),
   ADDRESS_CHECKSUM: entry("The address has a typo.", "Copy the address again."),
   ADDRESS_REFERENCE: entry(
-    "The address has a reference, although it is not the receiver of a payment. Or its reference is 32 times f, which marks a cancellation.",
+    "The address has a reference, although it is not the receiver of a payment. Or its reference is 32 times 0 or f, which are reserved.",
     "Use the address without the reference, or choose another reference.",
   ),
   ADDRESS_NETWORK: entry(
