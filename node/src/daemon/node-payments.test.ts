@@ -233,7 +233,7 @@ describe.each([1, 4])("a record of an earlier release, under rules version %i,",
   beforeEach(() => {
     node.rulesVersion = rulesVersion;
     cpSync(new URL("../../../fixtures/sent-payments-1.json", import.meta.url), file());
-    stored = readSentPayments(dataDir)[0] as Required<SentPayment>;
+    stored = readSentPayments(dataDir)[0] as SentPayment & { hex: string };
   });
 
   it("is submitted again if it was left open or undone, and pays once", async () => {
