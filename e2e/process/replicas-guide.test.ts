@@ -64,7 +64,7 @@ async function startReplica(type: Awaited<ReturnType<typeof prepareShop>>) {
   };
 }
 
-it("credits each order once, while replicas are killed, frozen and replaced", async () => {
+it("credits each order once, while replicas are killed, frozen and replaced, and the database is restored", async () => {
   using root = mkdtempDisposableSync(join(tmpdir(), "timecoin-replicas-"));
   await using postgres = await startPostgres();
   await using devnet = await startDevnet({ timed: [process.execPath, programPath("timed")] });
@@ -88,7 +88,10 @@ it("credits each order once, while replicas are killed, frozen and replaced", as
   // Both replicas see this payment, and one is killed at about that moment.
   await pay([b, "2.5"], [c, "1"], [c, "0.5"]);
   await first.kill();
+  await type("pg_dump --clean --file shop.sql");
   await pay([a, "2.5"]);
+  await expect.poll(() => second.isPaid(a)).toBe(true);
+  await type("psql -v ON_ERROR_STOP=1 --single-transaction --file shop.sql");
   await expect.poll(() => second.isPaid(a)).toBe(true);
   expect(await second.isPaid(c)).toBe(false);
 
@@ -111,10 +114,29 @@ it("credits each order once, while replicas are killed, frozen and replaced", as
 
   // The chain still has these blocks, so the payments arrive again as repeated ones would.
   await second.kill();
-  await type(`HEIGHT=${rest.height - 1}\n${blocksOf(PAGE, "Continue after a restore").join("")}`);
+  const continueAfter = (height: number) =>
+    type(`HEIGHT=${height}\n${blocksOf(PAGE, "Continue after a restore").join("")}`);
+  await continueAfter(rest.height - 1);
+  // A later height skips none of the blocks that the shop has yet to read.
+  await continueAfter(last.height);
   expect(await totals()).toBe("3|650000000");
   const fourth = await startReplica(type);
   await isReadUpTo(last);
   expect(await Promise.all(orders.map(fourth.isPaid))).toEqual(expected);
+  expect(await totals()).toBe("5|990000000");
+
+  // With another network in its rows, the shop takes this chain for a successor.
+  await fourth.kill();
+  await query("UPDATE deposits SET network = 0; UPDATE progress SET network = 0");
+  await expect(continueAfter(1e9)).rejects.toThrow("the old chain was read only up to");
+  await continueAfter(rest.height - 1);
+  expect([await totals(), await query("SELECT height FROM progress")]).toEqual([
+    "3|650000000",
+    "0",
+  ]);
+  await continueAfter(0);
+  expect(await totals()).toBe("3|650000000");
+  await startReplica(type);
+  await isReadUpTo(last);
   expect(await totals()).toBe("5|990000000");
 });
