@@ -195,14 +195,15 @@ describe.each([3, 4])("a call without a request id, under rules version %i,", (r
   });
 });
 
-it("continues an expired payment without a request id when its call is repeated", async () => {
+it.each([undefined, "a"])("completes an expired payment (id: %s) at an equal call", async (id) => {
   chain.isHalted = true;
-  expect(await send(1)).toBe("NODE_PAYMENT_UNKNOWN");
+  expect(await send(1, id)).toBe("NODE_PAYMENT_UNKNOWN");
   node.pending.clear();
   vi.advanceTimersByTime(TEN_MINUTES_MS / 2);
   chain.isHalted = false;
   makeBlock();
-  expect([await send(1), await send(1), paid()]).toEqual([TXID, "PAYMENT_REPEATED", [TIME]]);
+  expect([await send(1), paid()]).toEqual(["PAYMENT_REPEATED", [TIME]]);
+  expect([await send(1), paid()]).toEqual(["PAYMENT_REPEATED", [TIME]]);
 });
 
 it.each([

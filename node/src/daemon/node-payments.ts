@@ -48,13 +48,17 @@ interface CallContext {
 }
 
 /** A result, with the request id that continues its payment. */
-type Outcome = PaymentResult & { readonly requestId: string | undefined };
+type Outcome = PaymentResult & {
+  readonly requestId: string | undefined;
+  /** The call has continued the payment of an equal one. */
+  readonly isRepeat: boolean;
+};
 
 /** A payment that is final, or may become final. */
 interface Recent {
   readonly txid: string;
   readonly atMs: number;
-  /** The request id that the node gave it, if it was still open when its call ended. */
+  /** Its request id, if it was still open when its call ended. */
   readonly openId?: string | undefined;
 }
 
@@ -110,8 +114,7 @@ export class NodePayments {
       const { txid, inputs, amount, fee } = outcome.transfer;
       if (!outcome.isResumed && !isRejected(outcome))
         log.info({ order: textOf(order), txid, status: outcome.status }, "admin: payment sent");
-      if (outcome.status !== "conflict" && outcome.isResumed && refusesRepeats(order))
-        throw repeated(txid);
+      if (outcome.status !== "conflict" && outcome.isRepeat) throw repeated(txid);
       if (outcome.status !== "final") throw errorOfWallet(outcome, outcome.requestId);
       if (inputs === undefined) return { txid };
       return { txid, figures: { inputs, amount: satoshiOf(amount), fee: satoshiOf(fee) } };
@@ -176,7 +179,7 @@ export class NodePayments {
           : {
               txid: one.transfer.txid,
               atMs: route.nowMs(),
-              openId: one.status === "open" && refusesRepeats(order) ? one.requestId : undefined,
+              openId: one.status === "open" ? one.requestId : undefined,
             },
       () => before,
     );
@@ -196,7 +199,8 @@ export class NodePayments {
     }).catch((error: unknown) => {
       throw codeOf(error) === "IDEMPOTENCY_MISMATCH" ? otherOrder(reasonOf(error)) : error;
     });
-    return { ...result, requestId };
+    const isRepeat = refusesRepeats(order) && (result.isResumed || openId !== undefined);
+    return { ...result, requestId, isRepeat };
   }
 
   /** Names the order and the current ten minutes, or the ten before if that payment is recent. Older rules allow no name. */
