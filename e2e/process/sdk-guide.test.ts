@@ -157,7 +157,7 @@ it("closes two days' books against the ledger, and notices a wrong opening balan
   const sell = (amount: string) =>
     network.send({ from, to: network.addressOf(shop, { reference }), amount });
   const run = (heading: string, end = "") =>
-    type(`SHOP=${shop} END=${end}\n${blocksOf(PAGE, heading).join("")}`);
+    type(`SHOP=${shop} PAYER=${shop} END=${end}\n${blocksOf(PAGE, heading).join("")}`);
   const path = (name: string): string => join(project, name);
   const close = async (height: number) => {
     const { timeMs } = (await network.call("getblockheader", { block: height })) as {

@@ -61,10 +61,8 @@ it.each<[string, string, Partial<Genesis["parameters"]>, boolean]>([
 
 const ORDER = { from: RICH, to: TO, amount: "1", fee: "5000", maxFee: "5000" };
 
-it("refuses a fee above the usual limit unless maxFee allows it", async () => {
-  await expect(
-    network.send({ from: RICH, to: TO, amount: "1", fee: "5000" }),
-  ).rejects.toMatchObject({
+it.each(["1", "400000", "all"])("refuses a high fee for %s TIME without maxFee", async (amount) => {
+  await expect(network.send({ from: RICH, to: TO, amount, fee: "1000" })).rejects.toMatchObject({
     code: "FEE_TOO_HIGH",
   });
   expect(node.pending.size).toBe(0);

@@ -375,6 +375,11 @@ describe("a cancellation", () => {
     },
   );
 
+  it("leaves its coin at its address if the payer is another one", async () => {
+    await network.cancel({ ...BY_KEY, from: [NODE, RICH] });
+    expect([await network.balance(PAYER), await network.balance(TO)]).toEqual(["99.99999", "0"]);
+  });
+
   it("works before the payment is made", async () => {
     expect(await network.cancel(BY_KEY)).toMatchObject({ status: "cancelled", txid: "" });
     await expect(network.send(NAMED)).rejects.toMatchObject({ code: "PAYMENT_CANCELLED" });

@@ -252,7 +252,7 @@ export const MAX_FEE_OPTION = [
 /** The options of every command that drafts a transaction. */
 export const addTermOptions = (command: Command): Command =>
   command
-    .option("--fee <amount>", "pay at least this fee, in TIME", "0")
+    .option("--fee <amount>", "pay at least this fee, in TIME; above 0.1 it needs --max-fee", "0")
     .option(...MAX_FEE_OPTION)
     .option("--genesis <file>", "genesis.json: refuse any other network")
     .option(

@@ -126,8 +126,10 @@ export const usualFeeLimit = (satoshi: Satoshi): Satoshi => max(satoshi / 100n, 
 /** What all receivers get. */
 const paidBy = ({ amount, others = [] }: TransferRequest): Satoshi => amount + sumOf(others);
 
+/** A large amount allows a large fee only if the rules ask for it. A caller may have named one in the wrong unit. */
 const feeLimit = (request: TransferRequest): Satoshi =>
-  request.maxFee ?? usualFeeLimit(paidBy(request) + (request.locked ?? 0n));
+  request.maxFee ??
+  usualFeeLimit(request.leastFee > SMALL_FEE ? 0n : paidBy(request) + (request.locked ?? 0n));
 
 function feeTooHigh(request: TransferRequest, { fee, change, coins }: Transfer) {
   const [amount, { rules }] = [paidBy(request), request];

@@ -40,9 +40,9 @@ import {
   buildTransfer,
   byValue,
   MAX_COINS,
+  SMALL_FEE,
   sumOf,
   type Transfer,
-  usualFeeLimit,
 } from "./build-transfer.ts";
 import { checkInput, type InputTrust } from "./check-inputs.ts";
 import type { CoinOffer } from "./coin-offer.ts";
@@ -120,7 +120,7 @@ export type PaymentIdentity = Omit<PaymentTerms, "fee" | "references">;
 
 export interface DraftRequest extends Omit<DraftOrder, "spending"> {
   readonly addresses: readonly string[];
-  /** A cancellation pays a coin, or these coins, back to `to`. */
+  /** A cancellation pays a coin back to its owner, or these coins to `to`. */
   readonly spending:
     | Spending
     | { readonly kind: "cancel"; readonly to: string; readonly coins?: readonly OwnedCoin[] };
@@ -266,7 +266,7 @@ class Chooser {
     const { spending, validatorRequest, leastFee: least = 0n, maxFee, replaces } = this.#request;
     const outbid = replaces === undefined ? 0n : replaces.fee + (rules.minFee || 1n);
     // The payer has accepted the fee of the transaction that this one replaces.
-    const limit = maxFee ?? (replaces && replaces.fee + usualFeeLimit(sumOf(this.lines)));
+    const limit = maxFee ?? (replaces && replaces.fee + SMALL_FEE);
     const terms = { coins, rules, maxFee: limit, leastFee: outbid > least ? outbid : least };
     const [first, ...others] = this.lines.map(({ address, value }) => ({ address, value }));
     invariant(first !== undefined, "an order has a line");
@@ -287,9 +287,11 @@ class Chooser {
     }
     if (spending.kind === "all" || "coins" in spending) return buildSweep({ ...terms, to });
     if (spending.kind === "cancel") {
-      // Any coins do that pay the fee.
+      // Any coins do that pay the fee, and they return to their owner.
       const cheapest = buildTransfer({ ...terms, to, changeTo, amount: rules.dust || 1n });
-      return cheapest.ok ? buildSweep({ ...terms, to, coins: cheapest.value.coins }) : cheapest;
+      return cheapest.ok
+        ? buildSweep({ ...terms, to: changeTo, coins: cheapest.value.coins })
+        : cheapest;
     }
     // A request pays its sender, so any amount will do that the rules allow.
     const amount = validatorRequest && first.value < rules.dust ? rules.dust : first.value;
