@@ -30,6 +30,7 @@ async function prepareShop(root: string, devnet: TestDevnet, postgres: Postgres,
     "package.json": '{ "type": "module" }',
     "schema.sql": listingOf(PAGE, "Prepare the database", "sql"),
     "start-after.js": listingOf(PAGE, "Prepare the database"),
+    "move.js": listingOf(PAGE, "Move to a successor"),
     "replica.js": listingOf(PAGE, "Run the replicas"),
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
@@ -128,14 +129,19 @@ it("credits each order once, while replicas are killed, frozen and replaced, and
   // With another network in its rows, the shop takes this chain for a successor.
   await fourth.kill();
   await query("UPDATE deposits SET network = 0; UPDATE progress SET network = 0");
-  await expect(continueAfter(1e9)).rejects.toThrow("the old chain was read only up to");
-  await continueAfter(rest.height - 1);
+  await expect(continueAfter(0)).rejects.toThrow("another network");
+  const move = (height: number) => {
+    const genesis = JSON.stringify({ state: { genesisHash: "0", height } });
+    const commands = blocksOf(PAGE, "Move to a successor").join("");
+    return type(`echo '${genesis}' > genesis.json\n${commands}`);
+  };
+  await expect(move(1e9)).rejects.toThrow("of the old chain's");
+  await move(rest.height - 1);
+  await expect(move(0)).rejects.toThrow("a successor of the shop's chain");
   expect([await totals(), await query("SELECT height FROM progress")]).toEqual([
     "3|650000000",
     "0",
   ]);
-  await continueAfter(0);
-  expect(await totals()).toBe("3|650000000");
   await startReplica(type);
   await isReadUpTo(last);
   expect(await totals()).toBe("5|990000000");
