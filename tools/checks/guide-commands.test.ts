@@ -34,6 +34,8 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "guides/production/sizing.md: Many validators on one machine":
     "the benchmarks devnet.hundred and stress.hundred-validators start these networks",
   "start/install.md: Install": SETS_VARIABLES,
+  "incidents/consortium.md: Copy the chain from a cluster":
+    "it only copies files out of a pod and a ConfigMap",
   "incidents/lost-key.md: Steps":
     "operator/src/controllers/network/keys/lost-keys.test.ts makes these changes on the fake API server",
   "incidents/lost-key.md: The chain has older rules":

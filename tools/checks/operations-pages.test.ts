@@ -20,7 +20,7 @@ const REFERENCE = {
 };
 
 /** Names in backticks that look like one kind, and the page that lists that kind. */
-const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] = [
+const KINDS: readonly (readonly [string, RegExp, (name: string, page: string) => boolean])[] = [
   [
     "metric",
     // Prometheus turns the pod label timecoin.dev/network into timecoin_dev_network.
@@ -31,7 +31,8 @@ const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] =
     "code",
     /`([A-Z][A-Z0-9]+(?:_[A-Z0-9]+)+)`/g,
     // A variable that a command or its runtime reads looks like a code.
-    (name) =>
+    (name, page) =>
+      page.includes(`"$${name}"`) ||
       REFERENCE.errors.includes(`\`${name}\``) ||
       REFERENCE.cli.split(/\W/).includes(name) ||
       ["NODE_EXTRA_CA_CERTS", "GCONV_PATH", "BUILD_VERSION", "VAULT_KEY"].includes(name),
@@ -58,7 +59,7 @@ it.each(pages)("%s names only what exists", (_name, text) => {
   const unknown = KINDS.flatMap(([kind, pattern, isKnown]) =>
     [...text.matchAll(pattern)]
       .map((match) => match[1] ?? match[0])
-      .filter((name) => !isKnown(name))
+      .filter((name) => !isKnown(name, text))
       .map((name) => `${kind} ${name}`),
   );
   expect(unknown).toEqual([]);

@@ -58,7 +58,7 @@ export class ChainRecord {
 
   async #read(height: number) {
     const hex = await this.#archive.call("getblock", { block: height, verbosity: 0 });
-    const { header, transactions } = decodeBlock(fromHex(String(hex)));
+    const { header, transactions } = decodeBlock(fromHex(hex as string));
     const blockhash = toHex(blockHashOf(header));
     // A successor pays out the inherited coins in transactions that nobody has signed.
     const outputs = transactions

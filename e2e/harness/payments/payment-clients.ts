@@ -81,7 +81,7 @@ async function callSdk(
     };
   } catch (error) {
     if (!sdk.isTimeCoinError(error) && signal?.aborted !== true) throw error;
-    const message = `${(error as Sdk.CodedError).code}: ${error}`;
+    const message = `${(error as Sdk.CodedError).code}: ${String(error)}`;
     if (sdk.isPaymentOpen(error)) return { status: "open", hex: error.details.hex, message };
     if (!sdk.isPaymentConflict(error)) return { status: "refused", message };
     const status = error.code === "PAYMENT_CANCELLED" ? "cancelled" : "conflict";
@@ -119,7 +119,7 @@ export const browserClient =
     await page.goto(server.url);
     const { genesis, genesisHash } = call;
     const connecting = `sdk.connect(location.origin, ${JSON.stringify({ genesis, genesisHash })})`;
-    const script = `import("/sdk.js").then((sdk) => (${callSdk})(sdk, ${JSON.stringify(call)}, ${connecting}))`;
+    const script = `import("/sdk.js").then((sdk) => (${callSdk.toString()})(sdk, ${JSON.stringify(call)}, ${connecting}))`;
     return await unlessAborted(page.evaluate<Report>(script), route.killed).catch(
       (error: unknown) => {
         if (!route.killed.aborted) throw error;

@@ -247,7 +247,7 @@ export async function judge(
     const paid = chain
       .listOutputsTo(job.plan.to)
       .map(({ txid, height }) => `block ${height} pays by ${txid}`);
-    return [`seed ${job.plan.seed}: ${violations}`, ...job.traffic.log, ...paid].join("\n");
+    return [`seed ${job.plan.seed}: ${violations.join()}`, ...job.traffic.log, ...paid].join("\n");
   });
   if (failures.length > 0)
     throw new Error([`${failures.length} payments failed`, ...failures.slice(0, 3)].join("\n\n"));

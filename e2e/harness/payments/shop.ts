@@ -32,7 +32,7 @@ export class Shop implements AsyncDisposable {
   async expectSales(network: Network, outputs: readonly Output[]): Promise<void> {
     const wanted = outputs.map(({ to, txid, height }) => [to, txid, height]);
     const listSold = () =>
-      this.#sales.flatMap(({ txid, height, references = [] }) =>
+      this.#sales.flatMap(({ txid, height, references }) =>
         references.map(({ reference }) => [
           network.addressOf(this.#address, { reference }),
           txid,
@@ -61,7 +61,8 @@ export class Shop implements AsyncDisposable {
     }
   }
 
+  /** expectSales() has reported its error. Throwing it again would hide it behind a SuppressedError. */
   [Symbol.asyncDispose](): Promise<void> {
-    return this.stop();
+    return this.stop().catch(() => undefined);
   }
 }

@@ -51,7 +51,7 @@ const plainFetch: NonNullable<ConnectOptions["fetch"]> = async (url, init) => {
 
 export const connectWhenReady = (urls: string | readonly string[]): Promise<Network> =>
   waitFor(
-    `${urls} has caught up`,
+    `${String(urls)} has caught up`,
     WAIT_MS,
     async () => ({ done: await connect(urls, { timeoutMs: WAIT_MS, fetch: plainFetch }) }),
     POLL_MS,

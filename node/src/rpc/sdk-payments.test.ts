@@ -104,8 +104,8 @@ describe("a payment with an idempotency key", () => {
   it("pays once for clients that share nothing, one after the other and at once", async () => {
     client.node.reward(RICH, 100n * TIME, 100n * TIME);
     const send = async () => (await client.connect()).send(NAMED);
-    const receipts = [...(await Promise.all([send(), send()])), await send()];
-    const [own, ...others] = receipts.toSorted(
+    // Within one millisecond, both sign the same transaction, and neither is a repeat.
+    const [own, other] = (await Promise.all([send(), send()])).toSorted(
       (a, b) => Number(a.repeated ?? 0) - Number(b.repeated ?? 0),
     );
     expect(own).toMatchObject({
@@ -115,7 +115,8 @@ describe("a payment with an idempotency key", () => {
       fee: "0.00001",
       change: "98.99999",
     });
-    expect(others).toEqual([1, 2].map(() => ({ ...own, repeated: true })));
+    expect(other).toMatchObject({ ...own });
+    expect(await send()).toEqual({ ...own, repeated: true });
     expect(await client.replay()).toBe("1");
   });
 

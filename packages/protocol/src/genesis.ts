@@ -19,11 +19,7 @@ import {
 } from "./genesis/genesis-file.ts";
 import { firstSupplyOf, formatsOf, stateFileOf, stateOf } from "./genesis/inherited-state.ts";
 import { possessionContext } from "./genesis/possession.ts";
-import type {
-  Genesis,
-  GenesisAllocation,
-  InheritedState,
-} from "./genesis/types.ts";
+import type { Genesis, GenesisAllocation, InheritedState } from "./genesis/types.ts";
 import { DEFAULT_EVIDENCE_AGE_MS } from "./ledger/params.ts";
 import type { HashHex } from "./types/chain.ts";
 import { fail, ok, type Result } from "./types/errors.ts";

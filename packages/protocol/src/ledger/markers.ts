@@ -75,7 +75,7 @@ export function findMarker(view: UtxoView, at: OutPoint): Marker | undefined {
 
 /**
  * The markers in the list that the row at this outpoint begins, if that list ends after `timeMs`. A state may still hold
- * ended markers, because a block deletes only so many. Any other row gives none.
+ * ended markers, because a block deletes a limited number. Any other row gives none.
  */
 export function* lastingMarkersFrom(
   view: UtxoView,

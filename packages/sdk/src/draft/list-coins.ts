@@ -67,7 +67,8 @@ async function listOf(address: string, { client, limit, pendingChange }: CoinQue
   const spentIn = (rows: z.output<typeof Unspent>): string =>
     rows.flatMap((row) => (row.spentByPending ? `${row.txid}:${row.vout}` : [])).join();
   let rows = await look();
-  for (let looks = 1; pendingChange && spentIn(rows) !== "" && looks < MAX_LOOKS; looks++) {
+  if (!pendingChange) return rows;
+  for (let looks = 1; spentIn(rows) !== "" && looks < MAX_LOOKS; looks++) {
     const next = await look();
     if (spentIn(next) === spentIn(rows)) break;
     rows = next;
