@@ -170,8 +170,8 @@ describe("the network of a pipeline", () => {
     await expect.poll(() => near()).toEqual([RPC_PORT]);
     await expect.poll(() => far()).toEqual([]);
     const faucet = `demo-faucet.${NAMESPACE}.svc.cluster.local.`;
-    const reached = await Promise.all([near, far].map((caller) => caller(faucet, [FAUCET_PORT])));
-    expect(reached).toEqual([[FAUCET_PORT], []]);
+    await expect.poll(() => near(faucet, [FAUCET_PORT])).toEqual([FAUCET_PORT]);
+    expect(await far(faucet, [FAUCET_PORT])).toEqual([]);
     await elsewhere.run(["label", "pod/caller", "app.kubernetes.io/name=prometheus"]);
     await expect.poll(() => far()).toEqual([OPS_PORT]);
   });
