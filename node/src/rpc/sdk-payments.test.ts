@@ -85,6 +85,7 @@ function serveHistory(): void {
           timeMs: header.timestampMs,
           satoshi: "0",
           from: [PAYER],
+          references: body.terms?.references.map((one) => ({ reference: toHex(one.reference) })),
         })),
       );
     const reward = {
@@ -296,6 +297,17 @@ describe("a payment without an idempotency key", () => {
       txid: open.txid,
       conflictTxid: "",
     });
+  });
+
+  it("fetches no other order's payment to show that it has expired", async () => {
+    const open = await leaveOpen(ORDER);
+    client.node.pending.clear();
+    await network.send({ ...ORDER, to: ORDER_ADDRESS });
+    client.pass(3_600_000);
+    serveHistory();
+    client.calls.length = 0;
+    await expect(network.submit(open)).rejects.toMatchObject(EXPIRED);
+    expect(client.calls).not.toContain("getrawtransaction");
   });
 
   it("is not renewed by its own call", async () => {

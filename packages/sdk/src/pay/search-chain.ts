@@ -38,6 +38,7 @@ const Entry = z.object({
   timeMs: z.int(),
   satoshi: z.string().check(z.regex(/^-?\d{1,19}$/)),
   from: z.array(z.string()),
+  references: z._default(z.array(z.object({ reference: z.string() })), []),
 });
 type Entry = z.output<typeof Entry>;
 const Page = z.object({
@@ -216,10 +217,13 @@ export class ChainSearch {
     );
     const satoshi = sumOf(outputs.filter(({ address }) => equalBytes(address, keyHash))).toString();
     const senders = [receiver, ...signersOf(attempt, network)];
+    // Without this, each sale of a shop at the same price would be fetched.
+    const references = new Set(attempt.body.terms?.references.map((one) => toHex(one.reference)));
     // Another attempt may spend the coins of other keys, and one without change may pay another amount.
     const mayBeAttempt = (entry: Entry): boolean =>
       entry.kind === "transaction" &&
       entry.timeMs <= terms.expiresAtMs &&
+      entry.references.every(({ reference }) => references.has(reference)) &&
       (outputs.length === 1 || entry.satoshi === satoshi || maySpendOf(entry, senders));
     for (const { txid } of history?.entries.filter(mayBeAttempt) ?? []) {
       if (!this.#hasTime) return "unsure";
