@@ -1,6 +1,6 @@
 # The TimeCoin node: `timed` (daemon) and `time-cli`. Build with the repository root as context.
 # Runs as uid 1000, or any other, on a read-only root file system; needs no shell; /var/lib/timecoin is its data.
-FROM node:24-trixie-slim AS build
+FROM node:26-trixie-slim AS build
 # The system's certificate store decides whom npm trusts, as everywhere else on the machine.
 ENV NODE_OPTIONS=--use-system-ca
 # Further authorities as PEM text, for a registry or proxy with a certificate of its own.
@@ -32,7 +32,7 @@ COPY packages/console/src packages/console/src
 COPY node/src node/src
 RUN node tools/packaging/build-node.ts
 
-FROM node:24-trixie-slim
+FROM node:26-trixie-slim
 ARG VERSION=0.0.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="timed" \

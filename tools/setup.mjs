@@ -1,7 +1,5 @@
 // Brings node_modules in step with package-lock.json before any other script runs.
-// Plain JavaScript without dependencies: it runs on whatever Node the machine has, on a bare clone.
-// Other scripts call it as `npm run setup`, not as `node …`: a shell that has found the machine's node
-// once keeps to it, and would not see the Node 24 that this brings.
+// Plain JavaScript without dependencies: it runs on a bare clone, and tells a user of an older Node.js so.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, linkSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -10,13 +8,20 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const { engines, workspaces } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const minimum = engines.node.replace(">=", "");
+if (process.versions.node.localeCompare(minimum, "en", { numeric: true }) < 0) {
+  console.error(`error: this needs Node.js ${minimum} or newer, and PATH has ${process.version}`);
+  process.exit(1);
+}
+
 const stamp = join(root, "node_modules", ".timecoin-setup");
 const sha256 = (content) => createHash("sha256").update(content).digest("hex");
 const wanted = sha256(readFileSync(join(root, "package-lock.json")));
 const isReady = () => existsSync(stamp) && readFileSync(stamp, "utf8") === wanted;
 
 // An `npm pack` that failed has left a workspace with the manifest of its package (packaging/build-in-place.ts).
-for (const workspace of JSON.parse(readFileSync(join(root, "package.json"), "utf8")).workspaces) {
+for (const workspace of workspaces) {
   const saved = join(root, workspace, "package.checkout.json");
   if (!existsSync(saved)) continue;
   renameSync(saved, join(root, workspace, "package.json"));

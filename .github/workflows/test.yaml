@@ -44,15 +44,18 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
-      # The next three steps serve the later tiers. The first tier needs only npm and Docker.
+      # The next four steps serve the later tiers. The first tier needs only npm and Docker.
       # Go builds the program that runs the health checks for Argo CD.
       - uses: actions/setup-go@v6
         if: matrix.installs
         with:
           go-version: stable
           cache: false
+      # Python runs the example payer.
+      - uses: actions/setup-python@v6
+        if: matrix.installs
       # Micromamba fetches SeaweedFS, Traefik, Vault and an API server.
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.installs
@@ -81,7 +84,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       # For Velero, Flux and Chaos Mesh.
       - uses: actions/setup-go@v6

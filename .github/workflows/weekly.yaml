@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       # It builds the API server and etcd.
       - uses: actions/setup-go@v6
@@ -47,7 +47,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: TEST_SEED=$(shuf -i 0-2147483647 -n 1) npm test -- --all --levels unit,integration
       - run: npm run sim -- --seed today --nodes 4,7,10 --jobs all --minutes 30

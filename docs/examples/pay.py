@@ -2,7 +2,7 @@
 
     TIME_RPC_URL=URL python3 pay.py KEY_FILE ADDRESS AMOUNT IDEMPOTENCY_KEY
 
-It needs Python 3.9, the package `cryptography`, and a chain with rules version 4. It keeps no state.
+It needs Python 3.15, the package `cryptography`, and a chain with rules version 4. It keeps no state.
 """
 
 import hashlib
@@ -18,7 +18,6 @@ import unicodedata
 import urllib.request
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 MAX_FEE_SATOSHI = 10_000_000
 LIFETIME_MS = 120_000
@@ -50,7 +49,7 @@ def domain(name):
 
 
 def public_key(key):
-    return key.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw)
+    return key.public_key().public_bytes_raw()
 
 
 def key_hash(key):

@@ -65,7 +65,7 @@ async function obstructFirstStart(machine: NewcomerMachine): Promise<void> {
   await machine.root(`mount -t tmpfs -o size=4m,mode=777 full ${CACHE}`);
   await checkRefusal(machine, "DISK_FULL");
   await machine.root(`mount -o remount,size=1g ${CACHE}`);
-  const foreign = "--name theirs --label io.x-k8s.kind.cluster=timecoin node:24-trixie-slim";
+  const foreign = "--name theirs --label io.x-k8s.kind.cluster=timecoin node:26-trixie-slim";
   await machine.newcomer(`docker create ${foreign}`);
   await checkRefusal(machine, "CLUSTER_NAME_TAKEN");
   // This fails if the start has removed it.
@@ -89,7 +89,7 @@ async function offerReleases(machine: NewcomerMachine, images: OfficialImages) {
   const sums = await Promise.all(
     TOOLS.map((tool) => machine.release(tool, fetchedProgram(tool) ?? join(built, tool))),
   );
-  await machine.offer(images.node, "library/node:24-trixie-slim");
+  await machine.offer(images.node, "library/node:26-trixie-slim");
   const digest = await machine.offer(images.kindNode, "kindest/node:v1.34.11");
   const from = versions.kindNodeImage;
   const to = from.replace(/sha256:.*/, digest);

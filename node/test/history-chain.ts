@@ -137,7 +137,7 @@ export async function listOf(
   limit = 100,
 ) {
   const all: AddressPayment[] = [];
-  for (let start: ChainPosition | undefined; ; ) {
+  for (let start: ChainPosition | undefined; ;) {
     const { payments, hasMore } = await index.read({ address, start, isDescending, limit });
     all.push(...payments);
     const last = payments.at(-1);

@@ -40,8 +40,7 @@ export function fits(tool: ToolName, output: string): boolean {
 
 /** The tool's path, or the reasons why it must be built. */
 export type FoundTool =
-  | { readonly path: string }
-  | { readonly path: undefined; readonly reasons: readonly string[] };
+  { readonly path: string } | { readonly path: undefined; readonly reasons: readonly string[] };
 
 /** The tool on PATH, one that came with a cluster from packages, or the release binary. */
 export async function findTool(progress: Progress, tool: ToolName): Promise<FoundTool> {

@@ -25,14 +25,15 @@ export const versions = {
   cliUtils: "0.37.2",
   pauseImageTags: ["3.10.1", "3.10"],
   debianSuite: "trixie",
-  /** npm inside the Node base image, the major that ships with Node 24. */
-  npm: "11.21.2",
+  /** Node.js and the npm that ships with it, for the base image that is built from packages. */
+  node: "26.15.1",
+  npm: "11.21.3",
   /** kind 0.33.0 lists this image for 1.34 in its release notes; used if a registry is reachable. */
   kindNodeImage:
     "kindest/node:v1.34.11@sha256:44e222ee2132dab25ff87301682f89eb82c7880ea3a1bf543bfe9708fd08d67d",
   /** One release of each supported minor version that conda-forge has, the oldest first. */
   supported: ["1.30.3", "1.31.4", "1.32.3", "1.33.4", "1.34.3"],
-  /** The newest supported version. Go 1.26 or newer builds its API server, for admission.test.ts. */
+  /** The newest supported version. Go builds its API server, for admission.test.ts. */
   newest: "1.37.3",
   /** The etcd of conda-forge, for an API server that runs without a cluster. */
   condaEtcd: "3.4.16",
@@ -40,8 +41,8 @@ export const versions = {
   condaPrometheus: "2.34.0",
   /** The Traefik of conda-forge, the proxy in front of RPC. */
   condaTraefik: "3.7.1",
-  /** The packages of conda-forge that run the Python payer, on a machine that lacks them. */
-  condaPython: { python: "3.13.16", cryptography: "50.0.2" },
+  /** What runs the example payer. */
+  payer: { python: "3.15", cryptography: "51.0.1" },
   /** The release of the Gateway API that this Traefik implements. */
   gatewayApi: "1.5.1",
   /** The Docker Compose of conda-forge, for a machine that has none. */
@@ -55,8 +56,6 @@ export const versions = {
     goDigest: "1.0.1-0.20231025023718-d50d2fec9c98",
   },
   prometheusOperator: "0.95.2",
-  /** The Go toolchain that builds helm-controller and the Prometheus Operator. */
-  goForControllers: "1.27.3",
   /** The SeaweedFS of conda-forge, which is Velero's object store. */
   condaSeaweed: "4.18",
   /** The PostgreSQL of conda-forge, which the replicas of a shop share. */
@@ -70,11 +69,11 @@ export const versions = {
     pauseImageTag: "3.9",
     kindNodeImage: "kindest/node:v1.30.13",
   },
-  goMinimum: "1.24",
+  goMinimum: "1.27",
 } as const;
 
 /** The names of the base images, with or without a registry. */
 export const baseImageNames = {
   debian: "debian:trixie-slim",
-  node: "node:24-trixie-slim",
+  node: "node:26-trixie-slim",
 } as const;

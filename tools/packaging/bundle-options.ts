@@ -8,7 +8,7 @@ export const BUNDLE = {
   metafile: true,
   bundle: true,
   platform: "node",
-  target: "node24",
+  target: "node26",
   format: "esm",
   legalComments: "inline",
   logLevel: "warning",

@@ -1,7 +1,7 @@
 // The scripts that npm runs when it packs a workspace (prepack, postpack) or installs the repository (prepare).
 // Plain JavaScript without dependencies: on a fresh clone it runs on the machine's Node, before anything is installed.
 import { spawnSync } from "node:child_process";
-import { delimiter, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -15,7 +15,6 @@ const INHERITED = /^npm_(package_resolved|config_(dry_run|global|json|location|o
 const env = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !INHERITED.test(name)),
 );
-env.PATH = [join(here, "../../node_modules/.bin"), env.PATH].join(delimiter);
 
 const steps = [["../setup.mjs"], ["build-in-place.ts", event]];
 for (const [script, ...args] of event === "postpack" ? steps.slice(1) : steps) {

@@ -78,7 +78,7 @@ export async function buildWorkspacePackage(workspace: string, folder: string): 
     ...programs.map(({ bundle }) => bundle(lib)),
   ]);
   writeBundledPackages(lib, { name, version }, bundled.flat());
-  const bin = writeCommands(lib, programs, (module) => versionCheck(module, engines.node));
+  const bin = writeCommands(lib, programs, engines.node);
   return {
     name,
     version,
@@ -95,29 +95,29 @@ export async function buildWorkspacePackage(workspace: string, folder: string): 
 /** What `npm install git+…` installs. It is built on the user's machine, so it takes that platform's addons along. */
 export async function buildRepositoryPackage(folder: string): Promise<void> {
   const lib = join(folder, LIB);
-  const { name, version } = readManifest(".");
+  const { name, version, engines } = readManifest(".");
   const addons = copyAddons(join(lib, "node_modules"), process);
   const bundled = await Promise.all([NODE.bundle(lib), PLUGIN.bundle(lib)]);
   writeBundledPackages(lib, { name, version }, [...addons, ...bundled.flat()]);
-  writeCommands(lib, [NODE, PLUGIN], withOwnNode);
+  writeCommands(lib, [NODE, PLUGIN], engines.node);
 }
 
 /** Returns the `bin` field. */
 function writeCommands(
   lib: string,
   programs: readonly Programs[],
-  launcher: (module: string) => string,
+  nodeRange: string,
 ): Record<string, string> {
   const commands = programs.flatMap((each) => Object.entries(each.commands));
   mkdirSync(join(lib, "bin"));
   for (const [command, module] of commands) {
-    writeFileSync(join(lib, "bin", command), launcher(module), { mode: 0o755 });
+    writeFileSync(join(lib, "bin", command), launcher(module, nodeRange), { mode: 0o755 });
   }
   return Object.fromEntries(commands.map(([each]) => [each, `${LIB}/bin/${each}`]));
 }
 
 /** An older Node would fail somewhere inside the program, with an error that does not name the cause. */
-function versionCheck(module: string, range: string): string {
+function launcher(module: string, range: string): string {
   const minimum = range.replace(">=", "");
   return `#!/usr/bin/env node
 if (process.versions.node.localeCompare("${minimum}", "en", { numeric: true }) < 0) {
@@ -125,16 +125,5 @@ if (process.versions.node.localeCompare("${minimum}", "en", { numeric: true }) <
   process.exit(1);
 }
 await import("../${module}");
-`;
-}
-
-/** The repository depends on a Node binary. npm installs it inside a global package, and beside a local one. */
-function withOwnNode(module: string): string {
-  return `#!/bin/sh
-lib=$(dirname "$(readlink -f "$0")")/..
-for node in "$lib/../node_modules/.bin/node" "$lib/../../.bin/node" node; do
-  [ -x "$node" ] && break
-done
-exec "$node" "$lib/${module}" "$@"
 `;
 }

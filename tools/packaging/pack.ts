@@ -34,7 +34,7 @@ async function packClient(stage: string, out: string): Promise<string[]> {
     outdir: stage,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     format: "esm",
     legalComments: "inline",
   });
@@ -96,7 +96,7 @@ async function packPlugin(stage: string, out: string, baseUrl?: string): Promise
     spec: {
       version: `v${version}`,
       shortDescription: "Inspect, change and test TimeCoin networks",
-      caveats: "Needs Node.js 24 or newer on PATH.",
+      caveats: "Needs Node.js 26 or newer on PATH.",
       platforms: [platform],
     },
   };

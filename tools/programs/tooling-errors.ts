@@ -50,12 +50,8 @@ export const TOOLING_ERRORS = {
     "The Debian base image could not be built from packages.",
     "Check the Debian mirror, then run the same command again.",
   ),
-  CLUSTER_NODE_BINARY: entry(
-    "The npm package with the Node binary is not installed.",
-    "Run `npm ci` in the checkout, then run the same command again.",
-  ),
   CLUSTER_NPM_PACKAGE: entry(
-    "npm could not be fetched for the Node base image.",
+    "Node.js or npm could not be fetched for the Node base image.",
     "Check that the npm registry is reachable (`npm ping`), then run the same command again.",
   ),
   CLUSTER_IMAGE_BUILD: entry(

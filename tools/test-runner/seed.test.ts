@@ -22,7 +22,9 @@ it.each(["today", "-1", "1.5", "2147483648"])("refuses TEST_SEED=%s", (given) =>
   expect(() => testSeed({ TEST_SEED: given })).toThrow("TEST_SEED must be a whole number");
 });
 
-it("seeds every property, and Math.random for each test", ({ task }) => {
+it("seeds every property, and Math.random for each test", async ({ task }) => {
   expect(Math.random()).toBe(new SeededRandom(crc32(task.id, testSeed())).fraction());
-  expect(fc.check(fc.property(fc.nat(), Number.isInteger)).seed).toBe(testSeed());
+  await expect(fc.assert(fc.property(fc.nat(), () => false))).rejects.toThrow(
+    `seed: ${testSeed()},`,
+  );
 });

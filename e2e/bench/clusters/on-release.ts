@@ -1,10 +1,11 @@
 // A namespace on the cluster of `npm start`, under the operator of an earlier release. The release comes from the git
-// history of this checkout, and uses today's libraries.
+// history of this checkout, and uses today's libraries and base image.
 
-import { mkdtempDisposableSync, symlinkSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ensureCluster } from "../../../tools/cluster/cluster.ts";
+import { baseImageNames } from "../../../tools/cluster/versions.ts";
 import { KubeAccess } from "../../../tools/network/kube-access.ts";
 import { type InstalledProduct, installOperator } from "../../../tools/network/operator-release.ts";
 import { fromRoot } from "../../../tools/network/product-images.ts";
@@ -34,6 +35,13 @@ export async function onRelease<T>(
   );
   await run("git", ["-C", folder.path, "checkout", "--quiet", "--detach", commit], LIMIT);
   symlinkSync(fromRoot("node_modules"), join(folder.path, "node_modules"));
+  for (const program of ["node", "operator"]) {
+    const file = join(folder.path, program, "Dockerfile");
+    writeFileSync(
+      file,
+      readFileSync(file, "utf8").replaceAll(/^FROM node:\S+/gm, `FROM ${baseImageNames.node}`),
+    );
+  }
   try {
     await kube.ensureNamespace();
     const old = await installOperatorOf(folder.path, kube.cluster, progress);

@@ -27,8 +27,7 @@ interface QueryResponse {
 
 /** A moment, or a range with a sample every `stepMs`. */
 export type QueryTime =
-  | number
-  | { readonly fromMs: number; readonly toMs: number; readonly stepMs: number };
+  number | { readonly fromMs: number; readonly toMs: number; readonly stepMs: number };
 
 /** All samples of a query's result, now or at the given time. Throws if Prometheus refuses it. */
 export async function queryPrometheus(

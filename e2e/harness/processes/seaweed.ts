@@ -117,7 +117,7 @@ export class Seaweed implements AsyncDisposable {
   /** The keys that begin with `prefix`, sorted. */
   async keys(bucket: string, prefix = ""): Promise<string[]> {
     const keys: string[] = [];
-    for (let more = ""; ; ) {
+    for (let more = ""; ;) {
       const query = `list-type=2&prefix=${encodeURIComponent(prefix)}${more}`;
       const page = String(await this.#request("GET", `/${bucket}?${query}`));
       for (const [, key = ""] of page.matchAll(/<Key>([^<]*)</g)) keys.push(key);

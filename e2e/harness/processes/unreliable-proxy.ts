@@ -7,11 +7,7 @@ import { text } from "node:stream/consumers";
 
 /** "lose request": the node does not get the call. "lose response": it runs it. A function changes the response. */
 export type ProxyFault =
-  | "lose request"
-  | "lose response"
-  | "bad gateway"
-  | ((response: string) => string)
-  | undefined;
+  "lose request" | "lose response" | "bad gateway" | ((response: string) => string) | undefined;
 
 /** A response of the proxy itself. */
 export interface Refusal {

@@ -1,19 +1,19 @@
-// A Python with the package `cryptography`: the machine's, or else that of conda-forge, which needs no root.
+// A virtual environment of the machine's Python, with the package `cryptography`.
 
 import { join } from "node:path";
-import { ensureCondaEnvironment } from "../../../tools/cluster/packages/conda-programs.ts";
+import { cachedFolder } from "../../../tools/cluster/cache.ts";
 import { versions } from "../../../tools/cluster/versions.ts";
-import { ToolingError } from "../../../tools/programs/coded-error.ts";
 import { run } from "../../../tools/programs/run-command.ts";
 
-/** The path of the interpreter. Errors: RUN_NOT_FOUND if it is needed and micromamba is missing. */
+const LIMIT = { timeoutMs: 300_000 };
+
+/** The path of the interpreter. Errors: RUN_NOT_FOUND if Python is missing. */
 export async function ensurePython(): Promise<string> {
-  try {
-    const program =
-      "import cryptography, sys; assert sys.version_info >= (3, 9); print(sys.executable)";
-    return (await run("python3", ["-c", program], { timeoutMs: 60_000 })).stdout.trim();
-  } catch (error) {
-    if (!(error instanceof ToolingError)) throw error;
-    return join(await ensureCondaEnvironment(versions.condaPython), "bin", "python3");
-  }
+  const { python, cryptography } = versions.payer;
+  const name = `python-${python}-${cryptography}`;
+  const { path } = await cachedFolder("programs", name, async (folder) => {
+    await run(`python${python}`, ["-m", "venv", folder], LIMIT);
+    await run(join(folder, "bin/pip"), ["install", `cryptography==${cryptography}`], LIMIT);
+  });
+  return join(path, "bin/python");
 }

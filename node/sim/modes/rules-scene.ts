@@ -78,7 +78,7 @@ export function drawScene(seed: number): Scene {
 function drawBallots(from: number, rng: Rng, versions: Rng): readonly Ballot[] {
   const count = rng.chance(SECOND_BALLOT) ? 2 : 1;
   const ballots: Ballot[] = [];
-  for (let version = from; ballots.length < count; ) {
+  for (let version = from; ballots.length < count;) {
     const before = version;
     if (rng.chance(0.75)) version = Math.max(version, versions.pick([2, 3, 4, 4]));
     if (ballots.length === count - 1 && rng.chance(UNKNOWN_VERSION)) version = KNOWN_VERSION + 1;

@@ -54,7 +54,7 @@ export const systemDisk: Disk = {
   create: (path) => openSync(path, "w", OWNER_ONLY),
   open: (path) => openSync(path, "r+"),
   write(file, bytes, position) {
-    for (let written = 0; written < bytes.length; ) {
+    for (let written = 0; written < bytes.length;) {
       written += writeSync(file, bytes, written, bytes.length - written, position + written);
     }
   },

@@ -326,32 +326,24 @@ describe("a crash at any operation", () => {
       }
     });
 
-  it("leaves all that was synced and a prefix of the rest", () => {
-    fc.assert(
+  it("leaves all that was synced and a prefix of the rest", async () => {
+    await fc.assert(
       survives(() => new MemoryDisk()),
       { numRuns: 2_000 },
     );
   });
 
-  it("would be caught losing records on a disk that only pretends to sync", () => {
+  it("would be caught losing records on a disk that only pretends to sync", async () => {
     class PretendingDisk extends MemoryDisk {
       override sync(): void {}
     }
     class NamelessDisk extends MemoryDisk {
       override syncDirectory(): void {}
     }
-    expect(
-      fc.check(
-        survives(() => new PretendingDisk()),
-        { numRuns: 2_000 },
-      ).failed,
-    ).toBe(true);
-    expect(
-      fc.check(
-        survives(() => new NamelessDisk()),
-        { numRuns: 2_000 },
-      ).failed,
-    ).toBe(true);
+    for (const newDisk of [() => new PretendingDisk(), () => new NamelessDisk()])
+      await expect(fc.assert(survives(newDisk), { numRuns: 2_000 })).rejects.toThrow(
+        "Property failed",
+      );
   });
 
   const sameBytes = (a: Uint8Array, b: Uint8Array | undefined): boolean =>

@@ -43,7 +43,7 @@ export async function writeParts(
   };
   for await (const chunk of chunks) {
     freeDeadBuffers(chunk.length);
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const piece = chunk.subarray(at, at + partBytes - filled);
       part.set(piece, filled);
       at += piece.length;

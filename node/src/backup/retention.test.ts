@@ -39,9 +39,9 @@ it("counts no pruned backup against the complete ones, unless the old blocks are
   expect(surplusOf(from(950, 900, 1, 1), { keep: 2, discardOldBlocks: true })).toEqual(["3", "2"]);
 });
 
-it("deletes nothing without a newer verified backup, and leaves as many as it should", () => {
+it("deletes nothing without a newer verified backup, and leaves as many as it should", async () => {
   const lists = fc.array(fc.constantFrom(...STATES), { maxLength: 12 }).map(listOf);
-  fc.assert(
+  await fc.assert(
     fc.property(lists, fc.integer({ min: 1, max: 4 }), (backups, keep) => {
       const surplus = surplusOf(backups, { keep });
       const verified = backups.filter(({ state }) => state === "Verified").map(({ id }) => id);

@@ -123,7 +123,7 @@ class Source {
   async blocks(after: Height): Promise<SentBlocks> {
     const { about, frames } = await this.#open(`${BACKUP_BLOCKS_PATH}?after=${after}`);
     const blocks: Uint8Array[] = [];
-    for (let sizeBytes = 0; ; ) {
+    for (let sizeBytes = 0; ;) {
       const { kind, payload } = await this.#next(frames);
       if (kind === FRAME.end) return { about, blocks };
       if (kind !== FRAME.block || payload.length === 0 || sizeBytes >= BLOCKS_AT_ONCE_BYTES)

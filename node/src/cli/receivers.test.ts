@@ -121,10 +121,10 @@ const FILE = fc.record({
   }),
 });
 
-it("reads a file of any locale right, or names the line that it refuses", () => {
+it("reads a file of any locale right, or names the line that it refuses", async () => {
   const formats = new Map<string, Intl.NumberFormat>();
   let read = 0;
-  const files = fc.sample(FILE, { seed: 17, numRuns: 3_000 });
+  const files = await fc.sample(FILE, { seed: 17, numRuns: 3_000 });
   for (const { locale, delimiter, isTyped, header, rows, ...style } of files) {
     const key = JSON.stringify([locale, style]);
     const format =

@@ -27,14 +27,14 @@ it.each([
   expect(keyOf(peer, forwardedFor)).toBe(key);
 });
 
-it("takes nothing from what a client writes into the header", () => {
+it("takes nothing from what a client writes into the header", async () => {
   const entry = fc.oneof(fc.ipV4(), fc.ipV6(), fc.constant("10.0.0.5"), fc.string());
   const property = fc.property(fc.array(entry), (entries) => {
     const forged = entries.join(",");
     expect(keyOf("192.0.2.7", forged)).toBe("192.0.2.7");
     expect(keyOf("10.0.0.1", `${forged}, 192.0.2.7`)).toBe("192.0.2.7");
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 it("does not read the header if the proxy's own line may have been dropped", () => {

@@ -20,7 +20,7 @@ it("gives all slots to a sidecar, and to a client whose limit is the total", () 
   expect(takeAll(new FairSlots({ total: 8, perClient: 8 }), "a")).toBe(8);
 });
 
-it("keeps its bounds, and refuses a client that holds nothing only when it is full", () => {
+it("keeps its bounds, and refuses a client that holds nothing only when it is full", async () => {
   const keys = ["a", "b", "c", "d", "e", "f"];
   const steps = fc.array(fc.oneof(fc.constantFrom(...keys), fc.nat(20)), { size: "large" });
   const property = fc.property(steps, (all) => {
@@ -43,5 +43,5 @@ it("keeps its bounds, and refuses a client that holds nothing only when it is fu
     for (const release of releases) release();
     expect(held()).toEqual([0, 0, 0, 0, 0, 0]);
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

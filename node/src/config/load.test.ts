@@ -246,8 +246,8 @@ describe("loadConfig", () => {
     expect(text).not.toContain(SECRET);
   });
 
-  it("refuses or accepts any text for any leaf without throwing", () => {
-    fc.assert(
+  it("refuses or accepts any text for any leaf without throwing", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...CONFIG_LEAVES), fc.string(), ({ path }, text) => {
         const result = loadConfig({ env: {}, flags: new Map([[leaf(path), text]]), directory });
         expect(result.ok).toBe(false);

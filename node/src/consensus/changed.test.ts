@@ -49,8 +49,8 @@ function bothAfter(inputs: readonly Input[]): { all: ConsensusState; changes: Co
 }
 
 describe("a step says whether it changed the state", () => {
-  it("and says no only if a replay does not need the input", () => {
-    fc.assert(
+  it("and says no only if a replay does not need the input", async () => {
+    await fc.assert(
       fc.property(fc.array(anyInput, { maxLength: 60 }), (inputs) => {
         const { all, changes } = bothAfter(inputs);
         expect(comparable(changes)).toEqual(comparable(all));
@@ -59,8 +59,8 @@ describe("a step says whether it changed the state", () => {
     );
   });
 
-  it("and says no to every input that is said twice", () => {
-    fc.assert(
+  it("and says no to every input that is said twice", async () => {
+    await fc.assert(
       fc.property(fc.array(anyInput, { maxLength: 30 }), anyInput, (before, given) => {
         fc.pre(["vote", "proposal", "certificate"].includes(given.type));
         let state = begun();

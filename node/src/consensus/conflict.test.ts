@@ -27,7 +27,7 @@ describe("analyseConflict", () => {
     expect(analyseConflict(A, later)).toEqual({ kind: "crossRound", suspects: [1, 2] });
   });
 
-  it("does not depend on the order, and two quorums share more than f", () => {
+  it("does not depend on the order, and two quorums share more than f", async () => {
     const quorums = fc.integer({ min: 1, max: 40 }).chain((n) => {
       const members = fc.shuffledSubarray(
         Array.from({ length: n }, (_, i) => i),
@@ -36,7 +36,7 @@ describe("analyseConflict", () => {
       const signers = members.map((some) => Array.from({ length: n }, (_, i) => some.includes(i)));
       return fc.tuple(signers, signers);
     });
-    fc.assert(
+    await fc.assert(
       fc.property(quorums, fc.nat(1), ([first, second], round) => {
         const [a, b] = [commit(1, first), commit(2, second, round)];
         expect(analyseConflict(b, a)).toEqual(analyseConflict(a, b));

@@ -50,8 +50,8 @@ const votesIn = (inputs: readonly Input[]): readonly Vote[] =>
   inputs.flatMap((input) => (input.type === "vote" ? input.vote : []));
 
 describe("the view on the core", () => {
-  it("changes nothing, whatever is asked", () => {
-    fc.assert(
+  it("changes nothing, whatever is asked", async () => {
+    await fc.assert(
       fc.property(fc.array(anyInput, { maxLength: 30 }), anyInput, (inputs, next) => {
         const asked = after(inputs);
         const left = after(inputs);
@@ -72,8 +72,8 @@ describe("the view on the core", () => {
     );
   });
 
-  it("names the quorums, the voters and the power that were fed, and no others", () => {
-    fc.assert(
+  it("names the quorums, the voters and the power that were fed, and no others", async () => {
+    await fc.assert(
       fc.property(fc.array(anyInput, { maxLength: 30 }), (inputs) => {
         // Of rounds that are kept from the start on.
         const votes = inputs.filter((input) => input.type === "vote" && input.vote.round <= 2);

@@ -71,8 +71,8 @@ describe("timeouts", () => {
     expect(grownMs(0, 1.2, Number.MAX_SAFE_INTEGER, 20_000)).toBe(0);
   });
 
-  it("never shrink, never pass the cap, and always end", () => {
-    fc.assert(
+  it("never shrink, never pass the cap, and always end", async () => {
+    await fc.assert(
       fc.property(fc.nat(10_000), fc.nat(4_000_000_000), (baseMs, round) => {
         const grown = grownMs(baseMs, 1.2, round, 20_000);
         expect(grown).toBeGreaterThanOrEqual(baseMs);

@@ -60,8 +60,8 @@ function begun(): ConsensusState {
 }
 
 describe("groupVotes", () => {
-  it("loses no vote, adds none, and ascends", () => {
-    fc.assert(
+  it("loses no vote, adds none, and ascends", async () => {
+    await fc.assert(
       fc.property(votes, (cast) => {
         const groups = groupVotes(cast, COUNT);
         const back = groups.flatMap((group) => votesOf(group, 1));

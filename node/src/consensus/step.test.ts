@@ -138,8 +138,8 @@ function play(list: readonly Input[], self: number | "follower" = 0): Effect[] {
 }
 
 describe("step", () => {
-  it("gives the same effects for the same inputs: what the WAL replays", () => {
-    fc.assert(
+  it("gives the same effects for the same inputs: what the WAL replays", async () => {
+    await fc.assert(
       fc.property(
         fc.array(inputs, { maxLength: 60 }),
         fc.constantFrom(0, 1, "follower" as const),
@@ -150,8 +150,8 @@ describe("step", () => {
     );
   });
 
-  it("asks for at most one signature per round and step, and in their order", () => {
-    fc.assert(
+  it("asks for at most one signature per round and step, and in their order", async () => {
+    await fc.assert(
       fc.property(fc.array(inputs, { maxLength: 80 }), fc.nat(3), (list, self) => {
         const places = play(list, self).flatMap((effect) => {
           if (effect.type === "signProposal") return [effect.round * 4];
@@ -164,8 +164,8 @@ describe("step", () => {
     );
   });
 
-  it("signs nothing without a vote, and decides the same", () => {
-    fc.assert(
+  it("signs nothing without a vote, and decides the same", async () => {
+    await fc.assert(
       fc.property(fc.array(inputs, { maxLength: 80 }), (list) => {
         const effects = play(list, "follower");
         const signs = effects.filter(({ type }) => type === "signVote" || type === "signProposal");

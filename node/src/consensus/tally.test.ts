@@ -62,8 +62,8 @@ const powerIn = (tally: Tally, value: number) =>
   tally.values.find(({ hash }) => equalBytes(hash, hashOf(value)))?.power ?? 0;
 
 describe("addVote", () => {
-  it("counts each validator's first vote by its power", () => {
-    fc.assert(
+  it("counts each validator's first vote by its power", async () => {
+    await fc.assert(
       fc.property(cases, (votes) => {
         const { tally, powerOf } = count(votes);
         const powers = [0, 1, 2, 3].map(powerOf);
@@ -74,8 +74,8 @@ describe("addVote", () => {
     );
   });
 
-  it("knows a quorum exactly if one value has its power", () => {
-    fc.assert(
+  it("knows a quorum exactly if one value has its power", async () => {
+    await fc.assert(
       fc.property(cases, (votes) => {
         const { tally, total, powerOf } = count(votes);
         const winner = [0, 1, 2, 3].find((value) => powerOf(value) >= quorumPower(total));
@@ -85,8 +85,8 @@ describe("addVote", () => {
     );
   });
 
-  it("reports every different second vote, and only those", () => {
-    fc.assert(
+  it("reports every different second vote, and only those", async () => {
+    await fc.assert(
       fc.property(cases, (votes) => {
         const { first, conflicts } = count(votes);
         const expected = votes.votes.filter(({ by, value }) => first.get(by) !== value);
@@ -95,8 +95,8 @@ describe("addVote", () => {
     );
   });
 
-  it("does not depend on the order of honest votes", () => {
-    fc.assert(
+  it("does not depend on the order of honest votes", async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4, 5, 6], { minLength: 7 }), (order) => {
         const powers = [1, 2, 3, 4, 5, 6, 7];
         const votes = order.map((by) => ({ by, value: by % 3 }));
@@ -108,8 +108,8 @@ describe("addVote", () => {
 });
 
 describe("quorumImpossible", () => {
-  it("reports it exactly if no completion of the votes makes a quorum", () => {
-    fc.assert(
+  it("reports it exactly if no completion of the votes makes a quorum", async () => {
+    await fc.assert(
       fc.property(cases, (votes) => {
         const { tally, total, powerOf } = count(votes);
         const open = total - tally.power;
@@ -129,8 +129,8 @@ describe("quorumImpossible", () => {
 });
 
 describe("certificateOf", () => {
-  it("holds exactly the voters of the value, in order of their index, and gives their votes back", () => {
-    fc.assert(
+  it("holds exactly the voters of the value, in order of their index, and gives their votes back", async () => {
+    await fc.assert(
       fc.property(cases, (votes) => {
         const { tally, first } = count(votes);
         for (const value of new Set(first.values())) {

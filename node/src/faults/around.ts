@@ -20,7 +20,7 @@ export function around<T extends object>(port: T, changes: Partial<T>): T {
 /** Own and inherited property names. */
 function namesOf(port: object): ReadonlySet<string> {
   const names = new Set<string>();
-  for (let at: object | null = port; at !== null && at !== Object.prototype; ) {
+  for (let at: object | null = port; at !== null && at !== Object.prototype;) {
     for (const name of Object.getOwnPropertyNames(at)) names.add(name);
     at = Object.getPrototypeOf(at) as object | null;
   }

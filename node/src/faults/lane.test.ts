@@ -149,7 +149,7 @@ it.each([
   expect([numbers(), lane.isOver]).toEqual([[], true]);
 });
 
-it("brings everything, once and in order, however its rules change", () => {
+it("brings everything, once and in order, however its rules change", async () => {
   const rules = fc.record({
     delayMs: fc.integer({ min: 0, max: 500 }),
     jitterMs: fc.integer({ min: 0, max: 500 }),
@@ -160,7 +160,7 @@ it("brings everything, once and in order, however its rules change", () => {
   const steps = fc.array(fc.record({ rules, frames: fc.nat(5), waitMs: fc.nat(300) }), {
     maxLength: 12,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(), (changes, seed) => {
       const { clock, lane, numbers, send } = openLane({}, seed);
       let sent = 0;

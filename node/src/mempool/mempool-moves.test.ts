@@ -169,13 +169,13 @@ describe("any sequence of moves", () => {
     { weight: 1, arbitrary: fc.record({ type: fc.constant("remove" as const), pick: fc.nat() }) },
   );
 
-  it("leaves map and indices in agreement, within bounds, and every selection buildable", () => {
+  it("leaves map and indices in agreement, within bounds, and every selection buildable", async () => {
     const outcomes = new Set<string>();
     const commands = fc.commands([move.map((plan) => new MoveCommand(plan))], {
       maxCommands: 60,
       size: "max",
     });
-    fc.assert(
+    await fc.assert(
       fc.property(commands, (moves) => {
         const chain = new Chain();
         fc.modelRun(() => ({ model: { moves: 0 }, real: chain }), moves);

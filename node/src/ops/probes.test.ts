@@ -61,8 +61,8 @@ describe("safeToStop", () => {
     expect(safeToStop({ ...status, lastCommitAtMs: 3_600_000 }, 0).ok).toBe(false);
   });
 
-  it("never allows a stop that leaves less than a quorum signing", () => {
-    fc.assert(
+  it("never allows a stop that leaves less than a quorum signing", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 256 }), fc.nat(256), (total, signing) => {
         const present = Math.min(total, signing);
         const { ok } = safeToStop(among(total, present), 0);

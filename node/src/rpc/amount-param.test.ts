@@ -5,8 +5,8 @@ import { satoshiIn } from "./amount-param.ts";
 
 const asNumber = (satoshi: bigint): number => JSON.parse(formatTime(satoshi)) as number;
 
-it("converts every number below ten million TIME exactly", () => {
-  fc.assert(
+it("converts every number below ten million TIME exactly", async () => {
+  await fc.assert(
     fc.property(fc.bigInt(0n, 10n ** 15n - 1n), (satoshi) => {
       expect(satoshiIn(asNumber(satoshi), "amount")).toBe(satoshi);
     }),

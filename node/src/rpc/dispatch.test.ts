@@ -320,7 +320,7 @@ describe("JSON-RPC 2.0", () => {
       fc.json().map((j) => `{"jsonrpc":"2.0","id":1,"method":"getblock","params":${j}}`),
     );
     await fc.assert(
-      fc.asyncProperty(value, async (body) => {
+      fc.property(value, async (body) => {
         const replies = [await send(body)].flat() as Reply[];
         for (const reply of replies) {
           if (reply === undefined) continue;

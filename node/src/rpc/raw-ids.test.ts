@@ -22,7 +22,7 @@ describe("parseKeepingIds", () => {
     );
   });
 
-  it("reads any JSON as the engine does", () => {
+  it("reads any JSON as the engine does", async () => {
     const anything = fc.json().filter((text) => !text.includes("__proto__"));
     const request = fc.record({ id: fc.jsonValue(), params: fc.jsonValue() });
     const texts = fc.oneof(
@@ -30,7 +30,7 @@ describe("parseKeepingIds", () => {
       request.map((one) => JSON.stringify(one)),
       fc.array(request).map((all) => JSON.stringify(all, undefined, 1)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         expect(JSON.parse(again(text) ?? "")).toEqual(JSON.parse(text));
       }),

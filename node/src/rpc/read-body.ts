@@ -8,8 +8,7 @@ import type { IncomingMessage } from "node:http";
 
 /** The body, or why it was not read. "gone": the client disconnected. "busy": it was dropped. */
 export type BodyOutcome =
-  | { readonly text: string }
-  | { readonly refused: "tooLarge" | "notPlainText" | "gone" | "busy" };
+  { readonly text: string } | { readonly refused: "tooLarge" | "notPlainText" | "gone" | "busy" };
 
 export interface BodyLimits {
   readonly maxBodyBytes: number;

@@ -116,7 +116,7 @@ function signalOf(socket: Socket): AbortSignal {
   return closed.signal;
 }
 
-/** In early releases of Node 24, a pipelined response that waits for its turn does not close with its connection. */
+/** In early releases of Node 26, a pipelined response that waits for its turn does not close with its connection. */
 function whenOver(response: ServerResponse, signal: AbortSignal, then: () => void): void {
   response.once("close", then);
   if (response.socket !== null) return;

@@ -27,7 +27,7 @@ const requests = fc
   .tuple(fc.integer({ min: 1, max: 2 }), fc.nat(2), fc.constantFrom<SignStep>(1, 2, 3), fc.nat(1))
   .map((fields) => at(...fields));
 
-it("allows one message for a position, in rising order, whatever is requested and wherever it crashes", () => {
+it("allows one message for a position, in rising order, whatever is requested and wherever it crashes", async () => {
   const steps = fc.record({
     request: requests,
     after: fc.option(requests, { nil: undefined }),
@@ -56,7 +56,7 @@ it("allows one message for a position, in rising order, whatever is requested an
       guard = new SignerGuard(PATH, disk);
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
   expect(allowed).toBeGreaterThan(300);
 });
 

@@ -324,7 +324,7 @@ it("responds to fuzzed requests, and signs for a node only the votes whose posit
   );
   const shared = { backends: [files()], clock: { monotonicMs: () => 0 }, log };
   let signed = 0;
-  const property = fc.asyncProperty(lines, async (line) => {
+  const property = fc.property(lines, async (line) => {
     const guard = new SignerGuard("/state", new MemoryDisk());
     const result = await new SignerService({ ...shared, guard }).respond(connection("node"), line);
     if (!result.ok) return;

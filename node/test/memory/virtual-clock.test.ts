@@ -4,9 +4,9 @@ import { SeededRandom } from "./seeded-random.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
 describe("virtual clock", () => {
-  it("fires timers by time, then by the order in which they were started; never a cancelled one", () => {
+  it("fires timers by time, then by the order in which they were started; never a cancelled one", async () => {
     const timer = fc.record({ delayMs: fc.nat(20), cancel: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(timer, { maxLength: 200 }), (timers) => {
         const clock = new VirtualClock();
         const fired: number[] = [];

@@ -25,7 +25,7 @@ describe("LeaderElector under any network faults", () => {
 
   it("never lets two lead at once, whatever the network does, and always finds a leader in the end", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.tuple(network, network, network),
         fc.array(happening, { maxLength: 12 }),
         async (weathers, happenings) => {

@@ -124,13 +124,13 @@ const factsAfter = (...names: readonly ChangeName[]): Facts =>
 const someChanges = fc.subarray(Object.keys(CHANGES) as ChangeName[], { maxLength: 5 });
 
 describe("the features", () => {
-  it("give the same decision in any order", () => {
+  it("give the same decision in any order", async () => {
     const order = fc.shuffledSubarray([...FEATURES], { minLength: FEATURES.length });
     const property = fc.property(someChanges, order, (names, features) => {
       const facts = factsAfter(...names);
       expect(plan(facts, features)).toEqual(plan(facts));
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 
   it("cannot overwrite each other", () => {
@@ -178,7 +178,7 @@ describe("a blocked action", () => {
     );
   });
 
-  it("always shows in the condition that the table names, or else in the message of Progressing", () => {
+  it("always shows in the condition that the table names, or else in the message of Progressing", async () => {
     const { conditions: atRest } = assessed(HEALTHY);
     const property = fc.property(someChanges, (names) => {
       const { waits, conditions } = assessed(factsAfter(...names));
@@ -190,6 +190,6 @@ describe("a blocked action", () => {
       });
       expect(silent).toEqual([]);
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 });

@@ -26,8 +26,7 @@ export interface PodCall {
 
 /** The body of the response, whatever its status, or why there is none. */
 export type PodReply =
-  | { readonly text: string }
-  | { readonly error: string; readonly isPortClosed: boolean };
+  { readonly text: string } | { readonly error: string; readonly isPortClosed: boolean };
 
 async function exchange(call: PodCall, connection: RequestOptions): Promise<string> {
   const { method, path, body } = call;

@@ -1,15 +1,7 @@
 /** Faults that a real API server will not produce on demand. A test injects one for a number of matching calls. */
 
 export type Verb =
-  | "get"
-  | "list"
-  | "watch"
-  | "create"
-  | "replace"
-  | "apply"
-  | "patch"
-  | "delete"
-  | "evict";
+  "get" | "list" | "watch" | "create" | "replace" | "apply" | "patch" | "delete" | "evict";
 
 export type Fault =
   /** Respond with this status and do nothing. */

@@ -166,10 +166,10 @@ function settle(world: World, grows: boolean): void {
 export type Counts = World["operator"]["counts"] & { drains: number };
 
 /** Throws with the seed and the history that fails. */
-export function checkHistories(
+export async function checkHistories(
   parameters: Pick<fc.Parameters, "numRuns" | "seed" | "endOnFailure">,
   before: Counts = { states: 0, stops: 0, drains: 0, joins: 0, exits: 0, tasks: 0, experiments: 0 },
-): Counts {
+): Promise<Counts> {
   const counts = { ...before };
   const property = fc.property(history, ({ replicas, reserve, onDrain, events }) => {
     const world = new World(replicas, reserve, onDrain);
@@ -179,6 +179,6 @@ export function checkHistories(
     const own = { ...world.operator.counts, drains: world.drains };
     for (const name of namesOf(own)) counts[name] += own[name];
   });
-  fc.assert(property, parameters);
+  await fc.assert(property, parameters);
   return counts;
 }

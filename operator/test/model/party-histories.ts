@@ -151,10 +151,10 @@ function settle(world: Consortium): void {
 }
 
 /** Throws with the seed and the history that fails. */
-export function checkPartyHistories(
+export async function checkPartyHistories(
   parameters: Pick<fc.Parameters, "numRuns" | "seed" | "endOnFailure">,
   before: Counts = { states: 0, stops: 0, drains: 0, joins: 0, exits: 0, tasks: 0, experiments: 0 },
-): Counts {
+): Promise<Counts> {
   const counts = { ...before };
   const property = fc.property(history, ({ sizes, reserve, onDrain, events }) => {
     const world = new Consortium(sizes, { reserve, onDrain });
@@ -166,6 +166,6 @@ export function checkPartyHistories(
       for (const name of namesOf(own)) counts[name] += own[name];
     }
   });
-  fc.assert(property, parameters);
+  await fc.assert(property, parameters);
   return counts;
 }

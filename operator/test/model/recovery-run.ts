@@ -189,7 +189,7 @@ export class RecoveryRun {
 
   /** Steps until `holds`, for at most this long. Returns whether it holds. */
   async runFor(ms: number, holds = () => false): Promise<boolean> {
-    for (const endMs = Date.now() + ms; !holds() && Date.now() < endMs; ) await this.step();
+    for (const endMs = Date.now() + ms; !holds() && Date.now() < endMs;) await this.step();
     return holds();
   }
 

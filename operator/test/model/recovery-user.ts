@@ -50,7 +50,7 @@ export class RecoveryUser {
     const isHealthy = () =>
       run.isSettled && judge.defect === undefined && run.openTask === undefined;
     const needsUser = () => this.#steps.some(({ action }) => action !== "AwaitTask");
-    for (let endMs = Date.now() + BOUND_MS; Date.now() < endMs; ) {
+    for (let endMs = Date.now() + BOUND_MS; Date.now() < endMs;) {
       await run.runFor(endMs - Date.now(), () => isHealthy() || needsUser());
       if (isHealthy()) return "Ready";
       if (!needsUser() || (await this.#changesWithin(READING_MS))) continue;

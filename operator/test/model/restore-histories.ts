@@ -99,7 +99,7 @@ const history = fc.record({
 export async function checkRestores(
   parameters: Pick<fc.Parameters, "numRuns" | "seed" | "endOnFailure">,
 ): Promise<void> {
-  const property = fc.asyncProperty(history, async ({ firstSteps, events, profile }) => {
+  const property = fc.property(history, async ({ firstSteps, events, profile }) => {
     const spec = { chain: { id: "demo-1", profile }, rules: { version: 1 } };
     const world = await RestoreWorld.start(spec, { waitBlocks: 3 });
     try {

@@ -18,7 +18,7 @@ let histories = 0;
 let failure = "";
 try {
   for (let seed = 1; (counts?.states ?? 0) < Number(states); seed++) {
-    counts = checkHistories({ numRuns, seed, endOnFailure: file !== undefined }, counts);
+    counts = await checkHistories({ numRuns, seed, endOnFailure: file !== undefined }, counts);
     histories += numRuns;
   }
 } catch (error) {

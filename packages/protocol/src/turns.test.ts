@@ -73,7 +73,7 @@ it("counts on a validator whose votes always come late, and on none after a paus
   expect(tracker.read("d", 26_000).unsteady.toSorted()).toEqual(FOUR.toSorted());
 });
 
-it("never opens two validators' windows within two thirds of a turn, whatever nodes have seen", () => {
+it("never opens two validators' windows within two thirds of a turn, whatever nodes have seen", async () => {
   const step = fc.record({
     gapMs: fc.integer({ min: 1, max: 12_000 }),
     validators: fc.shuffledSubarray(["a", "b", "c", "d", "e"], { minLength: 1 }),
@@ -100,5 +100,5 @@ it("never opens two validators' windows within two thirds of a turn, whatever no
       ),
     );
   });
-  expect(fc.check(property).counterexample).toBeNull();
+  await expect(fc.assert(property)).resolves.toBeUndefined();
 });

@@ -43,8 +43,8 @@ describe("peer address", () => {
     expect(parsePeerAddress(text)).toMatchObject({ ok: false, code: "PEER_ADDRESS_INVALID" });
   });
 
-  it("never throws and never repeats unprintable text, whatever it is given", () => {
-    fc.assert(
+  it("never throws and never repeats unprintable text, whatever it is given", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 320 }), (bytes) => {
         const text = String.fromCharCode(...bytes);
         for (const result of [parsePeerAddress(text), parseHostPort(text)]) {

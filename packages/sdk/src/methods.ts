@@ -395,7 +395,11 @@ export interface Methods {
     params: {
       /** Height or block hash */
       block: number | string;
-      /** 0: SSZ as hex; 1: with txids; 2: with whole transactions */
+      /**
+       * 0: SSZ as hex; 1: with txids; 2: with whole transactions
+       *
+       * @default 1
+       */
       verbosity?: number;
     };
     result: string | Block;
@@ -405,7 +409,11 @@ export interface Methods {
     params: {
       /** Height or block hash */
       block: number | string;
-      /** If false, the header's SSZ as hex */
+      /**
+       * If false, the header's SSZ as hex
+       *
+       * @default true
+       */
       verbose?: boolean | 0 | 1;
     };
     result: string | BlockHeader;
@@ -445,9 +453,17 @@ export interface Methods {
     params: {
       /** TIME0… on testnets, TIME1… on mainnet */
       address: string;
-      /** Maximum outputs to return. A list of this length may be truncated; getbalance has the total */
+      /**
+       * Maximum outputs to return. A list of this length may be truncated; getbalance has the total
+       *
+       * @default 1000
+       */
       limit?: number;
-      /** Append the unspent change of pending payments from the listed outputs, with height 0 and 0 confirmations */
+      /**
+       * Append the unspent change of pending payments from the listed outputs, with height 0 and 0 confirmations
+       *
+       * @default false
+       */
       pendingChange?: boolean;
     };
     result: {
@@ -499,9 +515,17 @@ export interface Methods {
       addresses: string[];
       /** What the payment needs besides the lowest fee. If absent, the result has the smallest coins */
       satoshi?: SatoshiText;
-      /** The outputs of the payment, with its change */
+      /**
+       * The outputs of the payment, with its change
+       *
+       * @default 2
+       */
       outputs?: number;
-      /** For how many such payments. Without `satoshi`: how many coins */
+      /**
+       * For how many such payments. Without `satoshi`: how many coins
+       *
+       * @default 1
+       */
       count?: number;
       /** A pending transaction that the payment replaces. Its coins may be offered, and its change is not */
       replaces?: string;
@@ -558,7 +582,11 @@ export interface Methods {
       txid: string;
       /** Index of the output */
       n: number;
-      /** Count pending transactions: what they create exists, and what they spend does not */
+      /**
+       * Count pending transactions: what they create exists, and what they spend does not
+       *
+       * @default true
+       */
       includeMempool?: boolean | 0 | 1;
     };
     result: {
@@ -599,11 +627,19 @@ export interface Methods {
     params: {
       /** TIME0… on testnets, TIME1… on mainnet. With a reference, only the outputs that carry it count */
       address: string;
-      /** Maximum payments to return. A page with many references may have fewer */
+      /**
+       * Maximum payments to return. A page with many references may have fewer
+       *
+       * @default 100
+       */
       limit?: number;
       /** Continue behind this `blockCursor`, or the last page's `next`. A cursor without a block must be that of a payment of this address */
       after?: string | null;
-      /** asc lists the oldest first */
+      /**
+       * asc lists the oldest first
+       *
+       * @default "asc"
+       */
       order?: "asc" | "desc";
       /** Instead of `after`: begin with this block, and go up or down from it */
       fromHeight?: number | null;
@@ -692,7 +728,11 @@ export interface Methods {
     params: {
       /** SSZ of the transaction as hex */
       hex: string;
-      /** Return TX_KNOWN for a final transaction too, to distinguish two identical payments */
+      /**
+       * Return TX_KNOWN for a final transaction too, to distinguish two identical payments
+       *
+       * @default false
+       */
       onlyNew?: boolean;
       /** Refuse a fee above this many TIME for 1,000 bytes; 0 accepts any fee. If absent, the fee may exceed the required one by 0.1 TIME, by 1 % of what goes to other addresses, or by 100 times the fee for its size, whichever is most */
       maxfeerate?: string | number;
@@ -713,7 +753,11 @@ export interface Methods {
     params: {
       /** Transaction id */
       txid: string;
-      /** If true, the result of gettransaction */
+      /**
+       * If true, the result of gettransaction
+       *
+       * @default false
+       */
       verbose?: boolean | 0 | 1;
     };
     result: string | TransactionWithFee;
@@ -723,7 +767,11 @@ export interface Methods {
     params: {
       /** Transaction id */
       txid: string;
-      /** Maximum wait */
+      /**
+       * Maximum wait
+       *
+       * @default 30000
+       */
       timeoutMs?: number;
     };
     result: TransactionWithStatus;
@@ -741,7 +789,11 @@ export interface Methods {
     params: {
       /** Transaction id */
       txid: string;
-      /** Maximum wait */
+      /**
+       * Maximum wait
+       *
+       * @default 300
+       */
       timeoutSeconds?: number;
     };
     result: AwaitedFinality;
@@ -755,7 +807,11 @@ export interface Methods {
       paymentId?: string;
       /** The name of the payment, from which the node computes the id for each payer */
       idempotencyKey?: string;
-      /** Wait up to this long for the payment to become final. The wait also ends at the next block after the node has dropped the pending transaction */
+      /**
+       * Wait up to this long for the payment to become final. The wait also ends at the next block after the node has dropped the pending transaction
+       *
+       * @default 0
+       */
       timeoutMs?: number;
     };
     result: {
@@ -856,9 +912,17 @@ export interface Methods {
     params: {
       /** Sum of its outputs in TIME, with the change. Needed only under rules version 1, where the fee is a share of it */
       total?: string | number;
-      /** Coins that it spends */
+      /**
+       * Coins that it spends
+       *
+       * @default 1
+       */
       inputs?: number;
-      /** Its outputs, with the change */
+      /**
+       * Its outputs, with the change
+       *
+       * @default 2
+       */
       outputs?: number;
     };
     result: {
@@ -875,7 +939,11 @@ export interface Methods {
   /** Ids of pending transactions. */
   getrawmempool: {
     params: {
-      /** Maximum ids to return. A list of this length may be truncated; getmempoolinfo has the count */
+      /**
+       * Maximum ids to return. A list of this length may be truncated; getmempoolinfo has the count
+       *
+       * @default 1000
+       */
       limit?: number;
     };
     /** Items: txid */
@@ -1214,7 +1282,11 @@ export interface Methods {
   /** How many of the validators' signatures the chain has counted for the last blocks. */
   getattestationstats: {
     params: {
-      /** Heights to read, back from the one before the newest; at most 100 are */
+      /**
+       * Heights to read, back from the one before the newest; at most 100 are
+       *
+       * @default 50
+       */
       blocks?: number;
     };
     result: {
@@ -1241,7 +1313,11 @@ export interface Methods {
     params: {
       /** Its node id, validator key or reward address */
       address: string;
-      /** Heights to read, back from the one before the newest; at most 100 are */
+      /**
+       * Heights to read, back from the one before the newest; at most 100 are
+       *
+       * @default 10
+       */
       limit?: number;
     };
     result: {
@@ -1382,7 +1458,11 @@ export interface Methods {
   /** Locks the bond for this node's validator key. Needs the admin token. */
   registervalidator: {
     params: {
-      /** Locks 1, 10 or 100 bonds */
+      /**
+       * Locks 1, 10 or 100 bonds
+       *
+       * @default "Bronze"
+       */
       tier?: "Bronze" | "Silver" | "Gold";
       /** Address that receives the rewards and the returned bond. Default: the wallet's */
       owner?: string;
@@ -1406,7 +1486,11 @@ export interface Methods {
     params: {
       /** Maximum fee in TIME, like time-cli's --max-fee. Default: 0.1 */
       maxFee?: string;
-      /** Exit even if too few of the remaining validators are signing */
+      /**
+       * Exit even if too few of the remaining validators are signing
+       *
+       * @default false
+       */
       force?: boolean;
     };
     result: ValidatorRequestStatus;
@@ -1429,9 +1513,17 @@ export interface Methods {
   /** Turns the smallest coins of admin.walletKeyFile into one, and waits as sendtoaddress does. Needs the admin token. */
   mergeutxos: {
     params: {
-      /** Fail if there are fewer coins */
+      /**
+       * Fail if there are fewer coins
+       *
+       * @default 2
+       */
       min_count?: number;
-      /** Most coins to merge; one transaction takes 488 */
+      /**
+       * Most coins to merge; one transaction takes 488
+       *
+       * @default 100
+       */
       max_count?: number;
       /** Fail unless this is the wallet's address */
       address?: string | null;

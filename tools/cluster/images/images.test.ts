@@ -25,13 +25,13 @@ describe("names", () => {
 
   it("finds the bases of a Dockerfile, not its own stages", () => {
     const dockerfile = [
-      "FROM --platform=linux/amd64 node:24-trixie-slim AS build",
+      "FROM --platform=linux/amd64 node:26-trixie-slim AS build",
       "RUN x",
       "from build as test",
-      "FROM node:24-trixie-slim",
+      "FROM node:26-trixie-slim",
       "FROM scratch",
     ].join("\n");
-    expect(baseNames(dockerfile)).toEqual(["node:24-trixie-slim"]);
+    expect(baseNames(dockerfile)).toEqual(["node:26-trixie-slim"]);
   });
 });
 

@@ -1,15 +1,13 @@
 // Builds the base images if no registry is reachable. `debian:trixie-slim` comes from debootstrap and the
-// machine's Debian mirror. `node:24-trixie-slim` adds npm and the Node binary from this repository's
-// dependencies. They have the official names, so the same Dockerfiles work with and without a registry.
+// machine's Debian mirror. `node:26-trixie-slim` adds npm and the Node binary from the npm
+// registry. They have the official names, so the same Dockerfiles work with and without a registry.
 // An image whose content-key label matches is kept.
-import { chmodSync, cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
-import { ToolingError } from "../../programs/coded-error.ts";
+import { chmodSync, cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Progress } from "../../programs/progress.ts";
 import { run } from "../../programs/run-command.ts";
 import { cachedFolder, disposableFolder, logPath } from "../cache.ts";
-import { contentKey, keyOfFiles } from "../content-key.ts";
+import { contentKey } from "../content-key.ts";
 import { docker, dockerBuild, imageKey, keyLabel } from "../docker.ts";
 import {
   hostExtraCertificates,
@@ -21,6 +19,8 @@ import { baseImageNames, versions } from "../versions.ts";
 import { ensurePackages } from "./apt-packages.ts";
 
 const bundlePath = "/etc/ssl/certs/ca-certificates.crt";
+/** Node.js is linked against libatomic. */
+const included = "ca-certificates,libatomic1";
 /** What `slim` leaves out, and what belongs to the building machine. */
 const removed = [
   "usr/share/doc",
@@ -56,6 +56,7 @@ async function ensureDebianImage(progress: Progress, yes: boolean): Promise<stri
   const key = contentKey({
     recipe: "1",
     suite: versions.debianSuite,
+    included,
     mirrors: [mirrors.debian, mirrors.security],
     certificates,
     removed,
@@ -94,7 +95,7 @@ async function makeDebianImage(scratch: string, key: string, host: HostOptions):
     },
   };
   const suite = versions.debianSuite;
-  const flags = ["--variant=minbase", "--include=ca-certificates"];
+  const flags = ["--variant=minbase", `--include=${included}`];
   // In a private mount namespace, debootstrap's mounts disappear with it, even if it is interrupted.
   const bootstrap = ["--mount", "debootstrap", ...flags, suite, root, host.mirrors.debian];
   await run("unshare", bootstrap, options);
@@ -116,37 +117,17 @@ async function makeDebianImage(scratch: string, key: string, host: HostOptions):
   await docker(["import", ...changeFlags, tar, baseImageNames.debian], options);
 }
 
-/** The Node 24 binary that the repository's own dependencies install for this machine. */
-function nodeBinary(): string {
-  const name = `node-linux-${process.arch}`;
-  try {
-    const require = createRequire(import.meta.url);
-    const path = join(dirname(require.resolve(`${name}/package.json`)), "bin/node");
-    if (existsSync(path)) return path;
-  } catch (error) {
-    if (!(error instanceof Error && "code" in error)) throw error;
-  }
-  throw new ToolingError({
-    code: "CLUSTER_NODE_BINARY",
-    thing: `the npm package ${name}`,
-    place: "node_modules",
-    reason: "it is not installed, and the Node base image is built from its binary",
-  });
-}
-
-/** npm, unpacked from its own package, which bundles its dependencies. */
-async function npmFolder(): Promise<string> {
-  const { path } = await cachedFolder("npm", `npm-${versions.npm}`, async (directory) => {
+/** The folder of an unpacked npm package. */
+async function unpacked(name: string, version: string): Promise<string> {
+  const { path } = await cachedFolder("npm", `${name}-${version}`, async (directory) => {
     const options = {
       cwd: directory,
-      timeoutMs: 120_000,
+      timeoutMs: 300_000,
       logFile: logPath("base-image"),
-      failure: {
-        code: "CLUSTER_NPM_PACKAGE" as const,
-      },
+      failure: { code: "CLUSTER_NPM_PACKAGE" as const },
     };
-    await run("npm", ["pack", "--silent", `npm@${versions.npm}`], options);
-    const archive = `npm-${versions.npm}.tgz`;
+    await run("npm", ["pack", "--silent", `${name}@${version}`], options);
+    const archive = `${name}-${version}.tgz`;
     await run("tar", ["-xzf", archive, "--strip-components=1"], options);
     rmSync(join(directory, archive));
   });
@@ -173,16 +154,16 @@ export function nodeDockerfile(npmRegistry: string | undefined): string {
 }
 
 async function ensureNodeImage(progress: Progress, debianKey: string): Promise<void> {
-  const binary = nodeBinary();
   const dockerfile = nodeDockerfile(await hostNpmRegistry());
-  // npm has checked the package against the lock file. Hashing its binary again costs each start a second.
-  const node = keyOfFiles({ manifest: join(dirname(binary), "../package.json") });
-  const key = contentKey({ recipe: "1", debianKey, node, npm: versions.npm, dockerfile });
+  const key = contentKey({ debianKey, node: versions.node, npm: versions.npm, dockerfile });
   if ((await imageKey(baseImageNames.node)) === key) return;
   await progress.step("images", `building ${baseImageNames.node}`, async () => {
-    const npm = await npmFolder();
+    const [node, npm] = await Promise.all([
+      unpacked(`node-linux-${process.arch}`, versions.node),
+      unpacked("npm", versions.npm),
+    ]);
     using scratch = disposableFolder("node-base");
-    cpSync(binary, join(scratch.path, "node"));
+    cpSync(join(node, "bin/node"), join(scratch.path, "node"));
     chmodSync(join(scratch.path, "node"), 0o755);
     cpSync(npm, join(scratch.path, "npm"), { recursive: true });
     writeFileSync(join(scratch.path, "Dockerfile"), dockerfile);

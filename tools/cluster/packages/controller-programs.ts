@@ -16,7 +16,7 @@ const PROMETHEUS_OPERATOR = "github.com/prometheus-operator/prometheus-operator"
 
 const goMod = `module timecoin.dev/controllers
 
-go ${versions.goForControllers}
+go ${versions.goMinimum}
 
 require (
 	${HELM_CONTROLLER} v${versions.flux.helmController}
@@ -73,10 +73,8 @@ export async function ensureControllers(progress: Progress): Promise<ControllerP
 
 async function build(output: string): Promise<void> {
   using source = disposableFolder("controllers");
-  // An older Go fetches the toolchain that go.mod names, as a module in the project's cache.
-  const env = { GOTOOLCHAIN: "auto" };
   const go = (...args: readonly string[]) =>
-    runGo({ args, env, cwd: source.path, timeoutMs: buildTimeoutMs, log: "controllers-build" });
+    runGo({ args, cwd: source.path, timeoutMs: buildTimeoutMs, log: "controllers-build" });
   writeFileSync(join(source.path, "go.mod"), goMod);
   for (const { module, from, to } of CRDS) {
     const { stdout } = await go("mod", "download", "-json", module);

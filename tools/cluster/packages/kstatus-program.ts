@@ -12,7 +12,7 @@ const source = join(import.meta.dirname, "kstatus/main.go");
 const libraries = versions.kubernetes.replace(/^1\./, "v0.");
 const goMod = `module timecoin.dev/kstatus
 
-go 1.24.0
+go ${versions.goMinimum}
 
 require (
 	k8s.io/api ${libraries}

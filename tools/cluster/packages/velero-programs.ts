@@ -20,7 +20,7 @@ const SHARED = 'const regionKey = "region"\n';
 /** The Kubernetes libraries have the cluster's version, so that they are fetched once. */
 const goMod = `module timecoin.dev/velero
 
-go 1.26.0
+go ${versions.goMinimum}
 
 require (
 	${VELERO} v${versions.velero.server}

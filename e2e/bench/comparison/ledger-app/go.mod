@@ -1,6 +1,6 @@
 module timecoin.dev/ledger-app
 
-go 1.24.0
+go 1.27
 
 require (
 	github.com/cloudflare/circl v1.6.3

@@ -1,5 +1,5 @@
 module timecoin.dev/argocd-health
 
-go 1.21
+go 1.27
 
 require github.com/yuin/gopher-lua v1.1.1

@@ -58,7 +58,7 @@ export type ReadRange = (range: Range, take: Take) => Promise<void>;
 export async function eachBatch(db: LevelDatabase, range: Range, take: Take): Promise<void> {
   const iterator = db.iterator({ ...range, fillCache: false });
   try {
-    for (let batch = await iterator.nextv(AUDIT_BATCH); batch.length > 0; ) {
+    for (let batch = await iterator.nextv(AUDIT_BATCH); batch.length > 0;) {
       await take(batch);
       batch = await iterator.nextv(AUDIT_BATCH);
     }

@@ -367,7 +367,7 @@ describe("LevelStore with bytes changed anywhere", () => {
   }, async () => {
     const endings = new Set<string>();
     await fc.assert(
-      fc.asyncProperty(damages, async ({ where, mask, running }) => {
+      fc.property(damages, async ({ where, mask, running }) => {
         const directory = fresh();
         let store: LevelStore | undefined;
         try {

@@ -38,7 +38,7 @@ async function spendWhileReading(db: LevelDatabase): Promise<number> {
 
 /** Compacts the tables one after the other, and counts the coins. */
 async function coinsAfterCompaction(db: LevelDatabase): Promise<number> {
-  for (let { from } = SPAN; from < SPAN.to; ) from = await compactSlice(db, { ...SPAN, from });
+  for (let { from } = SPAN; from < SPAN.to;) from = await compactSlice(db, { ...SPAN, from });
   const coins = await db.keys(RANGE).all();
   await db.close();
   return coins.length;

@@ -11,9 +11,9 @@ function keyOf(i: number): Uint8Array {
   return KEYS.utxo({ txid, index: MARKER_INDEX });
 }
 
-it("never rules out a stored marker, although markers change while it is filled", () => {
+it("never rules out a stored marker, although markers change while it is filled", async () => {
   const ids = fc.uniqueArray(fc.nat(60), { maxLength: 50, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(ids, ids, ids, (first, whileFilling, afterwards) => {
       const [filter, stored] = [new MarkerFilter(), new Set(first)];
       const isRight = () => [...stored].every((i) => !filter.rulesOut(keyOf(i)));

@@ -13,14 +13,14 @@ const listed = (utxos: readonly Utxo[], limit: number): Utxo[] =>
     .sort((a, b) => keyOf(a).compare(keyOf(b)))
     .slice(0, limit);
 
-it("turns the list of an address after a commit into that before it", () => {
+it("turns the list of an address after a commit into that before it", async () => {
   const output = fc.tuple(
     fc.constantFrom("kept", "created", "spent"),
     fc.nat(1),
     fc.nat(3),
     fc.nat(2),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(output, { maxLength: 30, size: "max" }),
       fc.integer({ min: 1, max: 8 }),

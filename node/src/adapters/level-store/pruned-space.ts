@@ -84,7 +84,7 @@ export class PrunedSpace {
   /** Compacts every table that may hold pruned records, without pauses, until `isEnough`. */
   async compactAll(freed: Bases, isEnough: () => boolean): Promise<void> {
     for (const span of [this.#heights(0, freed.base), ...this.#hashed]) {
-      for (let { from } = span; from < span.to && !isEnough(); )
+      for (let { from } = span; from < span.to && !isEnough();)
         from = await compactSlice(this.#db, { ...span, from });
     }
   }

@@ -29,10 +29,10 @@ it("keeps the newest records, and changes one in place", () => {
   expect([1, 2, 3, 4, 5].map((key) => load(key))).toEqual([undefined, undefined, 3, 40, 5]);
 });
 
-it("returns the last payload of a key or nothing, however keys collide", () => {
+it("returns the last payload of a key or nothing, however keys collide", async () => {
   const step = fc.tuple(fc.nat(2), fc.nat(6), fc.option(fc.nat(255), { nil: undefined }));
   const steps = fc.array(step, { maxLength: 200, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 12 }), steps, (slots, all) => {
       const { at, save, load } = cacheOf(slots);
       const model = new Map<string, number | undefined>();

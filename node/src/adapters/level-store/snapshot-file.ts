@@ -69,7 +69,7 @@ export class SnapshotFile {
   async chunk(first: number, count: number): Promise<Uint8Array> {
     const outputs = Math.min(count, this.#count - first);
     const [chunk, records] = [new Uint8Array(outputs * OUTPUT_RECORD_BYTES), this.from(first)];
-    for (let at = 0; at < outputs; ) {
+    for (let at = 0; at < outputs;) {
       for (const [key, value] of await records.nextv(Math.min(SLICE_RECORDS, outputs - at))) {
         // The key's outpoint and the payload are the record, byte for byte.
         chunk.set(key.subarray(1), at * OUTPUT_RECORD_BYTES);

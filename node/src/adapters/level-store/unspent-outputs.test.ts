@@ -130,14 +130,14 @@ describe("UnspentOutputs", () => {
     expect(outputs.balanceOf(coin(1).address)).toEqual({ balance: 0n, count: 0 });
   });
 
-  it("writes the records that the format defines, however addresses and ids resemble each other", () => {
+  it("writes the records that the format defines, however addresses and ids resemble each other", async () => {
     const alike = (length: number) =>
       fc
         .tuple(fc.constantFrom(0, 3, 4, length - 1), fc.constantFrom(0, 1, 0x80, 0xff))
         .map(([at, byte]) => new Uint8Array(length).fill(byte, at, at + 1));
     const fate = fc.constantFrom("kept", "spent", "created", "replaced");
     const output = fc.tuple(fate, alike(32), alike(20), fc.bigInt(0n, 2n ** 58n));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(output, { maxLength: 40, size: "max" }), (all) => {
         const of = (...fates: string[]): Utxo[] =>
           all.flatMap(([one, txid, address, value], index) =>

@@ -398,14 +398,14 @@ describe("crashes while signing", () => {
       }
     });
 
-  it("never release two signatures for one height, round and step", () => {
-    fc.assert(
+  it("never release two signatures for one height, round and step", async () => {
+    await fc.assert(
       neverTwo(() => new MemoryDisk()),
       { numRuns: 1_000 },
     );
   });
 
-  it("would be caught doing so without the sync of the file or the directory", () => {
+  it("would be caught doing so without the sync of the file or the directory", async () => {
     class PretendingDisk extends MemoryDisk {
       override sync(): void {}
     }
@@ -414,7 +414,9 @@ describe("crashes while signing", () => {
     }
     for (const newDisk of [() => new PretendingDisk(), () => new NamelessDisk()]) {
       // Lost names and torn contents may also keep the signer from opening, which is a failure, too.
-      expect(fc.check(neverTwo(newDisk), { numRuns: 1_000 }).failed).toBe(true);
+      await expect(fc.assert(neverTwo(newDisk), { numRuns: 1_000 })).rejects.toThrow(
+        "Property failed",
+      );
     }
   });
 });

@@ -11,8 +11,7 @@ export interface LastSignature extends SignRequest {
 
 /** Either permission to sign, or the complete result: the stored signature or a refusal. */
 export type GuardVerdict =
-  | { readonly sign: true }
-  | { readonly sign: false; readonly result: SignResult };
+  { readonly sign: true } | { readonly sign: false; readonly result: SignResult };
 
 /** @param minHeight nothing is signed at or below this height, whatever was signed before. */
 export function guardSigning(

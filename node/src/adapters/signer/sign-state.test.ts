@@ -24,8 +24,8 @@ const textOf = (state: SignState): string => new TextDecoder().decode(encodeSign
 const ownerText = `"genesisHash":"${"01".repeat(32)}","publicKey":"${"02".repeat(32)}"`;
 
 describe("encodeSignState", () => {
-  it("writes what reads back", () => {
-    fc.assert(
+  it("writes what reads back", async () => {
+    await fc.assert(
       fc.property(states, (state) => {
         expect(decodeSignState(encodeSignState(state))).toEqual({ ok: true, value: state });
       }),

@@ -31,7 +31,7 @@ export class SharedWork {
 
   /** Workers: works until the thread is terminated. */
   run(): never {
-    for (let slot = 0; ; ) {
+    for (let slot = 0; ;) {
       const seen = Atomics.load(this.#signal, 0);
       this.sums.work();
       slot = this.signatures.workFrom(slot);

@@ -18,9 +18,9 @@ describe("limits", () => {
 });
 
 describe("token bucket", () => {
-  it("never lets more through over any time than its burst, its rate and one frame of debt", () => {
+  it("never lets more through over any time than its burst, its rate and one frame of debt", async () => {
     const take = fc.record({ cost: fc.integer({ min: 1, max: 500 }), pauseMs: fc.nat(300) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(take, { maxLength: 100 }), (takes) => {
         const bucket = new TokenBucket(1_000, 2_000, 0);
         let [nowMs, through] = [0, 0];

@@ -150,7 +150,7 @@ it("a restore reaches every block that was reported as shipped, after any backup
       expect(backup.height).toBeGreaterThanOrEqual(world.reported);
     }
   };
-  await fc.assert(fc.asyncProperty(histories, fc.constantFrom(1, 7), reachesReported), {
+  await fc.assert(fc.property(histories, fc.constantFrom(1, 7), reachesReported), {
     numRuns: 25,
     examples: [
       [OVERTAKEN, 1],

@@ -33,7 +33,7 @@ export async function sendState(state: StateDirectory, options: SendOptions): Pr
 }
 
 async function sendTo(node: URL, opened: StateDirectory, options: SendOptions): Promise<void> {
-  for (let height = 1; height <= countStateBlocks(opened.state); ) {
+  for (let height = 1; height <= countStateBlocks(opened.state);) {
     const receipt = await upload(node, height, readChunk(opened, height).bytes, options);
     if (!receipt.ok)
       throw new CodedError(

@@ -186,7 +186,7 @@ it("finds the same frames however the bytes are cut, and none in a part of one",
   const frame = fc.record({ kind: fc.nat(255), payload: fc.uint8Array({ maxLength: 12 }) });
   const read = (chunks: Uint8Array[]) => Array.fromAsync(framesOf(Readable.from(chunks)));
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(frame, { minLength: 1 }),
       fc.integer({ min: 1, max: 20 }),
       async (frames, size) => {

@@ -120,7 +120,7 @@ export async function* framesOf(
   let target: Uint8Array = header;
   let filled = 0;
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length || filled === target.length; ) {
+    for (let at = 0; at < chunk.length || filled === target.length;) {
       const piece = chunk.subarray(at, at + target.length - filled);
       target.set(piece, filled);
       at += piece.length;

@@ -127,8 +127,8 @@ describe("VerifiedVotes", () => {
     expect(has()).toEqual([false, false, true, false]);
   });
 
-  it("keeps the last 64 votes of each validator, whatever another one sends", () => {
-    fc.assert(
+  it("keeps the last 64 votes of each validator, whatever another one sends", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 64, max: 300 }), (count) => {
         const verified = new VerifiedVotes(HEIGHT);
         verified.add(bodyAt(HEIGHT, 0), signed(1));

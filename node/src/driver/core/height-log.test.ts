@@ -57,8 +57,8 @@ const sizeOf = (records: readonly Uint8Array[]): number =>
   records.reduce((sum, { length }) => sum + length, 0);
 
 describe("the log of a height", () => {
-  it("gives back every input as it was, wherever it ends", () => {
-    fc.assert(
+  it("gives back every input as it was, wherever it ends", async () => {
+    await fc.assert(
       fc.property(inputs, fc.nat(30), (given, cut) => {
         const { wal, open } = openLog();
         const written = open();
@@ -70,8 +70,8 @@ describe("the log of a height", () => {
     );
   });
 
-  it("goes on behind what was left of it, with what that holds", () => {
-    fc.assert(
+  it("goes on behind what was left of it, with what that holds", async () => {
+    await fc.assert(
       fc.property(inputs, fc.nat(30), inputs, (before, cut, after) => {
         const { wal, open } = openLog();
         const first = open();
@@ -89,8 +89,8 @@ describe("the log of a height", () => {
     );
   });
 
-  it("of another height holds none of the blocks of the one before", () => {
-    fc.assert(
+  it("of another height holds none of the blocks of the one before", async () => {
+    await fc.assert(
       fc.property(proposal, (given) => {
         const { wal, open } = openLog();
         const log = open();

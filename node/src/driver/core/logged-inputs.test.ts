@@ -13,8 +13,8 @@ describe("splitInput", () => {
   const after = (state: ConsensusState, inputs: readonly Input[]) =>
     inputs.reduce((at, given) => step(at, { nowMs: 1_000, input: given }).state, state);
 
-  it("makes votes of a round certificate that moves nothing, and leaves all else whole", () => {
-    fc.assert(
+  it("makes votes of a round certificate that moves nothing, and leaves all else whole", async () => {
+    await fc.assert(
       fc.property(fc.array(anyInput, { maxLength: 20 }), anyInput, (before, given) => {
         let whole: ConsensusState;
         let parts: ConsensusState;

@@ -67,9 +67,9 @@ const input: fc.Arbitrary<Input> = fc.oneof(
 );
 
 describe("a WAL record", () => {
-  it("gives back every input as it was", () => {
+  it("gives back every input as it was", async () => {
     const timed: fc.Arbitrary<TimedInput> = fc.record({ nowMs: safe, input });
-    fc.assert(
+    await fc.assert(
       fc.property(timed, (given) => {
         const record = encodeWalRecord(given);
         expect(record).toBeDefined();

@@ -189,7 +189,7 @@ describe("DecidedVotes", () => {
     });
   });
 
-  it("names whoever contradicts itself once a place, and nobody else, whatever comes when", () => {
+  it("names whoever contradicts itself once a place, and nobody else, whatever comes when", async () => {
     const anyVote = fc.record({
       type: fc.constantFrom(PREVOTE, PRECOMMIT),
       round: fc.nat(2),
@@ -197,7 +197,7 @@ describe("DecidedVotes", () => {
       blockHash: fc.constantFrom(BLOCK, OTHER, NIL),
     });
     const keyOf = ({ type, round, validatorIndex }: Vote) => `${type}/${round}/${validatorIndex}`;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyVote, { maxLength: 40 }), fc.nat(40), (drawn, split) => {
         const votes = drawn.map(({ validatorIndex, ...changed }) => vote(validatorIndex, changed));
         const [early, late] = [votes.slice(0, split), votes.slice(split)];

@@ -124,7 +124,7 @@ describe("the chain goes on", () => {
     goesOn(network, up);
   });
 
-  it("over any connected graph of those that are up", () => {
+  it("over any connected graph of those that are up", async () => {
     const graph = fc.record({
       n: fc.integer({ min: 4, max: 13 }),
       /** Of f that may be down. */
@@ -133,7 +133,7 @@ describe("the chain goes on", () => {
       tree: fc.array(fc.nat(), { minLength: 12, maxLength: 12 }),
       more: fc.array(fc.tuple(fc.nat(12), fc.nat(12)), { maxLength: 6 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(graph, ({ n, downShare, tree, more }) => {
         const links = new Set(more.flatMap(([a, b]) => [`${a}-${b}`, `${b}-${a}`]));
         for (let i = 1; i < n; i++) links.add(`${(tree[i - 1] ?? 0) % i}-${i}`);

@@ -62,7 +62,7 @@ describe("FutureFrames", () => {
     expect(held).toEqual([true, true, false]);
   });
 
-  it("keeps every vote of the others, whatever one validator floods it with", () => {
+  it("keeps every vote of the others, whatever one validator floods it with", async () => {
     const flood = fc.array(
       fc.record({
         height: fc.integer({ min: 0, max: 30 }),
@@ -70,7 +70,7 @@ describe("FutureFrames", () => {
       }),
       { maxLength: 300 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(flood, fc.integer({ min: 5, max: 15 }), (messages, height) => {
         const future = new FutureFrames();
         for (const message of messages) {

@@ -49,9 +49,9 @@ const isLate = (input: Input, round: number): boolean =>
   input.type === "proposal" && input.message.proposal.round < round - 2;
 
 describe("KnownMessages", () => {
-  it("drops nothing that would change the core, or be evidence", () => {
+  it("drops nothing that would change the core, or be evidence", async () => {
     let dropped = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyInput, { maxLength: 80, size: "max" }), (inputs) => {
         const { isDropped, feed, own, round } = world();
         for (const input of inputs) {
@@ -74,12 +74,12 @@ describe("KnownMessages", () => {
     expect(dropped).toBeGreaterThan(1_000);
   });
 
-  it("drops every copy of what was taken, but for own votes and what may lead on", () => {
+  it("drops every copy of what was taken, but for own votes and what may lead on", async () => {
     const isExempt = (input: Input, round: number): boolean =>
       (input.type === "vote" && input.vote.validatorIndex === SELF) ||
       (input.type === "certificate" && input.certificate.round > round + 2) ||
       input.type === "roundCertificate";
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyInput, { maxLength: 40 }), anyInput, (inputs, last) => {
         fc.pre(last.type !== "timeout");
         const { isDropped, feed, round } = world();

@@ -98,12 +98,12 @@ describe("the quota of responses", () => {
     expect(ask(1)).toBe(false);
   });
 
-  it("lets no more through over any time than its burst, its rate and one response", () => {
+  it("lets no more through over any time than its burst, its rate and one response", async () => {
     const asked = fc.record({
       bytes: fc.integer({ min: 1, max: 2_000_000 }),
       pauseMs: fc.nat(500),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(asked, { maxLength: 200 }), (requests) => {
         const { clock, ask, link } = quota();
         let sentBytes = 0;

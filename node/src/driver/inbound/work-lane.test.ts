@@ -88,8 +88,8 @@ describe("WorkLane", () => {
     expect(lane.turn()).toBe(0);
   });
 
-  it("takes no more than its share, a burst and a piece, whatever is asked", () => {
-    fc.assert(
+  it("takes no more than its share, a burst and a piece, whatever is asked", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 0, max: 9 }), fc.integer({ min: 1, max: 20 })), {
           minLength: 1,

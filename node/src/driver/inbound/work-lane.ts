@@ -94,7 +94,7 @@ export class WorkLane {
   /** Works for one slice. Returns the delay in ms until the next turn, or undefined if nothing is queued. */
   turn(): number | undefined {
     const { clock } = this.#options;
-    for (let spentMs = 0; spentMs < SLICE_MS; ) {
+    for (let spentMs = 0; spentMs < SLICE_MS;) {
       if (this.#queues.size === 0) return undefined;
       const nowMs = clock.monotonicMs();
       const { queue, waitMs } = this.#next(nowMs);

@@ -31,9 +31,9 @@ describe("medianOffsetMs", () => {
     expect(medianOffsetMs([], 0)).toBeUndefined();
   });
 
-  it("cannot be moved beyond the honest clocks by f Byzantine validators among at least 2f + 1", () => {
+  it("cannot be moved beyond the honest clocks by f Byzantine validators among at least 2f + 1", async () => {
     const offset = fc.integer({ min: -1_000_000, max: 1_000_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(offset, { maxLength: 10 }), fc.array(offset), (byzantines, honest) => {
         fc.pre(honest.length > byzantines.length);
         const median =
@@ -44,8 +44,8 @@ describe("medianOffsetMs", () => {
     );
   });
 
-  it("does not depend on the order", () => {
-    fc.assert(
+  it("does not depend on the order", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer(), { minLength: 1 }), (offsets) => {
         const turned = of(...offsets.toReversed());
         expect(medianOffsetMs(turned, 1)).toBe(medianOffsetMs(of(...offsets), 1));
@@ -89,10 +89,10 @@ describe("the verdict on a clock", () => {
     fc.array(fc.integer({ min: -10_000_000, max: 10_000_000 }), { maxLength: most });
   const links = fc.array(link, { minLength: 1, maxLength: 12 });
 
-  it("never stops a clock within the precision of the honest ones, whatever delays and f Byzantine validators", () => {
+  it("never stops a clock within the precision of the honest ones, whatever delays and f Byzantine validators", async () => {
     const off = fc.integer({ min: -PRECISION_MS, max: PRECISION_MS });
     const honest = fc.array(fc.record({ off, link }), { minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(honest, lies(12), (heard, byzantines) => {
         fc.pre(byzantines.length <= heard.length);
         const shown = heard.map((one) => heardOf(one.off, one.link));
@@ -103,8 +103,8 @@ describe("the verdict on a clock", () => {
     );
   });
 
-  it("finds one further off than precision and round trip, if more are honest than lie", () => {
-    fc.assert(
+  it("finds one further off than precision and round trip, if more are honest than lie", async () => {
+    await fc.assert(
       fc.property(
         links,
         lies(11),

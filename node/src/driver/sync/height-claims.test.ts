@@ -106,7 +106,7 @@ describe("a claimed height", () => {
     expect(caught).toEqual([]);
   });
 
-  it("of an honest peer is never taken for a lie, however far and for however long this node lags", () => {
+  it("of an honest peer is never taken for a lie, however far and for however long this node lags", async () => {
     const step = fc.record({
       /** Time until the next event. */
       passMs: fc.oneof(fc.nat(500), fc.nat(30_000)),
@@ -117,7 +117,7 @@ describe("a claimed height", () => {
       event: fc.constantFrom("claim", "blocks", "relink"),
     });
     const clockError = fc.integer({ min: -PRECISION_MS, max: PRECISION_MS });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 40 }),
         clockError,

@@ -47,7 +47,7 @@ describe("ProposalTimes", () => {
     expect(times.quorumMs(setOf(3), 0)).toBe(4_000);
   });
 
-  it("stays among the honest times, whatever f leaders do", () => {
+  it("stays among the honest times, whatever f leaders do", async () => {
     const world = fc.integer({ min: 4, max: 31 }).chain((count) => {
       const byzantines = faultyPower(count);
       return fc.record({
@@ -58,7 +58,7 @@ describe("ProposalTimes", () => {
         lies: fc.array(fc.constantFrom(0, 1e9), { minLength: byzantines, maxLength: byzantines }),
       });
     });
-    fc.assert(
+    await fc.assert(
       fc.property(world, ({ honest, lies }) => {
         const quorumMs = quorumOf([0, ...lies, ...honest]);
         const sorted = [0, ...honest].toSorted((a, b) => a - b);
@@ -178,7 +178,7 @@ function lead(
 }
 
 describe("T_propose", () => {
-  it("is not ratcheted up by f leaders that propose at the last moment, or too late", () => {
+  it("is not ratcheted up by f leaders that propose at the last moment, or too late", async () => {
     const world = fc.integer({ min: 4, max: 31 }).chain((count) =>
       fc.record({
         count: fc.constant(count),
@@ -187,7 +187,7 @@ describe("T_propose", () => {
         first: fc.nat(count - 1),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(world, ({ count, honestMs, late, first }) => {
         const isByzantine = (leader: number) =>
           (leader - first + count) % count < faultyPower(count);

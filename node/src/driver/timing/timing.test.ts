@@ -29,7 +29,7 @@ describe("quorumDelayMs", () => {
     expect(quorumDelayMs([], 1)).toBeUndefined();
   });
 
-  it("stays among the honest delays, whatever f Byzantine validators claim", () => {
+  it("stays among the honest delays, whatever f Byzantine validators claim", async () => {
     const world = fc.integer({ min: 1, max: 31 }).chain((count) =>
       fc.record({
         delays: fc.array(fc.nat(5_000), { minLength: count, maxLength: count }),
@@ -39,7 +39,7 @@ describe("quorumDelayMs", () => {
         }),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(world, ({ delays, lies }) => {
         const quorum = quorumPower(delays.length);
         const honest = delays.slice(lies.length).toSorted((a, b) => a - b);

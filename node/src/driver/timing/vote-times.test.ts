@@ -36,8 +36,8 @@ describe("VoteTimes", () => {
     expect(delayAfter([...Array<number>(9).fill(100), ...Array<number>(5).fill(400)])).toBe(400);
   });
 
-  it("lies between the least and the greatest of the last nine, but for four deviations", () => {
-    fc.assert(
+  it("lies between the least and the greatest of the last nine, but for four deviations", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(3_000), { minLength: 1, maxLength: 30 }), (latenessMs) => {
         const last = latenessMs.slice(-9);
         const delayMs = delayAfter(latenessMs) ?? -1;

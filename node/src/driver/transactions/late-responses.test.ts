@@ -42,8 +42,8 @@ describe("late responses", () => {
     [30_000, 3],
   ])(
     "of a peer that responds within %i ms are %i lies at most, as it is known how slow it is then",
-    (slowestMs, most) => {
-      fc.assert(
+    async (slowestMs, most) => {
+      await fc.assert(
         fc.property(fc.integer({ min: ASKED_MS, max: slowestMs }), (delayMs) => {
           const late = new LateResponses();
           const due: { id: string; atMs: number }[] = [];

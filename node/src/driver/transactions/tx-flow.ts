@@ -44,8 +44,7 @@ const EXPIRED_IDS = 20_000;
 
 /** How a transaction reached this node. */
 export type Arrival =
-  | { readonly by: "rpc" }
-  | { readonly by: "gossip" | "forwarding"; readonly peerId: string };
+  { readonly by: "rpc" } | { readonly by: "gossip" | "forwarding"; readonly peerId: string };
 
 export type TxFlowOptions = Omit<BlockTargetOptions, "params"> &
   Omit<LeaderForwardingOptions, "admission" | "backlog" | "target"> &

@@ -23,8 +23,8 @@ const step = fc.oneof(
 );
 
 describe("TxWants", () => {
-  it("asks a peer one request at a time, each id of one peer, and forgets what nobody has", () => {
-    fc.assert(
+  it("asks a peer one request at a time, each id of one peer, and forgets what nobody has", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const wants = new TxWants();
         const asked = new Map<string, number[]>();

@@ -127,7 +127,7 @@ export class AddressSetFeed implements Feed, Watcher {
   }
 
   async #advance(pass: PositionMerge): Promise<void> {
-    for (let used = 0; used < 1 && this.#loaded.length < LOAD_EVENTS; ) {
+    for (let used = 0; used < 1 && this.#loaded.length < LOAD_EVENTS;) {
       if (pass.mustRead) {
         used += await pass.read(this.#start);
         continue;

@@ -89,7 +89,7 @@ export class BlockFeed implements Feed {
   }
 
   load(): void {
-    for (let txs = 0; this.#loaded.length < LOAD_BLOCKS && txs < LOAD_TXS; ) {
+    for (let txs = 0; this.#loaded.length < LOAD_BLOCKS && txs < LOAD_TXS;) {
       const height = this.#next + this.#loaded.length;
       const event = this.#events.kept(height) ?? this.#events.read(height);
       if (event === undefined) return;

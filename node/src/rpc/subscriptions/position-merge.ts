@@ -114,7 +114,7 @@ export class PositionMerge {
   #push(run: Run): void {
     const heap = this.#heap;
     let at = heap.length;
-    for (let parent = (at - 1) >> 1; at > 0 && keyOf(heap[parent]) > keyOf(run); ) {
+    for (let parent = (at - 1) >> 1; at > 0 && keyOf(heap[parent]) > keyOf(run);) {
       heap[at] = heap[parent] ?? run;
       [at, parent] = [parent, (parent - 1) >> 1];
     }

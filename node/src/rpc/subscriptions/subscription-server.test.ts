@@ -229,7 +229,7 @@ it("answers every text with one response of the protocol, and never with an inte
     fc.json(),
     ...range(1, 4).map(() => requests.map((one) => JSON.stringify(one))),
   );
-  const property = fc.asyncProperty(fc.array(texts, { maxLength: 30 }), async (all) => {
+  const property = fc.property(fc.array(texts, { maxLength: 30 }), async (all) => {
     const client = await open();
     for (const text of all) await client.send(text);
     client.ws.close();

@@ -81,7 +81,7 @@ export class VaultHttp {
 
   /** Any status is a success here. Never rejects, and ends by the deadline. */
   async send(request: VaultRequest): Promise<VaultResult<VaultResponse>> {
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       if (this.#isClosed) return failed("the signer is stopping");
       const leftMs = Math.ceil(request.deadlineMs - performance.now());
       if (leftMs <= 0) return this.#late();

@@ -80,7 +80,7 @@ function harmDone(bench: OperatorBench, since: number): readonly string[] {
 
 describe("random faults", () => {
   it("cost no claim, no key and no genesis that the operator could have kept", async () => {
-    const property = fc.asyncProperty(faultLists, async (list) => {
+    const property = fc.property(faultLists, async (list) => {
       const bench = await OperatorBench.start();
       try {
         bench.applyNetwork();

@@ -54,7 +54,7 @@ describe("WorkQueue properties", () => {
       workMs: fc.integer({ min: 0, max: 80 }),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { maxLength: 40 }), crews, async (actions, crewOptions) => {
+      fc.property(fc.array(action, { maxLength: 40 }), crews, async (actions, crewOptions) => {
         const clock = new VirtualClock();
         const queue = new WorkQueue({ clock });
         const crew = new Crew(queue, clock, crewOptions);
@@ -80,7 +80,7 @@ describe("WorkQueue properties", () => {
 
   it("never holds more keys than its bound, in whatever state", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { maxLength: 40 }), async (actions) => {
+      fc.property(fc.array(action, { maxLength: 40 }), async (actions) => {
         const clock = new VirtualClock();
         const queue = new WorkQueue({ clock, maxKeys: 3 });
         const held = new Set<string>();
@@ -96,7 +96,7 @@ describe("WorkQueue properties", () => {
 
   it("drains: queued keys are processed, delayed ones are dropped, and all workers exit", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { maxLength: 20 }), async (actions) => {
+      fc.property(fc.array(action, { maxLength: 20 }), async (actions) => {
         const clock = new VirtualClock();
         const queue = new WorkQueue({ clock });
         const crew = new Crew(queue, clock, { workers: 2, workMs: 10 });

@@ -231,7 +231,7 @@ describe("Reflector", () => {
       else mirror.set(key, object.metadata.uid);
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
         for (const act of steps) await act();
         await level(running);
         const held = running.reflector.store.all();

@@ -74,7 +74,7 @@ describe("ObjectStore", () => {
     expect(store.all().map(keyOf)).toEqual(["ns/a"]);
   });
 
-  it("keeps its index consistent with a full scan", () => {
+  it("keeps its index consistent with a full scan", async () => {
     const small = fc.constantFrom("x", "y", "z");
     const object = fc
       .record({
@@ -91,7 +91,7 @@ describe("ObjectStore", () => {
         .uniqueArray(object, { selector: keyOf })
         .map((given) => (store: ObjectStore) => store.replace(given)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const store = new ObjectStore({ labels: ["role"] });
         for (const apply of steps) apply(store);

@@ -97,9 +97,9 @@ it.each([
   expect(facts.members.map((each) => isCutOff(facts, each))).toEqual([isExempt]);
 });
 
-it("keeps the quorum in random histories of up to four parties, and ends every change", () => {
-  const first = checkPartyHistories({ numRuns: 5, seed: 30 });
-  const { experiments, ...counts } = checkPartyHistories({ numRuns: 5, seed: 45 }, first);
+it("keeps the quorum in random histories of up to four parties, and ends every change", async () => {
+  const first = await checkPartyHistories({ numRuns: 5, seed: 30 });
+  const { experiments, ...counts } = await checkPartyHistories({ numRuns: 5, seed: 45 }, first);
   expect(experiments).toBe(0);
   expect(Object.values(counts)).not.toContain(0);
 });

@@ -24,10 +24,10 @@ const shares = (validators: Validators) => [
   ...sharesOf(networkOf({ spec: { validators } }).spec.validators, []).values(),
 ];
 
-it("splits the validators by weight, and one more takes none from any group", () => {
+it("splits the validators by weight, and one more takes none from any group", async () => {
   expect(shares(grouped(7, { eu: 4, us: 3, old: 0 }))).toEqual([4, 3, 0]);
   const weights = fc.array(fc.integer({ min: 1, max: 1_000 }), { minLength: 1, maxLength: 16 });
-  fc.assert(
+  await fc.assert(
     fc.property(weights, fc.integer({ min: 1, max: 99 }), (all, replicas) => {
       const named = Object.fromEntries(all.map((weight, i) => [`g${i}`, weight]));
       const fewer = shares(grouped(replicas, named));

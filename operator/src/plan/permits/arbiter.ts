@@ -28,8 +28,7 @@ import { heldDown, wantedReserve } from "./experiments.ts";
 import { permitHolder } from "./holder.ts";
 
 export type StopDecision =
-  | { readonly allowed: true }
-  | { readonly allowed: false; readonly state: ConditionState };
+  { readonly allowed: true } | { readonly allowed: false; readonly state: ConditionState };
 
 const blocked = (reason: ConditionState["reason"], message: string): StopDecision => ({
   allowed: false,

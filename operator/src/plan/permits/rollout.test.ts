@@ -238,9 +238,9 @@ function othersSigning(facts: Facts, name: string): number {
 }
 
 describe("rollout properties", () => {
-  it("never stops a running member unless quorum and reserve of others sign", () => {
+  it("never stops a running member unless quorum and reserve of others sign", async () => {
     let stops = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(world, (facts) => {
         const { evict } = assessed(facts);
         const subject = facts.members.find(({ member }) => member.name === evict?.member);
@@ -255,8 +255,8 @@ describe("rollout properties", () => {
     expect(stops).toBeGreaterThan(0);
   });
 
-  it("never holds two permits, and grants one only if a stop is safe now", () => {
-    fc.assert(
+  it("never holds two permits, and grants one only if a stop is safe now", async () => {
+    await fc.assert(
       fc.property(world, (facts) => {
         const { disruptions } = assessed(facts);
         expect(disruptions.length).toBeLessThanOrEqual(1);
@@ -269,8 +269,8 @@ describe("rollout properties", () => {
     );
   });
 
-  it("rolls a healthy network to the end, never more than one member away", () => {
-    fc.assert(
+  it("rolls a healthy network to the end, never more than one member away", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(4, 7, 10),
         fc.integer({ min: 1, max: 4 }),

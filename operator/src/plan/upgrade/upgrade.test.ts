@@ -127,8 +127,8 @@ it.each([
   expect(plan(facts).health.reserve).toBe(kept);
 });
 
-it("is safe in random histories with every kind of act, and each of them ends", () => {
-  expect(Object.values(checkHistories({ numRuns: 40, seed: 1 }))).not.toContain(0);
+it("is safe in random histories with every kind of act, and each of them ends", async () => {
+  expect(Object.values(await checkHistories({ numRuns: 40, seed: 1 }))).not.toContain(0);
 });
 
 it("passes a fenced member over, if the reserve allows it", () => {

@@ -67,8 +67,8 @@ describe("chooseTargets", () => {
     return found.ok ? found.value : [];
   }
 
-  it("hits as much power as may fail, or the least that breaks", () => {
-    fc.assert(
+  it("hits as much power as may fail, or the least that breaks", async () => {
+    await fc.assert(
       fc.property(count, seed, (size, draw) => {
         const f = faultyPower(size);
         expect(powerOf(chosen({ size: "MaxTolerated" }, size, draw))).toBe(f);

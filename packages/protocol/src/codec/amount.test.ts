@@ -15,8 +15,8 @@ describe("amounts of TIME", () => {
     expect(formatTime(satoshi)).toBe(text);
   });
 
-  it("reads back what it writes, for every uint64", () => {
-    fc.assert(
+  it("reads back what it writes, for every uint64", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: MAX_SATOSHI }), (satoshi) => {
         expect(parseTime(formatTime(satoshi))).toEqual({ ok: true, value: satoshi });
       }),

@@ -288,8 +288,8 @@ function refusesOrRestores(frame: Uint8Array): "refused" | "restored" {
 }
 
 describe("frames", () => {
-  it("decode to the message they were made from", () => {
-    fc.assert(
+  it("decode to the message they were made from", async () => {
+    await fc.assert(
       fc.property(message, (value) => {
         expect(decodeFrame(encodeFrame(value))).toEqual(value);
       }),
@@ -297,7 +297,7 @@ describe("frames", () => {
     );
   });
 
-  it("changed anywhere are refused, or are another message's one encoding", () => {
+  it("changed anywhere are refused, or are another message's one encoding", async () => {
     const changes = fc.array(
       fc.record({
         at: fc.nat(),
@@ -307,7 +307,7 @@ describe("frames", () => {
       { minLength: 1, maxLength: 4 },
     );
     const verdicts = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(message, changes, (value, edits) => {
         const frame = [...encodeFrame(value)];
         for (const { at, kind, byte } of edits) {
@@ -350,7 +350,7 @@ describe("frames", () => {
     }
   });
 
-  it("of random bytes never do anything else", () => {
+  it("of random bytes never do anything else", async () => {
     const types = [
       0x10, 0x11, 0x12, 0x13, 0x14, 0x15, 0x16, 0x17, 0x18, 0x20, 0x21, 0x22, 0x23, 0x24, 0x25,
       0x26, 0x30, 0x31, 0x32, 0x40, 0x41, 0x42,
@@ -358,7 +358,7 @@ describe("frames", () => {
     const frame = fc
       .tuple(fc.constantFrom(...types), fc.uint8Array({ maxLength: 300 }))
       .map(([byte, body]) => Uint8Array.of(byte, ...body));
-    fc.assert(
+    await fc.assert(
       fc.property(frame, (bytes) => {
         refusesOrRestores(bytes);
       }),

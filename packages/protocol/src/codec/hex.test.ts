@@ -4,8 +4,8 @@ import { CodedError } from "../types/errors.ts";
 import { fromHex, toHex } from "./hex.ts";
 
 describe("hex", () => {
-  it("is what Node's own conversion gives, and comes back in either case", () => {
-    fc.assert(
+  it("is what Node's own conversion gives, and comes back in either case", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const text = toHex(bytes);
         expect(text).toBe(Buffer.from(bytes).toString("hex"));

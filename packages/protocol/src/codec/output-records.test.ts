@@ -27,8 +27,8 @@ it("have the bytes that the protocol names", () => {
   expect(decodeOutputs(fromHex(BYTES))).toEqual([SAMPLE]);
 });
 
-it("come back as they were", () => {
-  fc.assert(
+it("come back as they were", async () => {
+  await fc.assert(
     fc.property(fc.array(utxo, { maxLength: 20 }), (utxos) => {
       expect(decodeOutputs(encodeOutputs(utxos))).toEqual(utxos);
     }),

@@ -34,10 +34,7 @@ interface RuleSupportMessage {
 }
 
 export type NeighbourMessage =
-  | ReachMessage
-  | HeightReportsMessage
-  | PeersMessage
-  | RuleSupportMessage;
+  ReachMessage | HeightReportsMessage | PeersMessage | RuleSupportMessage;
 
 const HeightReportsSchema = new ContainerType({
   reports: new ListCompositeType(

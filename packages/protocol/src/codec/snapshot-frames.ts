@@ -57,10 +57,7 @@ interface SnapshotChunkMessage {
 }
 
 export type SnapshotFrames =
-  | GetSnapshotMessage
-  | SnapshotMessage
-  | GetSnapshotChunkMessage
-  | SnapshotChunkMessage;
+  GetSnapshotMessage | SnapshotMessage | GetSnapshotChunkMessage | SnapshotChunkMessage;
 
 const GetSnapshotSchema = new ContainerType({ requestId: uint32, maxHeight: uint64 });
 

@@ -133,8 +133,8 @@ function expectSame<T>(ours: Type<T>, library: Type<T>, bytes: Uint8Array): bool
 const isAccepted = (bytes: Uint8Array): boolean =>
   expectSame(ParsedTransactionSchema, TransactionSchema, bytes);
 
-it("encodes a transaction as the SSZ library does", () => {
-  fc.assert(
+it("encodes a transaction as the SSZ library does", async () => {
+  await fc.assert(
     fc.property(transaction, (tx) => {
       expect(toHex(encodeTransaction(tx))).toBe(toHex(TransactionSchema.serialize(tx)));
     }),
@@ -143,24 +143,24 @@ it("encodes a transaction as the SSZ library does", () => {
 });
 
 describe("the parser and the SSZ library", () => {
-  it("agree on transactions, whole or damaged", () => {
+  it("agree on transactions, whole or damaged", async () => {
     const verdicts = new Set<boolean>();
     const bytes = transaction.chain((tx) => damaged(TransactionSchema.serialize(tx), OFFSETS_AT));
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (one) => void verdicts.add(isAccepted(one))),
       RUNS,
     );
     expect(verdicts.size).toBe(2);
   });
 
-  it("agree on lists, whole, damaged or too long", () => {
+  it("agree on lists, whole, damaged or too long", async () => {
     const bytes = fc.array(transaction, { maxLength: LIST_LIMIT + 1 }).chain((list) => {
       const encoded = new ListCompositeType(TransactionSchema, LIST_LIMIT + 1).serialize(list);
       const starts = list.map((_, i) => new DataView(encoded.buffer).getUint32(4 * i, true));
       const inner = starts.flatMap((start) => OFFSETS_AT.map((at) => start + at));
       return damaged(encoded, [0, 4, 8, ...inner]);
     });
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, fc.constantFrom(SharedList, SeparateList), (one, type) => {
         expectSame(type, LibraryList, one);
       }),

@@ -53,8 +53,8 @@ describe("encodeAddress", () => {
     `);
   });
 
-  it("goes there and back for every key hash, in 38 characters", () => {
-    fc.assert(
+  it("goes there and back for every key hash, in 38 characters", async () => {
+    await fc.assert(
       fc.property(keyHashes, networks, (keyHash, network) => {
         const text = encodeAddress(keyHash, network);
         expect(text).toMatch(/^TIME[01][1-9A-HJ-NP-Za-km-z]{33}$/);
@@ -84,8 +84,8 @@ describe("decodeAddress", () => {
     expect(decodeAddress(text, "testnet")).toMatchObject({ ok: false, code });
   });
 
-  it("sees each single wrong character and each swapped pair", () => {
-    fc.assert(
+  it("sees each single wrong character and each swapped pair", async () => {
+    await fc.assert(
       fc.property(
         keyHashes,
         fc.integer({ min: 5, max: 37 }),
@@ -104,8 +104,8 @@ describe("decodeAddress", () => {
     );
   });
 
-  it("knows one text for each key hash: the same bytes one 2^192 higher are refused", () => {
-    fc.assert(
+  it("knows one text for each key hash: the same bytes one 2^192 higher are refused", async () => {
+    await fc.assert(
       fc.property(keyHashes, (keyHash) => {
         const digits = encodeAddress(keyHash, "testnet").slice(5);
         const payload = fromBase58(digits, 24) ?? new Uint8Array(0);
@@ -130,11 +130,11 @@ describe("an address with a reference", () => {
     expect(text).toBe("TIME011CBqtEkKgeXCoaoKeBwB5nBDhdKdmHZ5aCNveuAKnLGedHoDHJoYBU");
   });
 
-  it("goes there and back in 60 characters", () => {
+  it("goes there and back in 60 characters", async () => {
     const references = fc.uint8Array({ minLength: 16, maxLength: 16, min: 1, max: 0xfe });
     const least = Uint8Array.of(...zeros.slice(5), 1);
     const edges = [zeros, zeros.map(() => 0xff)].map((edge) => [edge, least, "mainnet"]);
-    fc.assert(
+    await fc.assert(
       fc.property(keyHashes, references, networks, (owner, own, network) => {
         const encoded = encodeAddress(owner, network, own);
         expect(encoded).toMatch(/^TIME[01][1-9A-HJ-NP-Za-km-z]{55}$/);
@@ -184,8 +184,8 @@ describe("base 58", () => {
     expect(fromBase58("l", 1)).toBeUndefined();
   });
 
-  it("goes there and back", () => {
-    fc.assert(
+  it("goes there and back", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 40 }), (bytes) => {
         const width = Math.ceil(bytes.length * 1.37);
         expect(fromBase58(toBase58(bytes, width), bytes.length)).toEqual(bytes);

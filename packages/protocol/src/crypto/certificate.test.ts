@@ -170,8 +170,8 @@ describe("quorum arithmetic", () => {
     expect(quorumPower(total)).toBe(quorum);
   });
 
-  it("any two quorums share an honest one, and the honest alone are a quorum", () => {
-    fc.assert(
+  it("any two quorums share an honest one, and the honest alone are a quorum", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 2 ** 40 }), (total) => {
         const quorum = quorumPower(total);
         expect(2 * quorum - total).toBeGreaterThan(faultyPower(total));

@@ -47,8 +47,8 @@ describe("formatSeed and loadSeed", () => {
     expect(ERRORS.KEY_FILE_DAMAGED.action).toContain("backup");
   });
 
-  it("see every single changed digit of either key", () => {
-    fc.assert(
+  it("see every single changed digit of either key", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom("seed" as const, "publicKey" as const),
         fc.integer({ min: 0, max: 63 }),

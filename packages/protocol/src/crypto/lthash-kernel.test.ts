@@ -37,13 +37,13 @@ describe("the SIMD kernel of LtHash", () => {
     }
   });
 
-  it("adds and subtracts any two elements, on any accumulator", () => {
+  it("adds and subtracts any two elements, on any accumulator", async () => {
     const terms = fc.record({
       element: fc.uint8Array({ maxLength: MAX_PAIRED_BYTES, size: "max" }),
       sign: fc.constantFrom<1 | -1>(1, -1),
     });
     const sums = fc.uint8Array().map((seed) => shake128(seed, { dkLen: EMPTY.length }));
-    fc.assert(
+    await fc.assert(
       fc.property(sums, terms, terms, (start, first, second) => {
         expect(byKernel(start, first, second)).toBe(byDefinition(start, first, second));
       }),

@@ -43,8 +43,8 @@ describe("LtHash", () => {
     );
   });
 
-  it("is the sum of its elements, lane by lane", () => {
-    fc.assert(
+  it("is the sum of its elements, lane by lane", async () => {
+    await fc.assert(
       fc.property(elements, (list) => {
         expect(accumulatorOf(list).toBytes()).toStrictEqual(definition(list));
       }),
@@ -78,20 +78,20 @@ describe("LtHash", () => {
     expect(plain.toBytes()).toStrictEqual(definition(list));
   });
 
-  it("does not depend on order", () => {
+  it("does not depend on order", async () => {
     const shuffled = elements.chain((list) =>
       fc.tuple(fc.constant(list), fc.shuffledSubarray(list, { minLength: list.length })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([list, other]) => {
         expect(accumulatorOf(other).digest()).toEqual(accumulatorOf(list).digest());
       }),
     );
   });
 
-  it("forgets what is removed, whatever happened between", () => {
+  it("forgets what is removed, whatever happened between", async () => {
     const parts = elements.chain((list) => fc.tuple(fc.constant(list), fc.subarray(list)));
-    fc.assert(
+    await fc.assert(
       fc.property(parts, ([list, removed]) => {
         const lthash = accumulatorOf(list);
         for (const element of removed) lthash.remove(element);
@@ -101,8 +101,8 @@ describe("LtHash", () => {
     );
   });
 
-  it("distinguishes different sets", () => {
-    fc.assert(
+  it("distinguishes different sets", async () => {
+    await fc.assert(
       fc.property(elements, elements, (a, b) => {
         const names = (list: Uint8Array[]) => JSON.stringify(list.map(toHex).toSorted());
         const isSame = names(a) === names(b);
@@ -111,8 +111,8 @@ describe("LtHash", () => {
     );
   });
 
-  it("goes through bytes, and what is read from them shares no state", () => {
-    fc.assert(
+  it("goes through bytes, and what is read from them shares no state", async () => {
+    await fc.assert(
       fc.property(elements, fc.uint8Array(), (list, extra) => {
         const lthash = accumulatorOf(list);
         const bytes = lthash.toBytes();

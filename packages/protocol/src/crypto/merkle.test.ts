@@ -44,16 +44,16 @@ describe("merkleRoot", () => {
     expect(toHex(merkleRoot(LEAVES.slice(0, size)))).toBe(root);
   });
 
-  it("is the definition of RFC 6962", () => {
-    fc.assert(
+  it("is the definition of RFC 6962", async () => {
+    await fc.assert(
       fc.property(lists, (leaves) => {
         expect(merkleRoot(leaves)).toEqual(definition(leaves));
       }),
     );
   });
 
-  it("distinguishes a list from the same list with its end doubled, and a leaf from a node", () => {
-    fc.assert(
+  it("distinguishes a list from the same list with its end doubled, and a leaf from a node", async () => {
+    await fc.assert(
       fc.property(lists, fc.integer({ min: 1, max: 70 }), (leaves, count) => {
         const doubled = [...leaves, ...leaves.slice(-count)];
         expect(merkleRoot(doubled)).not.toEqual(merkleRoot(leaves));
@@ -66,9 +66,9 @@ describe("merkleRoot", () => {
 });
 
 describe("rememberingMerkleRoot", () => {
-  it("gives the root of each list, whatever came before it", () => {
+  it("gives the root of each list, whatever came before it", async () => {
     const leaf = fc.nat(1).map((byte) => Uint8Array.of(byte));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(leaf, { maxLength: 3 })), (lists) => {
         const rootOf = rememberingMerkleRoot();
         expect(lists.map((leaves) => rootOf(leaves))).toEqual(lists.map(merkleRoot));

@@ -79,7 +79,7 @@ const parentOf = (left: Uint8Array, right: Uint8Array): Uint8Array =>
 /** The audit path of each leaf (RFC 6962 §2.1.1), from its sibling upwards. */
 export function* merklePaths(leaves: readonly Uint8Array[]): Generator<Uint8Array[]> {
   const levels: Uint8Array[][] = [];
-  for (let level = leaves.map((leaf) => sha256(LEAF_PREFIX, leaf)); level.length > 1; ) {
+  for (let level = leaves.map((leaf) => sha256(LEAF_PREFIX, leaf)); level.length > 1;) {
     levels.push(level);
     level = level.flatMap((left, i, all) => {
       if (i % 2 === 1) return [];

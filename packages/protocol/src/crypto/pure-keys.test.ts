@@ -34,8 +34,8 @@ describe("keys and signatures", () => {
     expect(toHex(signWithSeed(seed, fromHex(vector.message)))).toBe(vector.signature);
   });
 
-  it("gives the same keys and bytes as the native signer", () => {
-    fc.assert(
+  it("gives the same keys and bytes as the native signer", async () => {
+    await fc.assert(
       fc.property(seeds, fc.uint8Array({ maxLength: 200 }), (seed, message) => {
         const { publicKey } = generateKeyPair(seed);
         const signature = signWithSeed(seed, message);

@@ -192,8 +192,8 @@ describe("nobody can forge", () => {
       return shown.map((values) => ({ validators, culprits, values }));
     });
 
-  it("that no value can reach a quorum, while all honest nodes prevote one", () => {
-    fc.assert(
+  it("that no value can reach a quorum, while all honest nodes prevote one", async () => {
+    await fc.assert(
       fc.property(forged, ({ validators, culprits, values }) => {
         // -1: not shown. An honest vote is for value 1, whatever the forger would like.
         const votes = values.map((value, i) => (value === -1 ? -1 : culprits.has(i) ? value : 1));
@@ -207,8 +207,8 @@ describe("nobody can forge", () => {
     );
   });
 
-  it("a quorum or a higher round alone: f power is neither", () => {
-    fc.assert(
+  it("a quorum or a higher round alone: f power is neither", async () => {
+    await fc.assert(
       fc.property(forged, ({ validators, culprits }) => {
         const of = (cast: Cast) => group(validators, cast, [...culprits]);
         const total = totalPowerOf(validators);

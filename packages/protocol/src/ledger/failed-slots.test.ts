@@ -97,8 +97,8 @@ describe("skippedLeaders", () => {
     ),
   });
 
-  it("never skips more than f, nor everybody, and cares for no order of what it is given", () => {
-    fc.assert(
+  it("never skips more than f, nor everybody, and cares for no order of what it is given", async () => {
+    await fc.assert(
       fc.property(plan, ({ n, height, failed }) => {
         const validators = setOf(n);
         const slots = new Map(

@@ -85,7 +85,7 @@ export function* lastingMarkersFrom(
   if (row.index !== SECOND_INDEX) return;
   const second = new DataView(row.txid.buffer, row.txid.byteOffset).getBigUint64(24);
   if (Number(second) * 1_000 <= timeMs) return;
-  for (let key = keyIn(view.utxo(row)); !isZero(key); ) {
+  for (let key = keyIn(view.utxo(row)); !isZero(key);) {
     const at = { txid: concatBytes(NO_KEY, key), index: MARKER_INDEX };
     yield at;
     key = keyIn(view.utxo(at));

@@ -162,7 +162,7 @@ describe("a manifest in parts", () => {
     const { manifest: first, pieces } = snapshotOf(901);
     const sizes: number[] = [];
     let [index, taken] = [0, 0];
-    for (let { rest } = first; rest !== undefined; ) {
+    for (let { rest } = first; rest !== undefined;) {
       const part: ChunkList = orThrow(partOfSnapshot(rest, pieces[index++] as Uint8Array));
       for (const position of part.chunks.keys()) {
         const utxo = outputs[taken++] as Utxo;

@@ -7,7 +7,7 @@ import { DOMAINS } from "../codec/domains.ts";
 import { OutPointSchema } from "../codec/transaction-schemas.ts";
 import { utxoElement } from "./state-root.ts";
 
-it("writes an output's element as the SSZ library does", () => {
+it("writes an output's element as the SSZ library does", async () => {
   const schema = new ContainerType({
     outPoint: OutPointSchema,
     value: uint64Big,
@@ -21,7 +21,7 @@ it("writes an output's element as the SSZ library does", () => {
     address: sized(20),
     height: fc.maxSafeNat(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(utxo, (one) => {
       expect(utxoElement(one)).toEqual(concatBytes(DOMAINS.utxo, schema.serialize(one)));
     }),

@@ -26,9 +26,9 @@ function casesIn(plans: readonly BlockPlan[], kind: number): string[] {
   return [...ledgers.cases];
 }
 
-it("two ledgers agree on payments and markers, also across the vote for version 4", () => {
-  const reached = fc.sample(paymentPlans, { numRuns: 8, seed: 1 }).flatMap(casesIn);
+it("two ledgers agree on payments and markers, also across the vote for version 4", async () => {
+  const reached = (await fc.sample(paymentPlans, { numRuns: 8, seed: 1 })).flatMap(casesIn);
   expect(PAYMENT_CASES.filter((name) => !reached.includes(name))).toEqual([]);
   const agree = fc.property(paymentPlans, fc.nat(11), (plans, kind) => void casesIn(plans, kind));
-  fc.assert(agree, { numRuns: 2 });
+  await fc.assert(agree, { numRuns: 2 });
 });

@@ -42,11 +42,11 @@ describe("two ledgers that vote on members", () => {
     return [...ledgers.cases];
   }
 
-  it("agree on random chains", () => {
-    const reached = fc.sample(memberVotePlans, { numRuns: 12, seed: 1 }).flatMap(casesIn);
+  it("agree on random chains", async () => {
+    const reached = (await fc.sample(memberVotePlans, { numRuns: 12, seed: 1 })).flatMap(casesIn);
     expect(VOTE_CASES.filter((name) => !reached.includes(name))).toEqual([]);
     const agree = fc.property(memberVotePlans, fc.nat(11), (all, kind) => void casesIn(all, kind));
-    fc.assert(agree, { numRuns: 3 });
+    await fc.assert(agree, { numRuns: 3 });
   });
 
   it("agree that a member of the old admission key needs votes from the activation height on", () => {

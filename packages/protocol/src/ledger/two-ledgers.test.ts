@@ -16,11 +16,11 @@ import { playAll, TwoLedgers } from "../../test/two-ledgers.ts";
 const version = fc.constantFrom(1, 2, 3, 4);
 
 describe("two ledgers", () => {
-  it("give the same verdict and the same root on random chains", () => {
+  it("give the same verdict and the same root on random chains", async () => {
     let accepted = 0;
     let played = 0;
     let convicted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(blockPlan, { minLength: 1, maxLength: 6 }),
         version,
@@ -40,9 +40,9 @@ describe("two ledgers", () => {
     expect(convicted).toBeGreaterThan(0);
   });
 
-  it("agree that what buildBlock makes is valid, whatever the candidates", () => {
+  it("agree that what buildBlock makes is valid, whatever the candidates", async () => {
     let convicted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(blockPlan, { minLength: 1, maxLength: 4 }),
         version,
@@ -107,7 +107,7 @@ describe("two ledgers", () => {
   it.each([
     ["anybody may join under version 1", undefined, 1],
     ["only the admitted may under version 2", ADMISSION_KEY.publicKey, 2],
-  ])("agree while validators come and go, where %s", (_case, admissionKey, rulesVersion) => {
+  ])("agree while validators come and go, where %s", async (_case, admissionKey, rulesVersion) => {
     const seen = {
       accepted: 0,
       played: 0,
@@ -118,7 +118,7 @@ describe("two ledgers", () => {
       least: 4,
       tiers: new Set<number>(),
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(memberPlan, { minLength: 30, maxLength: 50 }), (plans) => {
         const ledgers = new TwoLedgers({
           minValidators: 3,
@@ -182,11 +182,11 @@ describe("two ledgers whose rules change", () => {
     return [...ledgers.cases];
   }
 
-  it("agree on random chains that cross activations", () => {
-    const reached = fc.sample(rulePlans, { numRuns: 14, seed: 1 }).flatMap(casesIn);
+  it("agree on random chains that cross activations", async () => {
+    const reached = (await fc.sample(rulePlans, { numRuns: 14, seed: 1 })).flatMap(casesIn);
     expect(RULE_CASES.filter((name) => !reached.includes(name))).toEqual([]);
     const agree = fc.property(rulePlans, fc.nat(11), (plans, kind) => void casesIn(plans, kind));
-    fc.assert(agree, { numRuns: 3 });
+    await fc.assert(agree, { numRuns: 3 });
   });
 
   it("agree that an approval counts for less than 7 days", () => {

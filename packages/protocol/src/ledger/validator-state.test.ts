@@ -137,8 +137,8 @@ describe("the state's hash", () => {
     expect(new Set(hashes).size).toBe(changes.length);
   });
 
-  it("is the same however the equal parts came about", () => {
-    fc.assert(
+  it("is the same however the equal parts came about", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(3), { maxLength: 3 }), (order) => {
         const culprits = [...new Set(order)].map(at);
         const [one, two] = [culprits, culprits.toReversed()].map((list) =>

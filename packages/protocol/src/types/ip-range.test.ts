@@ -7,8 +7,8 @@ const familyOf = (text: string) => (isIP(text) === 4 ? "ipv4" : "ipv6");
 const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/;
 
 describe("ip addresses", () => {
-  it("are read and written as the system does", () => {
-    fc.assert(
+  it("are read and written as the system does", async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.ipV4(), fc.ipV6()), (text) => {
         const system = new SocketAddress({ address: text, family: familyOf(text) }).address;
         const shown = mapped.exec(system)?.[1] ?? system;
@@ -20,7 +20,7 @@ describe("ip addresses", () => {
     );
   });
 
-  it("are refused if the system refuses them", () => {
+  it("are refused if the system refuses them", async () => {
     const texts = ["", "1.2.3", "1.2.3.256", "01.2.3.4", "1.2.3.4.5", "::1::", "1:2:3:4:5:6:7"];
     const more = [
       "1:2:3:4:5:6:7:8:9",
@@ -45,7 +45,7 @@ describe("ip addresses", () => {
       expect(isIP(text), text).toBe(0);
       expect(parseIp(text), text).toBeUndefined();
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.stringMatching(/^[0-9a-f:.]{0,20}$/), (text) => {
         expect(parseIp(text) !== undefined, text).toBe(isIP(text) !== 0);
       }),
@@ -55,9 +55,9 @@ describe("ip addresses", () => {
 });
 
 describe("ip ranges", () => {
-  it("hold what the system's own list holds", () => {
+  it("hold what the system's own list holds", async () => {
     const address = fc.oneof(fc.ipV4(), fc.ipV6());
-    fc.assert(
+    await fc.assert(
       fc.property(address, address, fc.nat(128), fc.nat(128), (base, other, bits, flipped) => {
         const family = familyOf(base);
         const range = parseIpRange(`${base}/${bits}`);

@@ -6,7 +6,7 @@ it.each(['{"a":1,"a":2}', '[{"a":{"b":"}"} , "\\u0061" : 2}]'])("finds the name 
   expect(hasRepeatedName(json)).toBe(true);
 });
 
-it("finds none in different objects, or in values", () => {
+it("finds none in different objects, or in values", async () => {
   expect(hasRepeatedName('[{"a":"a","b":{"a":"\\"a\\":"}},{"a":2}]')).toBe(false);
-  fc.assert(fc.property(fc.json(), (json) => !hasRepeatedName(json)));
+  await fc.assert(fc.property(fc.json(), (json) => !hasRepeatedName(json)));
 });

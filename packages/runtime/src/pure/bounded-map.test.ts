@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { BoundedMap } from "./bounded-map.ts";
 
 describe("BoundedMap", () => {
-  it("holds the entries that were added last, up to its limit, with their last values", () => {
+  it("holds the entries that were added last, up to its limit, with their last values", async () => {
     const op = fc.record({ key: fc.nat(9), value: fc.nat(), removes: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), fc.array(op), (most, ops) => {
         const map = new BoundedMap<number, number>(most);
         let naive: (readonly [number, number])[] = [];

@@ -30,7 +30,7 @@ it("reads 0, which no field of a resource takes", () => {
   for (const text of ["0s", "0.0s", "0m0s", "0ms"]) expect(text).not.toMatch(DURATION_PATTERN);
 });
 
-it("writes a duration the shortest way, and reads it again", () => {
+it("writes a duration the shortest way, and reads it again", async () => {
   expect([0, 250, 90_000, 120_000].map(formatDuration)).toEqual(["0ms", "250ms", "90s", "2m"]);
-  fc.assert(fc.property(fc.nat(), (ms) => parseDuration(formatDuration(ms)) === ms));
+  await fc.assert(fc.property(fc.nat(), (ms) => parseDuration(formatDuration(ms)) === ms));
 });

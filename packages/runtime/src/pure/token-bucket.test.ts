@@ -15,9 +15,9 @@ describe("what a bucket affords", () => {
   });
 });
 
-it("never grants more than its capacity plus its rate times the time", () => {
+it("never grants more than its capacity plus its rate times the time", async () => {
   const gaps = fc.array(fc.integer({ min: 0, max: 500 }), { minLength: 1, maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(gaps, (gapsMs) => {
       const bucket = new TokenBucket(10, 5, 0);
       let nowMs = 0;

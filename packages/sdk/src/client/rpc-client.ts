@@ -199,7 +199,7 @@ export async function repeatWhileBusy<T>(
   { timeoutMs, busy, signal }: RpcClientOptions,
 ): Promise<T> {
   const retry = busy ?? retryFor(timeoutMs, signal);
-  for (let attemptMs = timeoutMs; ; ) {
+  for (let attemptMs = timeoutMs; ;) {
     try {
       return await attempt(attemptMs);
     } catch (error) {

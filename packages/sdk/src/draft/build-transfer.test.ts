@@ -101,7 +101,7 @@ describe("buildTransfer", () => {
     expect(code(values, largest)).toBe("FUNDS_FRAGMENTED");
   });
 
-  it("makes valid transactions of a size the rules admit, whatever the coins", () => {
+  it("makes valid transactions of a size the rules admit, whatever the coins", async () => {
     const value = fc.bigInt({ min: 1n, max: 10n ** 12n });
     const coins = fc.array(value, { maxLength: 700 });
     const rules = fc.record({
@@ -109,7 +109,7 @@ describe("buildTransfer", () => {
       feePermille: fc.integer({ min: 0, max: 1000 }),
       dust: fc.bigInt({ min: 1n, max: 1_000n }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         coins,
         value,
@@ -172,7 +172,7 @@ describe.each([1, 2])("under the ledger's rules of version %i", (rulesVersion) =
     return priced.ok ? priced.value.fee : priced.reason;
   }
 
-  it("a payment to many is valid, and pays each receiver in order", () => {
+  it("a payment to many is valid, and pays each receiver in order", async () => {
     const seen = new Set<string>();
     const cases = fc.tuple(
       listOf(10n ** 7n, 520),
@@ -180,7 +180,7 @@ describe.each([1, 2])("under the ledger's rules of version %i", (rulesVersion) =
       paramsOf,
       leastFees,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([values, [amount = 0n, ...more], rules, leastFee]) => {
         const others = more.map((value, at) => ({ value, address: new Uint8Array(20).fill(at) }));
         const order = request(values, amount, {
@@ -220,8 +220,8 @@ describe.each([1, 2])("under the ledger's rules of version %i", (rulesVersion) =
     expect(seen.size).toBe(2);
   });
 
-  it("a sweep is valid, leaves nothing, and pays no satoshi too much", () => {
-    fc.assert(
+  it("a sweep is valid, leaves nothing, and pays no satoshi too much", async () => {
+    await fc.assert(
       fc.property(listOf(10n ** 12n, 520), paramsOf, leastFees, (values, rules, leastFee) => {
         const coins = coinsOf(values);
         const built = buildSweep({ coins, to: TO, leastFee, rules });

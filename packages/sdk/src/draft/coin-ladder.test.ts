@@ -8,9 +8,9 @@ it("halves down to about 1 TIME", () => {
   expect(coins).toEqual([500_000_000n, 250_000_000n, 125_000_000n, 125_000_000n]);
 });
 
-it("keeps the sum, the bound on coins, and makes no crumbs", () => {
+it("keeps the sum, the bound on coins, and makes no crumbs", async () => {
   const amount = fc.bigInt({ min: 1n, max: 2n ** 64n - 1n });
-  fc.assert(
+  await fc.assert(
     fc.property(amount, fc.integer({ min: 1, max: 40 }), (total, maxCoins) => {
       const coins = coinLadder(total, maxCoins);
       expect(coins.reduce((sum, coin) => sum + coin, 0n)).toBe(total);

@@ -153,7 +153,7 @@ export class CoinQueue {
     const { source, satoshi, takesAll, addresses } = choosing;
     const listUnsent = () =>
       this.#holdsOfOthers(choosing).flatMap(({ unsent }) => unsent?.promise ?? []);
-    for (let awaited = takesAll || line.isShort ? listUnsent() : []; ; ) {
+    for (let awaited = takesAll || line.isShort ? listUnsent() : []; ;) {
       if (awaited.length > 0)
         await waitInTime(takesAll ? Promise.all(awaited) : Promise.race(awaited), source);
       const before = this.#holdsOfOthers(choosing);

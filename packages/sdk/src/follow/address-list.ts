@@ -95,7 +95,7 @@ export class AddressList implements Position<"addresses", ListedPayment | Progre
   }
 
   async #sendRest(upload: Upload): Promise<void> {
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const addresses = this.#addresses.slice(upload.sent, upload.sent + ADDRESSES_PER_MESSAGE);
       upload.sent += addresses.length;
       more = upload.sent < this.#addresses.length;

@@ -177,7 +177,7 @@ async function* eventsOf<T extends Topic, Event>(
 ): AsyncGenerator<Event, { readonly error: Error | undefined; readonly hasWorked: boolean }> {
   const broken = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${client.url}: ${reason}`);
   try {
-    for (let hasWorked = false; ; ) {
+    for (let hasWorked = false; ;) {
       const next = await stream.next();
       const failure =
         "event" in next

@@ -72,12 +72,12 @@ it("gives an application the same keys and the same errors, without Node's ciphe
     });
 });
 
-it("reports any damage to its text without the passphrase", () => {
+it("reports any damage to its text without the passphrase", async () => {
   const inserted = fc.oneof(
     fc.constantFrom(...'0123456789abcdef",:[]{} '.split("")),
     fc.string({ unit: "binary", maxLength: 3 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(TEXT.length),
       fc.constantFrom(0, 1, 1, 1, 2, 72, 9_999),
@@ -92,9 +92,9 @@ it("reports any damage to its text without the passphrase", () => {
   );
 });
 
-it("reports any other value of any field", () => {
+it("reports any other value of any field", async () => {
   const fields = fc.constantFrom(...Object.keys(FILE), "extra");
-  fc.assert(
+  await fc.assert(
     fc.property(fields, fc.oneof(fc.jsonValue(), fc.nat(64)), (field, value) => {
       fc.pre(field !== "scryptLogN" || value !== FILE.scryptLogN);
       expect(outcomeOf(JSON.stringify({ ...FILE, [field]: value }))).toBe("WALLET_FILE_DAMAGED");

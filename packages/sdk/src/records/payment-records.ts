@@ -103,7 +103,7 @@ export async function readRecord(
 ): Promise<PaymentRecord> {
   const subject = subjectOf(idempotencyKey);
   const texts: (string | null | undefined)[] = [];
-  for (let found = READ_AHEAD; found > 1; ) {
+  for (let found = READ_AHEAD; found > 1;) {
     const names = Array.from({ length: READ_AHEAD }, (_, at) =>
       nameOf(idempotencyKey, texts.length + at),
     );

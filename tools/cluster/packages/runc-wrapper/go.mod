@@ -1,3 +1,3 @@
 module timecoin.dev/runc-wrapper
 
-go 1.21
+go 1.27

@@ -68,9 +68,9 @@ describe("a listed address", () => {
 });
 
 describe("learned addresses", () => {
-  it("fill at most a sixteenth of the book from one network", () => {
+  it("fill at most a sixteenth of the book from one network", async () => {
     const learned = fc.record({ id: fc.integer({ min: 1, max: 5_000 }), host: fc.ipV4() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(learned, { minLength: 200, maxLength: 2_000 }), (addresses) => {
         const { book, texts } = openBook();
         for (const { id, host } of addresses) book.learn(addressOf(id, host), "198.51.0.0/16");
@@ -310,7 +310,7 @@ describe("the address book on disk", () => {
     book.learn(addressOf(1), "teller");
     await closed(saved);
     const text = readFileSync(path, "utf8");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(text.length - 3), (at) => {
         writeFileSync(path, text.slice(0, at));
         const again = openSaved(path);

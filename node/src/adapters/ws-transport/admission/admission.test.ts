@@ -71,13 +71,13 @@ describe("handshake rate", () => {
 });
 
 describe("pending handshakes", () => {
-  it("never exceed their slots, and always accept a new connection", () => {
+  it("never exceed their slots, and always accept a new connection", async () => {
     const arrival = fc.record({
       address: fc.nat(300_000),
       speaks: fc.boolean(),
       leaves: fc.nat(9),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(arrival, { maxLength: 300 }), (arrivals) => {
         const { pending, connect } = openPending({ maxPendingHandshakes: 16, maxPendingPerIp: 2 });
         const open: FakeSocket[] = [];
@@ -230,8 +230,8 @@ describe("a slot for an untrusted peer", () => {
   const sizeOf = (places: readonly Slot[], group: string): number =>
     places.filter((one) => one.group === group).length;
 
-  it("is given up by the largest group, never by a smaller one than the newcomer's", () => {
-    fc.assert(
+  it("is given up by the largest group, never by a smaller one than the newcomer's", async () => {
+    await fc.assert(
       fc.property(fc.array(place), fc.constantFrom("a", "b", "e"), (places, group) => {
         const given = slotToEvict(places, group);
         const bad = places.filter(({ score }) => score >= 25);

@@ -59,8 +59,8 @@ describe("hello", () => {
     });
   });
 
-  it("never throws on any bytes", () => {
-    fc.assert(
+  it("never throws on any bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2_000 }), (bytes) => {
         expect(verify(bytes).ok).toBe(false);
         expect(verify(Uint8Array.of(0x01, 0x01, 0x00, ...bytes)).ok).toBe(false);

@@ -90,13 +90,13 @@ describe("manual bans", () => {
 });
 
 describe("the ban list", () => {
-  it("never exceeds its limit, and never evicts a manual ban", () => {
+  it("never exceeds its limit, and never evicts a manual ban", async () => {
     const strike = fc.record({
       id: fc.nat(3_000),
       byOperator: fc.boolean(),
       stepMs: fc.nat(1_000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(strike, { minLength: 1_500, maxLength: 2_500 }), (strikes) => {
         const bans = new BanList();
         const wanted = new Set<string>();

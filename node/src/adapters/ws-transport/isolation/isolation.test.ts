@@ -44,8 +44,8 @@ describe("scores", () => {
     expect(scores.of("b", 0)).toBe(0);
   });
 
-  it("keep at most as many keys as they may, and those charged last", () => {
-    fc.assert(
+  it("keep at most as many keys as they may, and those charged last", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(30), { maxLength: 200 }), (keys) => {
         const scores = new Scores(8);
         for (const key of keys) scores.charge(String(key), 1, 0);
@@ -135,14 +135,14 @@ describe("a dishonest peer", () => {
     expect([1, 2, 3].map(() => lie(isolation, 50, "10.0.0.1"))).toEqual(["none", "none", "none"]);
   });
 
-  it("never gets a neighbour banned that is caught once, or that is only slow", () => {
+  it("never gets a neighbour banned that is caught once, or that is only slow", async () => {
     const offenders = fc.array(
       fc.tuple(fc.nat(60), fc.nat(250), fc.integer({ min: 1, max: 100 })),
       {
         maxLength: 200,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(offenders, (offences) => {
         const { isolation, clock } = openIsolation();
         for (const [number, third, points] of offences) {
@@ -162,8 +162,8 @@ describe("a dishonest peer", () => {
 });
 
 describe("validators and configured peers", () => {
-  it("are never penalized for load, however much", () => {
-    fc.assert(
+  it("are never penalized for load, however much", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(10_000), { maxLength: 50 }), (charges) => {
         const { isolation } = openIsolation();
         const peer = suspect(1, "198.51.100.7", true);

@@ -92,9 +92,9 @@ describe("an untrusted peer's frames", () => {
     expect(charged).toEqual([]);
   });
 
-  it("never take more than a fifth of the time together, whatever each of them costs", () => {
+  it("never take more than a fifth of the time together, whatever each of them costs", async () => {
     const costs = fc.array(fc.integer({ min: 1, max: 100 }), { minLength: 2, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(costs, (workMs) => {
         const clock = new VirtualClock();
         const work = new UntrustedWork(DEFAULT_PEER_LIMITS, 0);

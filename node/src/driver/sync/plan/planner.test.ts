@@ -110,9 +110,9 @@ describe("planRequests", () => {
     expect(planRequests(gap)).toEqual([{ peerId: "a", fromHeight: 11, count: 4 }]);
   });
 
-  it("never asks a height twice, stays in bounds, and is not moved far by dishonest peers", () => {
+  it("never asks a height twice, stays in bounds, and is not moved far by dishonest peers", async () => {
     const tier = fc.constantFrom("validator", "proven", "untrusted");
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat(1_000_000_000), tier), { maxLength: 12 }),
         fc.array(fc.integer({ min: 11, max: 120 }), { maxLength: 40 }),

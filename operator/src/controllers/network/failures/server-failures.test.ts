@@ -89,7 +89,7 @@ it("a webhook that is away costs fewer than 20 requests and 20 log lines in ten 
   loseService();
   const before = { requests: bench.fake.seen.length, lines: bench.lines.length };
   let failed = 0;
-  for (let passedMs = 0; passedMs < 600_000; ) {
+  for (let passedMs = 0; passedMs < 600_000;) {
     // As the work queue does: a reconcile at rest, or one after the pause of a failure. Each failure is a log line.
     const pauseMs = await bench.reconcile().then(
       () => 10_000,

@@ -135,7 +135,7 @@ describe("a step", () => {
     let crashes = 0;
     for (const replicas of [5, 4]) {
       scaleTo(replicas);
-      for (let isDone = false; !isDone; ) {
+      for (let isDone = false; !isDone;) {
         bench.crashAt = bench.writes + 1;
         isDone = await endsWithoutCrash(settled(bench));
         bench.crashAt = undefined;

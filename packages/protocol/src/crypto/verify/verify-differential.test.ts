@@ -83,10 +83,10 @@ const cases = fc.oneof(
 );
 
 describe("one rule, three implementations", () => {
-  it("libsodium and OpenSSL with pre-checks agree, and both results occur", () => {
+  it("libsodium and OpenSSL with pre-checks agree, and both results occur", async () => {
     let accepted = 0;
     const runs = 2_000;
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ({ signature, message, publicKey }) => {
         const answer = verifySignature(signature, message, publicKey);
         expect(verifyByOpenSsl(signature, message, publicKey)).toBe(answer);
@@ -98,8 +98,8 @@ describe("one rule, three implementations", () => {
     expect(accepted).toBeLessThan(runs);
   });
 
-  it("both agree with point arithmetic", () => {
-    fc.assert(
+  it("both agree with point arithmetic", async () => {
+    await fc.assert(
       fc.property(cases, ({ signature, message, publicKey }) => {
         const answer = verifyPure(signature, message, publicKey);
         expect(verifySignature(signature, message, publicKey)).toBe(answer);
@@ -109,8 +109,8 @@ describe("one rule, three implementations", () => {
     );
   });
 
-  it("agree on which keys are torsion-free", () => {
-    fc.assert(
+  it("agree on which keys are torsion-free", async () => {
+    await fc.assert(
       fc.property(cases, ({ publicKey }) => {
         expect(isTorsionFreeNative(publicKey)).toBe(isTorsionFree(publicKey));
       }),

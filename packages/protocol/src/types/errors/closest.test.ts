@@ -15,7 +15,7 @@ it("suggests nothing for what is far from everything", () => {
   expect(closest("x".repeat(100_000), ["x"])).toBeUndefined();
 });
 
-it("finds every candidate by itself", () => {
+it("finds every candidate by itself", async () => {
   const names = fc.string({ minLength: 1, maxLength: 20 });
-  fc.assert(fc.property(names, (name) => closest(name, [name]) === name));
+  await fc.assert(fc.property(names, (name) => closest(name, [name]) === name));
 });
