@@ -25,11 +25,9 @@ func inParallel(count int, work func(from, to int)) {
 	}
 	var helpers sync.WaitGroup
 	for range min(runtime.GOMAXPROCS(0)-1, (count-1)/itemsInPart) {
-		helpers.Add(1)
-		go func() {
-			defer helpers.Done()
+		helpers.Go(func() {
 			takeParts()
-		}()
+		})
 	}
 	takeParts()
 	helpers.Wait()
