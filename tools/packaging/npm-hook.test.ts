@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { CHECKOUT } from "./bundled-packages.ts";
 
-const ROOT = { type: "module", workspaces: ["library"] };
+const ROOT = { type: "module", workspaces: ["library"], engines: { node: ">=26" } };
 const LIBRARY = { name: "library", version: "1.0.0" };
 const FILES = {
   "package.json": JSON.stringify(ROOT),

@@ -157,11 +157,11 @@ export const hash = (what: string) =>
     .describe(what);
 
 /** A hash as people paste it: upper case, 0x and surrounding whitespace are accepted. */
-export const hashParam = (what: string) =>
+export const hashParam = (what: string, error = "expected 64 hex digits") =>
   z
     .string()
     .overwrite(plainHex)
-    .regex(/^[0-9a-f]{64}$/, { error: "expected 64 hex digits", abort: true })
+    .regex(/^[0-9a-f]{64}$/, { error, abort: true })
     .describe(what);
 
 export const addressParam = z.string().trim().max(64);

@@ -2,6 +2,7 @@
 // that a client says about them, and signs no bytes that it cannot read.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeSsz } from "@timecoin/protocol/codec/decode";
 import { DOMAINS } from "@timecoin/protocol/codec/domains";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { memberChangeFromWire } from "@timecoin/protocol/codec/member-votes";
@@ -54,22 +55,28 @@ const STEP_OF_VOTE: ReadonlyMap<number, SignStep> = new Map([
 ]);
 
 export function readSignedBytes(bytes: Uint8Array): Result<SignedBytes, "SIGNER_PROTOCOL"> {
-  const read = bytes.length > HEAD_BYTES ? meaningOf(bytes) : undefined;
-  return read === undefined
-    ? fail("SIGNER_PROTOCOL", "the bytes are no message that a validator signs")
-    : ok(read);
+  try {
+    const read = bytes.length > HEAD_BYTES ? meaningOf(bytes) : undefined;
+    if (read !== undefined) return ok(read);
+  } catch (error) {
+    if (!(error instanceof CodedError)) throw error;
+  }
+  return fail("SIGNER_PROTOCOL", "the bytes are no message that a validator signs");
 }
 
+/** @throws CodedError if the bytes after a known domain do not decode. */
 function meaningOf(bytes: Uint8Array): SignedBytes | undefined {
   const has = (name: keyof typeof DOMAINS) =>
     equalBytes(bytes.subarray(0, DOMAIN_BYTES), DOMAINS[name]);
   const body = bytes.subarray(HEAD_BYTES);
-  if (has("vote") && body.length === VoteBodySchema.fixedSize) {
-    const vote = VoteBodySchema.deserialize(body);
+  if (has("vote")) {
+    const vote = decodeSsz(VoteBodySchema, body, "vote", VoteBodySchema.maxSize);
     return consensusBytes(bytes, vote, STEP_OF_VOTE.get(vote.type));
   }
-  if (has("proposal") && body.length === ProposalBodySchema.fixedSize)
-    return consensusBytes(bytes, ProposalBodySchema.deserialize(body), 1);
+  if (has("proposal")) {
+    const proposal = decodeSsz(ProposalBodySchema, body, "proposal", ProposalBodySchema.maxSize);
+    return consensusBytes(bytes, proposal, 1);
+  }
   if (has("rotate") && bytes.length === ROTATE_BYTES)
     return { kind: "rotate", newKey: toHex(bytes.subarray(-32)) };
   if (has("memberVote")) return memberVoteIn(bytes.subarray(REQUEST_HEAD_BYTES));
@@ -82,15 +89,13 @@ function meaningOf(bytes: Uint8Array): SignedBytes | undefined {
 /** `body` is a change of the members, and then 1 to approve or 0 to revoke. */
 function memberVoteIn(body: Uint8Array): SignedBytes | undefined {
   const [encoded, last] = [body.subarray(0, -1), body.at(-1)];
-  if (encoded.length !== MemberChangeSchema.fixedSize || (last !== 0 && last !== 1))
-    return undefined;
-  try {
-    const change = memberChangeFromWire(MemberChangeSchema.deserialize(encoded));
-    return { kind: "memberVote", change: memberChangeView(change), approves: last === 1 };
-  } catch (error) {
-    if (error instanceof CodedError) return undefined;
-    throw error;
-  }
+  if (last !== 0 && last !== 1) return undefined;
+  const wire = decodeSsz(MemberChangeSchema, encoded, "change", MemberChangeSchema.maxSize);
+  return {
+    kind: "memberVote",
+    change: memberChangeView(memberChangeFromWire(wire)),
+    approves: last === 1,
+  };
 }
 
 function consensusBytes(
@@ -98,7 +103,7 @@ function consensusBytes(
   { height, round }: { readonly height: number; readonly round: number },
   step: SignStep | undefined,
 ): ConsensusBytes | undefined {
-  if (step === undefined || !Number.isSafeInteger(height)) return undefined;
+  if (step === undefined) return undefined;
   const genesisHash = toHex(signBytes.subarray(DOMAIN_BYTES, HEAD_BYTES));
   return { kind: "consensus", genesisHash, height, round, step, signBytes };
 }

@@ -264,11 +264,12 @@ describe("listenHttp", () => {
   });
 
   it("cuts what is still open at the deadline", async () => {
-    const listener = await listen(() => {}, local);
+    const received = Promise.withResolvers<void>();
+    const listener = await listen(() => received.resolve(), local);
     const socket = connect(listener.port, "127.0.0.1");
     const ended = once(socket, "close");
-    await once(socket, "connect");
     socket.write("GET / HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n");
+    await received.promise;
     await listener.close(10);
     await ended;
   });

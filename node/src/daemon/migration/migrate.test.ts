@@ -164,7 +164,7 @@ it.each([
         const payload = unseal(KEYS.head, record);
         return db.put(
           KEYS.head,
-          seal(KEYS.head, payload.with(payload.length - 1, (payload.at(-1) ?? 0) ^ 1)),
+          seal(KEYS.head, payload.with(payload.length - 8, (payload.at(-8) ?? 0) ^ 1)),
         );
       }),
   ],

@@ -118,11 +118,9 @@ function findBlock(api: NodeApi, wanted: string | number): CertifiedBlock {
   return blockAt(api, found);
 }
 
+const NO_BLOCK = "expected a height as a number, or 64 hex digits";
 const blockParam = z
-  .union(
-    [height("Height"), hashParam("Block hash")],
-    "expected a height as a number, or 64 hex digits",
-  )
+  .union([height("Height"), hashParam("Block hash", NO_BLOCK)], NO_BLOCK)
   .describe("Height or block hash");
 
 const getBlock = defineMethod({

@@ -5,7 +5,7 @@ import { ByteVectorType, UintBigintType, UintNumberType } from "@chainsafe/ssz";
 export const uint8 = new UintNumberType(1);
 export const uint16 = new UintNumberType(2);
 export const uint32 = new UintNumberType(4);
-/** Decoders check with safeInteger() that the value is exact. */
+/** Decoding fails above 2^53 - 1, where a double would round. */
 export const uint64 = new UintNumberType(8);
 export const uint64Big = new UintBigintType(8);
 export const bytes20 = new ByteVectorType(20);

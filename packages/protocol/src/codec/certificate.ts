@@ -5,7 +5,6 @@ import { BitArray, type ValueOf } from "@chainsafe/ssz";
 import type { Certificate } from "../types/chain.ts";
 import type { Vote } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
-import { safeInteger } from "./decode.ts";
 import type { CertificateSchema, VoteSchema } from "./schemas.ts";
 import { voteType } from "./vote-type.ts";
 
@@ -42,12 +41,10 @@ export function certificateToWire(certificate: Certificate): ValueOf<typeof Cert
 /** @throws CodedError CODEC_MALFORMED if the value is not a well-formed certificate. */
 export function certificateFromWire(wire: ValueOf<typeof CertificateSchema>): Certificate {
   const { type, height, round, blockHash } = wire;
-  safeInteger(height, "certificate height");
   return { type: voteType(type), height, round, blockHash, ...signedFromWire(wire) };
 }
 
 /** @throws CodedError CODEC_MALFORMED if the value is not a well-formed vote. */
 export function voteFromWire(wire: ValueOf<typeof VoteSchema>): Vote {
-  safeInteger(wire.height, "vote height");
   return { ...wire, type: voteType(wire.type) };
 }

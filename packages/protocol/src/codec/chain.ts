@@ -17,7 +17,7 @@ import type {
 import { CodedError } from "../types/errors.ts";
 import { MAX_FRAME_BYTES, MAX_TX_BYTES } from "../types/limits.ts";
 import { certificateFromWire, certificateToWire } from "./certificate.ts";
-import { decodeSsz, safeInteger } from "./decode.ts";
+import { decodeSsz } from "./decode.ts";
 import { evidenceFromWire, evidenceToWire } from "./evidence.ts";
 import {
   BlockHeaderSchema,
@@ -47,12 +47,9 @@ export function blockToWire(block: Block): BlockWire {
 }
 
 export function blockFromWire(wire: BlockWire): Block {
-  safeInteger(wire.header.height, "block height");
-  safeInteger(wire.header.timestampMs, "block timestamp");
   const { latePrecommits } = wire;
   if (latePrecommits?.length === 0)
     throw new CodedError("CODEC_MALFORMED", "block: an empty list of late precommits");
-  for (const { height } of latePrecommits ?? []) safeInteger(height, "height of a late precommit");
   return {
     header: wire.header,
     lastCommit: wire.lastCommit === null ? undefined : certificateFromWire(wire.lastCommit),

@@ -17,7 +17,6 @@ import { MAX_BLOCK_TXS } from "../types/limits.ts";
 import { bytes32, uint16, uint32, uint64 } from "./basic-types.ts";
 import { certificateFromWire, certificateToWire } from "./certificate.ts";
 import { blockFromWire, blockToWire } from "./chain.ts";
-import { safeInteger } from "./decode.ts";
 import { ExtendedContainerType } from "./extended-container.ts";
 import { type FrameCodecs, frameCodec, LARGE_BYTES, SMALL_BYTES } from "./frame-codec.ts";
 import { copyOf, ProposalMessageSchema, TransactionListType } from "./schemas.ts";
@@ -136,7 +135,6 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
       transactions: part.transactions as BlockTxsWire["transactions"],
     }),
     (part) => {
-      safeInteger(part.height, "height of a block part");
       if (part.indices.length !== part.transactions.length || !isAscending(part.indices)) {
         throw new CodedError(
           "CODEC_MALFORMED",
@@ -151,7 +149,6 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
     GetBlockTxsSchema,
     ({ request }) => ({ ...request, indices: [...request.indices] }),
     (request) => {
-      safeInteger(request.height, "requested height");
       if (!isAscending(request.indices)) {
         throw new CodedError("CODEC_MALFORMED", "request of block transactions: not ascending");
       }
@@ -171,10 +168,7 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
     { byte: 0x17, name: "request of a proposal", maxBytes: SMALL_BYTES },
     GetProposalSchema,
     (message) => message,
-    ({ height, blockHash }) => {
-      safeInteger(height, "requested height");
-      return { type: "getProposal", height, blockHash };
-    },
+    ({ height, blockHash }) => ({ type: "getProposal", height, blockHash }),
   ),
 };
 
@@ -192,7 +186,6 @@ function proposalToWire({ proposal, block, polc }: ProposalMessage): ProposalWir
 
 function proposalFromWire({ proposal, block, polc }: ProposalWire): ProposalMessage {
   const { validRoundPlusOne, ...rest } = proposal;
-  safeInteger(proposal.height, "proposal height");
   return {
     proposal: { ...rest, validRound: validRoundPlusOne - 1 },
     block: blockFromWire(block),

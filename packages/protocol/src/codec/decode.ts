@@ -1,5 +1,5 @@
-// The guard around every SSZ decoder. It checks the size before allocating, turns library errors into CODEC_MALFORMED,
-// and rejects 64-bit numbers that a double would round.
+// The guard around every SSZ decoder. It checks the size before allocating, and turns library errors into
+// CODEC_MALFORMED.
 
 import { CodedError, reasonOf } from "../types/errors.ts";
 
@@ -29,12 +29,4 @@ export function decodeSsz<T>(
   } catch (cause) {
     throw new CodedError("CODEC_MALFORMED", `${what}: ${reasonOf(cause)}`, { cause });
   }
-}
-
-/** Returns `value` if a double holds it exactly. Real heights and times never come near the limit. */
-export function safeInteger(value: number, what: string): number {
-  if (!Number.isSafeInteger(value)) {
-    throw new CodedError("CODEC_MALFORMED", `${what}: above 2^53 - 1`);
-  }
-  return value;
 }

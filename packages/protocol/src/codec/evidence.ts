@@ -5,7 +5,6 @@ import type { ValueOf } from "@chainsafe/ssz";
 import { CodedError } from "../types/errors.ts";
 import type { Evidence, EvidenceKind, SignedStatement } from "../types/evidence.ts";
 import { compareBytes } from "./bytes.ts";
-import { safeInteger } from "./decode.ts";
 import { EvidenceSchema, SignedStatementSchema } from "./schemas.ts";
 
 /** All evidence has this encoded size. */
@@ -63,7 +62,7 @@ export function evidenceFromWire(wire: EvidenceWire): Evidence {
   return {
     kind,
     publicKey: wire.publicKey,
-    height: safeInteger(wire.height, "evidence height"),
+    height: wire.height,
     round: wire.round,
     first: statement(wire.first),
     second: statement(wire.second),

@@ -13,7 +13,6 @@ import { concatBytes } from "./bytes.ts";
 import { certificateFromWire, certificateToWire, voteFromWire } from "./certificate.ts";
 import { certifiedBlockFromWire, certifiedBlockToWire } from "./chain.ts";
 import { PROPOSAL_CODECS, type ProposalFrames } from "./compact-frames.ts";
-import { safeInteger } from "./decode.ts";
 import { evidenceFromWire, evidenceToWire } from "./evidence.ts";
 import {
   type FrameCodec,
@@ -121,20 +120,13 @@ const CODECS: FrameCodecs<Message> = {
     { byte: 0x20, name: "status", maxBytes: SMALL_BYTES },
     StatusSchema,
     ({ status }) => status,
-    (status) => {
-      safeInteger(status.height, "status height");
-      safeInteger(status.baseHeight, "status base height");
-      return { type: "status", status };
-    },
+    (status) => ({ type: "status", status }),
   ),
   getBlocks: frameCodec(
     { byte: 0x21, name: "block request", maxBytes: SMALL_BYTES },
     GetBlocksSchema,
     ({ request }) => request,
-    (request) => {
-      safeInteger(request.fromHeight, "requested height");
-      return { type: "getBlocks", request };
-    },
+    (request) => ({ type: "getBlocks", request }),
   ),
   blocks: frameCodec(
     { byte: 0x22, name: "blocks", maxBytes: LARGE_BYTES },
@@ -170,10 +162,7 @@ const CODECS: FrameCodecs<Message> = {
     { byte: 0x41, name: "pong", maxBytes: SMALL_BYTES },
     PongSchema,
     (message) => message,
-    ({ nonce, nowMs }) => {
-      safeInteger(nowMs, "pong time");
-      return { type: "pong", nonce, nowMs };
-    },
+    ({ nonce, nowMs }) => ({ type: "pong", nonce, nowMs }),
   ),
 };
 

@@ -4,7 +4,7 @@ import { ContainerType } from "@chainsafe/ssz";
 import type { LightBlock } from "../types/chain.ts";
 import { MAX_FRAME_BYTES } from "../types/limits.ts";
 import { certificateFromWire, certificateToWire } from "./certificate.ts";
-import { decodeSsz, safeInteger } from "./decode.ts";
+import { decodeSsz } from "./decode.ts";
 import { BlockHeaderSchema, CertificateSchema, ValidatorSetSchema } from "./schemas.ts";
 
 const LightBlockSchema = new ContainerType({
@@ -23,7 +23,5 @@ export const encodeLightBlock = ({ header, certificate, validators }: LightBlock
 /** @throws CodedError CODEC_MALFORMED or CODEC_TOO_LARGE. */
 export function decodeLightBlock(bytes: Uint8Array): LightBlock {
   const wire = decodeSsz(LightBlockSchema, bytes, "light block", MAX_FRAME_BYTES);
-  safeInteger(wire.header.height, "block height");
-  safeInteger(wire.header.timestampMs, "block timestamp");
   return { ...wire, certificate: certificateFromWire(wire.certificate) };
 }

@@ -8,7 +8,7 @@ import type { MemberRequest } from "../types/member-request.ts";
 import { TIERS, type Tier } from "../types/tiers.ts";
 import { bytes20, bytes32, bytes64, uint32 } from "./basic-types.ts";
 import { concatBytes } from "./bytes.ts";
-import { decodeSsz, safeInteger } from "./decode.ts";
+import { decodeSsz } from "./decode.ts";
 import { memberChangeFromWire, memberChangeToWire } from "./member-votes.ts";
 import { changeFromWire, changeToWire } from "./rules.ts";
 import { BlockHeaderSchema, MemberChangeSchema, RuleSettingsSchema } from "./schemas.ts";
@@ -113,8 +113,6 @@ export function decodeMemberRequest(payload: Uint8Array): MemberRequest {
     }
     case 8: {
       const wire = decodeSsz(ReportSchema, body, "report", MAX_TX_PAYLOAD_BYTES);
-      safeInteger(wire.header.height, "reported height");
-      safeInteger(wire.header.timestampMs, "reported time");
       return { kind: "report", ...wire };
     }
     case APPROVE_MEMBER_KIND:

@@ -5,7 +5,6 @@
 import { CodedError } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
 import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "../types/limits.ts";
-import { safeInteger } from "./decode.ts";
 
 /** @throws CodedError CODEC_MALFORMED if a record is incomplete, or there are too many. */
 export function decodeOutputs(bytes: Uint8Array): readonly Utxo[] {
@@ -17,11 +16,13 @@ export function decodeOutputs(bytes: Uint8Array): readonly Utxo[] {
   return Array.from({ length: count }, (_, i): Utxo => {
     const at = i * OUTPUT_RECORD_BYTES;
     const height = Number(numbers.getBigUint64(at + 64, true));
+    if (!Number.isSafeInteger(height))
+      throw new CodedError("CODEC_MALFORMED", "height of an output: above 2^53 - 1");
     return {
       outPoint: { txid: bytes.slice(at, at + 32), index: numbers.getUint32(at + 32) },
       value: numbers.getBigUint64(at + 36, true),
       address: bytes.slice(at + 44, at + 64),
-      height: safeInteger(height, "height of an output"),
+      height,
     };
   });
 }

@@ -5,7 +5,6 @@ import type { HeightReport } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import { MAX_PEER_ADDRESS_BYTES, MAX_PEER_ADDRESSES, MAX_VALIDATORS } from "../types/limits.ts";
 import { bytes32, bytes64 } from "./basic-types.ts";
-import { safeInteger } from "./decode.ts";
 import { type FrameCodecs, frameCodec, SMALL_BYTES } from "./frame-codec.ts";
 import { HeightReportBodySchema } from "./schemas.ts";
 
@@ -64,7 +63,7 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
     { byte: 0x1a, name: "height reports", maxBytes: 576 * 1024 },
     HeightReportsSchema,
     ({ reports }) => ({ reports: [...reports] }),
-    ({ reports }) => ({ type: "heightReports", reports: reports.map(heightReportFromWire) }),
+    ({ reports }) => ({ type: "heightReports", reports }),
   ),
   ruleSupport: frameCodec(
     { byte: 0x1c, name: "rule support", maxBytes: SMALL_BYTES },
@@ -79,15 +78,6 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
     ({ addresses }) => ({ type: "peers", addresses: addresses.map(addressFromWire) }),
   ),
 };
-
-/** @throws CodedError CODEC_MALFORMED if a number is too large. */
-function heightReportFromWire(report: HeightReport): HeightReport {
-  return {
-    ...report,
-    height: safeInteger(report.height, "height of a report"),
-    timeMs: safeInteger(report.timeMs, "time of a report"),
-  };
-}
 
 function addressFromWire(bytes: Uint8Array): string {
   try {

@@ -7,7 +7,6 @@ import type { RoundCertificate, RoundReason, VoteGroup } from "../types/consensu
 import { CodedError } from "../types/errors.ts";
 import { compareBytes } from "./bytes.ts";
 import { signedFromWire, signedToWire } from "./certificate.ts";
-import { safeInteger } from "./decode.ts";
 import type { RoundCertificateSchema, VoteGroupSchema } from "./schemas.ts";
 import { voteType } from "./vote-type.ts";
 
@@ -31,10 +30,9 @@ export function roundCertificateFromWire(wire: RoundCertificateWire): RoundCerti
   const kind = KINDS[wire.kind - 1];
   if (kind === undefined) throw malformed(`kind ${wire.kind} does not exist`);
   if (wire.round === 0) throw malformed("round 0 needs none");
-  const height = safeInteger(wire.height, "round certificate height");
   const groups = wire.groups.map(groupFromWire);
   checkCanonical(groups);
-  return { kind, height, round: wire.round, groups };
+  return { kind, height: wire.height, round: wire.round, groups };
 }
 
 function groupFromWire(wire: ValueOf<typeof VoteGroupSchema>): VoteGroup {

@@ -13,7 +13,6 @@ import {
   type RuleState,
   refuseParameter,
 } from "../types/rules.ts";
-import { safeInteger } from "./decode.ts";
 import { memberChangeFromWire, memberChangeToWire } from "./member-votes.ts";
 import { type MemberChangeSchema, RuleSettingsSchema, type RuleStateSchema } from "./schemas.ts";
 
@@ -35,8 +34,7 @@ function settingsToWire(settings: RuleSettings, height: number): SettingsWire {
   return { version, height, parameters, admissionKey };
 }
 
-function settingsFromWire({ version, height, admissionKey, ...wire }: SettingsWire): RuleSettings {
-  safeInteger(height, "height of rules");
+function settingsFromWire({ version, admissionKey, ...wire }: SettingsWire): RuleSettings {
   const parameters: Partial<Record<ParameterName, bigint>> = {};
   for (const [i, { number, value }] of wire.parameters.entries()) {
     const name = PARAMETER_NAMES[number];
@@ -70,20 +68,11 @@ const horizonToWire = ({ height, checkpoints }: Horizon): HorizonWire => ({
   checkpoints: [...checkpoints],
 });
 
-function horizonFromWire(wire: HorizonWire): Horizon {
-  safeInteger(wire.height, "height of a horizon");
-  for (const { height, timestampMs } of wire.checkpoints) {
-    safeInteger(height, "height of a checkpoint");
-    safeInteger(timestampMs, "time of a checkpoint");
-  }
-  return wire;
-}
-
 function memberApprovalsFromWire(wire: readonly MemberApprovalWire[]): MemberApproval[] {
   if (wire.length === 0) throw malformed("the list of approvals of members is empty");
   return wire.map(({ publicKey, expiresAtMs, change }) => ({
     publicKey,
-    expiresAtMs: safeInteger(expiresAtMs, "end of an approval"),
+    expiresAtMs,
     change: memberChangeFromWire(change),
   }));
 }
@@ -114,14 +103,14 @@ export const ruleStateFromWire = (wire: RuleStateWire): RuleState => ({
   scheduled: wire.scheduled === null ? undefined : changeFromWire(wire.scheduled),
   approvals: wire.approvals.map(({ publicKey, expiresAtMs, change }) => ({
     publicKey,
-    expiresAtMs: safeInteger(expiresAtMs, "end of an approval"),
+    expiresAtMs,
     change: changeFromWire(change),
   })),
-  evidenceHorizon: horizonFromWire(wire.evidenceHorizon),
-  silenceHorizon: horizonFromWire(wire.silenceHorizon),
-  readyHorizon: horizonFromWire(wire.readyHorizon),
+  evidenceHorizon: wire.evidenceHorizon,
+  silenceHorizon: wire.silenceHorizon,
+  readyHorizon: wire.readyHorizon,
   uncounted: wire.uncounted.map(({ height, missing }) => ({
-    height: safeInteger(height, "height of uncounted precommits"),
+    height,
     missing: missing.toBoolArray(),
   })),
   rewardOutputs: wire.rewardOutputs,

@@ -15,7 +15,7 @@ import {
 } from "../types/limits.ts";
 import type { ChunkList, SnapshotManifest } from "../types/snapshot.ts";
 import { bytes32, uint32, uint64, uint64Big } from "./basic-types.ts";
-import { decodeSsz, safeInteger } from "./decode.ts";
+import { decodeSsz } from "./decode.ts";
 import { ExtendedContainerType } from "./extended-container.ts";
 import { type FrameCodecs, frameCodec, LARGE_BYTES, SMALL_BYTES } from "./frame-codec.ts";
 import { ValidatorStateSchema } from "./schemas.ts";
@@ -101,7 +101,6 @@ const manifestToWire = (manifest: SnapshotManifest) => ({
 });
 
 function manifestFromWire(wire: ValueOf<typeof ManifestSchema>): SnapshotManifest {
-  safeInteger(wire.height, "height of a snapshot");
   return { ...wire, validatorState: validatorStateFromWire(wire.validatorState, wire.height) };
 }
 
@@ -121,10 +120,7 @@ export const SNAPSHOT_CODECS: FrameCodecs<SnapshotFrames> = {
     { byte: 0x23, name: "snapshot request", maxBytes: SMALL_BYTES },
     GetSnapshotSchema,
     (message) => message,
-    ({ requestId, maxHeight }) => {
-      safeInteger(maxHeight, "greatest height of a snapshot");
-      return { type: "getSnapshot", requestId, maxHeight };
-    },
+    ({ requestId, maxHeight }) => ({ type: "getSnapshot", requestId, maxHeight }),
   ),
   snapshot: frameCodec(
     { byte: 0x24, name: "snapshot", maxBytes: LARGE_BYTES },
@@ -142,10 +138,7 @@ export const SNAPSHOT_CODECS: FrameCodecs<SnapshotFrames> = {
     { byte: 0x25, name: "chunk request", maxBytes: SMALL_BYTES },
     GetChunkSchema,
     ({ request }) => request,
-    (request) => {
-      safeInteger(request.height, "height of a snapshot");
-      return { type: "getSnapshotChunk", request };
-    },
+    (request) => ({ type: "getSnapshotChunk", request }),
   ),
   snapshotChunk: frameCodec(
     { byte: 0x26, name: "snapshot chunk", maxBytes: LARGE_BYTES },

@@ -86,8 +86,6 @@ const withTermsToWire = ({ body, witnesses }: Transaction): ValueOf<typeof WithT
 
 function withTermsFromWire(wire: ValueOf<typeof WithTerms>): Transaction {
   const { version, inputs, outputs, payload, ...terms } = wire.body;
-  if (!Number.isSafeInteger(terms.expiresAtMs))
-    throw new RangeError("the expiry is above 2^53 - 1");
   const witnesses = wire.witnesses.map(({ kind, ...witness }) => {
     if (kind !== ED25519_WITNESS) throw new RangeError(`a witness of kind ${kind}`);
     return witness;

@@ -8,7 +8,6 @@ import { presentSetsOf } from "../types/member-sets.ts";
 import { oncePer } from "../types/once-per.ts";
 import type { Member, ValidatorState } from "../types/validator-state.ts";
 import { isZero, ZERO_HASH } from "./bytes.ts";
-import { safeInteger } from "./decode.ts";
 import { ExtendedContainerType } from "./extended-container.ts";
 import { type RuleStateWire, ruleStateFromWire, ruleStateToWire } from "./rules.ts";
 import { RuleStateSchema, ValidatorStateSchema } from "./schemas.ts";
@@ -26,9 +25,6 @@ const memberToWire = ({ former, ...member }: Member): MemberWire => ({
 });
 
 function memberFromWire({ formerKey, formerUntil, ...member }: MemberWire): Member {
-  const { from, until, leadsFrom, convictedAt } = member;
-  for (const at of [from, until, leadsFrom, convictedAt, formerUntil])
-    safeInteger(at, "height of a member");
   if (formerUntil > 0) return { ...member, former: { publicKey: formerKey, until: formerUntil } };
   if (isZero(formerKey)) return member;
   throw new CodedError("CODEC_MALFORMED", "former key of a member: it has no end");
@@ -59,9 +55,6 @@ export function validatorStateFromWire(
   height: Height,
 ): ValidatorState {
   const members = wire.members.map(memberFromWire);
-  for (const { skippedThrough } of wire.failedSlots)
-    safeInteger(skippedThrough, "height of a skip");
-  for (const { lastHeight } of wire.signerCounts) safeInteger(lastHeight, "height of a signature");
   return {
     ...wire,
     members,
