@@ -18,8 +18,8 @@ describe("contentKey", () => {
     expect(contentKey({ a: "1" })).toMatch(/^[0-9a-f]{16}$/);
   });
 
-  it("does not depend on the order of the names", () => {
-    assert(
+  it("does not depend on the order of the names", async () => {
+    await assert(
       property(parts, (value) => {
         const reversed = Object.fromEntries(Object.entries(value).reverse());
         expect(contentKey(reversed)).toBe(contentKey(value));
@@ -27,10 +27,10 @@ describe("contentKey", () => {
     );
   });
 
-  it("differs for parts that differ", () => {
+  it("differs for parts that differ", async () => {
     const canonical = (value: Record<string, unknown>) =>
       JSON.stringify(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
-    assert(
+    await assert(
       property(parts, parts, (a, b) => {
         expect(contentKey(a) === contentKey(b)).toBe(canonical(a) === canonical(b));
       }),

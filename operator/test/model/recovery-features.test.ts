@@ -33,7 +33,7 @@ it("draws each field of the spec, or names the reason why it does not", () => {
     unrepresentable: "any",
   });
   const all = pathsIn(properties, (schema) => objectIn(schema, "properties"));
-  const ofValue = (value: never) => objectIn({ value }, "value");
+  const ofValue = (value: unknown) => objectIn({ value }, "value");
   const drawn = new Set(sampleOfFeatures(60).flatMap((each) => pathsIn(specOf(each), ofValue)));
   const others = all.filter((path) => !drawn.has(path));
   const listed = Object.values(OTHER_FIELDS).flatMap((names) => names.split(" "));

@@ -285,7 +285,5 @@ export function spoil(block: Block, fault: BlockPlan["fault"], head: ChainHead):
     case "none":
     case "reversed":
       return block;
-    default:
-      return fault satisfies never;
   }
 }

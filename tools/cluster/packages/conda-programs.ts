@@ -82,15 +82,6 @@ export async function fetchCondaPrograms(
 }
 
 /** A whole environment, for programs that need its libraries. Errors: RUN_NOT_FOUND without micromamba, RUN_FAILED. */
-export async function ensureCondaEnvironment(packages: CondaRequest["packages"]): Promise<string> {
-  const name = `conda-${contentKey({ specs: specsOf({ packages }), platform: process.arch })}`;
-  const { path } = await cachedFolder("programs", name, (folder) =>
-    createCondaEnvironment(packages, join(folder, "environment")),
-  );
-  return join(path, "environment");
-}
-
-/** The same without the cache, for programs that cannot be moved. */
 export async function createCondaEnvironment(
   packages: CondaRequest["packages"],
   prefix: string,

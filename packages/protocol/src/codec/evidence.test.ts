@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { BLOCK, DOUBLE_PRECOMMIT, VALIDATOR_STATE } from "../../test/sample-messages.ts";
 import { decodeBlock, encodeBlock } from "./chain.ts";
 import { evidenceFromWire, evidenceToWire, newEvidence } from "./evidence.ts";
-import { ValidatorStateSchema } from "./schemas.ts";
+import { EvidenceSchema, ValidatorStateSchema } from "./schemas.ts";
 import { validatorStateFromWire, validatorStateToWire } from "./validator-state.ts";
 
 describe("evidence", () => {
@@ -20,9 +20,13 @@ describe("evidence", () => {
     ["no kind", { kind: 0 }],
     ["a kind that does not exist", { kind: 4 }],
     ["a vote with a valid round", { second: { ...wire.second, validRoundPlusOne: 1 } }],
-    ["a height that is no safe integer", { height: 2 ** 53 }],
   ])("is refused with %s", (_, change) => {
     expect(() => evidenceFromWire({ ...wire, ...change })).toThrowError(/evidence/);
+  });
+
+  it("is refused with a height that a double would round", () => {
+    const bytes = EvidenceSchema.serialize({ ...wire, height: 2 ** 53 });
+    expect(() => EvidenceSchema.deserialize(bytes)).toThrowError("MAX_SAFE_INTEGER");
   });
 
   it("is refused in a block, too", () => {
