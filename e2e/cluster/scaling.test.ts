@@ -35,6 +35,8 @@ describe("a network of four validators", () => {
     expect((await pay(to, "12.5")).height).toBeGreaterThan(0);
     const balance = () => network().rpc<{ amount: string }>("getbalance", [to]);
     await expect.poll(async () => Number((await balance()).amount)).toBe(12.5);
+    const left = () => network().rpc<{ amount: string }>("getbalance", [faucet.address]);
+    await expect.poll(async () => Number((await left()).amount)).toBe(999_987.499_99);
   });
 
   /** A call may fail on its way through the API server. Then it is made once more, as a wallet does. */

@@ -8,8 +8,8 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
 import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { generateKeyPair, type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
-import { parseGenesis } from "@timecoin/protocol/genesis";
 import { buildTransfer, type Coin } from "@timecoin/sdk/draft/build-transfer";
+import { getFeeRules } from "@timecoin/sdk/draft/coin-offer";
 import { signTransfer } from "@timecoin/sdk/draft/sign-transfer";
 import { reasonOf, ToolingError } from "../programs/coded-error.ts";
 import type { KubeAccess } from "./kube-access.ts";
@@ -72,15 +72,15 @@ export class Faucet {
     return addressOf(generateKeyPair(randomBytes(32)).publicKey, "testnet");
   }
 
-  /** Genesis allocations. The fee also counts the change, so the amount is split into several coins. */
+  /** Genesis allocations. With several coins, payments need not wait for each other. */
   allocations(amount: string): readonly object[] {
     return [{ address: this.address, amount, coins: COINS }];
   }
 
   /** Pays `amount` TIME and waits until the payment is final. */
   async send(network: NetworkHandle, to: string, amount: string): Promise<FinalPayment> {
-    const [genesis, coins, info] = await Promise.all([
-      this.#genesisOf(network),
+    const [rules, coins, info] = await Promise.all([
+      getFeeRules({ url: network.name, call: (method) => network.rpc(method) }),
       this.#coins(network),
       network.rpc<{ genesisHash: string }>("getblockchaininfo"),
     ]);
@@ -94,9 +94,9 @@ export class Faucet {
       changeTo: keyHashOf(this.key.publicKey),
       amount: value.value,
       leastFee: 0n,
-      // A network from an earlier version has one large coin, and the fee on its change is high.
+      // Rules version 1 charge a share of the change too.
       maxFee: MAX_FEE,
-      rules: genesis.parameters,
+      rules,
     });
     if (!transfer.ok) throw faucetError(this.address, transfer.reason);
     const tx = signTransfer(transfer.value.body, this.key, fromHex(info.genesisHash, 32));
@@ -120,14 +120,6 @@ export class Faucet {
         outPoint: { txid: fromHex(txid, 32), index: vout },
         value: BigInt(satoshi),
       }));
-  }
-
-  async #genesisOf(network: NetworkHandle) {
-    const name = `${network.name}-genesis`;
-    const text = (await network.kube.find("configmap", name))?.data?.["genesis.json"];
-    const genesis = parseGenesis(text ?? "");
-    if (!genesis.ok) throw faucetError(name, genesis.reason);
-    return genesis.value;
   }
 }
 

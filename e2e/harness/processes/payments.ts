@@ -13,7 +13,9 @@ import { KEY_HASH_BYTES, type KeyPair, keyHashOf } from "@timecoin/protocol/cryp
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { readKeyFile } from "@timecoin/runtime/local-files";
+import { createRpcClient } from "@timecoin/sdk/client/rpc-client";
 import { buildTransfer } from "@timecoin/sdk/draft/build-transfer";
+import { getFeeRules } from "@timecoin/sdk/draft/coin-offer";
 import { signTransfer } from "@timecoin/sdk/draft/sign-transfer";
 import type { LocalNetwork, LocalNode } from "./local-network.ts";
 
@@ -40,9 +42,9 @@ async function pay(
     changeTo: keyHashOf(key.publicKey),
     amount: AMOUNT,
     leastFee: 0n,
-    // After a while only large coins are left, and the fee is a share of their change too.
+    // Rules version 1 charge a share of the change too.
     maxFee: 1_000n * AMOUNT,
-    rules: genesis.parameters,
+    rules: await getFeeRules(createRpcClient(url, { timeoutMs: FINAL_MS })),
   });
   const tx = signTransfer(orThrow(transfer).body, key, genesisHashOf(genesis));
   const txid = await submit(url, toHex(encodeTransaction(tx)));
