@@ -61,6 +61,7 @@ async function callSdk(
   };
   const wait = { timeoutMs, signal };
   const terms = { from, idempotencyKey: call.idempotencyKey, ...wait };
+  const age = order.createdAtMs === undefined ? {} : { createdAtMs: order.createdAtMs };
   try {
     const network = await connecting;
     if (action === "prepare")
@@ -69,7 +70,7 @@ async function callSdk(
     if (action === "send")
       return { status: "final", ...(await network.send({ ...terms, ...order })) };
     const result = await (action === "cancel"
-      ? network.cancel({ ...terms, ...(hex !== "" && { payment: hex }) })
+      ? network.cancel({ ...terms, ...age, ...(hex !== "" && { payment: hex }) })
       : network.findPayment({ payer: network.addressOf(from), idempotencyKey, ...wait }));
     const { txid = "", height = -1, blockhash = "" } = result as Sdk.FoundPayment;
     if (result.status === "paid" || result.status === "final")

@@ -134,6 +134,8 @@ export class Job {
     if (status === "conflict" && !report.conflictTxid) events.add("expired");
     if (route.sent.size > 1) events.add("signed again");
     if (hex && !this.plan.isNamed) sent.add((this.#hex = hex));
+    // Another send() would be a new payment, which the conflict allows.
+    if (status === "conflict" && !this.plan.isNamed) this.#hex ??= [...route.sent].at(-1);
     if (message.includes("CHAIN_UNPROVEN")) this.#proves = false;
     const isUnpaid = status === "refused" && call.action === "send";
     const excluded = listPaying(status === "conflict" ? sent : isUnpaid ? route.sent : []);

@@ -185,14 +185,20 @@ describe("a payment with an idempotency key", () => {
     });
   });
 
-  it("is refused if it is older than what the node remembers, while a new one is paid", async () => {
+  it("is neither paid nor cancelled if it is older than what the node remembers, while a new one is paid", async () => {
     const createdAtMs = client.node.api.head().timestampMs;
-    await network.send({ ...NAMED, createdAtMs });
+    const { hex } = await network.send({ ...NAMED, createdAtMs });
     client.pass(36 * DAY_MS);
     // The ledger would need 300 blocks to pass this many seconds, and to delete the marker.
     client.node.utxos.splice(0, Infinity, ...client.node.utxos.filter(({ value }) => value > 0n));
-    await expect(network.send({ ...NAMED, createdAtMs })).rejects.toMatchObject({
-      code: "HISTORY_INCOMPLETE",
+    const [{ from, idempotencyKey }, refused] = [NAMED, { code: "HISTORY_INCOMPLETE" }];
+    await expect(network.send({ ...NAMED, createdAtMs })).rejects.toMatchObject(refused);
+    await expect(network.cancel({ from, idempotencyKey, createdAtMs })).rejects.toMatchObject(
+      refused,
+    );
+    await expect(network.cancel({ from, payment: hex })).rejects.toMatchObject({
+      code: "PAYMENT_UNKNOWN",
+      message: expect.stringContaining("the last 35 days"),
     });
     await network.send({ ...NAMED, idempotencyKey: "new" });
     expect(await network.balance(TO)).toBe("2");

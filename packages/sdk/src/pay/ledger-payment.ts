@@ -57,6 +57,8 @@ export interface LedgerPlan extends FeeTerms {
   /** An attempt that an earlier call has signed, with the fee that its payer accepts. */
   readonly given?: PreparedTransfer | undefined;
   readonly named?: NamedPlan | undefined;
+  /** Throws if the payment may be older than what the node remembers. */
+  readonly refuseForgotten: (state: PaymentState) => Promise<void>;
   /** True once the caller cancels the payment. Nothing is submitted from then on. */
   readonly isWithdrawn?: (() => boolean) | undefined;
 }
@@ -65,8 +67,6 @@ export interface NamedPlan {
   readonly idempotencyKey: string;
   /** The addresses under which the payment may exist. The first is the payer of a new one. */
   readonly payers: readonly string[];
-  /** Throws if the payment may be older than what the node remembers. */
-  readonly refuseForgotten: (state: PaymentState) => Promise<void>;
   /** Called before the first signature, and when the node shows the payment. A returned error ends the call. */
   readonly claim: (payer: string) => Promise<Error | undefined>;
 }
@@ -378,7 +378,7 @@ export class LedgerPayment implements PaymentSteps {
     const { addresses, order, named, leastFee, maxFee } = this.#plan;
     const payer = this.#state?.payer ?? addresses[0] ?? "";
     if (!addresses.includes(payer)) return void (this.#fatal = notOwner(payer));
-    if (this.#state?.status === "unknown") await named?.refuseForgotten(this.#state);
+    if (this.#state?.status === "unknown") await this.#plan.refuseForgotten(this.#state);
     const request = {
       ...order,
       leastFee,

@@ -36,7 +36,12 @@ import {
   type LedgerPlan,
   type NamedPlan,
 } from "./ledger-payment.ts";
-import { createSingleId, expiryAfter, PREPARED_LIFETIME_MS } from "./payment-ids.ts";
+import {
+  createSingleId,
+  earliestTimeOf,
+  expiryAfter,
+  PREPARED_LIFETIME_MS,
+} from "./payment-ids.ts";
 import type { PaymentResult } from "./payment-result.ts";
 import type { PaymentRoute } from "./payment-route.ts";
 import { type PlainAttempt, PlainPayment } from "./plain-payment.ts";
@@ -76,11 +81,18 @@ function runLedger(
   route: PaymentRoute,
   call: Call,
   more: Pick<LedgerPlan, "given" | "named">,
+  record?: PaymentRecord,
 ): Promise<PaymentResult> {
   const { spending, until = "final" } = call;
   const delivery = new Delivery(route, more.named?.idempotencyKey ?? more.given?.paymentId);
   const order = spending && { ...call, spending };
-  const plan = { ...call, ...more, order, addresses: addressesOf(call, route) };
+  const plan = {
+    ...call,
+    ...more,
+    order,
+    addresses: addressesOf(call, route),
+    refuseForgotten: (state: PaymentState) => refuseForgotten(route, state, call, record),
+  };
   return delivery.run(new LedgerPayment(route, delivery, plan), until);
 }
 
@@ -126,7 +138,6 @@ function planNamed(
   return {
     idempotencyKey,
     payers: listPayers(route, addressesOf(call, route), record),
-    refuseForgotten: (state) => refuseForgotten(route, state, call, record),
     async claim(address) {
       if (isClaimed || store === undefined || record === undefined) return undefined;
       const payer = toHex(keyHashIn(address, network));
@@ -225,7 +236,7 @@ async function runNamed(
         `no payment with the key ${idempotencyKey} is on record`,
       );
     try {
-      const result = await runLedger(route, call, { named });
+      const result = await runLedger(route, call, { named }, record);
       const earlier = result.transfer.txid === "" ? record?.plain.at(-1)?.transfer : undefined;
       return earlier ? { ...result, transfer: earlier } : result;
     } catch (error) {
@@ -248,7 +259,10 @@ async function runExisting(
     throw notOwner(signers[0] ?? "");
   const described = describeSigned(signed, network);
   const given = { ...described, fee: described.fee || (name.fee ?? "") };
-  if (signed.body.terms !== undefined) return await runLedger(route, call, { given });
+  if (signed.body.terms !== undefined) {
+    const createdAtMs = Math.min(call.createdAtMs ?? Infinity, earliestTimeOf(signed.body.terms));
+    return await runLedger(route, { ...call, createdAtMs }, { given });
+  }
   const idempotencyKey = store && (await findKeyOf(store, signed.txid));
   const isRecorded =
     store && idempotencyKey && (await readRecord(store, idempotencyKey)).plain.length > 0;
@@ -273,8 +287,13 @@ export const resumePayment = (
 export const cancelPayment = (
   route: PaymentRoute,
   name: PaymentName,
-  { keyring, leastFee, maxFee }: FeeTerms & { readonly keyring: Keyring },
-): Promise<PaymentResult> => runExisting(route, { keyring, leastFee, maxFee }, name);
+  {
+    keyring,
+    leastFee,
+    maxFee,
+    createdAtMs,
+  }: FeeTerms & Pick<PaymentPlan, "keyring" | "createdAtMs">,
+): Promise<PaymentResult> => runExisting(route, { keyring, leastFee, maxFee, createdAtMs }, name);
 
 /** Drafts a payment of one attempt, to be signed and submitted later. The first address is its payer. */
 export async function draftPayment(

@@ -26,7 +26,7 @@ export interface OrderTerms extends Wait {
   readonly maxFee?: Amount;
   /** Names the payment among those of its payer. All calls with one key together pay once. */
   readonly idempotencyKey?: string | undefined;
-  /** When the order was created. If it is older than 35 days, only a node whose history reaches back to it may pay it. */
+  /** When the order was created. If it is older than 35 days, only a node whose history reaches back to it may pay or cancel it. */
   readonly createdAtMs?: number | undefined;
 }
 
@@ -62,12 +62,12 @@ export interface CancelOrder extends OrderTerms {
 
 interface CheckedTerms extends Wait, FeeTerms {
   readonly keyring: Keyring;
+  readonly createdAtMs: number | undefined;
 }
 
 export interface CheckedOrder extends CheckedTerms {
   readonly spending: Spending;
   readonly idempotencyKey: string | undefined;
-  readonly createdAtMs: number | undefined;
 }
 
 export interface CheckedSigned extends SignedBytes {
@@ -131,6 +131,7 @@ const termsOf = (terms: z.output<typeof Terms>): CheckedTerms => ({
   keyring: keyringOf(terms.from),
   leastFee: terms.fee,
   maxFee: terms.maxFee,
+  createdAtMs: terms.createdAtMs,
   timeoutMs: terms.timeoutMs,
   signal: terms.signal,
 });
@@ -139,7 +140,6 @@ const orderOf = (terms: z.output<typeof Terms>, spending: Spending): CheckedOrde
   ...termsOf(terms),
   spending,
   idempotencyKey: terms.idempotencyKey,
-  createdAtMs: terms.createdAtMs,
 });
 
 /** Other methods take their options last, so a caller may put these there. To ignore a key would pay twice. */
