@@ -23,6 +23,8 @@ MAX_FEE_SATOSHI = 10_000_000
 LIFETIME_MS = 120_000
 TIMEOUT_S = 120
 DIGITS = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
+# What JavaScript's trim() removes. Python's own set differs, and would give another payment id.
+WHITE_SPACE = "\t\n\v\f\r \xa0\u1680\u2028\u2029\u202f\u205f\u3000\ufeff" + "".join(map(chr, range(0x2000, 0x200B)))
 # After these errors, the loop asks again what became of the payment.
 RETRY_CODES = {
     "RPC_BUSY", "MEMPOOL_FULL", "TX_KNOWN", "TX_PAYMENT_PENDING", "TX_PAYMENT_ID_USED",
@@ -92,9 +94,9 @@ def parse_amount(text):
 
 
 def payment_id(payer, idempotency_key):
-    name = unicodedata.normalize("NFC", idempotency_key.strip(" "))
-    if not name.isprintable() or not 1 <= len(name.encode("utf-16-le")) // 2 <= 200:
-        raise Failure("the idempotency key must have 1 to 200 printable characters")
+    name = unicodedata.normalize("NFC", idempotency_key.strip(WHITE_SPACE))
+    if not re.fullmatch(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff]{1,200}", name):
+        raise Failure("the idempotency key must have 1 to 200 characters on one line")
     return sha256(domain("TIME/payment/1") + payer + name.encode())[:16]
 
 
@@ -197,7 +199,7 @@ def step(key, receiver, amount, idempotency_key):
     if payment.get("cancelled"):
         raise Failure("this payment was cancelled")
     if payment.get("orderHash") != order_hash([line]).hex():
-        raise Failure(f"this idempotency key has paid another order in block {payment['height']}")
+        raise Failure(f"this idempotency key has paid another order, by {payment['txid']}")
     return payment
 
 

@@ -94,8 +94,8 @@ it("follows the guide, and the SDK recognizes its payment and its reference", as
   const sdk = await connect(proxy.target);
   const order = { from: parseKey(readFileSync(keyFile(), "utf8")), to, amount: "12.5" };
   expect(await sdk.send({ ...order, idempotencyKey: "invoice-17" })).toMatchObject({ txid });
-  const second = await sdk.send({ ...order, idempotencyKey: "caf\u00e9" });
-  expect(await pay(to, "12.5", " cafe\u0301")).toBe(second.txid);
+  const second = await sdk.send({ ...order, idempotencyKey: "caf\u00e9\u00a01" });
+  expect(await pay(to, "12.5", "\ufeff cafe\u0301\u00a01\t")).toBe(second.txid);
   expect(await start(to, "12", "invoice-17")).toMatchObject({
     exitCode: 1,
     stderr: expect.stringContaining("has paid another order") as unknown,

@@ -1,15 +1,14 @@
-// docs/guides/applications/replicas.md as it is printed, on a real PostgreSQL and a devnet.
+// docs/guides/applications/replicas.md as it is printed, on a real PostgreSQL, a chain and its successor.
 
 import { mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { generateKey, generateReference } from "@timecoin/sdk";
-import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
+import { generateKey, generateReference, parseKey } from "@timecoin/sdk";
 import { execa } from "execa";
 import { expect, it, onTestFinished } from "vitest";
 import { blocksOf, installPrograms, listingOf } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import { programPath } from "../../tools/programs/program-path.ts";
+import { TrialNetwork } from "../harness/payments/trial-network.ts";
 import { freePort } from "../harness/processes/free-port.ts";
 import { type Postgres, startPostgres } from "../harness/processes/postgres.ts";
 
@@ -21,7 +20,7 @@ interface Order {
 }
 
 /** The page's files in a folder whose parent has the SDK of this checkout, where npm leaves it alone. */
-async function prepareShop(root: string, devnet: TestDevnet, postgres: Postgres, shop: string) {
+async function prepareShop(root: string, url: string, postgres: Postgres, shop: string) {
   const [cwd, modules] = [join(root, "shop"), join(root, "node_modules/@timecoin")];
   for (const folder of [cwd, modules]) mkdirSync(folder, { recursive: true });
   symlinkSync(fromRoot("packages/sdk"), join(modules, "sdk"));
@@ -38,7 +37,7 @@ async function prepareShop(root: string, devnet: TestDevnet, postgres: Postgres,
     ...postgres.env,
     PATH: [root, postgres.programs, dirname(process.execPath), process.env["PATH"]].join(":"),
     SHOP: shop,
-    TIME_RPC_URL: devnet.nodes[0]?.rpcUrl,
+    TIME_RPC_URL: url,
     npm_config_audit: "false",
     npm_config_local_prefix: undefined,
   };
@@ -56,6 +55,7 @@ async function startReplica(type: Awaited<ReturnType<typeof prepareShop>>) {
   onTestFinished(async () => void (await kill()));
   const url = `http://127.0.0.1:${port}/orders`;
   await expect.poll(async () => (await fetch(`${url}/${generateReference()}`)).status).toBe(404);
+  expect((await fetch(`${url}/x`)).status).toBe(404);
   return {
     kill,
     signal: (name: NodeJS.Signals) => child.kill(name),
@@ -68,10 +68,9 @@ async function startReplica(type: Awaited<ReturnType<typeof prepareShop>>) {
 it("credits each order once, while replicas are killed, frozen and replaced, and the database is restored", async () => {
   using root = mkdtempDisposableSync(join(tmpdir(), "timecoin-replicas-"));
   await using postgres = await startPostgres();
-  await using devnet = await startDevnet({ timed: [process.execPath, programPath("timed")] });
-  const { network, accounts } = devnet;
-  const [from, key] = [accounts[0]?.key ?? expect.unreachable(), generateKey()];
-  const type = await prepareShop(root.path, devnet, postgres, network.addressOf(key));
+  await using chain = await TrialNetwork.start();
+  const [network, from, key] = [chain.direct, parseKey(chain.main.payerKeyText), generateKey()];
+  const type = await prepareShop(root.path, chain.urls.archive, postgres, network.addressOf(key));
   const query = async (sql: string) => (await type(`psql -Atc '${sql}'`)).stdout;
   const pay = (...lines: readonly (readonly [Order, string])[]) =>
     network.send({
@@ -95,6 +94,8 @@ it("credits each order once, while replicas are killed, frozen and replaced, and
   await type("psql -v ON_ERROR_STOP=1 --single-transaction --file shop.sql");
   await expect.poll(() => second.isPaid(a)).toBe(true);
   expect(await second.isPaid(c)).toBe(false);
+
+  await chain.backUp();
 
   // No replica runs. The frozen one later reads what its replacement has read already.
   second.signal("SIGSTOP");
@@ -126,23 +127,32 @@ it("credits each order once, while replicas are killed, frozen and replaced, and
   expect(await Promise.all(orders.map(fourth.isPaid))).toEqual(expected);
   expect(await totals()).toBe("5|990000000");
 
-  // With another network in its rows, the shop takes this chain for a successor.
+  // The successor is made from the backup, so it lacks the last two deposits.
   await fourth.kill();
-  await query("UPDATE deposits SET network = 0; UPDATE progress SET network = 0");
-  await expect(continueAfter(0)).rejects.toThrow("another network");
-  const move = (height: number) => {
-    const genesis = JSON.stringify({ state: { genesisHash: "0", height } });
-    const commands = blocksOf(PAGE, "Move to a successor").join("");
-    return type(`echo '${genesis}' > genesis.json\n${commands}`);
+  const oldGenesis = chain.main.genesisText;
+  const { next, height } = await chain.startSuccessor();
+  await using successor = next;
+  const atSuccessor: typeof type = (commands) =>
+    type(`export TIME_RPC_URL=${successor.urls.archive}\n${commands}`);
+  const move = (genesis = successor.main.genesisText, more = "") => {
+    writeFileSync(join(root.path, "shop/genesis.json"), genesis);
+    return atSuccessor(`${blocksOf(PAGE, "Move to a successor").join("").trim()} ${more}`);
   };
-  await expect(move(1e9)).rejects.toThrow("of the old chain's");
-  await move(rest.height - 1);
-  await expect(move(0)).rejects.toThrow("a successor of the shop's chain");
-  expect([await totals(), await query("SELECT height FROM progress")]).toEqual([
-    "3|650000000",
-    "0",
-  ]);
-  await startReplica(type);
-  await isReadUpTo(last);
-  expect(await totals()).toBe("5|990000000");
+  await expect(atSuccessor("node start-after.js 0")).rejects.toThrow("another network");
+  await expect(move(oldGenesis)).rejects.toThrow("CLI_CHAIN_MISMATCH");
+  await expect(move(undefined, '""')).rejects.toThrow("give a height");
+  await type("pg_dump --clean --file shop.sql");
+  await query(`UPDATE progress SET height = ${height - 1}`);
+  await expect(move()).rejects.toThrow(`read ${height - 1} of the old chain's ${height} blocks`);
+  expect((await move(undefined, "1")).stdout).toContain(`blocks 2 to ${height} are unknown`);
+  expect(await totals()).toBe("0|");
+
+  await type("psql -v ON_ERROR_STOP=1 --single-transaction --file shop.sql");
+  await move();
+  await expect(move()).rejects.toThrow("no successor of the shop's chain");
+  expect(await totals()).toBe("3|650000000");
+  const fifth = await startReplica(atSuccessor);
+  await successor.direct.send({ from, to: c.address, amount: "1" });
+  await expect.poll(() => fifth.isPaid(c)).toBe(true);
+  expect(await totals()).toBe("4|750000000");
 });
