@@ -95,7 +95,7 @@ def parse_amount(text):
 
 def payment_id(payer, idempotency_key):
     name = unicodedata.normalize("NFC", idempotency_key.strip(WHITE_SPACE))
-    if not re.fullmatch(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff]{1,200}", name):
+    if not re.fullmatch(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff\ufffd]{1,200}", name):
         raise Failure("the idempotency key must have 1 to 200 characters on one line")
     return sha256(domain("TIME/payment/1") + payer + name.encode())[:16]
 

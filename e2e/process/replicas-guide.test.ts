@@ -8,7 +8,7 @@ import { execa } from "execa";
 import { expect, it, onTestFinished } from "vitest";
 import { blocksOf, installPrograms, listingOf } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import { TrialNetwork } from "../harness/payments/trial-network.ts";
+import { connectWhenReady, TrialNetwork } from "../harness/payments/trial-network.ts";
 import { freePort } from "../harness/processes/free-port.ts";
 import { type Postgres, startPostgres } from "../harness/processes/postgres.ts";
 
@@ -28,7 +28,8 @@ async function prepareShop(root: string, url: string, postgres: Postgres, shop: 
   const files = {
     "package.json": '{ "type": "module" }',
     "schema.sql": listingOf(PAGE, "Prepare the database", "sql"),
-    "start-after.js": listingOf(PAGE, "Prepare the database"),
+    "start.js": listingOf(PAGE, "Prepare the database"),
+    "rewind.js": listingOf(PAGE, "Continue after a restore"),
     "move.js": listingOf(PAGE, "Move to a successor"),
     "replica.js": listingOf(PAGE, "Run the replicas"),
   };
@@ -99,7 +100,7 @@ it("credits each order once, while replicas are killed, frozen and replaced, and
 
   // No replica runs. The frozen one later reads what its replacement has read already.
   second.signal("SIGSTOP");
-  const rest = await pay([c, "1"], [short, "2.4"]);
+  await pay([c, "1"], [short, "2.4"]);
   await network.send({ from: key, to: unpaid.address, amount: "3" });
   const last = await network.merge({ from: key });
   const third = await startReplica(type);
@@ -114,45 +115,51 @@ it("credits each order once, while replicas are killed, frozen and replaced, and
   expect(await Promise.all(orders.map(second.isPaid))).toEqual(expected);
   expect(await totals()).toBe("5|990000000");
 
-  // The chain still has these blocks, so the payments arrive again as repeated ones would.
   await second.kill();
-  const continueAfter = (height: number) =>
-    type(`HEIGHT=${height}\n${blocksOf(PAGE, "Continue after a restore").join("")}`);
-  await continueAfter(rest.height - 1);
-  // A later height skips none of the blocks that the shop has yet to read.
-  await continueAfter(last.height);
-  expect(await totals()).toBe("3|650000000");
-  const fourth = await startReplica(type);
-  await isReadUpTo(last);
-  expect(await Promise.all(orders.map(fourth.isPaid))).toEqual(expected);
-  expect(await totals()).toBe("5|990000000");
+  await expect(type("node start.js")).rejects.toThrow("duplicate key");
+  await type("pg_dump --clean --file undone.sql");
 
-  // The successor is made from the backup, so it lacks the last two deposits.
+  // The restore undoes the last two deposits. The chain then passes their height, with another sale.
+  await chain.restore();
+  await expect.poll(() => network.call("getblockcount")).toBeGreaterThan(last.height);
+  expect(await type("node replica.js").catch(String)).toContain("CURSOR_UNDONE");
+  const sale = await pay([unpaid, "2.5"]);
+  await type(blocksOf(PAGE, "Continue after a restore").join(""));
+  expect(await totals()).toBe("3|650000000");
+  await type("pg_dump --clean --file lagging.sql");
+  await chain.backUp();
+  const fourth = await startReplica(type);
+  await isReadUpTo(await pay([c, "1"]));
+  expect(await Promise.all(orders.map(fourth.isPaid))).toEqual([true, true, true, false, true]);
   await fourth.kill();
-  const oldGenesis = chain.main.genesisText;
+  await type("pg_dump --clean --file shop.sql");
+
+  // The successor is made from the backup, so it lacks the last deposit.
   const { next, height } = await chain.startSuccessor();
   await using successor = next;
+  chain.main.node(0).start();
+  await connectWhenReady(chain.urls.archive);
   const atSuccessor: typeof type = (commands) =>
     type(`export TIME_RPC_URL=${successor.urls.archive}\n${commands}`);
-  const move = (genesis = successor.main.genesisText, more = "") => {
-    writeFileSync(join(root.path, "shop/genesis.json"), genesis);
-    return atSuccessor(`${blocksOf(PAGE, "Move to a successor").join("").trim()} ${more}`);
+  const move = async (dump: string, old = chain.urls.archive, { genesisText } = successor.main) => {
+    await type(`psql -v ON_ERROR_STOP=1 --single-transaction --file ${dump}.sql`);
+    writeFileSync(join(root.path, "shop/genesis.json"), genesisText);
+    return atSuccessor(`OLD_RPC_URL=${old}\n${blocksOf(PAGE, "Move to a successor").join("")}`);
   };
-  await expect(atSuccessor("node start-after.js 0")).rejects.toThrow("another network");
-  await expect(move(oldGenesis)).rejects.toThrow("CLI_CHAIN_MISMATCH");
-  await expect(move(undefined, '""')).rejects.toThrow("give a height");
-  await type("pg_dump --clean --file shop.sql");
-  await query(`UPDATE progress SET height = ${height - 1}`);
-  await expect(move()).rejects.toThrow(`read ${height - 1} of the old chain's ${height} blocks`);
-  expect((await move(undefined, "1")).stdout).toContain(`blocks 2 to ${height} are unknown`);
-  expect(await totals()).toBe("0|");
-
-  await type("psql -v ON_ERROR_STOP=1 --single-transaction --file shop.sql");
-  await move();
-  await expect(move()).rejects.toThrow("no successor of the shop's chain");
+  await expect(atSuccessor("node rewind.js")).rejects.toThrow("CLI_CHAIN_MISMATCH");
+  await expect(move("shop", undefined, chain.main)).rejects.toThrow("CLI_CHAIN_MISMATCH");
+  await expect(move("shop", "")).rejects.toThrow("SDK_USAGE");
+  await expect(move("undone")).rejects.toThrow("CURSOR_UNDONE");
+  await expect(move("lagging")).rejects.toThrow(`of ${height} blocks`);
+  expect((await move("lagging", `${sale.height}`)).stdout).toContain(`to ${height} are unknown`);
   expect(await totals()).toBe("3|650000000");
+
+  await move("shop");
+  await expect(atSuccessor("node move.js genesis.json 0")).rejects.toThrow("on this chain already");
+  expect(await totals()).toBe("4|900000000");
   const fifth = await startReplica(atSuccessor);
+  expect(await fifth.isPaid(c)).toBe(false);
   await successor.direct.send({ from, to: c.address, amount: "1" });
   await expect.poll(() => fifth.isPaid(c)).toBe(true);
-  expect(await totals()).toBe("4|750000000");
+  expect(await totals()).toBe("5|1000000000");
 });

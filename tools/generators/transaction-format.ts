@@ -49,7 +49,7 @@ The ledger accepts each payment id of a payer once. Derive the id and the order 
 | order hash | the first 8 bytes of SHA-256(domain \`TIME/order/1\` ‖ lines) | zeros |
 | expiry of a further attempt | any | that of the first attempt |
 
-The key is trimmed as by JavaScript's \`trim()\`, normalized to NFC, and encoded as UTF-8. It has 1 to 200 characters, and no control character.
+The key is trimmed as by JavaScript's \`trim()\`, normalized to NFC, and encoded as UTF-8. It has 1 to 200 characters, none of which is a control character or U+FFFD.
 
 Each output except the change is one *line* of 44 bytes: the key hash, the reference or 16 zeros, and the satoshi as 8 **big-endian** bytes. The lines are sorted by their bytes. A line whose amount the order leaves open, as with \`all\`, has 0 satoshi. A cancellation has no lines.
 

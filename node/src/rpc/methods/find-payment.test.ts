@@ -69,12 +69,15 @@ it("reports a payment as unknown, pending and final, by its key or its id", asyn
   expect(await get({ ...RENT, idempotencyKey: " rent " })).toEqual(final);
 });
 
-it("refuses a key with half a character, which UTF-8 would turn into another key", async () => {
-  const { get } = await scene();
-  await expect(get({ ...RENT, idempotencyKey: "rent \ud83d" })).rejects.toMatchObject({
-    code: "RPC_INVALID_PARAMS",
-  });
-});
+it.each(["rent \ud83d", "M\ufffdller"])(
+  "refuses the key %j, which UTF-8 cannot tell from others",
+  async (idempotencyKey) => {
+    const { get } = await scene();
+    await expect(get({ ...RENT, idempotencyKey })).rejects.toMatchObject({
+      code: "RPC_INVALID_PARAMS",
+    });
+  },
+);
 
 it("prefers a paid payment to a pending one, and that to a cancelled one", async () => {
   const { node, get, attempt, commit } = await scene();

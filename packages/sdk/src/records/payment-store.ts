@@ -18,10 +18,10 @@ export const StoreArgument = z.custom<PaymentStore>((value) => {
   return typeof get === "function" && typeof add === "function";
 }, "expected fileStore(), browserStore(), or an object with get() and add()");
 
-export const IdempotencyKey = z
-  .string("expected a text")
-  .check(
-    z.trim(),
-    z.normalize(),
-    z.regex(/^[^\p{Cc}\p{Cs}]{1,200}$/u, "expected 1 to 200 characters on one line"),
-  );
+export const IdempotencyKey = z.string("expected a text").check(
+  z.trim(),
+  z.normalize(),
+  z.regex(/^[^\p{Cc}\p{Cs}]{1,200}$/u, "expected 1 to 200 characters on one line"),
+  // Decoding turns every invalid byte into this character, so two keys could become one.
+  z.refine((key) => !key.includes("\ufffd"), "it has U+FFFD, so it was not read as valid UTF-8"),
+);
