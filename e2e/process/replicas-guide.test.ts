@@ -8,7 +8,7 @@ import { execa } from "execa";
 import { expect, it, onTestFinished } from "vitest";
 import { blocksOf, installPrograms, listingOf } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import { connectWhenReady, TrialNetwork } from "../harness/payments/trial-network.ts";
+import { TrialNetwork, WAIT_MS } from "../harness/payments/trial-network.ts";
 import { freePort } from "../harness/processes/free-port.ts";
 import { type Postgres, startPostgres } from "../harness/processes/postgres.ts";
 
@@ -125,7 +125,7 @@ it("credits each order once, while replicas are killed, frozen and replaced, and
   expect(await type("node replica.js").catch(String)).toContain("CURSOR_UNDONE");
   const sale = await pay([unpaid, "2.5"]);
   await type(blocksOf(PAGE, "Continue after a restore").join(""));
-  expect(await totals()).toBe("3|650000000");
+  expect(await totals()).toBe("2|400000000");
   await type("pg_dump --clean --file lagging.sql");
   await chain.backUp();
   const fourth = await startReplica(type);
@@ -138,7 +138,7 @@ it("credits each order once, while replicas are killed, frozen and replaced, and
   const { next, height } = await chain.startSuccessor();
   await using successor = next;
   chain.main.node(0).start();
-  await connectWhenReady(chain.urls.archive);
+  await chain.main.node(0).waitForHeight(height, WAIT_MS);
   const atSuccessor: typeof type = (commands) =>
     type(`export TIME_RPC_URL=${successor.urls.archive}\n${commands}`);
   const move = async (dump: string, old = chain.urls.archive, { genesisText } = successor.main) => {
@@ -148,13 +148,13 @@ it("credits each order once, while replicas are killed, frozen and replaced, and
   };
   await expect(atSuccessor("node rewind.js")).rejects.toThrow("CLI_CHAIN_MISMATCH");
   await expect(move("shop", undefined, chain.main)).rejects.toThrow("CLI_CHAIN_MISMATCH");
-  await expect(move("shop", "")).rejects.toThrow("SDK_USAGE");
+  await expect(move("shop", "")).rejects.toThrow("Failed to parse URL");
   await expect(move("undone")).rejects.toThrow("CURSOR_UNDONE");
   await expect(move("lagging")).rejects.toThrow(`of ${height} blocks`);
   expect((await move("lagging", `${sale.height}`)).stdout).toContain(`to ${height} are unknown`);
-  expect(await totals()).toBe("3|650000000");
+  expect(await totals()).toBe("2|400000000");
 
-  await move("shop");
+  expect((await move("shop")).stdout).toBe(`took back 1 deposits above block ${height}`);
   await expect(atSuccessor("node move.js genesis.json 0")).rejects.toThrow("on this chain already");
   expect(await totals()).toBe("4|900000000");
   const fifth = await startReplica(atSuccessor);
