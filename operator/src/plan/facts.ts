@@ -254,6 +254,8 @@ export interface ChainValidator {
 export interface ChainMember {
   readonly publicKey: string;
   readonly formerKey?: string | undefined;
+  /** The next block still needs `formerKey`, so the roster has not followed the rotation yet. */
+  readonly signsWithFormerKey?: true;
   readonly nodeId: string;
   /** It matches `nodeId`. */
   readonly nodeKey?: string | undefined;

@@ -187,7 +187,7 @@ function knownCause(facts: Facts, assessment: Assessment): Advice | undefined {
     (each) => noSnapshotAdvice(facts, each) ?? repairOf(facts, each) ?? [],
   );
   if (ofMember !== undefined) return ofMember;
-  const retired = failing.find(hasNewerKey);
+  const retired = failing.find((each) => hasNewerKey(facts, each));
   if (retired !== undefined)
     return advice(newerKeyText(retired.member.name), ...stepsIfKeyIsLost(facts, retired));
   const [ofSigner] = failing

@@ -148,7 +148,7 @@ function signingState(facts: Facts, subject: MemberFacts, health: Health): Condi
     : undefined;
   if (trouble !== undefined)
     return { status: "False", reason: "SignerUnavailable", message: trouble };
-  const message = hasNewerKey(subject)
+  const message = hasNewerKey(facts, subject)
     ? newerKeyText(subject.member.name)
     : "it signed none of the last heights";
   return { status: "False", reason: "NotSigning", message };

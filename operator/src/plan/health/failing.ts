@@ -235,7 +235,7 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
   if (pod.crash !== undefined && !pod.halted && crashes(facts, subject))
     return `${member.name} has crashed with ${pod.crash.cause}: read kubectl logs --previous ${pod.name}`;
   if (hasNoPeers(facts, subject)) return `${member.name} has no peers`;
-  if (pod.ready && hasNewerKey(subject) && pod.nextKey === undefined)
+  if (pod.ready && hasNewerKey(facts, subject) && pod.nextKey === undefined)
     return newerKeyText(member.name);
   if (pod.ready)
     return (

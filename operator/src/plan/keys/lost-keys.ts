@@ -27,9 +27,16 @@ const lacksSecret = ({ genesis }: Facts, subject: MemberFacts): boolean =>
   subject.identity.state !== "Unknown" &&
   usableIdentity(genesis.genesis, subject) === undefined;
 
+/** If the chain halts in the middle of a rotation, the roster's key is still the right one. */
+function isReplaced({ chain }: Facts, { identity, isKeyCurrent }: MemberFacts): boolean {
+  if (isKeyCurrent !== false) return false;
+  const key = identity.state === "Present" ? identity.identity.publicKey : undefined;
+  return chain?.members?.some((each) => each.signsWithFormerKey && each.formerKey === key) !== true;
+}
+
 /** The chain has replaced the roster's key: a thief has rotated it, or the keys were saved before a rotation. */
-export const hasNewerKey = (subject: MemberFacts): boolean =>
-  isVoter(subject) && subject.isKeyCurrent === false;
+export const hasNewerKey = (facts: Facts, subject: MemberFacts): boolean =>
+  isVoter(subject) && isReplaced(facts, subject);
 
 export const newerKeyText = (member: string): string =>
   `the chain expects a newer key for ${member}, and no Secret has that key. If you did not rotate the key, a thief did (docs/incidents/stolen-key.md)`;
@@ -75,10 +82,10 @@ export function lacksKey(facts: Facts, subject: MemberFacts): boolean {
   if (!isValidator(subject) || facts.genesis.state !== "Present") return false;
   if (lacksSecret(facts, subject)) return true;
   if (!isDeclared(facts, subject)) return false;
-  const isReplaced = subject.isKeyCurrent === false && subject.chainState !== "New";
+  const isRotated = isReplaced(facts, subject) && subject.chainState !== "New";
   const isDeleted = isInVault(identity) && isHeldByVault(subject) === false;
   // Only the plugin, which reads no Secret, has an unknown identity.
-  const isReported = identity.state === "Unknown" || isDeleted || isReplaced;
+  const isReported = identity.state === "Unknown" || isDeleted || isRotated;
   return isReported && !healthOf(facts).signing.has(member.name);
 }
 
@@ -89,7 +96,7 @@ export const hasRun = (pod: PodFacts | undefined): boolean =>
 /** For a validator that lacks its key: the name of the pod from which the key can still be copied. */
 export function podWithLastCopy(facts: Facts, subject: MemberFacts): string | undefined {
   const { pod, signer } = subject;
-  const wasMounted = hasNewerKey(subject)
+  const wasMounted = hasNewerKey(facts, subject)
     ? pod?.nextKey !== undefined
     : lacksSecret(facts, subject);
   if (!wasMounted || runsRetiredKey(subject)) return undefined;
@@ -139,7 +146,7 @@ export function stepWithoutKey(facts: Facts, subject: MemberFacts): NextStep {
 /** The last steps for a validator that has its Secret and does not sign. Empty if a lost key cannot be the cause. */
 export function stepsIfKeyIsLost(facts: Facts, subject: MemberFacts): readonly NextStep[] {
   if (isKeyLost(facts, subject)) return [];
-  if (hasNewerKey(subject))
+  if (hasNewerKey(facts, subject))
     return [nextStep(facts.network, "RestoreKeys"), stepWithoutKey(facts, subject)];
   const isUnknown = subject.response?.signerProblem?.code === "SIGNER_KEY_UNKNOWN";
   return isInVault(subject.identity) && isUnknown ? [stepWithoutKey(facts, subject)] : [];

@@ -205,8 +205,17 @@ function keepingOne(facts: Facts, gap: Gap, next: Plan | undefined): Plan | unde
   const validators = facts.members.filter(isValidator);
   const last = validators.find(({ member }) => member.name === step.member);
   const others = validators.filter((each) => each !== last);
-  if (last === undefined || others.some((each) => !lacksKey(facts, each))) return next;
+  if (last === undefined) return next;
   const noVote = `${step.member} has no vote`;
+  if (others.some((each) => !lacksKey(facts, each))) {
+    // The old list of a member that still syncs would show this one as a voter again.
+    const isOnlyCurrent = facts.members.every(
+      (each) => (each === last) === (each.confirmsList === true),
+    );
+    return isOnlyCurrent && isShared(facts.network)
+      ? waits(`${noVote}, and stays until another member has caught up`)
+      : next;
+  }
   if (isLeaving(facts.network.spec) && others.length > 0)
     return lacksKey(facts, last) ? next : waits(`${noVote}, and stays until the others have left`);
   const text = `${noVote}, and is removed once another validator is there`;

@@ -112,3 +112,14 @@ it("restores a validator whose exit the backup lacks, and lets it leave again", 
   expect(failure ?? outcome).toBe("Ready");
   expect(steps.join()).toMatch(/RestoreBackup,RestoreMember val-4 .*RecoverQuorum$/);
 });
+
+it("gives up no key if the namespace is lost in the middle of its rotation", async () => {
+  const { failure, outcome, steps } = await runRecovery(11728);
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).not.toContain("DeclareKeyLost");
+});
+
+it("keeps a party's only member that has the chain until another one has caught up", async () => {
+  const { failure, outcome } = await runRecovery(11897);
+  expect(failure ?? outcome).toBe("Ready");
+});
