@@ -254,8 +254,8 @@ export interface ChainValidator {
 export interface ChainMember {
   readonly publicKey: string;
   readonly formerKey?: string | undefined;
-  /** The next block still needs `formerKey`, so the roster has not followed the rotation yet. */
-  readonly signsWithFormerKey?: true;
+  /** The first height of the key that has replaced `formerKey`. */
+  readonly signsFrom?: number | undefined;
   readonly nodeId: string;
   /** It matches `nodeId`. */
   readonly nodeKey?: string | undefined;

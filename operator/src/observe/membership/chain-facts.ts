@@ -77,7 +77,7 @@ const chainMembersOf = oncePer(({ height, members }: KnownList): readonly ChainM
   members.map((each) => ({
     publicKey: each.publicKey,
     formerKey: each.formerKey,
-    ...(height + 1 < (each.signsFrom ?? 0) && { signsWithFormerKey: true }),
+    signsFrom: each.signsFrom,
     nodeId: each.nodeId ?? "",
     nodeKey: nodeKeyOf(each),
     owner: each.rewardsTo ?? "",

@@ -28,10 +28,11 @@ const lacksSecret = ({ genesis }: Facts, subject: MemberFacts): boolean =>
   usableIdentity(genesis.genesis, subject) === undefined;
 
 /** If the chain halts in the middle of a rotation, the roster's key is still the right one. */
-function isReplaced({ chain }: Facts, { identity, isKeyCurrent }: MemberFacts): boolean {
+function isReplaced({ chain }: Facts, { identity, isKeyCurrent, response }: MemberFacts): boolean {
   if (isKeyCurrent !== false) return false;
   const key = identity.state === "Present" ? identity.identity.publicKey : undefined;
-  return chain?.members?.some((each) => each.signsWithFormerKey && each.formerKey === key) !== true;
+  const { signsFrom = 0 } = chain?.members?.find(({ formerKey }) => formerKey === key) ?? {};
+  return response === undefined || response.height + 1 >= signsFrom;
 }
 
 /** The chain has replaced the roster's key: a thief has rotated it, or the keys were saved before a rotation. */

@@ -119,6 +119,12 @@ it("gives up no key if the namespace is lost in the middle of its rotation", asy
   expect(steps.join()).not.toContain("DeclareKeyLost");
 });
 
+it("reports a stolen key once the thief's key signs", async () => {
+  const { failure, outcome, steps } = await runRecovery(12454);
+  expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toContain("DeclareKeyLost val-2");
+});
+
 it("keeps a party's only member that has the chain until another one has caught up", async () => {
   const { failure, outcome } = await runRecovery(11897);
   expect(failure ?? outcome).toBe("Ready");
