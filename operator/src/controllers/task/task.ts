@@ -81,7 +81,8 @@ const ownersOfBucketPod = ({ metadata: { namespace, labels, ownerReferences } }:
 
 export function taskReconcile(given: ReconcileOptions): Reconcile {
   // A separate reader, as for the standby, so that a genesis that it has cached is never restored.
-  const options = { ...given, genesisReader: new GenesisReader(given.isPossessed) };
+  const genesisReader = new GenesisReader(given.isPossessed, given.genesisReader);
+  const options = { ...given, genesisReader };
   const { http, reflectors, clock } = options;
   return async (key) => {
     const found = reflectors.TimeCoinTask.store.get(key);

@@ -172,8 +172,12 @@ export class GenesisReader {
 
   readonly #last = lruCache<SeenGenesis>(MAX_KEPT);
 
-  constructor(isPossessed?: PossessionCheck) {
+  readonly #rosters: GenesisReader;
+
+  /** @param rosters the reader whose last roster replaces a lost one, so that two controllers agree on the members. */
+  constructor(isPossessed?: PossessionCheck, rosters?: GenesisReader) {
     this.isPossessed = isPossessed;
+    this.#rosters = rosters ?? this;
   }
 
   /** The state of the network's genesis, given its ConfigMap or the lack of one. */
@@ -232,7 +236,7 @@ export class GenesisReader {
   #rosterText(network: Network, hash: string, { metadata }: KubeObject): string | undefined {
     const text = metadata.annotations?.[ROSTER_ANNOTATION];
     if (parseRoster(text) !== undefined) return text;
-    const last = this.lastOf(network);
+    const last = this.#rosters.lastOf(network);
     return last?.hash === hash ? last.rosterText : undefined;
   }
 

@@ -119,6 +119,11 @@ it("gives up no key if the namespace is lost in the middle of its rotation", asy
   expect(steps.join()).not.toContain("DeclareKeyLost");
 });
 
+it("restores a namespace that is lost just after a rotation, which only its task has seen", async () => {
+  const { failure, outcome } = await runRecovery(12225);
+  expect(failure ?? outcome).toBe("Ready");
+});
+
 it("reports a stolen key once the thief's key signs", async () => {
   const { failure, outcome, steps } = await runRecovery(12454);
   expect(failure ?? outcome).toBe("Ready");
