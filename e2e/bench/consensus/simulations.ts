@@ -98,7 +98,11 @@ export async function runSimulations(
   const counts = summaries.map(
     ({ coverage, ...rest }): Record<string, number> => ({ ...coverage, ...rest }),
   );
-  return (count) => total(counts.map((ofJob) => ofJob[count] ?? Number.NaN));
+  return (count) => {
+    // Each mode reports only the counters that it can reach.
+    const reported = counts.flatMap((ofJob) => ofJob[count] ?? []);
+    return reported.length === 0 ? Number.NaN : total(reported);
+  };
 }
 
 const runSimulator = (args: readonly string[], say: Say): Promise<RunResult> =>
