@@ -3,6 +3,7 @@
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { NetworkSpecSchema } from "../../src/api/network-spec.ts";
+import type { JsonObject } from "../../src/kube/types.ts";
 import { objectIn } from "../../src/observe/object-facts.ts";
 import { sampleOfFeatures, specOf } from "./recovery-features.ts";
 
@@ -21,9 +22,9 @@ const OTHER_FIELDS: Readonly<Record<string, string>> = {
 };
 
 /** Such as "backup.keys", or "paused" for a field without fields. */
-const pathsIn = (fields: object, childrenOf: (value: never) => object): string[] =>
+const pathsIn = (fields: object, childrenOf: (value: JsonObject) => object): string[] =>
   Object.entries(fields).flatMap(([name, value]) => {
-    const children = Object.keys(childrenOf(value as never));
+    const children = Object.keys(childrenOf(value as JsonObject));
     return children.length === 0 ? name : children.map((child) => `${name}.${child}`);
   });
 
