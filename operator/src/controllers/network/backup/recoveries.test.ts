@@ -25,18 +25,6 @@ it.each([
   expect(steps.join()).toContain(action);
 });
 
-it("advises no task that needs new blocks if a stolen key and a lost volume halt the chain", async () => {
-  const { failure, outcome, steps } = await runRecovery(10519);
-  expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).toContain("DeleteClaim val-2");
-});
-
-it("asks for the statement of an open restore, without which no repair can end", async () => {
-  const { failure, outcome, steps } = await runRecovery(11342);
-  expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).toContain("AddStatement");
-});
-
 it("replaces both validators of a party that loses its keys while the second one joins", async () => {
   const features = { ...NO_OPERATIONS, change: "scaleUp", timing: "amidFaults" } as const;
   const { failure, outcome, steps } = await runRecovery(129, undefined, { features });
@@ -79,58 +67,55 @@ it.each([
   expect(steps.join()).toMatch(actions);
 });
 
-it("records a rotated key and adds a validator that are due in the same reconcile", async () => {
-  const { failure, outcome } = await runRecovery(9962);
+it.each([
+  [
+    "advises no task that needs new blocks if a stolen key and a lost volume halt the chain",
+    10519,
+    /DeleteClaim val-2/,
+  ],
+  [
+    "asks for the statement of an open restore, without which no repair can end",
+    11342,
+    /AddStatement/,
+  ],
+  [
+    "keeps a party's validator that joined after the backup, if its key was stored",
+    10_016,
+    /KeepValidators 2/,
+  ],
+  [
+    "removes a lost key although the vote needs a signer that waits for its rollout",
+    10_136,
+    /AskForRemoval/,
+  ],
+  [
+    "has a full node's lost volume deleted before all members are restored",
+    11_127,
+    /DeleteClaim archive-0 demo-archive-0-data,RestoreBackup/,
+  ],
+  [
+    "restores a validator whose exit the backup lacks, and lets it leave again",
+    11_500,
+    /RestoreBackup,RestoreMember val-4 .*RecoverQuorum$/,
+  ],
+  [
+    "gives up no key if the namespace is lost in the middle of its rotation",
+    11728,
+    /^(?!.*DeclareKeyLost)/,
+  ],
+  ["reports a stolen key once the thief's key signs", 12454, /DeclareKeyLost val-2/],
+])("%s", async (_, seed, actions) => {
+  const { failure, outcome, steps } = await runRecovery(seed);
   expect(failure ?? outcome).toBe("Ready");
+  expect(steps.join()).toMatch(actions);
 });
 
-it("keeps a party's validator that joined after the backup, if its key was stored", async () => {
-  const { failure, outcome, steps } = await runRecovery(10_016);
-  expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).toContain("KeepValidators 2");
-});
-
-it("removes a lost key although the vote needs a signer that waits for its rollout", async () => {
-  const { failure, outcome, steps } = await runRecovery(10_136);
-  expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).toContain("AskForRemoval");
-});
-
-it("has a full node's lost volume deleted before all members are restored", async () => {
-  const { failure, outcome, steps } = await runRecovery(11_127);
-  expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).toContain("DeleteClaim archive-0 demo-archive-0-data,RestoreBackup");
-});
-
-it("replaces a party's lost key although the validator that has left loses its PVC", async () => {
-  const { failure, outcome } = await runRecovery(11_361);
-  expect(failure ?? outcome).toBe("Ready");
-});
-
-it("restores a validator whose exit the backup lacks, and lets it leave again", async () => {
-  const { failure, outcome, steps } = await runRecovery(11_500);
-  expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).toMatch(/RestoreBackup,RestoreMember val-4 .*RecoverQuorum$/);
-});
-
-it("gives up no key if the namespace is lost in the middle of its rotation", async () => {
-  const { failure, outcome, steps } = await runRecovery(11728);
-  expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).not.toContain("DeclareKeyLost");
-});
-
-it("restores a namespace that is lost just after a rotation, which only its task has seen", async () => {
-  const { failure, outcome } = await runRecovery(12225);
-  expect(failure ?? outcome).toBe("Ready");
-});
-
-it("reports a stolen key once the thief's key signs", async () => {
-  const { failure, outcome, steps } = await runRecovery(12454);
-  expect(failure ?? outcome).toBe("Ready");
-  expect(steps.join()).toContain("DeclareKeyLost val-2");
-});
-
-it("keeps a party's only member that has the chain until another one has caught up", async () => {
-  const { failure, outcome } = await runRecovery(11897);
+it.each([
+  ["records a rotated key and adds a validator that are due in the same reconcile", 9962],
+  ["replaces a party's lost key although the validator that has left loses its PVC", 11_361],
+  ["restores a namespace that is lost just after a rotation, which only its task has seen", 12225],
+  ["keeps a party's only member that has the chain until another one has caught up", 11897],
+])("%s", async (_, seed) => {
+  const { failure, outcome } = await runRecovery(seed);
   expect(failure ?? outcome).toBe("Ready");
 });
