@@ -8,10 +8,10 @@ import * as z from "zod";
 
 /** On the operations port. */
 export const BACKUP_PATH = "/backup";
-/** The blocks above the height in the query parameter `after`, for `timed backup ship`. */
+/** GET returns the blocks above the height in the query parameter `after`. POST adds old blocks. */
 export const BACKUP_BLOCKS_PATH = "/backup/blocks";
 
-/** Lets its holder read the node's chain for a backup, and nothing else. It does not reveal the node key. */
+/** Lets its holder read the node's chain, and give the node its old blocks. It does not reveal the node key. */
 export const backupToken = (nodeSeed: Uint8Array): string =>
   toHex(hmac(sha256, nodeSeed, new TextEncoder().encode("timecoin/backup-token")));
 
@@ -27,18 +27,18 @@ export const Backup = z.object({
   id: z.string().regex(BACKUP_ID),
   series: z.string().optional(),
   genesisHash: Hash,
-  /** 1 if the backup has all blocks. */
+  /** 1 if the bucket has all blocks up to the backup's last. */
   firstHeight: z.int().min(1),
   height: z.int().min(1),
   blockHash: Hash,
   blockTime: z.iso.datetime(),
   createdAt: z.iso.datetime(),
-  /** Of its parts in the bucket. */
+  /** Of its snapshot and its blocks. Backups share their blocks. */
   sizeBytes: z.int().min(0),
   /** The id of the node that it was made from. */
   signer: z.string(),
   /**
-   * Set if the result includes shipped blocks: the last height of the full backup. `height`, `blockHash` and
+   * Set if the result includes shipped blocks: the height of the snapshot. `height`, `blockHash` and
    * `blockTime` are then those of the last shipped block.
    */
   fullHeight: z.int().min(1).optional(),
@@ -65,22 +65,77 @@ export type ChainSaved = z.infer<typeof ChainSaved>;
 export const Pruned = z.object({ kept: z.int(), deleted: z.int(), failure: Failure.optional() });
 export type Pruned = z.infer<typeof Pruned>;
 
+export const MAX_LISTED_PAYMENTS = 20;
+
+/** What the blocks after a restore's last one contain. */
+export const GivenUp = z.object({
+  /** The newest of those blocks. */
+  until: LastBlock,
+  paymentCount: z.int().min(0),
+  /** The first of those payments. An amount is in TIME. */
+  payments: z
+    .array(
+      z.object({
+        height: z.int().min(1),
+        blockTime: z.iso.datetime(),
+        txid: Hash,
+        outputCount: z.int().min(0),
+        /** Its first five. */
+        outputs: z.array(z.object({ address: z.string(), amount: z.string() })),
+      }),
+    )
+    .max(MAX_LISTED_PAYMENTS),
+  /** Each change to the validators, as a line of text. */
+  validatorChanges: z.array(z.string()),
+  /** Some of the blocks cannot be read, so they may contain more. */
+  isIncomplete: z.literal(true).optional(),
+});
+export type GivenUp = z.infer<typeof GivenUp>;
+
+/** The lines that show people what a restore that ends with `last` gives up. */
+export function describeGivenUp(last: BlockPosition, givenUp: GivenUp): string[] {
+  const { until, paymentCount, payments, validatorChanges, isIncomplete } = givenUp;
+  const count = `${isIncomplete ? "at least " : ""}${paymentCount} payment${paymentCount === 1 ? "" : "s"}`;
+  const lines = payments.map(({ height, blockTime, txid, outputs, outputCount }) => {
+    const paid = outputs.map(({ address, amount }) => `${amount} TIME to ${address}`);
+    const more = outputCount > outputs.length ? [`${outputCount - outputs.length} more`] : [];
+    return `  block ${height} of ${blockTime}: ${txid} pays ${[...paid, ...more].join(", ")}`;
+  });
+  return [
+    `The restore gives up the blocks ${last.height + 1} to ${until.height}, which end at ${until.blockTime} and have ${count}.`,
+    ...lines,
+    ...(paymentCount > payments.length ? [`  and ${paymentCount - payments.length} more`] : []),
+    ...(validatorChanges.length > 0 ? ["It undoes these changes to the validators:"] : []),
+    ...validatorChanges.map((change) => `  ${change}`),
+  ];
+}
+
 /** The result of `check`. */
 export const BackupChecked = z.object({
   backup: Backup,
   provenBy: z.enum(["Genesis", "LastHash", "Signer"]),
-  /** Set if --until-height or --last-hash has left out shipped blocks: the last of them. */
+  /** Set if the bucket has later blocks: the last of them. */
   leftOut: LastBlock.optional(),
   /** Set if it ends where an earlier restore has given up the later shipped blocks: the last of them. */
   abandoned: LastBlock.optional(),
 });
 export type BackupChecked = z.infer<typeof BackupChecked>;
 
-export const BackupCreated = BackupChecked.extend({ pruned: Pruned.optional() });
+export const BackupCreated = BackupChecked.extend({
+  pruned: Pruned.optional(),
+  /** The last block of the oldest backup that remains in the series. No restore of the series can end earlier. */
+  oldest: BlockPosition.optional(),
+  /** The bucket has lost blocks that the node has pruned, so they could not be uploaded again. */
+  missing: Failure.optional(),
+});
 export type BackupCreated = z.infer<typeof BackupCreated>;
 
 export const BackupRestored = BackupChecked.extend({ oldChain: z.string().optional() });
 export type BackupRestored = z.infer<typeof BackupRestored>;
+
+/** The result of `load`: the lowest block that all of the nodes have. */
+export const BlocksLoaded = z.object({ firstHeight: z.int().min(1) });
+export type BlocksLoaded = z.infer<typeof BlocksLoaded>;
 
 /** What `timed backup ship` serves at /status, and its result. */
 export const ShippingStatus = z.object({
@@ -106,8 +161,8 @@ export const BackupSeries = z.object({
   /** Of its backups in any state, and of its shipped blocks. To the second. */
   newestBlockTime: z.iso.datetime(),
   /**
-   * The newest backup that is marked as verified, and that no restore has given up. It may be damaged. If it is pruned,
-   * an older one with block 1 takes its place, here and in `backup`, provided that its shipped blocks reach as far.
+   * The backup of this series with which a restore to the same height or time would begin. It is marked as verified, but
+   * may be damaged.
    */
   newestVerifiedId: z.string().optional(),
   /** The newest full backup that can be opened, and its note. A verified backup is preferred. */
@@ -129,6 +184,8 @@ export const BackupGenesis = z.object({
   earlierEnd: BlockPosition.optional(),
   /** The bucket has blocks from after that restore, so only its hash selects the last block of `backup`. */
   needsLastHash: z.literal(true).optional(),
+  /** Set with --to-time, if the bucket has later blocks. */
+  givenUp: GivenUp.optional(),
 });
 export type BackupGenesis = z.infer<typeof BackupGenesis>;
 
