@@ -1,26 +1,16 @@
 // `timed backup` against a real SeaweedFS, through a proxy with faults. Most tests run its code in this process, on
 // stored chains. The last ones run the commands of docs/guides/standalone/bucket.md against a validator.
 
-import { once } from "node:events";
-import {
-  cpSync,
-  globSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { type AddressInfo, createServer, type LookupFunction } from "node:net";
-import { dirname, join, relative } from "node:path";
+import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { Readable } from "node:stream";
-import { inspect } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { openLevelStore } from "@timecoin/node/adapters/level-store/open";
 import { Bucket, type BucketOptions } from "@timecoin/node/adapters/s3/bucket";
 import { type BucketFlags, openRepository } from "@timecoin/node/backup/bucket-options";
 import { type CreateOptions, createBackup } from "@timecoin/node/backup/create";
 import { PART_BYTES, sha256Of } from "@timecoin/node/backup/layout";
+import { listBackups } from "@timecoin/node/backup/listing";
 import { takeMark } from "@timecoin/node/backup/mark";
 import { Repository } from "@timecoin/node/backup/repository";
 import { checkInBucket, restoreFromBucket } from "@timecoin/node/backup/restore";
@@ -30,7 +20,6 @@ import { finished } from "@timecoin/node/daemon/open-chain";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { SeededRandom } from "@timecoin/node/test/memory/seeded-random";
 import { type ServedChain, serveChain } from "@timecoin/node/test/served-chain";
-import { bucketArgs } from "@timecoin/operator/desired/backup/bucket";
 import { decodeCertifiedBlock, encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { readKeyFile } from "@timecoin/runtime/local-files";
@@ -39,17 +28,14 @@ import {
   BackupCreated,
   BackupFailed,
   BackupGenesis,
-  BackupList,
 } from "@timecoin/sdk/node/backup";
 import { execa } from "execa";
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { disposableFolder } from "../../tools/cluster/cache.ts";
 import { blocksOf } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/programs/progress.ts";
 import { run } from "../../tools/programs/run-command.ts";
-import { ForwardProxy } from "../harness/processes/forward-proxy.ts";
-import { freePort } from "../harness/processes/free-port.ts";
 import { LocalNetwork, TIMED } from "../harness/processes/local-network.ts";
 import { Payments } from "../harness/processes/payments.ts";
 import { Reader } from "../harness/processes/reader.ts";
@@ -69,8 +55,6 @@ let store: Seaweed;
 let proxy: S3Proxy;
 let chain: ServedChain;
 let issuer: TokenIssuer;
-let tls: { key: Buffer; cert: Buffer };
-const CA_FILE = join(scratch, "tls.crt");
 /** Each test has a prefix and a data directory of its own. */
 let [tests, root, dataDir] = [0, "", ""];
 
@@ -78,11 +62,6 @@ beforeAll(async () => {
   issuer = held.use(await TokenIssuer.start());
   const weed = await ensureSeaweed(new Progress());
   store = held.use(await Seaweed.start({ weed, iam: issuer.seaweedIam() }));
-  const request =
-    "req -x509 -newkey ed25519 -nodes -days 1 -subj /CN=store -addext subjectAltName=IP:127.0.0.1";
-  const keyFile = join(scratch, "tls.key");
-  await run("openssl", [...request.split(" "), "-keyout", keyFile, "-out", CA_FILE], LIMIT);
-  tls = { key: readFileSync(keyFile), cert: readFileSync(CA_FILE) };
   await store.createBucket(NAME);
   proxy = held.use(await S3Proxy.start(store.url));
   chain = held.use(await serveChain("fixtures/rules-2-backup.tar.gz"));
@@ -115,17 +94,14 @@ const repositoryOf = ({ genesisHash }: Pick<ServedChain, "genesisHash"> = chain,
   new Repository(bucketOf(options), root, genesisHash);
 const create = (options: Partial<CreateOptions> = {}, source = chain, to = repositoryOf(source)) =>
   createBackup(to, { ...source, signal: NEVER, ...options });
-const states = async () => (await repositoryOf().list()).map(({ id, state }) => [id, state]);
+const states = async () => (await listBackups(repositoryOf())).map(({ id, state }) => [id, state]);
 const keys = () => store.keys(NAME, root);
+/** A failed backup leaves its ranges for the next one. */
+const snapshotKeys = async () => (await keys()).filter((key) => !key.includes("/log/"));
 const keyOf = (id: string, name: string) => repositoryOf().keyOf(id, name);
 const is = (request: Pick<S3Request, "method" | "url">, method: string, name: string) =>
   request.method === method && request.url.includes(name);
 const failure = (code: string, text: string) => ({ code, message: expect.stringContaining(text) });
-
-/** The first requests get one fault each. */
-function inTurn(...faults: S3Handler[]): void {
-  proxy.handler = (request, pass) => (faults.shift() ?? passAll)(request, pass);
-}
 
 const flipped = (bytes: Buffer, at = bytes.length >> 1): Buffer =>
   Buffer.from(bytes.with(at, (bytes[at] ?? 0) ^ 1));
@@ -157,135 +133,15 @@ const PASSING: readonly S3Handler[] = [
   (_request, pass) => pass().then((reply) => ({ ...reply, isCut: true })),
 ];
 
-describe("the client", () => {
-  const listed = async (bucket = bucketOf()) => (await Array.fromAsync(bucket.list(root))).flat();
-  const BODY = Buffer.from("content");
-
-  it("puts, gets, lists and deletes in both address styles", async () => {
-    const lookup: LookupFunction = (_host, _options, done) =>
-      done(null, [{ address: "127.0.0.1", family: 4 }]);
-    const endpoint = new URL(proxy.url.replace("127.0.0.1", "localhost"));
-    for (const bucket of [bucketOf(), bucketOf({ endpoint, isVirtualHosted: true, lookup })]) {
-      const key = `${root}a b+c%20&`;
-      expect(await bucket.put(key, BODY, { isCreateOnly: true })).toBe(true);
-      expect(await bucket.put(key, Buffer.from("other"), { isCreateOnly: true })).toBe(false);
-      expect(await listed(bucket)).toEqual([{ key, sizeBytes: 7 }]);
-      expect(await bucket.get(key, 7)).toEqual(BODY);
-      await expect(bucket.get(key, 6)).rejects.toThrow("has more than 6 bytes");
-      for (let i = 0; i < 2; i++) await bucket.delete(key);
-      expect(await bucket.get(key, 7)).toBeUndefined();
-    }
-    expect(proxy.requests.at(-1)?.headers.host).toBe(`${NAME}.${endpoint.host}`);
-  });
-
-  it("lists more than a page, past an empty page and a broken one", async () => {
-    const direct = bucketOf({ endpoint: new URL(store.url) });
-    const all = Array.from({ length: 1_001 }, (_, i) => `${root}${String(i).padStart(4, "0")}`);
-    for (let i = 0; i < all.length; i += 50)
-      await Promise.all(all.slice(i, i + 50).map((key) => direct.put(key, new Uint8Array())));
-    const edited =
-      (edit: (page: string) => string): S3Handler =>
-      async (_request, pass) => ({
-        status: 200,
-        body: edit(String((await pass()).body)),
-      });
-    expect((await listed()).map(({ key }) => key)).toEqual(all);
-    inTurn(
-      edited((page) => page.slice(0, -10)),
-      edited((page) => page.replace(/<NextContinuationToken>.*<\/NextContinuationToken>/, "")),
-      edited((page) => page.replace(/<Contents>.*<\/Contents>/s, "")),
-    );
-    expect((await listed()).map(({ key }) => key)).toEqual(all.slice(1_000));
-    const page = "<IsTruncated>true</IsTruncated><NextContinuationToken>a</NextContinuationToken>";
-    proxy.handler = () => ({ status: 200, body: `<ListBucketResult>${page}</ListBucketResult>` });
-    await expect(listed()).rejects.toThrow("does not end");
-  });
-
-  it("retries what may pass, and gives up after ten attempts", async () => {
-    inTurn(...PASSING.slice(1), (request, pass) => pass({ body: flipped(request.body) }));
-    await bucketOf().put(`${root}a`, BODY);
-    inTurn(...PASSING);
-    expect(await bucketOf().get(`${root}a`, 7)).toEqual(BODY);
-    proxy.handler = () => s3Error(500, "InternalError");
-    await expect(listed()).rejects.toMatchObject(
-      failure("BUCKET_UNREACHABLE", "InternalError: No. (10 attempts)"),
-    );
-    proxy.handler = () => "silence";
-    await expect(listed(bucketOf({ idleMs: 20 }))).rejects.toThrow(
-      /(silent for|more than) .* \(4 attempts\)/,
-    );
-  });
-
-  it("names the cause of a refusal, and neither retries nor follows it", async () => {
-    const moved = { location: `${proxy.url}/elsewhere`, "x-amz-bucket-region": "eu-west-1" };
-    for (const [reply, code, text] of [
-      [
-        { ...s3Error(301, "PermanentRedirect"), headers: moved },
-        "MISCONFIGURED",
-        "region eu-west-1",
-      ],
-      [
-        s3Error(400, "AuthorizationHeaderMalformed", "<Region>eu-north-1</Region>"),
-        "MISCONFIGURED",
-        "region eu-north-1",
-      ],
-      [{ status: 307, headers: { location: moved.location } }, "MISCONFIGURED", "not followed"],
-      [{ status: 404, body: "page not found" }, "MISCONFIGURED", "not from S3"],
-      [s3Error(403, "AccessDenied", "<Message>a\u009b2J</Message>"), "DENIED", "a\\u{9b}2J"],
-    ] as const) {
-      inTurn(() => reply);
-      await expect(bucketOf().get("first", 1e6)).rejects.toMatchObject(
-        failure(`BUCKET_${code}`, text),
-      );
-    }
-    expect(proxy.requests).toHaveLength(5);
-    const wrong = bucketOf({ credentials: () => ({ ...credentials(), secretAccessKey: "wrong" }) });
-    await expect(listed(wrong)).rejects.toMatchObject(
-      failure("BUCKET_DENIED", "SignatureDoesNotMatch"),
-    );
-    await expect(listed(bucketOf({ name: "missing" }))).rejects.toMatchObject(
-      failure("BUCKET_MISCONFIGURED", "NoSuchBucket"),
-    );
-  });
-
-  it("signs with the store's time if the clock is wrong", async () => {
-    const now = Date.now;
-    using _ = vi.spyOn(Date, "now").mockImplementation(() => now() - 7_200_000);
-    expect(await bucketOf().get("first", 1e6)).toHaveLength(100_000);
-    expect(proxy.requests).toHaveLength(2);
-  });
-
-  it("signs a session token, never repeats it, and uses a renewed one", async () => {
-    let session: { sessionToken?: string } = { sessionToken: "old/token+=" };
-    const bucket = bucketOf({ credentials: () => ({ ...credentials(), ...session }) });
-    const expired = s3Error(400, "ExpiredToken", "<Message>old/token+= has expired</Message>");
-    inTurn(
-      () => expired,
-      () => {
-        session = {};
-        return expired;
-      },
-    );
-    await expect(listed(bucket)).rejects.toMatchObject(
-      failure("BUCKET_DENIED", "[secret] has expired"),
-    );
-    expect(proxy.requests[0]?.headers).toMatchObject({
-      "x-amz-security-token": "old/token+=",
-      authorization: expect.stringMatching(/SignedHeaders=\S*x-amz-security-token/),
-    });
-    expect(await listed(bucket)).toEqual([]);
-  });
-});
-
 describe("a backup", () => {
   it.each(["fixtures/rules-2-backup.tar.gz", "fixtures/b1dcf56a/devnet.tar.gz"])(
-    "of %s restores the same chain, in the same format by default",
+    "of %s restores the same chain",
     async (fixture) => {
       await using source = await serveChain(fixture);
-      const { backup } = await create({ partBytes: 20_000, note: "a note" }, source);
+      const { backup } = await create({ partBytes: 2_000, note: "a note" }, source);
       const written = proxy.requests.filter(({ method }) => method === "PUT");
-      expect(written.map(({ url }) => url.split("/").at(-1)).join(" ")).toMatch(
-        /^genesis.json (part-\d{8}.gz ){2,}manifest.json store-check-\w+ verified.json$/,
+      expect(written.map(({ url }) => url.split("?")[0]?.split("/").at(-1)).join(" ")).toMatch(
+        /^genesis.json (part-\d{8}.gz ){2,}\d{14}-\S+.gz proof.gz manifest.json store-check-\w+ verified.json$/,
       );
       const genesisFile = join(dataDir, "genesis.json");
       const restored = await restoreFromBucket(repositoryOf(source), { dataDir, genesisFile });
@@ -294,30 +150,6 @@ describe("a backup", () => {
       expect(readFileSync(genesisFile)).toEqual(readFileSync(source.genesisFile));
     },
   );
-
-  it.each([
-    [1, "fixtures/rules-2-backup.tar.gz"],
-    [2, "fixtures/rules-3-backup.tar.gz"],
-  ])("of format %i is still restored, and written for %s", async (format, fixture) => {
-    await using source = await serveChain(fixture);
-    const folder = join(scratch, `stored-${format}`);
-    mkdirSync(folder);
-    await run(
-      "tar",
-      ["-xzf", fromRoot("fixtures", `bucket-backup-${format}.tar.gz`), "-C", folder],
-      LIMIT,
-    );
-    for (const file of readdirSync(folder, { recursive: true, withFileTypes: true })) {
-      const path = join(file.parentPath, file.name);
-      if (file.isFile()) await store.write(NAME, root + relative(folder, path), readFileSync(path));
-    }
-    const { backup } = await restoreFromBucket(repositoryOf(source), { dataDir });
-    expect(backup).toMatchObject({ series: "stored", signer: source.nodeId });
-    expect(await headIn(dataDir)).toEqual(headOf(source));
-    const { id } = (await create({}, source)).backup;
-    const manifest = await store.read(NAME, repositoryOf(source).keyOf(id, "manifest.json"));
-    expect(String(manifest)).toContain(`"timecoin/bucket-backup/${format}"`);
-  });
 
   it("of a pruned node whose validators have changed is proven by its signer or its last hash", async () => {
     await using source = await serveChain("fixtures/11f3838a/devnet.tar.gz");
@@ -328,7 +160,7 @@ describe("a backup", () => {
     const repository = repositoryOf(source);
     const stranger = restoreFromBucket(repository, { dataDir, signers: ["ab".repeat(20)] });
     await expect(stranger).rejects.toMatchObject(
-      failure("BACKUP_UNPROVEN", `no blocks below ${base}`),
+      failure("BACKUP_UNPROVEN", "without some old blocks"),
     );
     expect(await checkInBucket(repository, { lastHash: backup.blockHash })).toMatchObject({
       provenBy: "LastHash",
@@ -341,7 +173,7 @@ describe("a backup", () => {
     expect(await headIn(dataDir)).toEqual(headOf(source));
   });
 
-  it.each(["part-00000000.gz", "manifest.json", "genesis.json"])(
+  it.each(["part-00000000.gz", "manifest.json", "genesis.json", "proof.gz", "/small/0"])(
     "is not marked if the store returns another %s, and leaves nothing",
     async (name) => {
       proxy.handler = async (request, pass) => {
@@ -354,7 +186,7 @@ describe("a backup", () => {
         code: expect.stringMatching(/^BACKUP_(DAMAGED|FOREIGN)$/),
       });
       expect(proxy.requests.filter((request) => is(request, "PUT", "verified.json"))).toEqual([]);
-      expect(await keys()).toEqual([]);
+      expect(await snapshotKeys()).toEqual([]);
     },
   );
 
@@ -398,8 +230,6 @@ describe("a store", () => {
     (request, pass) =>
       isRefused(request) ? reply : pass();
   const isConditional = ({ headers }: S3Request) => "if-none-match" in headers;
-  const isUnsigned = ({ headers }: S3Request) =>
-    "content-type" in headers && !/SignedHeaders=\S*content-type/.test(headers.authorization ?? "");
   const listing =
     (query: string, edit: (page: string) => string): S3Handler =>
     async (request, pass) => {
@@ -408,28 +238,19 @@ describe("a store", () => {
     };
   const CONTENTS = /<Contents>.*<\/Contents>/s;
 
-  it.each<[string, S3Handler]>([
-    [
-      "rejects conditional writes with 501",
-      refusing(isConditional, s3Error(501, "NotImplemented")),
-    ],
-    [
-      "rejects conditional writes with 400",
-      refusing(isConditional, s3Error(400, "InvalidArgument")),
-    ],
-    ["refuses a header that is not signed", refusing(isUnsigned)],
-  ])("works if it %s", async (_what, handler) => {
-    proxy.handler = handler;
-    await backUpAndMark(opened({}));
-    expect((await keys()).filter((key) => key.includes("/marks/"))).toHaveLength(1);
+  it("works if it allows one write for each key, also if a response is lost", async () => {
+    const written = new Set<string>();
+    proxy.handler = async ({ method, url }, pass) => {
+      if (method !== "PUT") return await pass();
+      if (written.has(url)) return DENIED;
+      written.add(url);
+      const reply = await pass();
+      return url.includes("/marks/") ? reply : "reset";
+    };
+    await backUpAndMark(repositoryOf());
   });
 
-  it("keeps the condition of a write after a failure that may pass, and an early mark without it", async () => {
-    await store.write(NAME, `${root}a`, "first");
-    inTurn(() => s3Error(400, "RequestTimeout"));
-    expect(await bucketOf().put(`${root}a`, Buffer.from("other"), { isCreateOnly: true })).toBe(
-      false,
-    );
+  it("keeps an early mark without a conditional write", async () => {
     proxy.handler = async (request, pass) => {
       if (is(request, "GET", "delimiter"))
         await store.write(NAME, `${repositoryOf().prefix}marks/a`, "early\n");
@@ -444,16 +265,6 @@ describe("a store", () => {
     proxy.handler = refusing(({ method, headers }) => method === "PUT" && !(SSE in headers));
     await expect(create()).rejects.toMatchObject({ action: expect.stringContaining("--sse") });
     await backUpAndMark(opened({ sse: "aes256" }));
-    // SeaweedFS has no KMS here.
-    inTurn(() => ({ status: 200 }));
-    await opened({ sse: "aws:kms", sseKmsKeyId: "alias/a" }).bucket.put("a", Buffer.from("a"));
-    expect(proxy.requests.at(-1)?.headers).toMatchObject({
-      [SSE]: "aws:kms",
-      [`${SSE}-aws-kms-key-id`]: "alias/a",
-      authorization: expect.stringContaining(`${SSE};${SSE}-aws-kms-key-id`),
-    });
-    const others = proxy.requests.filter(({ method }) => method !== "PUT");
-    expect(others.filter(({ headers }) => SSE in headers)).toEqual([]);
   });
 
   it("works with Object Lock", async () => {
@@ -500,7 +311,7 @@ describe("a store", () => {
     await expect(create()).rejects.toThrow(
       new RegExp(`^a restore from this store would fail: .*${words}`),
     );
-    expect(await keys()).toEqual([]);
+    expect(await snapshotKeys()).toEqual([]);
   });
 
   it("gives a role that cannot delete to a web identity, which tries a mark only once", async () => {
@@ -512,108 +323,9 @@ describe("a store", () => {
     await create({}, chain, keyless());
     expect((await keys()).filter((key) => key.includes("/marks/store-check-"))).toHaveLength(1);
     writeFileSync(webIdentityTokenFile, issuer.token("another audience"));
-    await expect(keyless().list()).rejects.toMatchObject(
+    await expect(listBackups(keyless())).rejects.toMatchObject(
       failure("BUCKET_DENIED", "AssumeRoleWithWebIdentity"),
     );
-  });
-});
-
-describe("a proxy", () => {
-  const [username, password] = ["me", "p@ss wörd/"];
-  const login = `${username}:${password}`;
-
-  it.each([
-    ["http", "http"],
-    ["http", "https"],
-    ["https", "http"],
-    ["https", "https"],
-  ])(
-    "carries %s when it is reached with %s, and no error shows its password",
-    async (scheme, own) => {
-      using front = await S3Proxy.start(store.url, scheme === "https" ? tls : undefined);
-      using via = await ForwardProxy.start({
-        target: front.url,
-        login,
-        tls: own === "https" ? tls : undefined,
-      });
-      const host = `127.0.0.1:${await freePort()}`;
-      const through = (secret: string, flags: Partial<BucketFlags> = { caFile: CA_FILE }) => {
-        const url = via.url.replace("//", `//${username}:${encodeURIComponent(secret)}@`);
-        const env = { [`${scheme.toUpperCase()}_PROXY`]: url };
-        return opened({ endpoint: `${scheme}://${host}`, ...flags }, env).bucket;
-      };
-      const refused: unknown = await through("hunter2")
-        .get("first", 1e6)
-        .catch((error: unknown) => error);
-      expect(refused).toMatchObject(
-        failure("BUCKET_DENIED", `through the proxy ${via.url}: HTTP 407`),
-      );
-      expect(inspect(refused)).not.toContain("hunter2");
-      const bucket = through(password);
-      await bucket.put(`${root}a`, Buffer.from("content"));
-      expect(String(await bucket.get(`${root}a`, 7))).toBe("content");
-      expect(via.requests).toEqual(
-        scheme === "https"
-          ? [`CONNECT ${host}`]
-          : ["PUT", "GET"].map((method) =>
-              expect.stringContaining(`${method} http://${host}/${NAME}/`),
-            ),
-      );
-      expect(front.requests.filter(({ headers }) => "proxy-authorization" in headers)).toEqual([]);
-      const untrusting = await through(password, {})
-        .get("first", 1e6)
-        .then(() => "read", String);
-      expect(untrusting).toMatch([scheme, own].includes("https") ? /self-signed/ : /^read$/);
-    },
-  );
-
-  it("that never opens the tunnel is given up", async () => {
-    const silent = createServer((socket) => void socket.on("error", () => undefined).resume());
-    await once(silent.listen(0, "127.0.0.1"), "listening");
-    await using _ = silent;
-    const url = new URL(`http://127.0.0.1:${(silent.address() as AddressInfo).port}`);
-    const endpoint = new URL(`https://127.0.0.1:${await freePort()}`);
-    const bucket = bucketOf({ endpoint, proxyFor: () => ({ url }), idleMs: 20 });
-    await expect(bucket.get("first", 1e6)).rejects.toThrow(
-      /through the proxy .*(silent for|more than) .*4 attempts/,
-    );
-  });
-
-  it("carries the login and the backup of a pod with all settings of the spec", async () => {
-    using front = await S3Proxy.start(store.url, tls);
-    using via = await ForwardProxy.start({ target: front.url, login });
-    const endpoint = `https://127.0.0.1:${await freePort()}`;
-    const bucket = {
-      endpoint,
-      name: NAME,
-      prefix: "pod",
-      proxy: via.url,
-      webIdentity: { roleArn: ROLE_ARN, stsEndpoint: endpoint, serviceAccountName: "backups" },
-      serverSideEncryption: { algorithm: "AES256" },
-    } as const;
-    const files = {
-      "etc/bucket/web-identity-token": issuer.token(),
-      "etc/bucket/ca.crt": tls.cert,
-      "etc/bucket/PROXY_USERNAME": username,
-      "etc/bucket/PROXY_PASSWORD": `${password}\n`,
-      "dev/termination-log": "",
-    };
-    for (const [path, content] of Object.entries(files)) {
-      mkdirSync(dirname(join(dataDir, path)), { recursive: true });
-      writeFileSync(join(dataDir, path), content);
-    }
-    const args = bucketArgs("create", { bucket, hasCa: true }, chain.genesisHash);
-    const line = [
-      TIMED,
-      ...args.map((arg) => arg.replace("=/", `=${dataDir}/`)),
-      `--from=${chain.from.origin}`,
-    ];
-    const { stdout } = await run(process.execPath, line, {
-      ...LIMIT,
-      env: { TIMED_BACKUP_TOKEN: chain.token },
-    });
-    expect(stdout).toMatch(/^verified /);
-    expect(front.requests.filter(({ method }) => method === "POST")).toHaveLength(1);
   });
 });
 
@@ -711,9 +423,9 @@ describe("a restore refuses, and keeps the chain,", () => {
     ],
     [
       "a later format",
-      replace("manifest.json", "backup/1", "backup/4"),
+      replace("manifest.json", "backup/4", "backup/5"),
       "FORMAT_VERSION",
-      "bucket-backup/4",
+      "bucket-backup/5",
     ],
     [
       "another genesis",
@@ -752,13 +464,14 @@ describe("a restore refuses, and keeps the chain,", () => {
       "BACKUP_DAMAGED",
       "out of order",
     ],
-    ["a false certificate", forgeFrame(3, unsigned), "BACKUP_UNPROVEN", "block 2: "],
     [
-      "a missing block",
-      forge((all) => all.toSpliced(3, 1)),
-      "BACKUP_DAMAGED",
-      "block 3 is in its place",
+      "a false certificate",
+      forgeFrame(2, unsigned),
+      "BACKUP_UNPROVEN",
+      "certificate does not hold",
     ],
+    ["a lost proof", lose("proof.gz"), "BACKUP_INCOMPLETE", "proof.gz is missing"],
+    ["a changed proof", edit("proof.gz", flipped), "BACKUP_DAMAGED", "the hash in its manifest"],
     [
       "a missing end",
       forge((all) => all.slice(0, -1)),
@@ -850,7 +563,7 @@ describe("retention", () => {
       await make({ series: "b" }),
     ];
     await store.remove(NAME, keyOf(leftover, "manifest.json"));
-    await store.write(NAME, keyOf(newer, "manifest.json"), '{"type":"timecoin/bucket-backup/4"}');
+    await store.write(NAME, keyOf(newer, "manifest.json"), '{"type":"timecoin/bucket-backup/5"}');
     const { prefix } = repositoryOf();
     const foreign = [
       keyOf(old, "notes.txt"),
@@ -900,7 +613,7 @@ describe("retention", () => {
       proxy.handler = passAll;
       expect(await checkInBucket(repositoryOf(), {})).toMatchObject({ provenBy: "Genesis" });
       await make({ keep: 1 });
-      expect(await keys()).toHaveLength(4);
+      expect(await snapshotKeys()).toHaveLength(5);
     }
   });
 
@@ -1090,7 +803,7 @@ describe("the commands, on a validator that prunes and takes payments,", () => {
 
   it("remove their objects on a signal", async () => {
     root = "guide/";
-    const before = await keys();
+    const before = await snapshotKeys();
     const child = execa(
       process.execPath,
       [
@@ -1112,30 +825,7 @@ describe("the commands, on a validator that prunes and takes payments,", () => {
       exitCode: 1,
       stderr: expect.stringContaining("BACKUP_INTERRUPTED"),
     });
-    expect(await keys()).toEqual(before);
-  });
-
-  it("trust a private authority only if it is named, and read credentials as people save them", async () => {
-    using secure = await S3Proxy.start(store.url, tls);
-    const untrusting = bucketOf({ endpoint: new URL(secure.url) }).get("first", 1e6);
-    await expect(untrusting).rejects.toThrow(/self-signed certificate[^(]*$/);
-    for (const [name, value] of Object.entries(store.credentials))
-      writeFileSync(at(name), `\uFEFF${value}\r\n`);
-    const flags = [
-      "--endpoint",
-      secure.url,
-      "--ca-file",
-      CA_FILE,
-      "--credentials-dir",
-      reader.directory,
-    ];
-    const { printed } = await timed(["list", ...flags], {
-      env: { AWS_SECRET_ACCESS_KEY: "unused" },
-    });
-    expect(BackupList.parse(printed).backups.map(({ state }) => state)).toEqual([
-      "Verified",
-      "Verified",
-    ]);
+    expect(await snapshotKeys()).toEqual(before);
   });
 
   it("restore it without touching its sign state, and into an empty directory, where it signs nothing", async () => {

@@ -5,16 +5,17 @@ import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { openLevelStore } from "@timecoin/node/adapters/level-store/open";
 import { Bucket } from "@timecoin/node/adapters/s3/bucket";
-import { createBackup } from "@timecoin/node/backup/create";
+import { listBackups } from "@timecoin/node/backup/listing";
+import { loggedBlockOf } from "@timecoin/node/backup/log/range";
+import { writeRange } from "@timecoin/node/backup/log/write-ranges";
 import { takeMark } from "@timecoin/node/backup/mark";
 import { Repository } from "@timecoin/node/backup/repository";
 import { checkInBucket, restoreFromBucket } from "@timecoin/node/backup/restore";
-import { prune } from "@timecoin/node/backup/retention";
-import { restorePointOf } from "@timecoin/node/backup/shipped/restore-point";
-import { encodeObject, nameOf, rangeOf } from "@timecoin/node/backup/shipped/shipped-object";
+import { choosePoint, noteAt } from "@timecoin/node/backup/restore-point";
 import { Shipper } from "@timecoin/node/backup/shipped/shipper";
 import { finished } from "@timecoin/node/daemon/open-chain";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { shipAll } from "@timecoin/node/test/live-chain";
 import {
   type GrowingChain,
   type ServedChain,
@@ -24,7 +25,6 @@ import {
 import { intactHeightIn } from "@timecoin/operator/plan/backup/facts";
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { ShippingStatus } from "@timecoin/sdk/node/backup";
 import { execa } from "execa";
@@ -43,10 +43,9 @@ import { blocksOf, installPrograms } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/programs/progress.ts";
 import { run } from "../../tools/programs/run-command.ts";
-import { unpackBucket } from "../compatibility/bucket-archive.ts";
 import { freePort } from "../harness/processes/free-port.ts";
 import { LocalNetwork, TIMED } from "../harness/processes/local-network.ts";
-import { S3Proxy, s3Error } from "../harness/processes/s3-proxy.ts";
+import { S3Proxy } from "../harness/processes/s3-proxy.ts";
 import { ensureSeaweed, Seaweed } from "../harness/processes/seaweed.ts";
 
 const WAIT_MS = 120_000;
@@ -99,24 +98,22 @@ function shipperOf(sources: readonly ServedChain[] = [node], more = {}): Shipper
   return new Shipper({ repository: to, sources, signal: NEVER, intervalMs: 0, ...quiet, ...more });
 }
 
-/** One step for each height. In an empty bucket, the first makes the full backup. */
+/** Ships up to each height. In an empty bucket, the first gets a backup. */
 async function shipAt(shipper: Shipper, heights: readonly number[], source = node) {
   for (const height of heights) {
     await source.growTo(height);
-    await shipper.step();
-    await shipper.fullBackupEnded();
+    await shipAll(shipper);
   }
 }
 
-const create = (more = {}) => createBackup(repository(), { ...node, signal: NEVER, ...more });
 const reached = async (options = {}) => (await checkInBucket(repository(), options)).backup;
 const pruneTo = async ({ store: own }: ServedChain, base: number) => {
   while (own.base() < base) await finished((done) => own.prune(base, done));
 };
 const shippedKeys = async () =>
-  (await store.keys(NAME, root)).filter((key) => /\/shipped\/.*\.gz$/.test(key));
+  (await store.keys(NAME, root)).filter((key) => key.includes("/log/"));
 const lastHeights = async () =>
-  (await shippedKeys()).map((key) => Number(/(\d+)-\d+-\d+-\w+\.gz$/.exec(key)?.[1]));
+  (await shippedKeys()).map((key) => Number(/\d{14}-\d+-(\d+)-/.exec(key)?.[1]));
 const failure = (code: string, text: string) => ({ code, message: expect.stringContaining(text) });
 
 async function storedIn(directory: string) {
@@ -148,17 +145,9 @@ describe("a restore", () => {
     },
   );
 
-  it("reads shipped blocks of format 1", async () => {
-    root = "";
-    await unpackBucket(store, NAME, fromRoot("fixtures", "shipped-blocks-1.tar.gz"));
-    const { backup } = await restoreFromBucket(repository(), { dataDir });
-    expect(backup).toMatchObject({ series: "stored", fullHeight: 2 });
-    expect(await storedIn(dataDir)).toEqual(stateOf(whole));
-  });
-
   it("ends early only at a named height or hash, with the note of that time", async () => {
     await shipAt(shipperOf([node], { note: () => `at ${node.store.head()?.height}` }), [2, 5, 9]);
-    const [{ id, blockHash, shipped } = { id: "" }] = await repository().list();
+    const [{ blockHash, shipped } = {}] = await listBackups(repository());
     expect(shipped).toMatchObject({ height: 9 });
     const [atFour, atFive] = [await reached({ untilHeight: 4 }), await reached({ untilHeight: 5 })];
     expect(await checkInBucket(repository(), { lastHash: blockHash })).toMatchObject({
@@ -170,38 +159,31 @@ describe("a restore", () => {
       code: "BACKUP_UNPROVEN",
     });
     for (const untilHeight of [1, 10])
-      await expect(reached({ untilHeight })).rejects.toMatchObject(
-        failure("BACKUP_NOT_FOUND", "from 2 to 9"),
-      );
+      await expect(reached({ untilHeight })).rejects.toMatchObject({ code: "BACKUP_NOT_FOUND" });
     await restoreFromBucket(repository(), { dataDir, untilHeight: 4, lastHash: atFour.blockHash });
     expect((await storedIn(dataDir)).head?.height).toBe(4);
-    const { manifest } = await repository().open(
-      repository().choose(await repository().folders(), id),
-    );
-    const noteAt = async (untilHeight: number) =>
-      (await restorePointOf(repository().shipped, manifest, { untilHeight })).note;
-    expect([await noteAt(2), await noteAt(4), await noteAt(9)]).toEqual(["at 2", "at 5", "at 9"]);
+    const noteUpTo = async (untilHeight: number) =>
+      await noteAt(await choosePoint(repository(), { untilHeight }));
+    expect([await noteUpTo(2), await noteUpTo(4), await noteUpTo(9)]).toEqual([
+      "at 2",
+      "at 5",
+      "at 9",
+    ]);
   });
 
-  /** Replaces the object of block 6 with one whose name fits its changed content. */
-  const forged = (change: (certified: CertifiedBlock) => CertifiedBlock) => async (key: string) => {
-    const certified = change(whole.store.block(6) as CertifiedBlock);
-    const name = nameOf(rangeOf([certified]));
+  /** Replaces a range with one whose name fits its content, and whose last block has a false certificate. */
+  async function unsigned(key: string): Promise<void> {
+    const blocks = [7, 8, 9].map((height) => {
+      const { block, certificate } = whole.store.block(height) ?? expect.unreachable();
+      const round = certificate.round + Number(height === 9);
+      return loggedBlockOf(
+        encodeCertifiedBlock({ block, certificate: { ...certificate, round } }),
+        undefined,
+      );
+    });
     await store.remove(NAME, key);
-    await store.write(
-      NAME,
-      key.replace(/[^/]+$/, name),
-      encodeObject([encodeCertifiedBlock(certified)], certified.block.header),
-    );
-  };
-  const unsigned = forged(({ block, certificate }) => ({
-    block,
-    certificate: { ...certificate, round: certificate.round + 1 },
-  }));
-  const ofOtherBranch = forged(({ block, certificate }) => ({
-    block: { ...block, header: { ...block.header, parentHash: new Uint8Array(32).fill(1) } },
-    certificate,
-  }));
+    await writeRange(repository(), blocks, { series: "", kind: "small", isAfterGap: false });
+  }
   const remove = (key: string) => store.remove(NAME, key);
   const cut = async (key: string) =>
     store.write(NAME, key, (await store.read(NAME, key)).subarray(0, -20));
@@ -209,21 +191,20 @@ describe("a restore", () => {
   const incomplete = (text: string) => failure("BACKUP_INCOMPLETE", text);
   const damaged = (text: string) => failure("BACKUP_DAMAGED", text);
 
-  // The number is the last height before the harmed object.
-  it.each<[string, number, (key: string) => Promise<void>, object]>([
-    ["the first object is missing", 2, remove, incomplete("blocks 3 to 5 are missing")],
-    ["an object is missing", 5, remove, incomplete("/000000000006-*")],
-    ["the last object is missing", 6, remove, incomplete(".gz is missing")],
-    ["an object is cut off", 5, cut, damaged("/000000000006-000000000006-")],
-    ["a certificate is false", 5, unsigned, damaged(".gz: block 6: ")],
-    ["a block is of another branch", 5, ofOtherBranch, damaged("block 6 is of another branch")],
+  // The numbers are the harmed range, and the last height that can be restored.
+  it.each<[string, number, number, (key: string) => Promise<void>, object]>([
+    ["the first range is missing", 1, 2, remove, incomplete("blocks 3 to 5 are missing")],
+    ["a range is missing", 2, 5, remove, incomplete("blocks 6 to 6 are missing")],
+    ["a range is cut off", 2, 5, cut, damaged("-000000000006-000000000006-")],
+    ["the last range is cut off", 3, 6, cut, damaged("-000000000007-000000000009-")],
+    ["a certificate is false", 3, 2, unsigned, damaged("block 9: ")],
   ])(
     "fails and keeps the chain if %s, and names the way on",
-    async (_what, intact, harm, error) => {
+    async (_what, index, intact, harm, error) => {
       await shipAt(shipperOf(), [2, 5, 6, 9]);
       await restoreFromBucket(repository(), { dataDir, untilHeight: 3 });
       const files = readdirSync(dataDir);
-      await harm((await shippedKeys())[[2, 5, 6].indexOf(intact)] ?? "");
+      await harm((await shippedKeys())[index] ?? "");
       const action = expect.stringContaining(`--until-height ${intact}.`);
       const refusal = { ...error, action };
       const thrown: unknown = await reached().catch((cause: unknown) => cause);
@@ -239,29 +220,23 @@ describe("a restore", () => {
   it("gets no mark if blocks were shipped after the statement", async () => {
     const height = whole.store.head()?.height ?? 0;
     await shipAt(shipperOf([node], { series: "own" }), [1, height]);
-    const [full] = await repository().list();
+    const [full] = await listBackups(repository());
     const request = { name: "restore", holder: "new", backupsUntil: full?.blockTime };
     await expect(takeMark(repository(), request)).rejects.toMatchObject(
-      failure("BACKUP_CHAIN_WENT_ON", "/shipped/"),
+      failure("BACKUP_CHAIN_WENT_ON", "/log/"),
     );
     await takeMark(repository(), { ...request, ignoreSeries: ["own"] });
   });
 });
 
 describe("shipping", () => {
-  it("loses nothing if it is killed after any write, or runs twice", async () => {
+  it("loses nothing if it runs twice", async () => {
     const first = shipperOf();
     await shipAt(first, [2, 3]);
-    proxy.handler = (request, pass) =>
-      request.method === "PUT" && request.url.endsWith("/newest")
-        ? s3Error(403, "AccessDenied")
-        : pass();
     await shipAt(shipperOf(), [5]);
-    expect(await reached()).toMatchObject({ height: 5 });
-    proxy.handler = (_request, pass) => pass();
     await shipAt(shipperOf(), [6]);
     await shipAt(first, [8]);
-    expect(await lastHeights()).toEqual([3, 5, 6, 8]);
+    expect(await lastHeights()).toEqual([2, 3, 5, 6, 8]);
     await restoreFromBucket(repository(), { dataDir });
     expect(await storedIn(dataDir)).toEqual(stateOf(node));
   });
@@ -280,7 +255,10 @@ describe("shipping", () => {
         ? { status: 200, body: "other" }
         : pass();
     await shipAt(shipper, [6]);
-    expect([shipper.status().failure?.code, await lastHeights()]).toEqual(["BACKUP_DAMAGED", [3]]);
+    expect([shipper.status().failure?.code, await lastHeights()]).toEqual([
+      "BACKUP_DAMAGED",
+      [2, 3],
+    ]);
     proxy.handler = (_request, pass) => pass();
     await shipAt(shipper, [8]);
     expect(shipper.status()).toMatchObject({ shipped: { height: 8 }, failure: undefined });
@@ -327,7 +305,7 @@ describe("shipping", () => {
     await shipAt(shipper, [10]);
     const signers = [node.nodeId];
     expect(await reached({ signers })).toMatchObject({ firstHeight: 6, fullHeight: 7, height: 10 });
-    const ends = (await repository().list()).map(({ height, shipped }) => [
+    const ends = (await listBackups(repository())).map(({ height, shipped }) => [
       height,
       shipped?.height,
     ]);
@@ -339,32 +317,10 @@ describe("shipping", () => {
 
   it("replaces a missing object with a full backup", async () => {
     await shipAt(shipperOf(), [2, 4, 6]);
-    await store.remove(NAME, (await shippedKeys())[0] ?? "");
+    await store.remove(NAME, (await shippedKeys())[1] ?? "");
     await shipAt(shipperOf(), [6, 8]);
-    expect(await reached()).toMatchObject({ fullHeight: 6, height: 8 });
+    expect(await reached()).toMatchObject({ firstHeight: 1, fullHeight: 6, height: 8 });
   });
-});
-
-it("retention keeps the shipped blocks that a kept backup needs, and those of other series", async () => {
-  await shipAt(shipperOf([node], { series: "partner" }), [1, 2]);
-  const shipper = shipperOf();
-  await shipAt(shipper, [2, 3]);
-  await node.growTo(4);
-  await create();
-  await shipAt(shipper, [5, 6]);
-  await create();
-  await shipAt(shipper, [8]);
-  await prune(repository(), { keep: 2 });
-  expect(await lastHeights()).toEqual([2, 5, 6, 8]);
-  for (const { id } of (await repository().list()).slice(0, 2))
-    expect(await reached({ id })).toMatchObject({ height: 8 });
-  // The new command begins a timeline after this backup.
-  await node.growTo(9);
-  await create();
-  await shipAt(shipperOf(), [10]);
-  await prune(repository(), { keep: 1 });
-  expect(await lastHeights()).toEqual([2, 10]);
-  expect((await store.keys(NAME, root)).filter((key) => key.endsWith("/newest"))).toHaveLength(2);
 });
 
 it("the command of copy-locally.md only reads the bucket, and includes the shipped blocks", async () => {
@@ -464,22 +420,20 @@ it("the guide's command ships a validator's blocks, and leaves a branch that a r
   await timed("init", "--config", network.paths.config("node-1"), `--signed-up-to=${untilHeight}`);
   validator.start();
 
-  await expect
-    .poll(async () => (await status()).fullBackup?.id, { interval: 300 })
-    .not.toBe(before.fullBackup?.id);
-  await expect.poll(shippedAfterFull, { interval: 300 }).toBeGreaterThan(0);
+  const isAfter = async () =>
+    ((await status()).shipped?.blockTime ?? "") > (before.shipped?.blockTime ?? "");
+  await expect.poll(isAfter, { interval: 300 }).toBe(true);
+  expect((await status()).fullBackup).toEqual(before.fullBackup);
   shipping.kill("SIGTERM");
   expect(await shipping).toMatchObject({
     exitCode: 0,
     stdout: expect.stringMatching(/^stopped; the bucket has the blocks up to \d+$/),
     stderr: expect.stringMatching(
-      /^making a full backup, because the series has no .*does not have the shipped block/s,
+      /^making a full backup, because the series has no .*where a restore has ended/s,
     ),
   });
   const { backup } = await checkInBucket(to, {});
   expect(await validator.rpc("getblockhash", [backup.height])).toBe(backup.blockHash);
-  const named = { id: before.fullBackup?.id, untilHeight: before.shipped?.height };
-  await expect(checkInBucket(to, named)).rejects.toMatchObject({ code: "BACKUP_LEFT_OUT" });
-  const proven = { ...named, lastHash: before.shipped?.blockHash };
+  const proven = { lastHash: before.shipped?.blockHash };
   expect((await checkInBucket(to, proven)).backup).toMatchObject(before.shipped ?? {});
 });

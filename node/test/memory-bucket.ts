@@ -1,10 +1,14 @@
-// A bucket in memory, for tests of what the backup commands store. e2e/process/bucket.test.ts tests the real client.
+// A bucket in memory, for tests of what the backup commands store. e2e/process/s3-client.test.ts tests the real client.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Bucket } from "../src/adapters/s3/bucket.ts";
 
-/** Runs before each request for one object. It can delay the request, or throw in its place. */
-export type Gate = (method: "GET" | "PUT" | "DELETE", key: string) => Promise<void> | void;
+/** Runs before each request for one object. It can delay the request, or throw in its place. To lose only the response, it calls `perform` first. */
+export type Gate = (
+  method: "GET" | "PUT" | "DELETE",
+  key: string,
+  perform: () => void,
+) => Promise<void> | void;
 
 export const denied = (key: string): CodedError =>
   new CodedError("BUCKET_DENIED", `${key}: HTTP 403 AccessDenied`);
@@ -17,17 +21,17 @@ export function memoryBucket(objects: Map<string, Buffer>, gate?: Gate): Bucket 
     withSignal: () => bucket as Bucket,
     nameOf: (key) => key,
     async put(key, body, { isCreateOnly = false } = {}) {
-      await gate?.("PUT", key);
+      await gate?.("PUT", key, () => objects.set(key, Buffer.from(body)));
       if (isCreateOnly && objects.has(key)) return false;
       objects.set(key, Buffer.from(body));
       return true;
     },
     async get(key) {
-      await gate?.("GET", key);
+      await gate?.("GET", key, () => undefined);
       return objects.get(key);
     },
     async delete(key) {
-      await gate?.("DELETE", key);
+      await gate?.("DELETE", key, () => objects.delete(key));
       objects.delete(key);
     },
     async *list(prefix, after = "") {

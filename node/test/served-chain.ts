@@ -16,7 +16,7 @@ import { type HttpListener, listenHttp } from "../src/adapters/http/http-server.
 import type { LevelStore } from "../src/adapters/level-store/level-store.ts";
 import { openLevelStore } from "../src/adapters/level-store/open.ts";
 import { openNodeIdentity } from "../src/adapters/ws-transport/handshake/node-identity.ts";
-import { appendBlocks } from "../src/backup/shipped/append-blocks.ts";
+import { appendBlocks } from "../src/backup/append-blocks.ts";
 import { backupRoute } from "../src/daemon/backup/backup-route.ts";
 import { readGenesis } from "../src/daemon/genesis-file.ts";
 import { finished } from "../src/daemon/open-chain.ts";
@@ -65,15 +65,31 @@ export async function serveGrowing(whole: ServedChain): Promise<GrowingChain> {
 }
 
 /** Its disposal closes the store and removes the folder. */
-async function serve(store: LevelStore, genesisFile: string, folder: string): Promise<ServedChain> {
+export async function serve(
+  store: LevelStore,
+  genesisFile: string,
+  folder: string,
+): Promise<ServedChain> {
   const nodeKeyFile = join(folder, "own-key.json");
   writeFileSync(nodeKeyFile, formatSeed(nodeSeed()));
   const { genesisHash } = readGenesis(genesisFile).choose(store.genesisHash());
   const identity = openNodeIdentity(nodeSeed());
   const log = { info: () => undefined, warn: () => undefined };
-  const config = { genesisFile, keys: { nodeKeyFile } };
+  const config = {
+    genesisFile,
+    keys: { nodeKeyFile },
+    dataDir: folder,
+    store: { retainBlocks: 0 },
+  };
   const stopping = new AbortController();
-  const options = { config, identity, genesisHash, held: { store }, log };
+  const options = {
+    config,
+    identity,
+    genesisHash,
+    held: { store },
+    log,
+    metrics: { gauge: () => undefined },
+  };
   const route = backupRoute(options, stopping.signal);
   const reported = { status: fakeStatus() };
   const respond: RequestListener = (request, response) => {

@@ -84,7 +84,7 @@ const NODE: Layers = {
     "rpc",
   ],
 
-  backup: ["adapters", "daemon", "driver/chain/verify-message.ts"],
+  backup: ["adapters", "daemon", "driver/chain/verify-message.ts", "history/restored-history.ts"],
   faucet: ["ports", "adapters", "clients", "rpc/read-body.ts"],
   signer: ["ports", "adapters", "daemon", "driver/peers"],
   devnet: ["adapters", "config", "daemon", "faucet"],

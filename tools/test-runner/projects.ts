@@ -23,6 +23,7 @@ const SIMULATED = [
 /** They use real disks and sockets, or run the operator on a fake API server. */
 const INTEGRATION = [
   "node/src/{adapters,cli,devnet,faults,signer}/**/*.test.ts",
+  "node/src/backup/{histories,restore,log/log}.test.ts",
   "node/src/daemon/{backup/backup-route,lost-peers,remedies}.test.ts",
   "operator/src/{client,controllers,observe,plugin}/**/*.test.ts",
   "operator/src/operator.test.ts",

@@ -1,14 +1,9 @@
-// `timed backup create|ship|list|check|genesis|find-chain|restore|prune|mark|token`, for backups in an S3 bucket.
+// `timed backup`, for backups in an S3 bucket: the list of its commands, and those that write or list backups.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { printable } from "@timecoin/runtime/pure/print";
-import { wholeNumber } from "@timecoin/runtime/whole-number";
 import {
-  BACKUP_ID,
-  type BackupChecked,
-  type BackupGenesis,
   type BackupList,
-  type BackupSeries,
   BlockPosition,
   type ListedBackup,
   type Pruned,
@@ -16,69 +11,44 @@ import {
   shownStateOf,
 } from "@timecoin/sdk/node/backup";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { signStateWarning } from "../daemon/backup/chain-copy.ts";
-import { addOldChainOptions, type OldChainOptions } from "../daemon/backup/old-chain.ts";
-import { UndoneChanges } from "../daemon/backup/undone-changes.ts";
 import { BEHIND_ACTION, whyBehind } from "./behind.ts";
 import {
   addBucketOptions,
   type BucketFlags,
   firstConnectionOf,
-  hexOf,
   openRepository,
 } from "./bucket-options.ts";
 import { addFindChainCommand } from "./chains.ts";
 import { createBackup } from "./create.ts";
+import { listBackups } from "./listing.ts";
 import { takeMark } from "./mark.ts";
-import { missingHistoryWarning, withOldBlocks } from "./old-blocks.ts";
 import { type Outcome, reporting } from "./reporting.ts";
 import type { Repository } from "./repository.ts";
-import {
-  addLeftOutBlocks,
-  type CheckOptions,
-  checkInBucket,
-  chooseEnd,
-  recordLeftOut,
-  restoreFromBucket,
-} from "./restore.ts";
+import { addRestoreCommands, describe } from "./restore-commands.ts";
 import { prune } from "./retention.ts";
 import { addShipOptions, ship } from "./shipped/ship-command.ts";
 import {
+  addRetentionOptions,
   collect,
-  discardOption,
-  keepOption,
   lowerPriority,
-  MAX_KEEP,
   nodeUrlOf,
   noteOf,
+  retentionOf,
   type SeriesFlags,
-  seriesOf,
   type TokenFlags,
   tokenOf,
   usage,
 } from "./source-options.ts";
 import { addKeysCommands } from "./stored-keys-commands.ts";
 
-export interface ChoiceFlags {
-  readonly id?: string;
-  readonly untilHeight?: number;
-  readonly lastHash?: string;
-  readonly signer?: readonly string[];
-}
-
-interface Flags extends BucketFlags, ChoiceFlags, TokenFlags, SeriesFlags, OldChainOptions {
+interface Flags extends BucketFlags, TokenFlags, SeriesFlags {
   readonly from: string;
-  readonly dataDir: string;
-  readonly genesisFile?: string;
-  readonly publicKey?: string;
-  readonly retainBlocks?: number;
   readonly name: string;
   readonly holder: string;
   readonly backupsUntil?: string;
   readonly ignoreSeries?: readonly string[];
   readonly scope?: string;
   readonly continueAfter?: BlockPosition;
-  readonly chainContinues?: boolean;
 }
 
 type Action<F> = (repository: Repository, flags: F, signal: AbortSignal) => Promise<Outcome>;
@@ -98,7 +68,7 @@ export function addBackupCommands(program: Command): void {
     );
   const creating = add(
     "create",
-    "copy a running node's chain to the bucket, and verify the copy",
+    "store a running node's state and its new blocks in the bucket, and verify them",
     create,
   );
   addCreateOptions(creating);
@@ -110,33 +80,19 @@ export function addBackupCommands(program: Command): void {
     ),
   );
   add("list", "list the backups of a chain, the newest first", list);
-  const checking = add("check", "read and verify a whole backup, without changing anything", check);
-  const printing = add(
-    "genesis",
-    "print the genesis in a backup, checked against its hash",
-    genesis,
-  );
-  const restoring = addRestoreOptions(
-    add("restore", "replace the chain of a stopped node with a verified backup", restore),
-  );
-  addOldChainOptions(restoring);
+  addRestoreCommands(add);
   addMarkOptions(
     add("mark", "record in the bucket that a one-time permission is used, and by whom", mark),
   );
-  const pruning = add("prune", "delete old backups and leftovers", pruneOld).addOption(
-    keepOption().makeOptionMandatory(),
-  );
-  for (const command of [creating, shipping, pruning])
-    command
-      .addOption(discardOption())
-      .option("--series <name>", "the group of backups within which --keep counts and deletes");
-  for (const command of [checking, printing, restoring]) addChoiceOptions(command);
-  for (const command of [checking, restoring]) addTrustOptions(command);
+  const pruning = add("prune", "delete old backups and leftovers", pruneOld);
+  for (const command of [creating, shipping, pruning]) addRetentionOptions(command);
   addKeysCommands(add);
   addFindChainCommand(backup);
   backup
     .command("token")
-    .description("print the token with which `backup create` may read a node's chain")
+    .description(
+      "print the token with which a backup may read a node's chain, and `load` may add old blocks",
+    )
     .requiredOption("--node-key-file <file>", "the node's node key")
     .action((flags: Flags) => void process.stdout.write(`${tokenOf(flags)}\n`));
 }
@@ -146,20 +102,7 @@ const addCreateOptions = (command: Command): Command =>
     .requiredOption("--from <url>", "the node's operations port, such as http://127.0.0.1:24103")
     .option("--node-key-file <file>", "the node's node key, from which the token is derived")
     .option("--token-file <file>", "the node's backup token. Also read from TIMED_BACKUP_TOKEN")
-    .option("--note-file <file>", "a text of up to 32 KiB to store with the backup; never a key")
-    .addOption(keepOption());
-
-export const addChoiceOptions = (command: Command): Command =>
-  command
-    .option(
-      "--id <id>",
-      "the full backup (default: the newest verified one, or an older one that reaches as far and has block 1)",
-    )
-    .option(
-      "--until-height <height>",
-      "leave out the shipped blocks above this height",
-      wholeNumber(1, Number.MAX_SAFE_INTEGER),
-    );
+    .option("--note-file <file>", "a text of up to 32 KiB to store with the backup; never a key");
 
 const addMarkOptions = (command: Command): Command =>
   command
@@ -188,73 +131,6 @@ function positionIn(typed: string): BlockPosition {
   throw new InvalidArgumentError("expected a height and a time, such as 22,2027-03-01T10:00:00Z.");
 }
 
-const addRestoreOptions = (command: Command): Command =>
-  command
-    .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
-    .option("--genesis-file <file>", "write the genesis to this file, or check it if it exists")
-    .option(
-      "--public-key <hex>",
-      "the validator's public key. Pass it if the dataDir has no sign state; the validator then waits before it signs",
-    )
-    .addOption(
-      new Option(
-        "--chain-continues",
-        "other nodes have the later blocks, so do not record in the bucket that the restore left them out. Also set by TIMED_CHAIN_CONTINUES",
-      ).env("TIMED_CHAIN_CONTINUES"),
-    )
-    .option(
-      "--retain-blocks <count>",
-      "store only this many of the newest blocks; pass the node's store.retainBlocks",
-      wholeNumber(0, Number.MAX_SAFE_INTEGER),
-    );
-
-export function addTrustOptions(command: Command): void {
-  const lastHash = new Option(
-    "--last-hash <hex>",
-    "the hash of the last block to restore, from a source that you trust. Also read from TIMED_LAST_HASH",
-  );
-  command
-    .addOption(lastHash.env("TIMED_LAST_HASH"))
-    .option(
-      "--signer <node-id>",
-      "a node whose signature proves a backup without old blocks; can be repeated",
-      collect,
-    );
-}
-
-export function choiceOf({
-  id: typed,
-  untilHeight,
-  lastHash = "",
-  signer = [],
-}: ChoiceFlags): CheckOptions {
-  const id = typed?.trim().replace(/\/$/, "");
-  if (id !== undefined && !BACKUP_ID.test(id))
-    throw usage("--id must be an id as `timed backup list` prints it");
-  return {
-    id,
-    untilHeight,
-    lastHash: lastHash === "" ? undefined : hexOf("--last-hash", lastHash, 32),
-    signers: signer.map((each) => hexOf("--signer", each, 20)),
-  };
-}
-
-const PROOFS = {
-  Genesis: "",
-  LastHash: "; only --last-hash proves it",
-  Signer: "; only the signature of the node SIGNER proves it",
-} as const;
-
-function describe(verb: string, { backup, provenBy, leftOut, abandoned }: BackupChecked): string {
-  const { id, firstHeight, height, fullHeight } = backup;
-  const what = fullHeight === undefined ? id : `${id} and ${height - fullHeight} shipped blocks`;
-  const line = `${verb} ${what}: blocks ${firstHeight} to ${height}; the last has the hash ${backup.blockHash}${PROOFS[provenBy].replace("SIGNER", backup.signer)}\n`;
-  if (abandoned !== undefined)
-    return `${line}an earlier restore gave up the shipped blocks ${height + 1} to ${abandoned.height}\n`;
-  if (leftOut === undefined) return line;
-  return `${line}left out the shipped blocks ${height + 1} to ${leftOut.height}\n`;
-}
-
 const describePruned = (pruned: Pruned | undefined): Pick<Outcome, "text" | "failure"> => ({
   text: pruned === undefined ? "" : `kept ${pruned.kept}, deleted ${pruned.deleted}\n`,
   failure: pruned?.failure && new CodedError("BACKUP_DELETE_FAILED", pruned.failure.message),
@@ -262,11 +138,10 @@ const describePruned = (pruned: Pruned | undefined): Pick<Outcome, "text" | "fai
 
 async function create(repository: Repository, flags: Flags, signal: AbortSignal): Promise<Outcome> {
   const from = nodeUrlOf(flags.from);
-  const options = { token: tokenOf(flags), series: seriesOf(flags), note: noteOf(flags) };
+  const options = { token: tokenOf(flags), ...retentionOf(flags), note: noteOf(flags) };
   lowerPriority();
   const source = { from, signal, firstConnection: firstConnectionOf(flags) };
-  const { keep, discardOldBlocks } = flags;
-  const result = await createBackup(repository, { ...options, ...source, keep, discardOldBlocks });
+  const result = await createBackup(repository, { ...options, ...source });
   const { text, failure } = describePruned(result.pruned);
   const { backup } = result;
   // A timer would otherwise store the same old blocks every day, and report success.
@@ -276,12 +151,17 @@ async function create(repository: Repository, flags: Flags, signal: AbortSignal)
     behind === undefined
       ? undefined
       : new CodedError("BACKUP_SOURCE_FAILED", reason, { action: BEHIND_ACTION });
-  return { result, text: `${describe("verified", result)}${text}`, failure: failure ?? doubt };
+  const loss = result.missing && new CodedError("BACKUP_BLOCKS_LOST", result.missing.message);
+  return {
+    result,
+    text: `${describe("verified", result)}${text}`,
+    failure: loss ?? failure ?? doubt,
+  };
 }
 
 async function pruneOld(repository: Repository, flags: Flags): Promise<Outcome> {
-  const { keep = MAX_KEEP, discardOldBlocks } = flags;
-  const result = await prune(repository, { keep, discardOldBlocks, series: seriesOf(flags) });
+  if ((flags.keep ?? flags.keepFor) === undefined) throw usage("pass --keep or --keep-for");
+  const result = await prune(repository, retentionOf(flags));
   return { result, ...describePruned(result) };
 }
 
@@ -293,63 +173,9 @@ function lineOf(backup: ListedBackup): string {
 }
 
 async function list(repository: Repository): Promise<Outcome> {
-  const result: BackupList = { backups: await repository.list() };
+  const result: BackupList = { backups: await listBackups(repository) };
   const none = `${repository.bucket.nameOf(repository.prefix)} has no backup\n`;
   return { result, text: result.backups.map(lineOf).join("") || none };
-}
-
-async function check(repository: Repository, flags: Flags): Promise<Outcome> {
-  lowerPriority();
-  const result = await checkInBucket(repository, choiceOf(flags));
-  return { result, text: describe("checked", result) };
-}
-
-async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
-  const folders = await repository.folders();
-  const { manifest, point, cuts, earlierEnd, needsLastHash } = await chooseEnd(
-    repository,
-    folders,
-    choiceOf(flags),
-  );
-  const { text } = await repository.genesis(manifest.id);
-  const { backup, note } = point;
-  const series: BackupSeries[] = [];
-  for (const summary of await repository.series(folders, cuts))
-    series.push(await withOldBlocks(repository, folders, cuts, summary));
-  const report = { backup, newestBlockTime: series[0]?.newestBlockTime ?? backup.blockTime };
-  const result: BackupGenesis = {
-    ...report,
-    genesis: text,
-    note,
-    series,
-    earlierEnd,
-    ...(needsLastHash && { needsLastHash }),
-  };
-  return { result, report, text };
-}
-
-async function restore(repository: Repository, flags: Flags): Promise<Outcome> {
-  const publicKey =
-    flags.publicKey === undefined ? undefined : hexOf("--public-key", flags.publicKey, 32);
-  const choice = choiceOf(flags);
-  const undone = flags.chainContinues === true ? undefined : new UndoneChanges();
-  const result = await restoreFromBucket(repository, { ...flags, ...choice, publicKey, undone });
-  process.stderr.write(signStateWarning(flags) + missingHistoryWarning(result.backup, flags));
-  const isNamed = (flags.id ?? flags.untilHeight ?? choice.lastHash) !== undefined;
-  if (isNamed && flags.chainContinues !== true)
-    await recordLeftOut(repository, result.backup).catch((error: unknown) => {
-      // The chain is restored, and credentials that only read are enough for that.
-      if (!(error instanceof CodedError)) throw error;
-      process.stderr.write(
-        `warning: the bucket has no record of where this restore ended, so the next one may bring back later blocks: ${printable(error.message)}\n`,
-      );
-    });
-  if (undone !== undefined) {
-    const unread = isNamed ? await addLeftOutBlocks(repository, result.backup, undone) : "";
-    process.stderr.write(undone.warning() + unread);
-  }
-  const aside = result.oldChain === undefined ? "" : `the old chain is in ${result.oldChain}\n`;
-  return { result, text: `${describe("restored", result)}${aside}` };
 }
 
 async function mark(repository: Repository, flags: Flags): Promise<Outcome> {

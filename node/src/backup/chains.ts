@@ -14,12 +14,12 @@ const MAX_TRIED = 5;
 
 export function addFindChainCommand(backup: Command): void {
   addStoreOptions(backup.command("find-chain"))
-    .description("list the chains in a bucket that have a chain id, the newest first")
-    .requiredOption("--chain-id <id>", "the id. A chain whose genesis cannot be read is listed too")
-    .action((flags: StoreFlags & { readonly chainId: string }) =>
+    .description("list the chains in a bucket, the newest first")
+    .option("--chain-id <id>", "list only the chains with this id, or whose genesis cannot be read")
+    .action((flags: StoreFlags & { readonly chainId?: string }) =>
       reporting(flags, async (signal) => {
         const { bucket, root } = openBucket(flags, signal);
-        const result = await findChains(bucket, root, flags.chainId.trim());
+        const result = await findChains(bucket, root, flags.chainId?.trim());
         const lines = result.chains.map(
           ({ genesisHash, chainId = "unreadable", blockTime }) =>
             `${genesisHash}  ${chainId}  ${blockTime}\n`,
@@ -30,11 +30,11 @@ export function addFindChainCommand(backup: Command): void {
 }
 
 /**
- * The chains that have this id, or whose id cannot be read.
+ * The chains that have this id, or whose id cannot be read. Without an id, all.
  * @param root is empty, or ends with a slash.
  * @throws what the bucket does.
  */
-export async function findChains(bucket: Bucket, root: string, id: string): Promise<ChainsFound> {
+export async function findChains(bucket: Bucket, root: string, id?: string): Promise<ChainsFound> {
   const chains: ChainsFound["chains"] = [];
   for (const genesisHash of await bucket.folderNames(root)) {
     if (!/^[0-9a-f]{64}$/.test(genesisHash)) continue;
@@ -43,7 +43,8 @@ export async function findChains(bucket: Bucket, root: string, id: string): Prom
     const [newest] = folders;
     if (newest === undefined) continue;
     const chainId = await chainIdIn(repository, folders);
-    if ((chainId ?? id) === id) chains.push({ genesisHash, chainId, blockTime: newest.blockTime });
+    if (id === undefined || (chainId ?? id) === id)
+      chains.push({ genesisHash, chainId, blockTime: newest.blockTime });
   }
   const newestFirst = chains.toSorted((a, b) => Date.parse(b.blockTime) - Date.parse(a.blockTime));
   return { chains: newestFirst.slice(0, MAX_FOUND_CHAINS) };

@@ -5,7 +5,8 @@ import { remarksOn, shownStateOf } from "@timecoin/sdk/node/backup";
 import { expect, it } from "vitest";
 import { backedUpChain } from "../../test/backed-up-chain.ts";
 import { memoryBucket } from "../../test/memory-bucket.ts";
-import { readCuts } from "./cuts.ts";
+import { readContents } from "./contents.ts";
+import { listBackups, summarizeSeries } from "./listing.ts";
 import { takeMark } from "./mark.ts";
 import { Repository } from "./repository.ts";
 import { type CheckOptions, checkInBucket, recordLeftOut } from "./restore.ts";
@@ -44,11 +45,11 @@ it.each([2, 3, 4, 6, 7, 9])("ends at block %i if the chain continued there", asy
 it("reports the given-up blocks, and restores them if they are named", async () => {
   const { repository, continueAfter, end } = start();
   await continueAfter(3);
-  expect(await repository.list()).toMatchObject([
+  expect(await listBackups(repository)).toMatchObject([
     { id: late, isAbandoned: true, abandonedAfter: 3 },
     { id: early, abandonedAfter: 3 },
   ]);
-  const series = await repository.series(await repository.folders(), await readCuts(repository));
+  const series = await summarizeSeries(await readContents(repository), undefined);
   expect(series).toMatchObject([{ newestVerifiedId: early }]);
   const { abandoned, leftOut } = await checkInBucket(repository, { id: early });
   expect([abandoned?.height, leftOut]).toEqual([9, undefined]);
@@ -96,43 +97,17 @@ it("lists the backups that a restore has left out", async () => {
   const { repository, addLaterBackup } = start();
   await recordLeftOut(repository, blockAt(4));
   addLaterBackup();
-  const backups = await repository.list();
+  const backups = await listBackups(repository);
   expect(backups.map(shownStateOf)).toEqual(["Verified", "LeftOut", "Verified"]);
   const remark = "a restore left out the blocks after 4";
   expect(backups.map((each) => remarksOn(each).includes(remark))).toEqual([false, true, true]);
 });
 
-it.each(["left-out", "given-up"])(
-  "needs the hash of a %s block once the bucket has later blocks",
-  async (kind) => {
-    const { repository, continueAfter, end, addLaterBackup } = start();
-    const { backup } = await checkInBucket(repository, { untilHeight: 7 });
-    await (kind === "left-out" ? recordLeftOut(repository, blockAt(4)) : continueAfter(4));
-    addLaterBackup();
-    const expectRefusals = async (): Promise<void> => {
-      for (const options of [
-        { id: early, untilHeight: 5 },
-        { id: late, untilHeight: 6 },
-        { id: late },
-      ])
-        await expect(end(options)).rejects.toMatchObject({
-          code: "BACKUP_LEFT_OUT",
-          action: expect.stringContaining("--last-hash"),
-        });
-    };
-    await expectRefusals();
-    expect(await end({ id: early, untilHeight: 4 })).toBe(4);
-    expect(await end({ id: late, untilHeight: 7, lastHash: backup.blockHash })).toBe(7);
-    // This cut covers both branches, and no block follows it.
-    await recordLeftOut(repository, blockAt(4));
-    await expectRefusals();
-  },
-);
-
-it("advises an older backup for a height below the newest one", async () => {
-  await expect(start().end({ untilHeight: 4 })).rejects.toMatchObject({
+it("chooses an older backup for a height below the newest one, unless that one is named", async () => {
+  expect(await start().end({ untilHeight: 4 })).toBe(4);
+  await expect(start().end({ id: late, untilHeight: 4 })).rejects.toMatchObject({
     code: "BACKUP_NOT_FOUND",
-    action: expect.stringContaining("an older backup as --id"),
+    action: expect.stringContaining("Leave out --id"),
   });
 });
 

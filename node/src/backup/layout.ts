@@ -10,8 +10,7 @@ import { About } from "../daemon/backup/chain-stream.ts";
 export const GENESIS = "genesis.json";
 export const MANIFEST = "manifest.json";
 export const VERIFIED = "verified.json";
-/** The folder beside the backups that holds the shipped blocks. Its name sorts after every other. */
-export const SHIPPED = "shipped/";
+export const PROOF = "proof.gz";
 
 /** Of the chain in one part, before compression. */
 export const PART_BYTES = 4 * 1024 * 1024;
@@ -23,7 +22,7 @@ export const MAX_MANIFEST_BYTES = 8 * MAX_NOTE_BYTES;
 export const partName = (index: number): string => `part-${String(index).padStart(8, "0")}.gz`;
 export const isPartName = (name: string): boolean => /^part-\d{8}\.gz$/.test(name);
 export const isOwnName = (name: string): boolean =>
-  isPartName(name) || [GENESIS, MANIFEST, VERIFIED].includes(name);
+  isPartName(name) || [GENESIS, MANIFEST, PROOF, VERIFIED].includes(name);
 
 export const Manifest = About.extend({
   id: z.string().regex(BACKUP_ID),
@@ -35,6 +34,14 @@ export const Manifest = About.extend({
     sha256: z.string().length(64),
   }),
   note: z.string().max(MAX_NOTE_BYTES).optional(),
+  /** Absent up to format 3, whose parts have all blocks from `firstHeight` on. Since then, the log has those blocks. */
+  proofSha256: z.string().length(64).optional(),
+  /** The size of the ranges with those blocks. */
+  rangeBytes: z.int().min(0).optional(),
+  /** The bucket has lost the block below `firstHeight`. */
+  hasLostBlocks: z.boolean().optional(),
+  /** The names of ranges that could not be read. The next backup checks them again. */
+  suspects: z.array(z.string()).optional(),
 });
 export type Manifest = z.infer<typeof Manifest>;
 
@@ -42,6 +49,10 @@ export const Mark = z.object({ manifestSha256: z.string(), verifiedAt: z.iso.dat
 
 export const sha256Of = (bytes: Uint8Array): string =>
   createHash("sha256").update(bytes).digest("hex");
+
+/** The lowest block in the backup's own parts. */
+export const baseOf = ({ proofSha256, firstHeight, height }: Manifest): number =>
+  proofSha256 === undefined ? firstHeight : height;
 
 export const jsonBytes = (value: object): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
 
@@ -79,7 +90,7 @@ export function backupOf(manifest: Manifest): Backup {
     blockHash,
     blockTime,
     createdAt,
-    sizeBytes: manifest.parts.sizeBytes,
+    sizeBytes: manifest.parts.sizeBytes + (manifest.rangeBytes ?? 0),
     signer: nodeIdOf(fromHex(manifest.nodeKey, 32)),
   };
 }

@@ -2,8 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { memoryBucket } from "../../test/memory-bucket.ts";
 import { takeMark } from "./mark.ts";
-import type { Repository } from "./repository.ts";
+import { Repository } from "./repository.ts";
 
 type Marks = Record<string, string>;
 
@@ -11,7 +12,7 @@ const FIXTURE = new URL("../../../fixtures/bucket-marks.json", import.meta.url);
 const STORED = JSON.parse(readFileSync(FIXTURE, "utf8")) as Marks;
 
 function repositoryWith(marks: Marks): Repository {
-  const nameOf = (key: string): string => key.replace("marks/", "");
+  const nameOf = (key: string): string => key.replace("chain/marks/", "");
   const bucket = {
     nameOf,
     async get(key: string) {
@@ -22,12 +23,7 @@ function repositoryWith(marks: Marks): Repository {
       marks[nameOf(key)] ??= bytes.toString();
     },
   };
-  return {
-    prefix: "",
-    bucket,
-    folders: async () => [],
-    newestBlocks: async () => [],
-  } as unknown as Repository;
+  return new Repository(Object.assign(memoryBucket(new Map()), bucket), "", "chain");
 }
 
 it.each([{}, STORED])(

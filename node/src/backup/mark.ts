@@ -3,6 +3,7 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { BlockPosition } from "@timecoin/sdk/node/backup";
+import { newestBlocks, readContents } from "./contents.ts";
 import { isBefore, recordCut } from "./cuts.ts";
 import type { Repository } from "./repository.ts";
 
@@ -60,7 +61,7 @@ export async function takeMark(repository: Repository, request: MarkRequest): Pr
     );
   const { continueAfter: after } = request;
   if (after === undefined) return;
-  const [newest] = await repository.newestBlocks(await repository.folders());
+  const [newest] = newestBlocks(await readContents(repository));
   const until = newest !== undefined && isBefore(after, newest) ? newest : after;
   // If the holder repeats the call later, the bucket may have the blocks of the continued chain.
   if (Date.parse(until.blockTime) <= limitMsOf(request))
@@ -79,7 +80,7 @@ async function writeOnce(
   let stored = await bucket.get(key, MAX_MARK_BYTES);
   if (stored === undefined) {
     const ignored = new Set(request.ignoreSeries);
-    const ofSeries = await repository.newestBlocks(await repository.folders());
+    const ofSeries = newestBlocks(await readContents(repository));
     const newest = ofSeries.find(({ series }) => !ignored.has(series));
     if (newest !== undefined && Date.parse(newest.blockTime) > limitMs)
       throw new CodedError(

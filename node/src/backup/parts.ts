@@ -37,7 +37,7 @@ export async function writeParts(
   const upload = async (): Promise<void> => {
     const gzip = createGzip({ ...CHUNK, level: LEVEL });
     const object = await transformInto(packed, gzip, part.subarray(0, filled));
-    await repository.bucket.put(repository.keyOf(id, partName(count)), object);
+    await repository.write(id, partName(count), object);
     hash.update(object);
     [filled, count, sizeBytes] = [0, count + 1, sizeBytes + object.length];
   };
@@ -64,11 +64,11 @@ export async function* readParts(
   { id, parts }: Manifest,
   onPart: (name: string) => void,
 ): AsyncGenerator<Uint8Array> {
-  const [part, packed] = [Buffer.alloc(PART_BYTES), Buffer.alloc(MAX_PART_BYTES)];
+  const part = Buffer.alloc(PART_BYTES);
   const hash = createHash("sha256");
   for (let index = 0; index < parts.count; index++) {
     const name = partName(index);
-    const object = await repository.read(id, name, packed);
+    const object = await repository.read(id, name, MAX_PART_BYTES);
     hash.update(object);
     onPart(name);
     yield await transformInto(part, createGunzip(CHUNK), object).catch((error: unknown) => {

@@ -3,20 +3,19 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
-import { refuseOtherVersion, typeInJson } from "@timecoin/protocol/types/stored-formats";
-import { decodeText } from "@timecoin/protocol/types/user-text";
 import {
-  type BackupSeries,
-  type BlockPosition,
-  type ListedBackup,
-  MAX_REPORTED_SERIES,
-} from "@timecoin/sdk/node/backup";
+  refuseOtherVersion,
+  STORED_FORMATS,
+  typeInJson,
+} from "@timecoin/protocol/types/stored-formats";
+import { decodeText } from "@timecoin/protocol/types/user-text";
+import type { ListedBackup } from "@timecoin/sdk/node/backup";
 import type * as z from "zod";
 import type { Bucket } from "../adapters/s3/bucket.ts";
 import { isRefused } from "../adapters/s3/refusals.ts";
-import { BACKUP_FORMATS, isBackupType, MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
+import { BACKUP_FORMATS, MAX_PAYLOAD_BYTES } from "../daemon/backup/chain-stream.ts";
 import { type Reading, readingsOf } from "../daemon/genesis-file.ts";
-import { type Cut, cutWith, isBefore, readCuts } from "./cuts.ts";
+import { type Cut, cutWith } from "./cuts.ts";
 import {
   backupOf,
   GENESIS,
@@ -28,19 +27,16 @@ import {
   MAX_MANIFEST_BYTES,
   Manifest,
   Mark,
+  PROOF,
   parseId,
-  SHIPPED,
   sha256Of,
-  toTheSecond,
   VERIFIED,
 } from "./layout.ts";
-import { lastAfter, ShippedBlocks } from "./shipped/shipped-blocks.ts";
-import { lastBlockOf } from "./shipped/shipped-object.ts";
+import { putNew } from "./put-new.ts";
 
 /** An hourly backup for ten years. */
 const MAX_BACKUPS = 100_000;
-/** How many backups of a series are tried for its summary. */
-const MAX_TRIED = 5;
+const FORMATS = [...BACKUP_FORMATS, STORED_FORMATS.bucketBackupWithRanges];
 
 /** What a listing shows of one backup. */
 export interface Folder extends IdFacts {
@@ -48,12 +44,6 @@ export interface Folder extends IdFacts {
   readonly names: Set<string>;
   parts: number;
   partBytes: number;
-}
-
-/** The newest block of a series, and the backup or object that has it. Its time is to the second. */
-export interface NewestBlock extends BlockPosition {
-  readonly series: string;
-  readonly where: string;
 }
 
 const STATE_OF_CODE: Readonly<Partial<Record<string, ListedBackup["state"]>>> = {
@@ -78,7 +68,6 @@ export class Repository {
   readonly genesisHash: string;
   /** `PREFIX/GENESISHASH/`. Nothing outside it is written or deleted. */
   readonly prefix: string;
-  readonly shipped: ShippedBlocks;
   readonly #root: string;
 
   /** `root` is empty, or ends with a slash. */
@@ -86,7 +75,6 @@ export class Repository {
     this.bucket = bucket;
     this.genesisHash = genesisHash;
     this.prefix = `${root}${genesisHash}/`;
-    this.shipped = new ShippedBlocks(bucket, `${this.prefix}${SHIPPED}`);
     this.#root = root;
   }
 
@@ -120,82 +108,10 @@ export class Repository {
         const reason = `${this.bucket.nameOf(this.prefix)} has more than ${MAX_BACKUPS} backups`;
         throw new CodedError("BUCKET_MISCONFIGURED", reason);
       }
-      // A store lists keys in order, and shipped blocks can fill hundreds of pages.
-      if (page.at(-1)?.key.startsWith(`${this.prefix}${SHIPPED}`) === true) break;
+      // A store lists keys in order. An id begins with a digit, and the log can fill many pages.
+      if ((page.at(-1)?.key ?? "") >= `${this.prefix}a`) break;
     }
     return [...folders.values()].toSorted((a, b) => (a.id < b.id ? 1 : -1));
-  }
-
-  /** The newest first. It reads no part. */
-  async list(): Promise<ListedBackup[]> {
-    const backups: ListedBackup[] = [];
-    const [ends, cuts] = [await this.shipped.ends(), await readCuts(this)];
-    for (const folder of await this.folders()) {
-      const backup = await this.inspect(folder);
-      const last = backup.state === "Verified" ? lastAfter(ends, backup) : undefined;
-      const own = cutWith(cuts, "given-up", backup);
-      const cut = own ?? (last && cutWith(cuts, "given-up", last));
-      const ownLeftOut = cutWith(cuts, "left-out", backup);
-      const leftOut = ownLeftOut ?? (last && cutWith(cuts, "left-out", last));
-      backups.push({
-        ...backup,
-        ...(last && { shipped: lastBlockOf(last) }),
-        ...(own && { isAbandoned: true }),
-        ...(cut && { abandonedAfter: cut.after.height }),
-        ...(ownLeftOut && { isLeftOut: true }),
-        ...(leftOut && { leftOutAfter: leftOut.after.height }),
-      });
-    }
-    return backups;
-  }
-
-  /** For each series, the newest first. An unfinished backup counts, because it shows that its node was running. */
-  async newestBlocks(folders: readonly Folder[]): Promise<NewestBlock[]> {
-    const all = [
-      ...folders.map((folder) => ({ ...folder, where: `backup ${folder.id}` })),
-      ...(await this.shipped.ends()).map(({ timeline, key, height, blockTime }) => ({
-        series: timeline.series,
-        height,
-        blockTime: toTheSecond(blockTime),
-        where: this.bucket.nameOf(key),
-      })),
-    ];
-    const newest = new Map<string, NewestBlock>();
-    const byTime = all.toSorted((a, b) => Number(isBefore(a, b)) - Number(isBefore(b, a)));
-    for (const { series = "", height, blockTime, where } of byTime)
-      if (!newest.has(series)) newest.set(series, { series, height, blockTime, where });
-    return [...newest.values()];
-  }
-
-  /** @param folders the newest first. */
-  async series(folders: readonly Folder[], cuts: readonly Cut[]): Promise<BackupSeries[]> {
-    const groups = Map.groupBy(folders, ({ series = "" }) => series);
-    const newest = (await this.newestBlocks(folders)).slice(0, MAX_REPORTED_SERIES);
-    const summaries: BackupSeries[] = [];
-    for (const { series: name, blockTime } of newest) {
-      const group = groups.get(name) ?? [];
-      const verified = group.filter((folder) => isCandidate(folder, cuts));
-      const manifest = await this.#firstManifest(verified.length > 0 ? verified : group);
-      summaries.push({
-        name,
-        newestBlockTime: blockTime,
-        newestVerifiedId: verified[0]?.id,
-        backup: manifest && backupOf(manifest),
-        note: manifest?.note,
-      });
-    }
-    return summaries;
-  }
-
-  async #firstManifest(folders: readonly Folder[]): Promise<Manifest | undefined> {
-    for (const folder of folders.slice(0, MAX_TRIED)) {
-      try {
-        return (await this.open(folder)).manifest;
-      } catch (error) {
-        if (!isFaultOfBackup(error)) throw error;
-      }
-    }
-    return undefined;
   }
 
   /** A backup is Verified only while all of its objects are there. */
@@ -247,6 +163,7 @@ export class Repository {
     const bytes = await this.read(id, MANIFEST, MAX_MANIFEST_BYTES);
     const manifest = this.#manifestIn(id, bytes);
     if (!names.has(GENESIS)) throw this.#missing(id, GENESIS);
+    if (manifest.proofSha256 !== undefined && !names.has(PROOF)) throw this.#missing(id, PROOF);
     const [found, wanted] = [`${parts} parts of ${partBytes} bytes`, manifest.parts];
     if (parts !== wanted.count || partBytes !== wanted.sizeBytes)
       throw new CodedError(
@@ -272,7 +189,7 @@ export class Repository {
   }
 
   /** @throws CodedError BACKUP_INCOMPLETE, BACKUP_DAMAGED, BACKUP_UNREADABLE. */
-  async read(id: string, name: string, limit: number | Buffer): Promise<Buffer> {
+  async read(id: string, name: string, limit: number): Promise<Buffer> {
     const bytes = await this.bucket.get(this.keyOf(id, name), limit).catch((cause: unknown) => {
       throw isRefused(cause)
         ? new CodedError("BACKUP_UNREADABLE", cause.message, { cause })
@@ -280,6 +197,10 @@ export class Repository {
     });
     if (bytes === undefined) throw this.#missing(id, name);
     return bytes;
+  }
+
+  async write(id: string, name: string, bytes: Buffer): Promise<void> {
+    await putNew(this.bucket, this.keyOf(id, name), bytes);
   }
 
   damaged(id: string, name: string, reason: string): CodedError {
@@ -296,9 +217,10 @@ export class Repository {
 
   #manifestIn(id: string, bytes: Buffer): Manifest {
     const [name, type] = [this.#nameOf(id, MANIFEST), typeInJson(bytes.toString())];
-    refuseOtherVersion(name, BACKUP_FORMATS, type);
+    refuseOtherVersion(name, FORMATS, type);
     const manifest = this.#parsed(Manifest, id, MANIFEST, bytes);
-    if (!isBackupType(type)) throw this.damaged(id, MANIFEST, "its type is unknown");
+    if (!FORMATS.some((known) => known === type))
+      throw this.damaged(id, MANIFEST, "its type is unknown");
     if (manifest.genesisHash !== this.genesisHash)
       throw new CodedError("BACKUP_FOREIGN", `${name} is of a chain with another genesis hash`);
     // The id decides which backup is the newest.

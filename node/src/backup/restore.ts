@@ -2,20 +2,15 @@
 // only the chain database is replaced, and only by a whole and verified one. An existing sign state is
 // never written.
 
-import { existsSync } from "node:fs";
+import { existsSync, renameSync, rmSync } from "node:fs";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
-import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { writeNewFile } from "@timecoin/runtime/local-files";
-import { printable } from "@timecoin/runtime/pure/print";
-import type {
-  BackupChecked,
-  BackupRestored,
-  BlockPosition,
-  LastBlock,
-} from "@timecoin/sdk/node/backup";
+import type { BackupChecked, BackupRestored, BlockPosition } from "@timecoin/sdk/node/backup";
 import { systemDisk } from "../adapters/disk.ts";
 import { openLevelStore } from "../adapters/level-store/open.ts";
 import { BULK_SIZES } from "../adapters/level-store/reads.ts";
@@ -28,24 +23,29 @@ import {
   swapChain,
 } from "../daemon/backup/chain-copy.ts";
 import type { OldChainOptions } from "../daemon/backup/old-chain.ts";
-import type { UndoneChanges } from "../daemon/backup/undone-changes.ts";
 import { readGenesis } from "../daemon/genesis-file.ts";
-import { finished, walPath } from "../daemon/open-chain.ts";
+import { finished, historyDirectory, walPath } from "../daemon/open-chain.ts";
 import { forgetTrust } from "../daemon/sync/pending-trust.ts";
-import { cutWith, isBefore, isInCut, readCuts, recordCut } from "./cuts.ts";
-import type { Manifest } from "./layout.ts";
-import { findComplete } from "./old-blocks.ts";
-import { type Folder, isFaultOfBackup, type Repository } from "./repository.ts";
-import { type AppendOptions, appendBlocks } from "./shipped/append-blocks.ts";
-import { type EndChoice, restorePointOf } from "./shipped/restore-point.ts";
-import { verifiedBlocks } from "./shipped/verify-blocks.ts";
+import { beginHistory } from "../history/restored-history.ts";
+import { appendBlocks } from "./append-blocks.ts";
+import { newestBlocks, readContents } from "./contents.ts";
+import { isBefore, recordCut } from "./cuts.ts";
+import { blocksDownFrom, missingBlocks } from "./log/read-blocks.ts";
+import type { Repository } from "./repository.ts";
+import { type Choice, choosePoint, OTHER_BRANCH_ACTION } from "./restore-point.ts";
 import { type ChainSink, type VerifyOptions, verifyBackup } from "./verify.ts";
+import { verifiedBlocks } from "./verify-blocks.ts";
 
-export interface CheckOptions extends EndChoice, Pick<VerifyOptions, "signers"> {
-  /** By default the newest verified backup, or an older one that reaches as far and has block 1. */
-  readonly id?: string | undefined;
-  /** Older blocks are verified, but not stored. 0 stores all. */
+/** As many blocks below its snapshot as a node has that joins by snapshot. */
+const BELOW_SNAPSHOT = 100;
+/** A node builds the history of a shorter chain within seconds. */
+const LONG_CHAIN = 10_000;
+
+export interface CheckOptions extends Choice, Pick<VerifyOptions, "signers"> {
+  /** Older blocks are not read. 0 reads all. */
   readonly retainBlocks?: number | undefined;
+  /** Reads only a few blocks below the snapshot. */
+  readonly skipOldBlocks?: boolean | undefined;
 }
 
 export interface RestoreOptions
@@ -54,115 +54,104 @@ export interface RestoreOptions
     Pick<ChainCopyOptions, "dataDir" | "publicKey"> {
   /** Written if it is missing, and otherwise checked. */
   readonly genesisFile?: string | undefined;
+  /** False for a node that keeps no history of payments. */
+  readonly history?: boolean | undefined;
+  /** Awaited before anything is written. */
+  readonly onChosen?: ((chosen: Chosen) => Promise<void>) | undefined;
 }
 
-/**
- * The backup and the last block that the options select. `earlierEnd` is set if an earlier restore has left out that
- * block. `needsLastHash` is set if the bucket also has blocks from after that restore: they may be of another branch,
- * which has the same heights. `pruned` is the newer backup without block 1, if one was passed over.
- * @param folders those of the backups to choose from.
- */
-export async function chooseEnd(
-  repository: Repository,
-  folders: readonly Folder[],
-  options: CheckOptions,
-) {
-  const cuts = await readCuts(repository);
-  const { id, retainBlocks = 0 } = options;
-  const { manifest: newest } = await repository.open(repository.choose(folders, id, cuts));
-  const end = await restorePointOf(repository.shipped, newest, options, cuts);
-  const lacksOldBlocks = id === undefined && retainBlocks === 0 && newest.firstHeight > 1;
-  const complete = lacksOldBlocks
-    ? await findComplete(repository, { folders, cuts }, end, options)
-    : undefined;
-  const { manifest, point } = complete ?? { manifest: newest, point: end };
-  // The oldest cut, because a later one may also cover the blocks that followed it.
-  const cut = cuts.find((each) => isInCut(each, point.backup));
-  const needsLastHash =
-    cut !== undefined && (await newestAfter(repository, cut.until)) !== undefined;
-  const earlierEnd = (needsLastHash ? cut : cutWith(cuts, "left-out", point.backup))?.after;
-  return { manifest, point, cuts, earlierEnd, needsLastHash, pruned: complete && newest };
-}
-
-/** The newest block in the bucket, if it is later than `block`. */
-async function newestAfter(
-  repository: Repository,
-  block: BlockPosition,
-): Promise<BlockPosition | undefined> {
-  const [newest] = await repository.newestBlocks(await repository.folders());
-  return newest !== undefined && isBefore(block, newest) ? newest : undefined;
-}
+export type Chosen = Awaited<ReturnType<typeof openChosen>>;
 
 /**
  * Records that a restore has ended before the newest block in the bucket, if it has.
  * @throws what the bucket does.
  */
 export async function recordLeftOut(repository: Repository, after: BlockPosition): Promise<void> {
-  const until = await newestAfter(repository, after);
-  if (until !== undefined) await recordCut(repository, { kind: "left-out", after, until });
-}
-
-/** Adds the shipped blocks after the restored one. Returns a warning if the bucket fails, and otherwise "". */
-export async function addLeftOutBlocks(
-  repository: Repository,
-  restored: LastBlock,
-  undone: UndoneChanges,
-): Promise<string> {
-  try {
-    for await (const { block } of repository.shipped.readableAfter(restored)) undone.add(block);
-    return "";
-  } catch (error) {
-    // The chain is restored, so the command must not fail.
-    if (!(error instanceof CodedError)) throw error;
-    return `warning: the blocks that were left out may have changed the validators, but cannot be read: ${printable(error.message)}\n`;
-  }
+  const [until] = newestBlocks(await readContents(repository));
+  if (until !== undefined && isBefore(after, until))
+    await recordCut(repository, { kind: "left-out", after, until });
 }
 
 async function openChosen(repository: Repository, options: CheckOptions) {
-  const { id, signers, lastHash, untilHeight } = options;
-  const folders = await repository.folders(id);
-  const { manifest, point, earlierEnd, needsLastHash, pruned } = await chooseEnd(
-    repository,
-    folders,
-    options,
-  );
-  const isEndNamed = (untilHeight ?? lastHash ?? (point.shipped ? undefined : id)) !== undefined;
-  const reason = `${manifest.id} would be restored up to block ${point.backup.height}, but an earlier restore ended at block ${earlierEnd?.height}`;
+  const { id, signers, lastHash, untilHeight, toTimeMs, retainBlocks = 0 } = options;
+  const needsOldBlocks = id === undefined && retainBlocks === 0;
+  const point = await choosePoint(repository, { ...options, needsOldBlocks });
+  const { manifest, backup, earlierEnd, needsLastHash } = point;
+  const isEndNamed =
+    (untilHeight ?? toTimeMs ?? lastHash ?? (backup.fullHeight ? undefined : id)) !== undefined;
+  const reach = `${manifest.id} would be restored up to block ${backup.height}`;
   if (needsLastHash && lastHash === undefined)
     throw new CodedError(
       "BACKUP_LEFT_OUT",
-      `${reason}, and the bucket has blocks from after that restore. These may be of another branch, so only its hash identifies the last block`,
-      {
-        action:
-          "Choose a backup that `timed backup list` shows as Verified, and end at a block that no restore has left out. If you do want this block, pass its hash as --last-hash.",
-      },
+      `${reach}, but the chain has continued after an earlier restore, perhaps on another branch. So only its hash identifies that block`,
+      { action: OTHER_BRANCH_ACTION },
     );
-  if (earlierEnd !== undefined && !isEndNamed) throw new CodedError("BACKUP_LEFT_OUT", reason);
+  if (earlierEnd !== undefined && !isEndNamed)
+    throw new CodedError(
+      "BACKUP_LEFT_OUT",
+      `${reach}, but an earlier restore ended at block ${earlierEnd.height}`,
+    );
   const reading = await repository.genesis(manifest.id);
   const params = ledgerParamsOf(reading.genesis, reading.genesisHash);
-  const isHashTrusted = lastHash !== undefined;
-  return { manifest, ...reading, point, params, signers, isHashTrusted, pruned };
+  const prunedHeight = retainBlocks === 0 ? 0 : backup.height - retainBlocks;
+  const lowest = Math.max(
+    1,
+    prunedHeight + 1,
+    options.skipOldBlocks ? manifest.height - BELOW_SNAPSHOT : 1,
+  );
+  const trust = { signers, isHashTrusted: lastHash !== undefined };
+  const blocks = { prunedHeight, lowest, mayLackBlocks: options.skipOldBlocks === true };
+  return { ...point, ...reading, ...trust, ...blocks, params };
 }
 
-/** Verifies the full backup. The shipped blocks are verified while the caller reads `later` to its end. */
-async function verifyChosen(
-  repository: Repository,
-  chosen: Awaited<ReturnType<typeof openChosen>> & Pick<VerifyOptions, "sink">,
-) {
-  const { head, provenBy } = await verifyBackup(repository, chosen);
-  const { backup, leftOut, abandoned } = chosen.point;
-  const omitted = { ...(leftOut && { leftOut }), ...(abandoned && { abandoned }) };
-  const checked: BackupChecked = { backup, provenBy, ...omitted };
-  const later = verifiedBlocks(repository.shipped, chosen.point, head, chosen.params);
-  return { checked, head, later };
+interface Sink extends ChainSink {
+  /** The parent of the lowest block so far. */
+  addParent(certified: CertifiedBlock): Promise<void>;
 }
 
-/** The usual advice gives up the blocks after a fault, although the newer backup may not need the faulty object. */
-function withPrunedAdvice(error: unknown, pruned: Manifest | undefined): unknown {
-  if (pruned === undefined || !(error instanceof CodedError) || !isFaultOfBackup(error))
-    return error;
-  const action = `To give up only the blocks below ${pruned.firstHeight}, pass --id ${pruned.id}. Otherwise: ${error.action}`;
-  return new CodedError(error.code, error.message, { cause: error, action });
+/** Verifies the snapshot and the blocks before it. The later ones are verified while the caller reads `later`. */
+async function verifyChosen(repository: Repository, chosen: Chosen, sink?: Sink) {
+  const { contents, backup, omitted, params } = chosen;
+  let first: CertifiedBlock | undefined;
+  const { head, provenBy } = await verifyBackup(repository, {
+    ...chosen,
+    sink: {
+      addOutputs: async (utxos) => await sink?.addOutputs(utxos),
+      addBlock: async (certified) => {
+        first ??= certified;
+        await sink?.addBlock(certified);
+      },
+    },
+  });
+  const firstHeight = first ? await readOldBlocks(chosen, first, sink) : backup.firstHeight;
+  const checked: BackupChecked = { backup: { ...backup, firstHeight }, provenBy, ...omitted };
+  return { checked, head, later: verifiedBlocks(contents.log, head, backup, params) };
+}
+
+/** Returns the lowest block that the bucket is known to have. */
+async function readOldBlocks(
+  { contents: { log }, manifest, lowest, mayLackBlocks }: Chosen,
+  { block: { header } }: CertifiedBlock,
+  sink: Sink | undefined,
+): Promise<Height> {
+  let reached = header.height;
+  const parent = { height: reached - 1, blockHash: toHex(header.parentHash) };
+  for await (const { certified } of blocksDownFrom(log, parent, lowest)) {
+    await sink?.addParent(certified);
+    reached--;
+  }
+  const needed = Math.max(lowest, manifest.firstHeight);
+  if (reached <= needed || mayLackBlocks) return Math.min(reached, manifest.firstHeight);
+  const [, lower] = await Array.fromAsync(log.routes({ ...parent, height: reached - 1 }, needed));
+  const { code, message } = missingBlocks(
+    log,
+    Math.max(needed, (lower?.top.height ?? 0) + 1),
+    reached - 1,
+  );
+  throw new CodedError(code, message, {
+    action:
+      "If a node has those blocks, delete any damaged object and make a backup from that node, which uploads them again. To restore the chain without them, pass --skip-old-blocks.",
+  });
 }
 
 /** @throws CodedError BACKUP_*, BUCKET_*, FORMAT_VERSION, RULES_UNSUPPORTED. */
@@ -170,14 +159,9 @@ export async function checkInBucket(
   repository: Repository,
   options: CheckOptions,
 ): Promise<BackupChecked> {
-  const chosen = await openChosen(repository, options);
-  try {
-    const { checked, later } = await verifyChosen(repository, chosen);
-    while ((await later.next()).done !== true);
-    return checked;
-  } catch (error) {
-    throw withPrunedAdvice(error, chosen.pruned);
-  }
+  const { checked, later } = await verifyChosen(repository, await openChosen(repository, options));
+  while ((await later.next()).done !== true);
+  return checked;
 }
 
 /** @throws as checkInBucket, and DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*. */
@@ -185,10 +169,9 @@ export async function restoreFromBucket(
   repository: Repository,
   options: RestoreOptions,
 ): Promise<BackupRestored> {
-  const { dataDir, genesisFile, lastHash, retainBlocks = 0 } = options;
+  const { dataDir, genesisFile, lastHash } = options;
   const chosen = await openChosen(repository, options);
-  const { manifest, point, params } = chosen;
-  const prunedHeight = retainBlocks === 0 ? 0 : point.backup.height - retainBlocks;
+  await options.onChosen?.(chosen);
   const { made, aside } = await swapChain(options, async (target) => {
     refuseOtherChain(dataDir, repository.genesisHash);
     if (genesisFile !== undefined) {
@@ -196,39 +179,59 @@ export async function restoreFromBucket(
       readGenesis(genesisFile, repository.genesisHash);
     }
     const database = await RestoredDatabase.begin(target, chosen.genesisHash, BULK_SIZES);
-    const sink: ChainSink = {
-      addOutputs: (utxos) => database.addOutputs(utxos),
-      addBlock: async (certified) => {
-        // A database always has the block of its head.
-        if (certified.block.header.height > Math.min(prunedHeight, manifest.height - 1))
-          await database.addBlock(storedBlockOf(certified), true);
-      },
-    };
     try {
-      const { checked, head, later } = await verifyChosen(repository, { ...chosen, sink });
+      const { checked, head, later } = await verifyChosen(
+        repository,
+        chosen,
+        sinkOf(database, chosen),
+      );
       await database.finish(head);
-      if (point.shipped !== undefined)
-        await appendTo(restoringName(target), later, { params, prunedHeight });
+      if (checked.backup.height > head.height)
+        await appendTo(restoringName(target), { head, later }, chosen, options);
       noteLostSignState(options, chosen.genesisHash);
       if (lastHash !== undefined) forgetTrust(dataDir);
       return checked;
     } catch (error) {
       await Promise.allSettled([database.abandon()]);
-      throw withPrunedAdvice(error, chosen.pruned);
+      throw error;
     }
   });
   return aside === undefined ? made : { ...made, oldChain: aside };
 }
 
+const sinkOf = (database: RestoredDatabase, { prunedHeight, manifest }: Chosen): Sink => ({
+  addOutputs: (utxos) => database.addOutputs(utxos),
+  addParent: (certified) => database.addParent(storedBlockOf(certified)),
+  addBlock: async (certified) => {
+    // A database always has the block of its head.
+    if (certified.block.header.height > Math.min(prunedHeight, manifest.height - 1))
+      await database.addBlock(storedBlockOf(certified), true);
+  },
+});
+
+/** A node checks at its start whether a history fits its chain, so the history needs no swap together with the chain. */
 async function appendTo(
   directory: string,
-  blocks: AsyncIterable<CertifiedBlock>,
-  options: AppendOptions,
+  { head, later }: { readonly head: ChainHead; readonly later: AsyncIterable<CertifiedBlock> },
+  chosen: Chosen,
+  { dataDir, history = true }: RestoreOptions,
 ): Promise<void> {
   const store = await openLevelStore({ directory, refusesDamage: true });
+  const [target, unfinished] = [
+    historyDirectory(dataDir),
+    restoringName(historyDirectory(dataDir)),
+  ];
   try {
-    await appendBlocks(store, blocks, options);
+    const isSlowToBuild = store.base() > 1 || head.height > LONG_CHAIN;
+    if (!history || !isSlowToBuild || existsSync(target))
+      return await appendBlocks(store, later, chosen);
+    {
+      await using index = await beginHistory(unfinished, chosen.genesis, store, head);
+      await appendBlocks(store, later, { ...chosen, onCommitted: (commits) => index.add(commits) });
+    }
+    renameSync(unfinished, target);
   } finally {
+    rmSync(unfinished, { recursive: true, force: true });
     await finished((done) => store.close(done));
   }
 }

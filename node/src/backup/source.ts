@@ -1,11 +1,11 @@
-// Receives the chain of a running node from its operations port. It is one response that cannot be
-// resumed, so all of it is from one process and one height. Only its last frame shows that it is whole.
-// The same holds for the few blocks that are shipped at a time.
+// The requests to a running node's operations port. The state is one response that cannot be resumed, so all of it is
+// from one process and one height. Only its last frame shows that it is whole. The same holds for a few blocks.
 
 import type { IncomingMessage } from "node:http";
 import { json } from "node:stream/consumers";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { typeInJson } from "@timecoin/protocol/types/stored-formats";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { BACKUP_BLOCKS_PATH, BACKUP_PATH } from "@timecoin/sdk/node/backup";
@@ -16,22 +16,26 @@ import {
   About,
   BLOCKS_AT_ONCE_BYTES,
   CHAIN_STREAM_TYPE,
+  decodeHead,
   encodeFrame,
   FRAME,
   type Frame,
   framesOf,
   isBackupType,
+  OldBlocksReceipt,
 } from "../daemon/backup/chain-stream.ts";
+import { decodeBlock, endsOf, type LoggedBlock, loggedBlockOf } from "./log/range.ts";
 
 /** How long the node may send nothing while the receiver waits for it. */
 const IDLE_MS = 60_000;
-/** The same for shipping, which can ask another node instead. */
-const SHIPPING_IDLE_MS = 5_000;
+
+const JSON_TYPE = "application/json";
+const Refusal = z.object({ reason: z.string() });
 
 const REFUSALS: Readonly<Partial<Record<number, readonly [ErrorCode, string]>>> = {
   401: ["BACKUP_SOURCE_DENIED", "it does not accept the token"],
   403: ["BACKUP_SOURCE_FAILED", "it does not accept this host name"],
-  429: ["BACKUP_SOURCE_BUSY", "another backup is reading its chain"],
+  429: ["BACKUP_SOURCE_BUSY", "it is busy with another backup"],
   503: ["BACKUP_SOURCE_FAILED", "it has no block yet, or is stopping"],
 };
 
@@ -42,12 +46,15 @@ export interface SourceOptions {
   readonly signal: AbortSignal;
   /** Without it, the request is sent once. */
   readonly firstConnection?: FirstConnection;
+  /** Replaces IDLE_MS for a few blocks, and for the status. */
+  readonly idleMs?: number;
 }
 
 export interface SentChain {
   readonly about: About;
   readonly genesisText: string;
-  /** The frames to store. @throws CodedError BACKUP_SOURCE_FAILED unless all arrive. */
+  readonly head: ChainHead;
+  /** The frames of the head, the outputs and the last block. @throws CodedError BACKUP_SOURCE_FAILED unless all arrive. */
   readonly bytes: AsyncIterable<Uint8Array>;
 }
 
@@ -55,13 +62,19 @@ export interface SentChain {
  * Closes the connection when `use` ends.
  * @throws CodedError BACKUP_SOURCE_*, and what `use` throws.
  */
-export async function withChainOf<T>(
+export const withChainOf = <T>(
   options: SourceOptions,
   use: (chain: SentChain) => Promise<T>,
+): Promise<T> => asking(options, IDLE_MS, async (source) => await use(await source.chain()));
+
+async function asking<T>(
+  options: SourceOptions,
+  idleMs: number,
+  ask: (source: Source) => Promise<T>,
 ): Promise<T> {
-  const source = new Source(options, IDLE_MS);
+  const source = new Source(options, idleMs);
   try {
-    return await use(await source.chain());
+    return await ask(source);
   } finally {
     source.close();
   }
@@ -70,19 +83,22 @@ export async function withChainOf<T>(
 export interface SentBlocks {
   /** The node's chain, which may go on after these blocks. */
   readonly about: About;
-  /** Encoded, each with its certificate. Empty if the node lacks the first of them. */
-  readonly blocks: readonly Uint8Array[];
+  /** Each follows the one before, and matches its header. Empty if the node lacks the first of them. */
+  readonly blocks: readonly LoggedBlock[];
 }
 
 /** @throws CodedError BACKUP_SOURCE_*. */
-export async function blocksAfter(options: SourceOptions, after: Height): Promise<SentBlocks> {
-  const source = new Source(options, SHIPPING_IDLE_MS);
-  try {
-    return await source.blocks(after);
-  } finally {
-    source.close();
-  }
-}
+export const blocksAfter = (options: SourceOptions, after: Height): Promise<SentBlocks> =>
+  asking(options, options.idleMs ?? IDLE_MS, (source) => source.blocks(after));
+
+/**
+ * @param blocks the newest first. Without any, the node only reports its lowest block.
+ * @throws CodedError BACKUP_SOURCE_*.
+ */
+export const sendOldBlocks = (
+  options: SourceOptions,
+  blocks: readonly LoggedBlock[],
+): Promise<OldBlocksReceipt> => asking(options, IDLE_MS, (source) => source.send(blocks));
 
 /** The part of /status that shows whether the node may be behind. */
 const SourceStatus = z.object({
@@ -95,14 +111,8 @@ const SourceStatus = z.object({
 export type SourceStatus = z.infer<typeof SourceStatus>;
 
 /** @throws CodedError BACKUP_SOURCE_*. */
-export async function statusOf(options: SourceOptions): Promise<SourceStatus> {
-  const source = new Source(options, SHIPPING_IDLE_MS);
-  try {
-    return await source.status();
-  } finally {
-    source.close();
-  }
-}
+export const statusOf = (options: SourceOptions): Promise<SourceStatus> =>
+  asking(options, options.idleMs ?? IDLE_MS, (source) => source.status());
 
 class Source {
   readonly #options: SourceOptions;
@@ -115,9 +125,15 @@ class Source {
   }
 
   async chain(): Promise<SentChain> {
-    const { about, frames } = await this.#open(BACKUP_PATH);
+    const { about, frames } = await this.#open(`${BACKUP_PATH}?after=${Number.MAX_SAFE_INTEGER}`);
     const genesisText = await this.#text(frames, FRAME.genesis);
-    return { about, genesisText, bytes: this.#rest(frames) };
+    const first = await this.#next(frames);
+    try {
+      const { head } = decodeHead(first.payload);
+      return { about, genesisText, head, bytes: this.#rest(first, frames) };
+    } catch {
+      throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it sends the state of another release");
+    }
   }
 
   async blocks(after: Height): Promise<SentBlocks> {
@@ -125,7 +141,7 @@ class Source {
     const blocks: Uint8Array[] = [];
     for (let sizeBytes = 0; ;) {
       const { kind, payload } = await this.#next(frames);
-      if (kind === FRAME.end) return { about, blocks };
+      if (kind === FRAME.end) return { about, blocks: this.#checked(blocks, after) };
       if (kind !== FRAME.block || payload.length === 0 || sizeBytes >= BLOCKS_AT_ONCE_BYTES)
         throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it sends more than the requested blocks");
       blocks.push(payload);
@@ -133,8 +149,27 @@ class Source {
     }
   }
 
+  #checked(encoded: readonly Uint8Array[], after: Height): LoggedBlock[] {
+    try {
+      const blocks = encoded.map((bytes) => loggedBlockOf(bytes, undefined));
+      for (const block of blocks) decodeBlock(block);
+      if (blocks.length === 0 || endsOf(blocks).first.height === after + 1) return blocks;
+      throw new Error("it sends other blocks than the requested ones");
+    } catch (error) {
+      throw this.#error("BACKUP_SOURCE_FAILED", reasonOf(error));
+    }
+  }
+
+  async send(blocks: readonly LoggedBlock[]): Promise<OldBlocksReceipt> {
+    const frames = blocks.map(({ bytes: payload }) => encodeFrame({ kind: FRAME.block, payload }));
+    const response = await this.#request(BACKUP_BLOCKS_PATH, JSON_TYPE, Buffer.concat(frames));
+    const receipt = OldBlocksReceipt.safeParse(await this.#awaited(json(response))).data;
+    if (receipt !== undefined) return receipt;
+    throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "it responds in the format of another release");
+  }
+
   async status(): Promise<SourceStatus> {
-    const response = await this.#request("/status", "application/json");
+    const response = await this.#request("/status", JSON_TYPE);
     const status = SourceStatus.safeParse(await this.#awaited(json(response))).data;
     if (status !== undefined) return status;
     throw this.#error("BACKUP_SOURCE_UNSUPPORTED", "its /status has the format of another release");
@@ -160,14 +195,19 @@ class Source {
     return Buffer.from(frame.payload).toString();
   }
 
-  async #request(path: string, type = CHAIN_STREAM_TYPE): Promise<IncomingMessage> {
+  async #request(path: string, type = CHAIN_STREAM_TYPE, body?: Buffer): Promise<IncomingMessage> {
     const { from, token, firstConnection = NO_WAIT } = this.#options;
     const signal = AbortSignal.any([this.#options.signal, this.#closed.signal]);
-    const options = { headers: { authorization: `Bearer ${token}` }, signal, agent: false };
-    const send = () => sendRequest(new URL(path, from), options);
+    const [method, authorization] = [body === undefined ? "GET" : "POST", `Bearer ${token}`];
+    const options = { method, headers: { authorization }, signal, agent: false };
+    const send = () => sendRequest(new URL(path, from), options, body);
     const response = await this.#awaited(firstConnection.send(send, signal));
     const { statusCode: status = 0, headers } = response;
     if (status === 200 && headers["content-type"]?.split(";")[0] === type) return response;
+    if (status === 409) {
+      const { reason = "" } = Refusal.safeParse(await this.#awaited(json(response))).data ?? {};
+      throw this.#error("BACKUP_LOAD_REFUSED", reason);
+    }
     const code = status >= 500 ? "BACKUP_SOURCE_FAILED" : "BACKUP_SOURCE_UNSUPPORTED";
     throw this.#error(...(REFUSALS[status] ?? [code, `it sends no chain (HTTP ${status})`]));
   }
@@ -181,12 +221,14 @@ class Source {
     }
   }
 
-  async *#rest(frames: AsyncIterator<Frame>): AsyncGenerator<Uint8Array> {
-    for (;;) {
-      const frame = await this.#next(frames);
-      if (frame.kind === FRAME.end) return;
-      yield encodeFrame(frame);
-    }
+  async *#rest(first: Frame, frames: AsyncIterator<Frame>): AsyncGenerator<Uint8Array> {
+    yield encodeFrame(first);
+    // A node of 0.3.0 sends all of its blocks.
+    let last: Frame | undefined;
+    for (let frame; (frame = await this.#next(frames)).kind !== FRAME.end;)
+      if (frame.kind === FRAME.block) last = frame;
+      else yield encodeFrame(frame);
+    if (last !== undefined) yield encodeFrame(last);
   }
 
   async #next(frames: AsyncIterator<Frame>): Promise<Frame> {

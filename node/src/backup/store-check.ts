@@ -4,7 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { isRefused } from "../adapters/s3/refusals.ts";
-import { GENESIS, MANIFEST, type Manifest, parseId, partName, VERIFIED } from "./layout.ts";
+import { GENESIS, MANIFEST, type Manifest, PROOF, parseId, partName, VERIFIED } from "./layout.ts";
 import { markKeyOf, takeMark } from "./mark.ts";
 import type { Folder, Repository } from "./repository.ts";
 
@@ -42,14 +42,15 @@ async function listingFault(
 ): Promise<string | undefined> {
   const { bucket, prefix } = repository;
   const folder = repository.keyOf(id, "");
-  const names = [GENESIS, MANIFEST, ...Array.from({ length: parts.count }, (_, i) => partName(i))];
+  const partNames = Array.from({ length: parts.count }, (_, index) => partName(index));
+  const names = [GENESIS, MANIFEST, ...partNames, PROOF];
   const lists = async (expected: readonly string[], after?: string): Promise<boolean> => {
     const objects = (await Array.fromAsync(bucket.list(folder, after))).flat();
     return objects.map(({ key }) => key.slice(folder.length)).join() === expected.join();
   };
   if (!folders.some((each) => each.id === id) || !(await lists(names)))
     return `the store does not list the keys of ${bucket.nameOf(folder)} in ascending order`;
-  // As for shipped blocks, the listing starts after a key that does not exist.
+  // As for the log, the listing starts after a key that does not exist.
   if (!(await lists(names.slice(1), folder + MANIFEST.slice(0, -1))))
     return `the store lists the wrong keys of ${bucket.nameOf(folder)} for start-after`;
   if (!(await bucket.folderNames(prefix)).includes(id))

@@ -12,6 +12,7 @@ import {
 import { isRefused } from "../adapters/s3/refusals.ts";
 import { deleteAll } from "./delete-all.ts";
 import { sha256Of } from "./layout.ts";
+import { putNew } from "./put-new.ts";
 import type { Repository } from "./repository.ts";
 
 const FOLDER = "keys/";
@@ -56,7 +57,7 @@ export async function storeKeys(
   const name = `${series}/${time}-${sha256Of(bytes).slice(0, 32)}.age`;
   const key = `${prefix}${FOLDER}${name}`;
   // Credentials that cannot read would otherwise leave one more file at each attempt.
-  if ((await bucket.get(key, MAX_KEYS_FILE_BYTES)) === undefined) await bucket.put(key, bytes);
+  if ((await bucket.get(key, MAX_KEYS_FILE_BYTES)) === undefined) await putNew(bucket, key, bytes);
   if ((await bucket.get(key, MAX_KEYS_FILE_BYTES))?.equals(bytes) !== true)
     throw new CodedError("BACKUP_DAMAGED", `${bucket.nameOf(key)} is not what was written`);
   const stored = { name, sizeBytes: bytes.length };

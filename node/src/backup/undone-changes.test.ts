@@ -7,8 +7,10 @@ import { afterAll, expect, it, onTestFinished } from "vitest";
 import { memoryBucket } from "../../test/memory-bucket.ts";
 import { serveChain, serveGrowing } from "../../test/served-chain.ts";
 import { UndoneChanges } from "../daemon/backup/undone-changes.ts";
+import { readGivenUp } from "./given-up.ts";
 import { Repository } from "./repository.ts";
-import { addLeftOutBlocks, checkInBucket, restoreFromBucket } from "./restore.ts";
+import { restoreFromBucket } from "./restore.ts";
+import { choosePoint } from "./restore-point.ts";
 import { Shipper } from "./shipped/shipper.ts";
 
 const whole = await serveChain("fixtures/rules-3-backup.tar.gz");
@@ -32,9 +34,9 @@ async function fillBucket() {
 }
 
 async function warnOfLeftOut(repository: Repository, untilHeight: number): Promise<string> {
-  const { backup } = await checkInBucket(repository, { untilHeight });
+  const point = await choosePoint(repository, { untilHeight });
   const undone = new UndoneChanges();
-  expect(await addLeftOutBlocks(repository, backup, undone)).toBe("");
+  await readGivenUp(point, (await repository.genesis(point.manifest.id)).genesis, undone);
   return undone.warning();
 }
 
@@ -49,7 +51,7 @@ it("names the changes in the shipped blocks that it leaves out, also after a dam
   expect(await warnOfLeftOut(repository, height)).not.toContain("withdrawal");
   expect(await warnOfLeftOut(repository, lastHeight)).toBe("");
 
-  const firstShipped = [...objects.keys()].find((key) => /shipped.*\.gz$/.test(key));
+  const firstShipped = [...objects.keys()].find((key) => key.includes("-000000000002-"));
   objects.set(firstShipped ?? expect.unreachable(), Buffer.from("damaged"));
   expect(withdrawalHeightIn(await warnOfLeftOut(repository, 1))).toBe(height);
 });

@@ -3,6 +3,8 @@
 import { expect, it } from "vitest";
 import { backedUpChain } from "../../test/backed-up-chain.ts";
 import { denied, memoryBucket } from "../../test/memory-bucket.ts";
+import { readContents } from "./contents.ts";
+import { listBackups, summarizeSeries } from "./listing.ts";
 import { takeMark } from "./mark.ts";
 import { Repository } from "./repository.ts";
 import { checkInBucket } from "./restore.ts";
@@ -23,8 +25,12 @@ it("lists, summarizes and restores the other series", async () => {
   const repository = refusing("-first/");
   const problem = { code: "BACKUP_UNREADABLE", message: expect.stringContaining("AccessDenied") };
   const unreadable = { state: "Unreadable", problem };
-  expect(await repository.list()).toMatchObject([{ state: "Verified" }, unreadable, unreadable]);
-  const [second, first] = await repository.series(await repository.folders(), []);
+  expect(await listBackups(repository)).toMatchObject([
+    { state: "Verified" },
+    unreadable,
+    unreadable,
+  ]);
+  const [second, first] = await summarizeSeries(await readContents(repository), undefined);
   expect([second?.backup?.height, first?.backup, first?.newestVerifiedId]).toEqual([
     15,
     undefined,
@@ -42,7 +48,7 @@ it("takes no older backup in its place, and still sees its blocks", async () => 
     takeMark(repository, { name: "a", holder: "b", backupsUntil }),
   ).rejects.toMatchObject({
     code: "BACKUP_CHAIN_WENT_ON",
-    message: expect.stringContaining("/shipped/"),
+    message: expect.stringContaining("/log/"),
   });
   await expect(checkInBucket(refusing("-second/"), {})).rejects.toMatchObject({
     code: "BACKUP_UNREADABLE",

@@ -1,9 +1,10 @@
-// Reads a full backup from the bucket and verifies it, without a disk and in constant memory. Creating,
+// Reads the snapshot of a backup from the bucket and verifies it, without a disk and in constant memory. Creating,
 // checking and restoring all run this, so a backup that was verified can be restored.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { decodeLightBlock } from "@timecoin/protocol/codec/light-block";
 import { isMarkerRow } from "@timecoin/protocol/codec/out-point";
 import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
@@ -25,9 +26,10 @@ import {
 } from "../daemon/backup/chain-stream.ts";
 import { ChainProof } from "../daemon/backup/prove-chain.ts";
 import { freeDeadBuffers } from "./dead-buffers.ts";
-import { backupOf, MANIFEST, type Manifest } from "./layout.ts";
+import { backupOf, baseOf, MANIFEST, type Manifest } from "./layout.ts";
 import { readParts } from "./parts.ts";
 import type { Repository } from "./repository.ts";
+import { readProof } from "./set-proof.ts";
 
 /** Gets the chain while it is read. Nothing of it may be used unless the verification succeeds. */
 export interface ChainSink {
@@ -66,7 +68,7 @@ export async function verifyBackup(
   if (signers.includes(backup.signer)) return { backup, provenBy: "Signer", head };
   throw new CodedError(
     "BACKUP_UNPROVEN",
-    `${backup.id} has no blocks below ${backup.firstHeight}, and the remaining ones do not link the genesis validators to its last block. It is signed by the node ${backup.signer}, and ${found}`,
+    `${backup.id} was made without some old blocks, and the remaining ones do not link the genesis validators to its last block. It is signed by the node ${backup.signer}, and ${found}`,
     {
       action:
         "If that node id is the one of your own node key, pass it as --signer. Or compare the hash with a source that you trust, and pass it as --last-hash.",
@@ -79,6 +81,8 @@ async function readChain(
   options: VerifyOptions,
 ): Promise<{ readonly head: ChainHead; readonly isProven: boolean }> {
   const { manifest } = options;
+  const hasProof = manifest.proofSha256 !== undefined;
+  const { links = [] } = hasProof ? await readProof(repository, manifest) : {};
   let part = "";
   const parts = readParts(repository, manifest, (name) => {
     part = name;
@@ -86,7 +90,7 @@ async function readChain(
   let chain: ChainCheck | undefined;
   try {
     for await (const frame of framesOf(parts)) {
-      if (chain === undefined) chain = new ChainCheck(frame, options);
+      if (chain === undefined) chain = new ChainCheck(frame, links, options);
       else await chain.add(frame);
       freeDeadBuffers(frame.payload.length);
     }
@@ -124,7 +128,11 @@ class ChainCheck {
   #supply = 0n;
   #lastOutPoint: OutPoint | undefined;
 
-  constructor({ kind, payload }: Frame, { manifest, genesis, sink }: VerifyOptions) {
+  constructor(
+    { kind, payload }: Frame,
+    links: readonly Uint8Array[],
+    { manifest, genesis, sink }: VerifyOptions,
+  ) {
     if (kind !== FRAME.head) throw malformed("it does not begin with the head");
     this.#state = onUntrusted("the head", () => decodeHead(payload));
     const { head } = this.#state;
@@ -133,7 +141,12 @@ class ChainCheck {
       toHex(head.blockHash) === manifest.blockHash &&
       head.timestampMs === Date.parse(manifest.blockTime);
     if (!isNamed) throw malformed("its head is not the one in the manifest");
-    this.#proof = new ChainProof(genesis, head, manifest.firstHeight);
+    this.#proof = new ChainProof(genesis, head, baseOf(manifest));
+    for (const bytes of links)
+      onUntrusted("the proof", () => {
+        const link = decodeLightBlock(bytes);
+        if (link.header.height < head.height) this.#proof.skipTo(link);
+      });
     this.#sink = sink;
   }
 

@@ -8,7 +8,7 @@ import { countsOf } from "@timecoin/protocol/codec/transaction";
 import { idsOf, payoutIdOf } from "@timecoin/protocol/crypto/ids";
 import { isNamed } from "@timecoin/protocol/crypto/payment-id";
 import { carriesMarkers } from "@timecoin/protocol/ledger/inherited-markers";
-import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
+import { outPointKey, type UtxoView } from "@timecoin/protocol/ledger/utxo-view";
 import type {
   OutPoint,
   Satoshi,
@@ -41,6 +41,13 @@ export function genesisPayments(allocations: readonly Utxo[], timeMs: UnixMs): B
     outputs: [coin],
   }));
   return { groups: groupsOf(0, timeMs, entries), payouts: [], spentRewards: [] };
+}
+
+/** A history that begins late needs them to execute a block again, because a new reward includes the last one. */
+export function unspentRewards(view: UtxoView, { validatorState }: ChainHead): BlockPayments {
+  const latest = validatorState.rules?.rewardOutputs ?? [];
+  const payouts = latest.flatMap((outPoint) => view.utxo(outPoint) ?? []);
+  return { groups: [], payouts, spentRewards: [] };
 }
 
 export function blockPayments(

@@ -2,6 +2,9 @@
 // replaces the previous one under the next number. After a power failure LevelDB may skip a write and keep later ones.
 // Two checkpoints then remain, so the gap is noticed.
 
+import { existsSync } from "node:fs";
+import { readdir, rename, rmdir } from "node:fs/promises";
+import { join } from "node:path";
 import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
@@ -71,6 +74,27 @@ export const unusable = (reason: string): CodedError => new CodedError("STORE_CO
 const groupsIn = (records: readonly [Uint8Array, Uint8Array][]): Group[] =>
   records.map(([key, value]) => groupIn(key, unseal(key, value)));
 
+/** Where a history is built that will replace the one in `directory`. It is inside, so it is on the same disk. */
+export const successorDirectory = (directory: string): string => join(directory, "successor");
+
+/**
+ * Replaces the closed history in `directory` with its closed successor. CURRENT moves last, so a crash leaves no
+ * database in `directory`, and the history is built again.
+ */
+export async function replaceDatabase(directory: string): Promise<void> {
+  const from = successorDirectory(directory);
+  await ClassicLevel.destroy(directory);
+  const names = (await readdir(from)).filter((name) => name !== "CURRENT");
+  for (const name of [...names, "CURRENT"]) await rename(join(from, name), join(directory, name));
+  await rmdir(from);
+}
+
+/** Removes a closed history, and its successor. Only LevelDB's own files are removed. */
+export async function removeHistory(directory: string): Promise<void> {
+  for (const each of [successorDirectory(directory), directory])
+    if (existsSync(each)) await ClassicLevel.destroy(each);
+}
+
 export class HistoryDatabase {
   readonly #db: LevelDatabase;
   readonly #space: PrunedSpace;
@@ -90,7 +114,8 @@ export class HistoryDatabase {
 
   /** Opens or creates it. Only LevelDB's own files are ever removed from the directory. */
   static async open(directory: string, isEmptied: boolean): Promise<HistoryDatabase> {
-    if (isEmptied) await ClassicLevel.destroy(directory);
+    // Without CURRENT, LevelDB would begin a new database, and replay any log that it finds.
+    if (isEmptied || !existsSync(join(directory, "CURRENT"))) await ClassicLevel.destroy(directory);
     else if (endedWithinMerge(directory) && (await mergeEndsProcess(directory)))
       throw unusable("a damaged table cannot be compacted");
     const db = new Database(directory, LEVEL_OPTIONS);

@@ -3,6 +3,8 @@
 // - A commit only joins a bounded queue. A block that falls out of it is executed again later.
 // - The range never has a gap. If one cannot be filled, the history begins again: at the genesis if the chain has all
 //   blocks, otherwise after the head.
+// - If the chain has older blocks than the history, a second index is built from the genesis. This one serves until the
+//   second has caught up, and is then replaced.
 // - No failure of the index stops the node.
 
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -30,8 +32,19 @@ import {
   type ScannedPayments,
   type SharedPayment,
 } from "./api.ts";
-import { type BlockPayments, blockPayments, genesisPayments } from "./block-payments.ts";
-import { HistoryDatabase, unusable } from "./history-database.ts";
+import {
+  type BlockPayments,
+  blockPayments,
+  genesisPayments,
+  unspentRewards,
+} from "./block-payments.ts";
+import {
+  HistoryDatabase,
+  removeHistory,
+  replaceDatabase,
+  successorDirectory,
+  unusable,
+} from "./history-database.ts";
 import { readNamed, readPage, readPayment } from "./read-page.ts";
 import type { Checkpoint } from "./records.ts";
 import { Replay } from "./replay.ts";
@@ -42,7 +55,7 @@ export interface HistoryOptions {
   readonly genesisHash: Uint8Array;
   readonly store: Pick<Store, "head" | "base" | "block" | "heightOf" | "transaction" | "utxo">;
   readonly log: Log;
-  readonly metrics: Metrics;
+  readonly metrics: Pick<Metrics, "count" | "gauge">;
 }
 
 const MAX_QUEUED_BLOCKS = 256;
@@ -86,6 +99,7 @@ export class HistoryIndex implements PaymentHistory {
   /** Consecutive blocks, the oldest first. */
   readonly #queue: BlockCommit[] = [];
   #open: OpenIndex | undefined;
+  #successor: HistoryIndex | undefined;
   #savedHeight: Height = 0;
   /** From this height on, only these addresses have payments. */
   #recent: { readonly from: Height; readonly names: ReadonlySet<string> } | undefined;
@@ -97,6 +111,7 @@ export class HistoryIndex implements PaymentHistory {
   #wake: (() => void) | undefined;
   #isIdle = false;
   #isClosing = false;
+  #isReplaced = false;
 
   /** Opens the database in the background. */
   constructor(options: HistoryOptions) {
@@ -115,6 +130,7 @@ export class HistoryIndex implements PaymentHistory {
 
   /** These blocks are durable. */
   committed(blocks: readonly BlockCommit[]): void {
+    this.#successor?.committed(blocks);
     if (this.#isIdle) this.#wake?.();
     // One commit may exceed the bounds: its blocks are in memory anyway.
     if (this.#queue.push(...blocks) === blocks.length) return;
@@ -246,6 +262,7 @@ export class HistoryIndex implements PaymentHistory {
     for (let failures = 0; !this.#isClosing; failures++) {
       try {
         await this.#use(await HistoryDatabase.open(directory, isEmptied));
+        isEmptied = false;
       } catch (cause) {
         const { code, message } = storeError(cause, directory);
         const reason = message.replace(/^chain database.*?: /, "");
@@ -264,8 +281,10 @@ export class HistoryIndex implements PaymentHistory {
       const stored = this.#checked(await db.readCheckpoint());
       // An earlier release began without them.
       if (stored !== undefined && stored.from > 0)
-        await db.add([this.#unspentRewards(stored.head)], stored);
+        await db.add([unspentRewards(this.#options.store, stored.head)], stored);
       const checkpoint = stored ?? (await this.#begin(db));
+      if (checkpoint.from === 0 || this.#options.store.base() > 1)
+        await removeHistory(successorDirectory(this.#options.directory));
       this.#savedHeight = this.#paidHeight = checkpoint.head.height;
       this.#recent = this.#readFailure = undefined;
       const open = { db, checkpoint };
@@ -275,7 +294,43 @@ export class HistoryIndex implements PaymentHistory {
     } finally {
       this.#open = undefined;
       await db.close();
+      await this.#endSuccessor();
     }
+  }
+
+  /** Whether a successor has all blocks up to this history's last. Starts one if the chain has older blocks. */
+  #isSucceeded({ from, head }: Checkpoint): boolean {
+    const { store, directory, metrics } = this.#options;
+    if (from === 0 || store.base() > 1) return false;
+    if (this.#successor === undefined) {
+      const quiet = { count: metrics.count.bind(metrics), gauge: () => undefined };
+      const options = {
+        ...this.#options,
+        directory: successorDirectory(directory),
+        metrics: quiet,
+      };
+      const successor = new HistoryIndex(options);
+      // On a halted chain, no commit wakes this index.
+      successor.onChange(() =>
+        this.#isIdle && this.#isComplete(successor) ? this.#wake?.() : undefined,
+      );
+      this.#successor = successor;
+    }
+    return this.#isComplete(this.#successor, head.height);
+  }
+
+  #isComplete({ range }: HistoryIndex, height = this.range?.to ?? Infinity): boolean {
+    return range?.from === 0 && range.to >= height;
+  }
+
+  /** A successor that has not caught up stays on the disk, and continues at the next start. */
+  async #endSuccessor(): Promise<void> {
+    const [{ directory }, successor] = [this.#options, this.#successor];
+    this.#successor = undefined;
+    await successor?.close();
+    if (!this.#isReplaced) return;
+    this.#isReplaced = false;
+    await replaceDatabase(directory);
   }
 
   /** A block's hash covers the genesis and all blocks before it. */
@@ -286,7 +341,6 @@ export class HistoryIndex implements PaymentHistory {
     const isInChain =
       height === 0 ? equalBytes(blockHash, genesisHash) : store.heightOf(blockHash) === height;
     if (!isInChain) throw unusable(`its last block, of height ${height}, is not in the chain`);
-    if (checkpoint.from > 0 && store.base() === 1) throw unusable("the chain has older blocks");
     return checkpoint;
   }
 
@@ -295,7 +349,7 @@ export class HistoryIndex implements PaymentHistory {
     const newest = store.head();
     if (newest !== undefined && store.base() > 1) {
       const checkpoint = { from: newest.height + 1, head: newest };
-      await db.add([this.#unspentRewards(newest)], checkpoint);
+      await db.add([unspentRewards(store, newest)], checkpoint);
       log.info({ from: checkpoint.from }, "the history of payments begins with the next block");
       return checkpoint;
     }
@@ -303,13 +357,6 @@ export class HistoryIndex implements PaymentHistory {
     await db.add([genesisPayments(utxos, genesis.timeMs)], { from: 0, head });
     log.info({ blocks: newest?.height }, "the history of payments is built from the genesis");
     return { from: 0, head };
-  }
-
-  /** A history that begins late needs them to execute a block again, because a new reward includes the last one. */
-  #unspentRewards({ validatorState }: ChainHead): BlockPayments {
-    const latest = validatorState.rules?.rewardOutputs ?? [];
-    const payouts = latest.flatMap((outPoint) => this.#options.store.utxo(outPoint) ?? []);
-    return { groups: [], payouts, spentRewards: [] };
   }
 
   async #follow(open: OpenIndex): Promise<void> {
@@ -320,6 +367,9 @@ export class HistoryIndex implements PaymentHistory {
     this.#sliceStartMs = performance.now();
     while (this.#readFailure === undefined) {
       const { head } = open.checkpoint;
+      if ((this.#isReplaced = !this.#isClosing && this.#isSucceeded(open.checkpoint))) return;
+      // Pruning has begun, so the successor cannot end.
+      if (this.#successor !== undefined && store.base() > 1) return;
       const queued = this.#additionOf(head, this.#takeQueued(head.height + 1));
       if (queued.blocks.length > 0) await this.#add(open, queued);
       else if (this.#isClosing) return void (await open.db.add([], open.checkpoint));

@@ -107,6 +107,12 @@ function routesOf({ facts, metrics, takesTurns }: OpsAppOptions): ReadonlyMap<st
   ]);
 }
 
+const BACKUP_ROUTES: ReadonlySet<string> = new Set([
+  `GET ${BACKUP_PATH}`,
+  `GET ${BACKUP_BLOCKS_PATH}`,
+  `POST ${BACKUP_BLOCKS_PATH}`,
+]);
+
 /** The operations application, for listenHttp. */
 export function createOpsApp(options: OpsAppOptions): RequestListener {
   const routes = routesOf(options);
@@ -130,7 +136,7 @@ export function createOpsApp(options: OpsAppOptions): RequestListener {
   };
   return (request, response) => {
     const [path = ""] = (request.url ?? "").split("?");
-    if (request.method === "GET" && [BACKUP_PATH, BACKUP_BLOCKS_PATH].includes(path))
+    if (BACKUP_ROUTES.has(`${request.method} ${path}`))
       return options.serveBackup(request, response);
     void replyTo(request, path.replace(/\/$/, "")).then(({ status, type, text }) => {
       response.statusCode = status;

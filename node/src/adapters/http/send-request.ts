@@ -17,7 +17,7 @@ export const httpModuleFor = ({ protocol }: URL) =>
 export async function sendRequest(
   url: URL,
   options: RequestOptions,
-  body?: string,
+  body?: string | Uint8Array,
 ): Promise<IncomingMessage> {
   const request = httpModuleFor(url).request(url, options);
   // An error after the response has begun also ends the response, and is thrown there.

@@ -106,8 +106,8 @@ export class LevelStore implements Store {
   #bases: Bases;
   /** The same, once the database has them. */
   #written: Bases;
-  /** The next commit reports it. */
-  #compactionFailure: unknown;
+  /** Of a compaction, or of a write of old blocks. The next commit reports it. */
+  #backgroundFailure: unknown;
   /** The size of the batches that pruning has written. */
   #prunedBytes = 0;
   readonly #space: PrunedSpace;
@@ -191,7 +191,7 @@ export class LevelStore implements Store {
         this.#space.pruned(
           () => this.#written,
           (cause) => {
-            this.#compactionFailure = cause;
+            this.#backgroundFailure = cause;
           },
         );
       done(error);
@@ -222,13 +222,37 @@ export class LevelStore implements Store {
     }
   }
 
-  /** The chain after the commit in progress, for a backup. The caller closes it before it begins another. */
-  beginExport(): Promise<ChainExport> {
+  /**
+   * Lowers the base of a store that is not being pruned. One call at a time.
+   * @param blocks the parent of the lowest block, then its parent, and so on. The caller has verified their hashes.
+   * @throws CodedError STORE_*.
+   */
+  addOldBlocks(blocks: readonly StoredBlock[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const [{ base: before, headerBase }, batch] = [this.#bases, new Batch(this.#db)];
+      const base = before - blocks.length;
+      invariant(blocks.at(-1)?.certified.block.header.height === base, "old blocks leave no gap");
+      for (const block of blocks) batch.putParent(block);
+      batch.add(putBase(base));
+      await batch.write({ sync: true }).catch((error: unknown) => {
+        this.#backgroundFailure = error;
+        throw storeError(error, this.#db.location);
+      });
+      if (this.#uncheckedHeight < before) this.#uncheckedHeight = base - 1;
+      this.#bases = this.#written = { base, headerBase: Math.min(headerBase, base) };
+    });
+  }
+
+  /**
+   * The chain after the commit in progress, for a backup. The caller closes it before it begins another.
+   * @param after leaves out the blocks up to this height, but never the last one.
+   */
+  beginExport(after: Height = 0): Promise<ChainExport> {
     const encodedBlock = (height: Height): Uint8Array | undefined => this.encodedBlock(height);
     return this.#betweenWrites(() => {
       const state = this.#state;
       invariant(state !== undefined, "only an initialised store is exported");
-      const chain = { state, base: this.base() };
+      const chain = { state, base: Math.max(this.base(), Math.min(after + 1, state.head.height)) };
       this.#export = new ChainExport({ db: this.#db, ...chain, encodedBlock });
       return this.#export;
     });
@@ -492,7 +516,7 @@ export class LevelStore implements Store {
     this.#writing = Promise.resolve()
       .then(async () => {
         if (this.#stateAudit?.damage !== undefined) throw this.#stateAudit.damage;
-        if (this.#compactionFailure !== undefined) throw this.#compactionFailure;
+        if (this.#backgroundFailure !== undefined) throw this.#backgroundFailure;
         const batch = new Batch(this.#db);
         addRecords(batch);
         const staged = this.#outputs.stage(batch, change);

@@ -151,6 +151,11 @@ export class BatchWriter {
     await this.#flushIfFull();
   }
 
+  async addParent(block: StoredBlock): Promise<void> {
+    this.#batch.putParent(block);
+    await this.#flushIfFull();
+  }
+
   async flush(): Promise<void> {
     await this.#batch.write({ sync: true });
     this.#batch = new Batch(this.#db);

@@ -86,7 +86,17 @@ export class RestoredDatabase {
    */
   async addBlock(block: StoredBlock, isSingle = false): Promise<void> {
     await this.#do(() => this.#writer.addBlock(block, isSingle));
-    const { height } = block.certified.block.header;
+    this.#count(block);
+  }
+
+  /** The parent of the lowest block so far. */
+  async addParent(block: StoredBlock): Promise<void> {
+    await this.#do(() => this.#writer.addParent(block));
+    this.#count(block);
+  }
+
+  #count({ certified }: StoredBlock): void {
+    const { height } = certified.block.header;
     this.#base = Math.min(this.#base ?? height, height);
     this.#blockCount++;
   }

@@ -64,11 +64,22 @@ export class Batch extends RecordBatch {
    * @param isSingle leaves the certificate out of the block's record, because the next block will carry one. Such blocks
    * must come in the order of their heights.
    */
-  putBlock({ certified, blockHash, txids }: StoredBlock, isSingle = false): void {
-    const { block, certificate } = certified;
-    const { height } = block.header;
+  putBlock(stored: StoredBlock, isSingle = false): void {
+    const { block, certificate } = stored.certified;
     this.putBlockRecord({ block, certificate: isSingle ? undefined : certificate });
-    if (isSingle) this.#putSealed(KEYS.certificate(height), encodeCertificate(certificate));
+    if (isSingle)
+      this.#putSealed(KEYS.certificate(block.header.height), encodeCertificate(certificate));
+    this.#putIndexes(stored);
+  }
+
+  /** The parent of a stored block. That block carries its certificate, so its own is neither used nor trusted. */
+  putParent(stored: StoredBlock): void {
+    this.putBlockRecord({ block: stored.certified.block, certificate: undefined });
+    this.#putIndexes(stored);
+  }
+
+  #putIndexes({ certified, blockHash, txids }: StoredBlock): void {
+    const { height } = certified.block.header;
     this.add(put(KEYS.hash(blockHash), HeightRecord, { height }));
     const locations = new RecordList(LOCATION, txids.length);
     txids.forEach((txid, index) => {

@@ -1,69 +1,82 @@
 // Where shipping continues in the bucket, and whether a node's chain continues from there.
 
-import { toHex } from "@timecoin/protocol/codec/hex";
-import type { BlockHeader } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { LastBlock } from "@timecoin/sdk/node/backup";
-import type { About } from "../../daemon/backup/chain-stream.ts";
 import { VERIFIED } from "../layout.ts";
 import type { Repository } from "../repository.ts";
-import { restorePointOf } from "./restore-point.ts";
-import type { Timeline } from "./shipped-blocks.ts";
-import { lastBlockOf } from "./shipped-object.ts";
+import { choosePoint, noteAt, type RestorePoint } from "../restore-point.ts";
+import type { SentBlocks } from "../source.ts";
 
 export interface Position {
-  readonly timeline: Timeline;
   readonly last: LastBlock;
   /** The verified backup with which a restore would begin. Absent while that backup is being made. */
-  readonly backupId?: string;
+  readonly backup?: { readonly id: string; readonly series?: string | undefined };
+  /** No range has the last block yet. */
+  readonly isAfterGap?: boolean;
+  /** Where a restore has ended that left out the last block. The chain may have continued from there. */
+  readonly earlier?: Position | undefined;
 }
 
-/** The series cannot be restored, so shipping must begin with a full backup. */
+/** The bucket cannot be restored, so shipping must begin with a backup. */
 export interface NoPosition {
   readonly reason: string;
   /** A backup with an older last block would not be the newest of its series. */
   readonly notBefore: string;
 }
 
-const UNUSABLE = ["BACKUP_INCOMPLETE", "BACKUP_DAMAGED", "BACKUP_FOREIGN", "FORMAT_VERSION"];
+function positionAt({ backup }: RestorePoint): Position {
+  const { id, series, height, blockHash, blockTime } = backup;
+  return { last: { height, blockHash, blockTime }, backup: { id, series } };
+}
 
 /** The block at which a restore of the series would end. @throws what the bucket does. */
 export async function positionOf(
   repository: Repository,
   series: string | undefined,
 ): Promise<Position | NoPosition> {
-  const folders = await repository.folders();
-  const folder = folders.find((each) => each.series === series && each.names.has(VERIFIED));
-  if (folder === undefined) return { reason: "the series has no verified backup", notBefore: "" };
+  const choice = { preferredSeries: series ?? "" };
   try {
-    const { manifest } = await repository.open(folder);
-    const { backup, shipped } = await restorePointOf(repository.shipped, manifest, {});
-    const timeline = shipped?.timeline ?? folder;
-    return { timeline, last: lastBlockOf(backup), backupId: folder.id };
+    const point = await choosePoint(repository, choice);
+    // This reads the last range.
+    await noteAt(point);
+    const untilHeight = point.earlierEnd?.height;
+    const earlier =
+      untilHeight &&
+      (await choosePoint(repository, { ...choice, untilHeight }).catch(unlessUnusable));
+    return { ...positionAt(point), earlier: earlier ? positionAt(earlier) : undefined };
   } catch (error) {
-    if (!(error instanceof CodedError && UNUSABLE.includes(error.code))) throw error;
-    return { reason: error.message, notBefore: folder.blockTime };
+    unlessUnusable(error);
+    const folders = await repository.folders();
+    const own = folders.find((each) => each.series === series && each.names.has(VERIFIED));
+    if (own === undefined) return { reason: NO_BACKUP, notBefore: "" };
+    return { reason: (error as CodedError).message, notBefore: own.blockTime };
   }
 }
 
-/** It costs one request, whereas `positionOf` lists every shipped object. @throws what the bucket does. */
+export const NO_BACKUP = "the series has no verified backup";
+
+function unlessUnusable(error: unknown): undefined {
+  const isUnusable =
+    error instanceof CodedError && /^(BACKUP_(?!INTERRUPTED)|FORMAT_VERSION)/.test(error.code);
+  if (!isUnusable) throw error;
+}
+
+/** It costs one request, whereas `positionOf` lists the log. @throws what the bucket does. */
 export async function hasLostBackup(
   repository: Repository,
   position: Position | NoPosition,
 ): Promise<boolean> {
-  if ("reason" in position || position.backupId === undefined) return false;
-  const [folder] = await repository.folders(position.backupId);
+  if ("reason" in position || position.backup === undefined) return false;
+  const [folder] = await repository.folders(position.backup.id);
   return folder?.names.has(VERIFIED) !== true;
 }
 
-/** With a `reason`, only a new full backup can continue. */
+/** With a `reason`, only a new backup can continue. */
 export type Continuation = "Follows" | "Same" | "Behind" | { readonly reason: string };
 
-/** @param next the header of the node's block after the position, if the node sent one. */
 export function continuationOf(
   position: Position | NoPosition,
-  node: About,
-  next: BlockHeader | undefined,
+  { about: node, blocks: [next] }: SentBlocks,
 ): Continuation {
   if ("reason" in position) return node.blockTime < position.notBefore ? "Behind" : position;
   const { height, blockHash, blockTime } = position.last;
@@ -71,6 +84,6 @@ export function continuationOf(
   // Block times increase, also across a restore.
   if (node.blockTime <= blockTime) return "Behind";
   if (node.firstHeight > height + 1) return { reason: `the node has pruned block ${height + 1}` };
-  if (next?.height === height + 1 && toHex(next.parentHash) === blockHash) return "Follows";
+  if (next?.parentHash === blockHash) return "Follows";
   return { reason: `the node's chain does not have the shipped block ${height}` };
 }

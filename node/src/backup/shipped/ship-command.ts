@@ -11,40 +11,31 @@ import type { BucketFlags } from "../bucket-options.ts";
 import type { Outcome } from "../reporting.ts";
 import type { Repository } from "../repository.ts";
 import {
+  addTokenOptions,
   collect,
-  keepOption,
   lowerPriority,
-  nodeUrlOf,
+  type NodesFlags,
+  nodesOf,
   noteOf,
+  retentionOf,
   type SeriesFlags,
-  seriesOf,
-  tokenOf,
-  usage,
 } from "../source-options.ts";
-import { Shipper, type ShipperOptions } from "./shipper.ts";
+import { Shipper } from "./shipper.ts";
 
 const MAX_LINE = 2_000;
 
-interface ShipFlags extends BucketFlags, SeriesFlags {
+interface ShipFlags extends BucketFlags, SeriesFlags, NodesFlags {
   readonly from: readonly string[];
-  readonly tokenFile?: readonly string[];
-  readonly nodeKeyFile?: readonly string[];
   readonly interval: number;
   readonly statusHost: string;
   readonly statusPort?: number;
 }
 
 export const addShipOptions = (command: Command): Command =>
-  command
+  addTokenOptions(command, "--from")
     .requiredOption(
       "--from <url>",
       "a node's operations port, such as http://127.0.0.1:24103. Repeat it, and shipping continues while a node is down",
-      collect,
-    )
-    .option("--node-key-file <file>", "the node key of each --from, in the same order", collect)
-    .option(
-      "--token-file <file>",
-      "the backup token of each --from, in the same order. One token is also read from TIMED_BACKUP_TOKEN",
       collect,
     )
     .option(
@@ -55,17 +46,7 @@ export const addShipOptions = (command: Command): Command =>
     )
     .option("--note-file <file>", "a text of up to 32 KiB to store with the blocks; never a key")
     .option("--status-port <port>", "serve the lag as JSON at /status", wholeNumber(1, 65_535))
-    .option("--status-host <address>", "the address of --status-port", "127.0.0.1")
-    .addOption(keepOption());
-
-function sourcesOf({ from, tokenFile, nodeKeyFile }: ShipFlags): ShipperOptions["sources"] {
-  if (((tokenFile ?? nodeKeyFile)?.length ?? 1) !== from.length)
-    throw usage("pass one --token-file or one --node-key-file for each --from");
-  return from.map((url, index) => ({
-    from: nodeUrlOf(url),
-    token: tokenOf({ tokenFile: tokenFile?.[index], nodeKeyFile: nodeKeyFile?.[index] }),
-  }));
-}
+    .option("--status-host <address>", "the address of --status-port", "127.0.0.1");
 
 const statusRoute =
   (shipper: Shipper): RequestListener =>
@@ -88,10 +69,8 @@ export async function ship(
     repository,
     signal,
     note,
-    sources: sourcesOf(flags),
-    series: seriesOf(flags),
-    keep: flags.keep,
-    discardOldBlocks: flags.discardOldBlocks,
+    sources: nodesOf("--from", flags.from, flags),
+    ...retentionOf(flags),
     intervalMs: msOfSeconds(flags.interval),
     // A message may quote the bucket's content.
     log: (line) => void process.stderr.write(`${shortened(printable(line), MAX_LINE)}\n`),

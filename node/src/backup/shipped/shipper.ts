@@ -1,30 +1,33 @@
 // Copies a chain's new blocks to the bucket (docs/design/backups.md#continuous-backup).
 // - It keeps no state outside the bucket, and holds one response of a node in memory.
 // - No failure of a node or of the bucket ends it.
-// - If no node can continue the bucket's chain, it makes a full backup. Meanwhile it ships the blocks after that
-//   backup, or they could be pruned before a long backup ends.
+// - If no node can continue the bucket's chain, it makes a backup. Meanwhile it ships the blocks after that backup, or
+//   they could be pruned before a long backup ends.
 
 import { setTimeout as pause } from "node:timers/promises";
-import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
-import type { BlockHeader } from "@timecoin/protocol/types/chain";
-import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Backup, LastBlock, ShippingStatus } from "@timecoin/sdk/node/backup";
 import { BEHIND_ACTION, FRESH_MS, whyBehind } from "../behind.ts";
 import { type CreateOptions, createBackup } from "../create.ts";
-import { freeDeadBuffers } from "../dead-buffers.ts";
+import { BlockLog } from "../log/block-log.ts";
+import { deleteMerged, mergeSmall } from "../log/merge.ts";
+import { lastBlockOf } from "../log/range.ts";
+import { writeRange } from "../log/write-ranges.ts";
 import type { Repository } from "../repository.ts";
 import { blocksAfter, type SentBlocks, type SourceOptions } from "../source.ts";
 import {
   continuationOf,
   hasLostBackup,
+  NO_BACKUP,
   type NoPosition,
   type Position,
   positionOf,
 } from "./position.ts";
-import { type BlockRange, encodeObject, lastBlockOf, rangeOf } from "./shipped-object.ts";
 
-/** How often the position is read from the bucket again, which finds a deleted object. */
-const RECHECK_MS = 3_600_000;
+/** How often small ranges are merged, and the position is checked, which finds a deleted range. */
+const UPKEEP_MS = 3_600_000;
+/** After this silence, the next node is asked. */
+const IDLE_MS = 5_000;
 /** How often the backup below the shipped blocks is looked for, which finds an emptied bucket. */
 const FIND_BACKUP_MS = 30_000;
 /** A full backup loads its node, so the next one begins only this many intervals after its end. */
@@ -33,7 +36,10 @@ const INTERVALS_BEFORE_NEXT_FULL = 12;
 type Source = Omit<SourceOptions, "signal">;
 
 export interface ShipperOptions
-  extends Pick<CreateOptions, "series" | "keep" | "discardOldBlocks" | "signal"> {
+  extends Pick<
+    CreateOptions,
+    "series" | "keep" | "keepForMs" | "discardOldBlocks" | "signal" | "rangeBytes"
+  > {
   readonly repository: Repository;
   /** At least one. */
   readonly sources: readonly Source[];
@@ -42,14 +48,6 @@ export interface ShipperOptions
   readonly note: () => string | undefined;
   /** Gets a line for each event that a person should know of. */
   readonly log: (line: string) => void;
-}
-
-interface Received extends SentBlocks {
-  readonly batch?: {
-    readonly range: BlockRange;
-    readonly first: BlockHeader;
-    readonly last: BlockHeader;
-  };
 }
 
 /** A node whose last block is in the bucket. */
@@ -76,6 +74,7 @@ export class Shipper {
   #full: { readonly reason: string; readonly ended: Promise<void> } | undefined;
   #lastFull: Backup | undefined;
   #fullEndedAtMs = Number.NEGATIVE_INFINITY;
+  readonly #startedAtMs = performance.now();
   #fullFailure: CodedError | undefined;
   #failure: CodedError | undefined;
   /** Aborted by an error of the full backup that has no code. */
@@ -101,14 +100,35 @@ export class Shipper {
   async run(): Promise<void> {
     const { intervalMs } = this.#options;
     const signal = AbortSignal.any([this.#options.signal, this.#broken.signal]);
+    const rest = (ms: number) => pause(ms, undefined, { signal }).catch(() => undefined);
+    const upkeep = (async () => {
+      for (await rest(UPKEEP_MS); !signal.aborted; await rest(UPKEEP_MS)) await this.upkeep();
+    })().catch((error: unknown) => this.#broken.abort(error));
     while (!signal.aborted) {
       const dueAtMs = performance.now() + intervalMs;
       const hasMore = await this.step();
-      const restMs = hasMore ? 0 : Math.max(0, dueAtMs - performance.now());
-      await pause(restMs, undefined, { signal }).catch(() => undefined);
+      await rest(hasMore ? 0 : Math.max(0, dueAtMs - performance.now()));
     }
-    await this.fullBackupEnded();
+    await Promise.all([upkeep, this.fullBackupEnded()]);
     this.#broken.signal.throwIfAborted();
+  }
+
+  /** Runs beside step(). A failure changes nothing that the next run or backup would not repair. */
+  async upkeep(): Promise<void> {
+    const { repository, series, rangeBytes, signal } = this.#options;
+    const shipped = this.#shipped;
+    if (shipped === undefined || this.#full !== undefined) return;
+    try {
+      const log = await BlockLog.open(repository, { series: series ?? "" });
+      await mergeSmall(log, shipped, rangeBytes);
+      const found = await positionOf(repository, series);
+      const isShort = "reason" in found || found.last.blockTime < shipped.blockTime;
+      if (isShort && this.#full === undefined) this.#position = undefined;
+      await deleteMerged(log);
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      if (!signal.aborted) this.#warn(error);
+    }
   }
 
   async fullBackupEnded(): Promise<void> {
@@ -141,8 +161,7 @@ export class Shipper {
       if (await hasLostBackup(repository, this.#position)) this.#position = undefined;
       this.#foundBackupAtMs = performance.now();
     }
-    const isDue = this.#full === undefined && performance.now() - this.#checkedAtMs > RECHECK_MS;
-    if (this.#position !== undefined && !isDue) return this.#position;
+    if (this.#position !== undefined) return this.#position;
     const position = await positionOf(repository, series);
     const last = "last" in position ? position.last : undefined;
     if (last !== undefined && last.blockHash !== this.#shipped?.blockHash)
@@ -162,12 +181,13 @@ export class Shipper {
         if (!(error instanceof CodedError)) throw error;
         errors.push(error);
       });
-      const found = received && continuationOf(position, received.about, received.batch?.first);
+      const found = received && continuationOf(position, received);
       if (received !== undefined && found === "Follows" && "last" in position) {
         const hasMore = await this.#write(position, received);
         // Another node may be further ahead.
         if (Date.now() - Date.parse(received.about.blockTime) > FRESH_MS) this.#askLast(source);
         if (!hasMore) await this.#completeBy([{ source, last: received.about }], startedAtMs);
+        if (!hasMore) this.#beginOwnSeries(source, startedAtMs);
         return hasMore;
       }
       this.#askLast(source);
@@ -175,45 +195,37 @@ export class Shipper {
       if (typeof found === "object") gaps.push({ source, ...found, about: received.about });
       if (found === "Same") level.push({ source, last: received.about });
     }
-    // A full backup has only the blocks that its node keeps.
+    // A backup can add only the blocks that its node keeps.
     const [gap] = gaps.toSorted((a, b) => a.about.firstHeight - b.about.firstHeight);
-    if (gap !== undefined) this.#closeGap(gap.source, gap.reason, startedAtMs);
-    else if (level.length > 0) await this.#completeBy(level, startedAtMs);
-    else
+    if (gap !== undefined) return await this.#closeGap(position, gap, startedAtMs);
+    if (level[0] === undefined)
       throw errors[0] ?? new CodedError("BACKUP_SOURCE_FAILED", "every node is behind the bucket");
+    await this.#completeBy(level, startedAtMs);
+    this.#beginOwnSeries(level[0].source, startedAtMs);
     return false;
   }
 
   /** @throws CodedError BACKUP_SOURCE_*, BACKUP_FOREIGN. */
-  async #receive(source: Source, position: Position | NoPosition): Promise<Received> {
+  async #receive(source: Source, position: Position | NoPosition): Promise<SentBlocks> {
     const { repository, signal } = this.#options;
     const after = "last" in position ? position.last.height : Number.MAX_SAFE_INTEGER;
-    const sent = await blocksAfter({ ...source, signal }, after);
-    const node = `node ${source.from.origin}`;
-    if (sent.about.genesisHash !== repository.genesisHash)
-      throw new CodedError("BACKUP_FOREIGN", `${node} has another genesis hash`);
-    try {
-      const blocks = sent.blocks.map((bytes) => decodeCertifiedBlock(bytes));
-      const [first, last] = [blocks[0]?.block.header, blocks.at(-1)?.block.header];
-      return first && last ? { ...sent, batch: { range: rangeOf(blocks), first, last } } : sent;
-    } catch (cause) {
-      throw new CodedError("BACKUP_SOURCE_FAILED", `${node}: ${reasonOf(cause)}`, { cause });
-    }
+    const sent = await blocksAfter({ ...source, signal, idleMs: IDLE_MS }, after);
+    if (sent.about.genesisHash === repository.genesisHash) return sent;
+    throw new CodedError("BACKUP_FOREIGN", `node ${source.from.origin} has another genesis hash`);
   }
 
   /** Returns whether the node has further blocks. */
-  async #write(position: Position, { about, blocks, batch }: Received): Promise<boolean> {
-    if (batch === undefined) return false;
-    const { repository, note } = this.#options;
-    const bytes = encodeObject(blocks, batch.last, note());
-    await repository.shipped.write(position.timeline, batch.range, bytes);
-    freeDeadBuffers(bytes.length);
-    // A full backup that has begun or failed meanwhile has replaced the position.
+  async #write(position: Position, { about, blocks }: SentBlocks): Promise<boolean> {
+    const { repository, series = "" } = this.#options;
+    const [{ backup, isAfterGap = false }, note] = [position, this.#options.note()];
+    const noted = blocks.map((block) => ({ ...block, note }));
+    const range = await writeRange(repository, noted, { series, kind: "small", isAfterGap });
+    // A backup that has begun or failed meanwhile has replaced the position.
     if (this.#position === position) {
-      this.#position = { ...position, last: lastBlockOf(batch.range) };
-      if (this.#full === undefined) this.#shipped = this.#position.last;
+      this.#position = { last: lastBlockOf(range), ...(backup && { backup }) };
+      if (backup !== undefined) this.#shipped = this.#position.last;
     }
-    return batch.range.height < about.height;
+    return range.height < about.height;
   }
 
   /** @throws CodedError BACKUP_SOURCE_* unless one of these nodes is known to have the chain's last block. */
@@ -221,7 +233,7 @@ export class Shipper {
     const { signal } = this.#options;
     const reasons: string[] = [];
     for (const { source, last } of nodes) {
-      const reason = await whyBehind({ ...source, signal }, last);
+      const reason = await whyBehind({ ...source, signal, idleMs: IDLE_MS }, last);
       if (reason === undefined) return this.#completeAt(atMs);
       reasons.push(reason);
     }
@@ -230,7 +242,7 @@ export class Shipper {
 
   /** The blocks after an unfinished full backup cannot be restored yet. */
   #completeAt(atMs: number): void {
-    if (this.#full !== undefined || this.#position === undefined) return;
+    if (this.#position === undefined || !("backup" in this.#position)) return;
     [this.#completeAtMs, this.#fullFailure] = [atMs, undefined];
   }
 
@@ -238,17 +250,46 @@ export class Shipper {
     this.#sources = [...this.#sources.filter((other) => other !== source), source];
   }
 
-  #closeGap(source: Source, reason: string, startedAtMs: number): void {
+  /** Returns whether the next step can follow at once. */
+  async #closeGap(
+    position: Position | NoPosition,
+    { source, reason }: Gap,
+    startedAtMs: number,
+  ): Promise<boolean> {
     const { intervalMs, log } = this.#options;
+    if ("last" in position && position.earlier !== undefined) {
+      log(`shipping the blocks after ${position.earlier.last.height}, where a restore has ended`);
+      this.#position = position.earlier;
+      return await this.#ship(position.earlier, startedAtMs);
+    }
     const isTooSoon = startedAtMs - this.#fullEndedAtMs < INTERVALS_BEFORE_NEXT_FULL * intervalMs;
-    if (this.#full !== undefined || isTooSoon) return;
-    // A scheduled backup may have closed the gap since the position was read.
+    if (this.#full !== undefined || isTooSoon) return false;
+    // A scheduled backup may have closed the gap since the position was read, or a restore may have recorded its end.
     if (this.#checkedAtMs < startedAtMs) {
       this.#position = undefined;
-      return;
+      return true;
     }
-    log(`making a full backup, because ${reason}`);
-    const ended = this.#makeFull(source).finally(() => {
+    this.#beginFull(source, reason, ({ height, blockHash, blockTime }) => {
+      this.#position = { last: { height, blockHash, blockTime }, isAfterGap: true };
+    });
+    return false;
+  }
+
+  /** A series that continues another's backup gets its own, unless a scheduled backup comes first. */
+  #beginOwnSeries(source: Source, startedAtMs: number): void {
+    const { series, intervalMs } = this.#options;
+    const position = this.#position;
+    const backup = position !== undefined && "last" in position ? position.backup : undefined;
+    const waitedMs = startedAtMs - Math.max(this.#startedAtMs, this.#fullEndedAtMs);
+    const isDue = this.#full === undefined && waitedMs >= INTERVALS_BEFORE_NEXT_FULL * intervalMs;
+    if (backup === undefined || backup.series === series || !isDue) return;
+    if (this.#checkedAtMs < startedAtMs) this.#position = undefined;
+    else this.#beginFull(source, NO_BACKUP);
+  }
+
+  #beginFull(source: Source, reason: string, onBegin?: CreateOptions["onBegin"]): void {
+    this.#options.log(`making a full backup, because ${reason}`);
+    const ended = this.#makeFull({ ...source, onBegin }).finally(() => {
       // The bucket knows which backup is the newest now.
       [this.#full, this.#position, this.#fullEndedAtMs] = [undefined, undefined, performance.now()];
     });
@@ -256,16 +297,14 @@ export class Shipper {
   }
 
   /** Never rejects. */
-  async #makeFull(source: Source): Promise<void> {
-    const { repository, series, keep, discardOldBlocks, signal, note, log } = this.#options;
-    const onBegin = (id: string, last: LastBlock): void => {
-      this.#position = { timeline: { id, series }, last: lastBlockOf(last) };
-    };
+  async #makeFull(source: Source & Pick<CreateOptions, "onBegin">): Promise<void> {
+    const { repository, signal, note, log } = this.#options;
     try {
-      const options = { ...source, signal, series, keep, discardOldBlocks, note: note(), onBegin };
-      const { backup, pruned } = await createBackup(repository, options);
+      const options = { ...this.#options, ...source, note: note() };
+      const { backup, pruned, missing } = await createBackup(repository, options);
       [this.#lastFull, this.#fullFailure] = [backup, undefined];
       log(`verified ${backup.id}: blocks ${backup.firstHeight} to ${backup.height}`);
+      if (missing !== undefined) this.#warn(new CodedError("BACKUP_BLOCKS_LOST", missing.message));
       if (pruned?.failure !== undefined)
         this.#warn(new CodedError("BACKUP_DELETE_FAILED", pruned.failure.message));
     } catch (error) {

@@ -149,6 +149,7 @@ async function openBucket(
     dataDir,
     genesisFile,
     retainBlocks: 1,
+    history: false,
   });
   const directory = chainDirectory(dataDir);
   const last = await lastBlockIn(directory, readGenesis(genesisFile, repository.genesisHash));

@@ -7,13 +7,13 @@ import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { openState } from "@timecoin/runtime/state-summary";
 import type { Command } from "commander";
 import { originOf } from "../../adapters/http/endpoint-flags.ts";
+import { addBucketOptions, type BucketFlags, hexOf, openRepository } from "../bucket-options.ts";
 import {
   addChoiceOptions,
   addTrustOptions,
   type ChoiceFlags,
   choiceOf,
-} from "../backup-command.ts";
-import { addBucketOptions, type BucketFlags, hexOf, openRepository } from "../bucket-options.ts";
+} from "../choice-options.ts";
 import { type Outcome, reporting } from "../reporting.ts";
 import { collect, lowerPriority, usage } from "../source-options.ts";
 import { createState, type StateSource } from "./create-state.ts";
@@ -76,8 +76,8 @@ function sourceOf(flags: CreateFlags, signal: AbortSignal): StateSource {
       throw usage("--bucket needs --endpoint and --genesis-hash, and takes no --genesis-file");
     return { repository: openRepository({ ...flags, bucket, endpoint, genesisHash }, signal) };
   }
-  if ((flags.id ?? flags.untilHeight ?? flags.signer) !== undefined)
-    throw usage("--id, --until-height and --signer need --bucket");
+  if ((flags.id ?? flags.untilHeight ?? flags.toTime ?? flags.signer) !== undefined)
+    throw usage("--id, --until-height, --to-time and --signer need --bucket");
   if (backup !== undefined) return { backup, genesisFile };
   if (dataDir !== undefined && genesisFile !== undefined) return { dataDir, genesisFile };
   throw usage("--data-dir needs --genesis-file");

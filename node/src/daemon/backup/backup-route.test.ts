@@ -46,9 +46,17 @@ async function startNode(blocks: number, stallMs = 600_000) {
   };
   for (let i = 0; i < blocks; i++) await next();
   const [stopping, log] = [new AbortController(), { info: vi.fn(), warn: vi.fn() }];
-  const config = { genesisFile, keys: { nodeKeyFile } };
+  const config = {
+    genesisFile,
+    keys: { nodeKeyFile },
+    dataDir: folder,
+    store: { retainBlocks: 0 },
+  };
   const own = { identity: openNodeIdentity(seed()), genesisHash: GENESIS_HASH, held: { store } };
-  const route = backupRoute({ ...own, config, log, stallMs }, stopping.signal);
+  const route = backupRoute(
+    { ...own, config, log, stallMs, metrics: { gauge: vi.fn() } },
+    stopping.signal,
+  );
   const requests = new EventEmitter();
   const handle: RequestListener = (request, response) => {
     route(request, response);
@@ -102,7 +110,7 @@ it("exports the height after the write in progress, while the store commits and 
   expect(store.base()).toBe(7);
 });
 
-it("sends the genesis, the head, the outputs and the blocks", async () => {
+it("sends the genesis, the head, the outputs and the last block", async () => {
   const { store, source } = await startNode(3);
   const [head, ...rest] = await withChainOf(source, (chain) => {
     expect(chain).toMatchObject({
@@ -112,12 +120,7 @@ it("sends the genesis, the head, the outputs and the blocks", async () => {
     return framesIn(chain);
   });
   expect(decodeHead(head?.payload ?? new Uint8Array()).head).toEqual(store.head());
-  expect(rest.map(({ kind }) => kind)).toEqual([
-    FRAME.outputs,
-    FRAME.block,
-    FRAME.block,
-    FRAME.block,
-  ]);
+  expect(rest.map(({ kind }) => kind)).toEqual([FRAME.outputs, FRAME.block]);
 });
 
 it("refuses another token, a second receiver, and a node without a block", async () => {
@@ -171,7 +174,7 @@ it("reads no faster than the receiver, and gives up on one that reads nothing", 
 it("fails the receiver if the node stops, or has lost a block", async () => {
   const node = await startNode(8);
   const read = vi.spyOn(node.store, "encodedBlock").mockReturnValueOnce(undefined);
-  await expect(withChainOf(node.source, framesIn)).rejects.toThrow("block 1 is lost");
+  await expect(withChainOf(node.source, framesIn)).rejects.toThrow("block 8 is lost");
   await expect.poll(() => node.log.warn.mock.calls).toHaveLength(1);
   read.mockRestore();
   inflate(node);

@@ -1,7 +1,7 @@
-// Sends the chain of a running node to `timed backup create`, and its newest blocks to `timed backup ship`
-// (docs/design/backups.md#buckets).
-// - Only a holder of the node's backup token gets them. The node sends one response of each kind at a time.
-// - The node keeps no block for `ship`, so a slow bucket never fills its disk.
+// Sends the state and the blocks of a running node to `timed backup create` and `ship`, and takes old blocks from
+// `timed backup load` (docs/design/backups.md#buckets).
+// - Only a holder of the node's backup token is served, and only a few requests of each kind at a time.
+// - The node keeps no block for a later request, so a slow bucket never fills its disk.
 // - It sends the genesis, the head, outputs and blocks, which every peer may read too.
 // - It works in short slices with pauses, and reads no faster than the receiver does.
 
@@ -32,6 +32,7 @@ import {
   FRAME,
   type Frame,
 } from "./chain-stream.ts";
+import { type OldBlocksOptions, receiveOldBlocks } from "./receive-old-blocks.ts";
 
 /** A slice ends after this long or at this size. */
 const SLICE_MS = 2;
@@ -42,15 +43,20 @@ const MAX_PAUSE_MS = 200;
 /** A receiver that reads nothing holds back pruning and the next backup. */
 const STALL_MS = 120_000;
 
-export interface BackupRouteOptions {
-  readonly config: Pick<NodeConfig, "genesisFile"> & {
+/** Backups and shipping may ask for blocks at the same time. */
+const AT_ONCE = { "the chain": 1, blocks: 4, "old blocks": 1 } as const;
+type Kind = keyof typeof AT_ONCE;
+
+export interface BackupRouteOptions extends Pick<OldBlocksOptions, "metrics"> {
+  readonly config: OldBlocksOptions["config"] & {
+    readonly genesisFile: string;
     readonly keys: Pick<NodeConfig["keys"], "nodeKeyFile">;
   };
   readonly identity: Pick<NodeIdentity, "nodeKey" | "sign">;
   readonly genesisHash: Uint8Array;
   /** Joining by snapshot replaces the store. */
   readonly held: {
-    readonly store: Pick<LevelStore, "head" | "base" | "encodedBlock" | "beginExport">;
+    readonly store: LevelStore;
   };
   readonly log: Pick<Log, "info" | "warn">;
   /** Overrides STALL_MS, for tests. */
@@ -63,7 +69,8 @@ export function backupRoute(options: BackupRouteOptions, stopping: AbortSignal):
   return (request, response) => void route.serve(request, response);
 }
 
-interface Sending {
+interface Serving {
+  readonly what: Kind;
   readonly response: ServerResponse;
   readonly ended: Promise<void>;
 }
@@ -72,7 +79,7 @@ class BackupRoute {
   readonly #options: BackupRouteOptions;
   readonly #token: BearerToken;
   readonly #stopping: AbortSignal;
-  readonly #current = new Map<"the chain" | "blocks", Sending>();
+  readonly #current = new Set<Serving>();
 
   constructor(options: BackupRouteOptions, stopping: AbortSignal) {
     this.#options = options;
@@ -88,42 +95,50 @@ class BackupRoute {
     if (!this.#token.matchesHeader(request.headers.authorization))
       return refuse(response, 401, "the request lacks this node's backup token");
     const [path, query] = (request.url ?? "").split("?");
-    const what = path === BACKUP_BLOCKS_PATH ? "blocks" : "the chain";
-    const after = new URLSearchParams(query).get("after") ?? "";
-    if (what === "blocks" && !/^\d{1,16}$/.test(after))
+    const ofPath = path === BACKUP_BLOCKS_PATH ? "blocks" : "the chain";
+    const what = request.method === "POST" ? "old blocks" : ofPath;
+    const after = new URLSearchParams(query).get("after") ?? "0";
+    if (!/^\d{1,16}$/.test(after))
       return refuse(response, 400, "the parameter after must be a height");
     // A backup whose receiver is gone only has to close its export.
-    while (this.#current.get(what)?.response.destroyed === true)
-      await this.#current.get(what)?.ended;
-    if (this.#current.has(what)) return refuse(response, 429, `another backup is reading ${what}`);
+    for (const other of this.#current) if (other.response.destroyed) await other.ended;
+    if ([...this.#current].filter((other) => other.what === what).length >= AT_ONCE[what])
+      return refuse(response, 429, `another command is transferring ${what}`);
     if (this.#stopping.aborted) return refuse(response, 503, "the node is stopping");
     if ((held.store.head()?.height ?? 0) === 0)
       return refuse(response, 503, "the node has no block");
-    // A connection whose request is unread counts as idle, and could lose its slot.
-    request.resume();
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
-    this.#current.set(what, { response, ended });
+    const serving = { what, response, ended } as const;
+    this.#current.add(serving);
     const fields = { to: request.socket.remoteAddress };
     try {
-      if (what === "blocks") await this.#send(this.#blocksAfter(Number(after)), response);
-      else {
-        const height = await this.#sendChain(response);
-        log.info({ ...fields, height }, "sent the chain to a backup");
-      }
+      if (what === "old blocks") return await this.#receive(request, response);
+      // A connection whose request is unread counts as idle, and could lose its slot.
+      request.resume();
+      if (what === "blocks") return await this.#send(this.#blocksAfter(Number(after)), response);
+      const height = await this.#sendChain(Number(after), response);
+      log.info({ ...fields, height }, "sent the chain to a backup");
     } catch (error) {
       response.destroy();
       log.warn(
         { ...fields, height: held.store.head()?.height, reason: reasonOf(error) },
-        `could not send ${what} to a backup`,
+        `could not transfer ${what} for a backup`,
       );
     } finally {
-      this.#current.delete(what);
+      this.#current.delete(serving);
       end();
     }
   }
 
-  async #sendChain(response: ServerResponse): Promise<Height> {
-    const chain = await this.#options.held.store.beginExport();
+  async #receive(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const options = { ...this.#options, store: this.#options.held.store };
+    const receipt = await receiveOldBlocks(options, request, this.#stopping);
+    if (typeof receipt === "string") refuse(response, 409, receipt);
+    else respond(response, 200, receipt);
+  }
+
+  async #sendChain(after: Height, response: ServerResponse): Promise<Height> {
+    const chain = await this.#options.held.store.beginExport(after);
     try {
       await this.#send(this.#framesOf(chain), response);
       return chain.state.head.height;
@@ -160,7 +175,8 @@ class BackupRoute {
 
   async *#framesOf(chain: ChainExport): AsyncGenerator<Frame> {
     const genesis = genesisTextOf(this.#options.config.genesisFile);
-    yield this.#about(chain.state.head, chain.base);
+    const base = Math.min(chain.base, this.#options.held.store.base());
+    yield this.#about(chain.state.head, base);
     yield { kind: FRAME.genesis, payload: Buffer.from(genesis) };
     yield { kind: FRAME.head, payload: encodeHead(chain.state) };
     for await (const payload of chain.outputs()) yield { kind: FRAME.outputs, payload };
@@ -174,11 +190,11 @@ class BackupRoute {
     const [head, base] = [store.head(), store.base()];
     invariant(head !== undefined, "a store never loses its head");
     yield this.#about(head, base);
-    const last = after + 1 < base ? after : head.height;
     let sentBytes = 0;
-    for (let height = after + 1; height <= last && sentBytes < BLOCKS_AT_ONCE_BYTES; height++) {
+    for (let height = after + 1; height <= head.height && height >= store.base(); height++) {
+      if (sentBytes >= BLOCKS_AT_ONCE_BYTES) break;
       const payload = store.encodedBlock(height);
-      if (payload === undefined) throw new Error(`block ${height} is pruned or lost`);
+      if (payload === undefined) throw new Error(`block ${height} is lost`);
       sentBytes += payload.length;
       yield { kind: FRAME.block, payload };
     }
@@ -218,8 +234,11 @@ async function* paced(frames: AsyncIterable<Frame> | Iterable<Frame>): AsyncGene
   yield Buffer.concat(slice);
 }
 
-function refuse(response: ServerResponse, status: number, reason: string): void {
+function respond(response: ServerResponse, status: number, body: object): void {
   response
     .writeHead(status, { "content-type": "application/json; charset=utf-8" })
-    .end(JSON.stringify({ ok: false, reason }));
+    .end(JSON.stringify(body));
 }
+
+const refuse = (response: ServerResponse, status: number, reason: string): void =>
+  respond(response, status, { ok: false, reason });

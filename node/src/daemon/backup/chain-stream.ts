@@ -1,6 +1,6 @@
 // The chain at one height as a stream of frames (docs/reference/bucket-backups.md#the-format). A node sends
-// `about`, `genesis`, the chain, and `end` or `failure`. A bucket stores only the chain: `head`, then
-// `outputs`, then each `block`. For shipping, a node sends only `about`, some blocks, and `end` or `failure`.
+// `about`, `genesis`, the chain, and `end` or `failure`. The chain is `head`, then `outputs`, then each `block`. If
+// it is asked for blocks, a node sends only `about`, some blocks, and `end` or `failure`.
 //
 //   frame = kind (1) ‖ length (4, big-endian) ‖ payload
 
@@ -34,13 +34,14 @@ export const FRAME = {
   genesis: 5,
   end: 6,
   failure: 7,
+  lightBlock: 8,
 } as const;
 
 const HEADER_BYTES = 5;
 /** The largest frame is a genesis file. */
 export const MAX_PAYLOAD_BYTES = 8 * 1024 * 1024;
 
-/** A response for shipping ends with the block that reaches this size. */
+/** A message of blocks ends with the block that reaches this size. */
 export const BLOCKS_AT_ONCE_BYTES = 1024 * 1024;
 
 export interface Frame {
@@ -83,6 +84,10 @@ export type About = z.infer<typeof About>;
 
 export const aboutSignBytes = (about: Pick<About, "genesisHash" | "blockHash">): Uint8Array =>
   concatBytes(DOMAINS.backup, fromHex(about.genesisHash, 32), fromHex(about.blockHash, 32));
+
+/** A node's response to old blocks. It names its lowest block, and that block's parent. */
+export const OldBlocksReceipt = z.object({ firstHeight: z.int().min(1), parentHash: hex(32) });
+export type OldBlocksReceipt = z.infer<typeof OldBlocksReceipt>;
 
 export function encodeFrame({ kind, payload }: Frame): Buffer {
   const bytes = Buffer.allocUnsafe(HEADER_BYTES + payload.length);

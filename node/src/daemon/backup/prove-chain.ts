@@ -18,7 +18,13 @@ import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import { type LedgerParams, paramsAfter } from "@timecoin/protocol/ledger/params";
 import { stateRootOf } from "@timecoin/protocol/ledger/state-root";
 import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
-import type { Block, BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type {
+  Block,
+  BlockHeader,
+  CertifiedBlock,
+  Height,
+  LightBlock,
+} from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
@@ -68,6 +74,21 @@ export class ChainProof {
     this.#trusted = { header, validators };
   }
 
+  /**
+   * Moves the trust on to a block below the base, if that block is proven by the one that was trusted so far. A forger
+   * chooses the blocks, so each jump needs a quorum of the trusted validators, as in an unpruned chain.
+   * @throws CodedError BACKUP_UNPROVEN if the block is false.
+   */
+  skipTo(next: LightBlock): boolean {
+    const { genesisHash } = this.#params;
+    // No trust period depends on these times, and a machine with a wrong clock must be able to restore its backup.
+    const rules = { genesisHash, verify, needsQuorum: true, latestMs: Infinity };
+    const verdict = judgeLightBlock(this.#trusted, next, rules);
+    if (!verdict.ok) throw new CodedError("BACKUP_UNPROVEN", verdict.reason);
+    if (verdict.value === "proven") this.#trusted = next;
+    return verdict.value === "proven";
+  }
+
   get nextHeight(): Height {
     return this.#last === undefined ? this.#base : this.#last.height + 1;
   }
@@ -81,7 +102,7 @@ export class ChainProof {
       throw unproven(height, "its body does not match its header");
     if (this.#lastHash !== undefined && !equalBytes(header.parentHash, this.#lastHash))
       throw unproven(height, "the block before it is not its parent");
-    if (this.#base > 1) this.#skipTo(certified);
+    if (this.#base > 1) this.#skipIfKnown(certified);
     else this.#before = stepTo(certified, this.#before, this.#params);
     [this.#last, this.#lastHash] = [header, blockHashOf(header)];
   }
@@ -96,24 +117,12 @@ export class ChainProof {
     return this.#base === 1 || this.#trusted.header.height === head.height;
   }
 
-  /**
-   * Skips from the genesis towards the head like a light client, using the blocks whose validators
-   * are known: the trusted set, or one that the head remembers. A forger controls which blocks are
-   * pruned and which sets are known, so each jump needs a quorum of the trusted validators, as in an
-   * unpruned chain.
-   */
-  #skipTo({ block: { header }, certificate }: CertifiedBlock): void {
+  /** Uses the blocks whose validators are known: the trusted set, or one that the head remembers. */
+  #skipIfKnown({ block: { header }, certificate }: CertifiedBlock): void {
     const validators = [this.#trusted.validators, validatorsAt(this.#head, header.height)].find(
       (set) => equalBytes(header.validatorsHash, validatorsHashOf(set)),
     );
-    if (validators === undefined) return;
-    const next = { header, certificate, validators };
-    const { genesisHash } = this.#params;
-    // No trust period depends on these times, and a machine with a wrong clock must be able to restore its backup.
-    const rules = { genesisHash, verify, needsQuorum: true, latestMs: Infinity };
-    const verdict = judgeLightBlock(this.#trusted, next, rules);
-    if (!verdict.ok) throw new CodedError("BACKUP_UNPROVEN", verdict.reason);
-    if (verdict.value === "proven") this.#trusted = next;
+    if (validators !== undefined) this.skipTo({ header, certificate, validators });
   }
 }
 
@@ -133,7 +142,12 @@ export function stepTo(
   return withValidatorsAfter(head, certified.block, params);
 }
 
-function withValidatorsAfter(head: ChainHead, block: Block, genesis: LedgerParams): ChainHead {
+/** The same without the certificate. @throws as stepTo, and any Error for a block that is not valid. */
+export function withValidatorsAfter(
+  head: ChainHead,
+  block: Block,
+  genesis: LedgerParams,
+): ChainHead {
   const { header } = block;
   const { height, timestampMs } = header;
   const state = head.validatorState;

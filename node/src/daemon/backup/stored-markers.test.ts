@@ -37,9 +37,9 @@ import {
 } from "../../adapters/level-store/records.ts";
 import { RestoredDatabase, swapInRestored } from "../../adapters/level-store/restored-database.ts";
 import { put } from "../../adapters/level-store/writes.ts";
+import { appendBlocks } from "../../backup/append-blocks.ts";
 import { Repository } from "../../backup/repository.ts";
 import { restoreFromBucket } from "../../backup/restore.ts";
-import { appendBlocks } from "../../backup/shipped/append-blocks.ts";
 import { readGenesis } from "../genesis-file.ts";
 import { chainDirectory, finished } from "../open-chain.ts";
 import { restoreChain, saveChain, whileDown } from "./chain-copy.ts";

@@ -24,18 +24,23 @@ export class UndoneChanges {
       ...transactions.flatMap(({ body }) => describeRequest(body.payload) ?? []),
     ];
     for (const change of changes) {
-      const line = `  block ${height}: ${change}\n`;
+      const line = `block ${height}: ${change}`;
       if (this.#lines.size < MAX_LISTED) this.#lines.set(line, height);
       else this.#hasMore ||= !this.#lines.has(line);
     }
   }
 
+  /** In the order of their heights. */
+  lines(): string[] {
+    const lines = [...this.#lines].toSorted(([, a], [, b]) => a - b).map(([line]) => line);
+    return this.#hasMore ? [...lines, "and more"] : lines;
+  }
+
   /** "" if no block has a change. */
   warning(): string {
     if (this.#lines.size === 0) return "";
-    const lines = [...this.#lines].toSorted(([, a], [, b]) => a - b).map(([line]) => line);
-    const more = this.#hasMore ? "  and more\n" : "";
-    return `warning: the restored chain lacks these changes to the validators. If no other node has their blocks, they are undone, and you must repeat them:\n${lines.join("")}${more}`;
+    const lines = this.lines().map((line) => `  ${line}\n`);
+    return `warning: the restored chain lacks these changes to the validators. If no other node has their blocks, they are undone, and you must repeat them:\n${lines.join("")}`;
   }
 }
 

@@ -4,7 +4,6 @@
 import { existsSync } from "node:fs";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/runtime/daemon/config";
-import { ClassicLevel } from "classic-level";
 import { isDiskFull } from "../../adapters/disk.ts";
 import {
   diskSpaceAt,
@@ -15,6 +14,7 @@ import {
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
 import type { Bases } from "../../adapters/level-store/pruning.ts";
+import { removeHistory } from "../../history/history-database.ts";
 import type { Log } from "../../ports.ts";
 import { type GenesisReadings, hashesOf, readGenesis } from "../genesis-file.ts";
 import { chainDirectory, finished, historyDirectory } from "../open-chain.ts";
@@ -70,11 +70,11 @@ async function prune(
   const store = await open().catch(async (error: unknown) => {
     const isFull = error instanceof CodedError && error.code === "STORE_DISK_FULL";
     if (!dropHistory || !isFull) throw error;
-    await ClassicLevel.destroy(historyDirectory(dataDir));
+    await removeHistory(historyDirectory(dataDir));
     return await open();
   });
   try {
-    if (dropHistory) await ClassicLevel.destroy(historyDirectory(dataDir));
+    if (dropHistory) await removeHistory(historyDirectory(dataDir));
     const head = store.head();
     const { parameters } = readings.choose(store.genesisHash()).genesis;
     if (head !== undefined)

@@ -8,8 +8,10 @@ import { plainJson } from "./pasted-spaces.ts";
 export const STORED_FORMATS = {
   backup: "timecoin/backup/1",
   bans: "timecoin/bans/1",
+  blockRange: "timecoin/block-range/1",
   bucketBackup: "timecoin/bucket-backup/1",
   bucketBackupWithMarkers: "timecoin/bucket-backup/3",
+  bucketBackupWithRanges: "timecoin/bucket-backup/4",
   bucketBackupWithVotes: "timecoin/bucket-backup/2",
   devnet: "timecoin/devnet/1",
   diskUsage: "timecoin/disk-usage/1",

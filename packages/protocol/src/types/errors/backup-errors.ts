@@ -19,6 +19,10 @@ export const BACKUP_ERRORS = {
     "The address does not serve backups in the format of this release.",
     "Give --from the operations port of a node, and run the command with the node's release. Upgrade a node that cannot serve backups.",
   ),
+  BACKUP_LOAD_REFUSED: entry(
+    "The node does not take old blocks. Its chain is unchanged.",
+    "Remove the cause that the message names, and run the command again. It continues at the node's lowest block.",
+  ),
   BUCKET_UNREACHABLE: entry(
     "The S3 endpoint, STS or a proxy gave no usable response, also after retries.",
     "Check the address in the message, the network and the store's health. For a certificate of a private authority, pass --ca-file.",
@@ -53,7 +57,11 @@ export const BACKUP_ERRORS = {
   ),
   BACKUP_LEFT_OUT: entry(
     "An earlier restore left out the newest blocks in the bucket. If the chain continued without them, they must not come back. Nothing was changed.",
-    "Name the last block with --until-height: that of the earlier restore, or the newest. If the newest backup is above that height, also pass an older --id from `timed backup list`.",
+    "Name the last block with --until-height: that of the earlier restore, or the newest.",
+  ),
+  BACKUP_BLOCKS_LOST: entry(
+    "The new backup is verified, but the bucket has lost old blocks, and the node has pruned them.",
+    "Make a backup from a node that has those blocks, or put the objects back. To give the blocks up, pass --discard-old-blocks. Check that no lifecycle rule expires objects.",
   ),
   BACKUP_DELETE_FAILED: entry(
     "An old backup could not be deleted. The newer ones are not affected.",
