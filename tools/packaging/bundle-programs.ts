@@ -25,6 +25,14 @@ const TIMED_SCRIPT = {
   footer: { js: "})" },
 };
 
+/** A file of its own, so that only a command that sends a request to a bucket parses it. */
+const AWS_SDK = {
+  entryPoints: { "aws-sdk": sourceOf("adapters/s3/aws-sdk.ts") },
+  // From the SDK's ES modules, esbuild leaves out the commands that are not used.
+  mainFields: ["module", "main"],
+  banner: { js: DEFINE_REQUIRE },
+};
+
 /** A built-in module gets named exports. From `module.exports`, each importer would copy all properties. */
 function lateModule(path: string): string {
   const loaded = `require(${JSON.stringify(path)})`;
@@ -37,8 +45,8 @@ function lateModule(path: string): string {
 }
 
 /**
- * Loads built-in modules and addons with `require`. As imports, they would move to the top of the bundle, so every
- * command would load all of them, with all their lazy exports.
+ * Loads built-in modules, addons and the AWS SDK with `require`. As imports, they would move to the top of the bundle,
+ * so every command would load all of them, with all their lazy exports.
  */
 const REQUIRE_LATE: Plugin = {
   name: "require-late",
@@ -49,6 +57,10 @@ const REQUIRE_LATE: Plugin = {
       ({ path, kind }) =>
         kind === "require-call" ? { path, external: true } : { path, namespace },
     );
+    bundler.onResolve({ filter: /^\.\/aws-sdk\.[jt]s$/ }, ({ kind }) => {
+      const path = "./aws-sdk.js";
+      return kind === "require-call" ? { path, external: true } : { path, namespace };
+    });
     bundler.onLoad({ filter: /./, namespace }, ({ path }) => ({
       contents: lateModule(path),
     }));
@@ -79,6 +91,7 @@ export async function bundlePrograms(outdir: string): Promise<string[]> {
   const results = await Promise.all([
     build({ ...shared, write: false, entryPoints: MODULES, banner: { js: DEFINE_REQUIRE } }),
     build({ ...shared, write: false, ...TIMED_SCRIPT }),
+    build({ ...shared, write: false, ...AWS_SDK }),
   ]);
   mkdirSync(outdir, { recursive: true });
   for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {

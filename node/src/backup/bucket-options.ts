@@ -12,7 +12,12 @@ import { Reloading, readCompleteText } from "@timecoin/runtime/reloading";
 import type { Command } from "commander";
 import { originOf, trustIn } from "../adapters/http/endpoint-flags.ts";
 import { FirstConnection } from "../adapters/http/first-connection.ts";
-import { Bucket, type BucketOptions, type Credentials } from "../adapters/s3/bucket.ts";
+import {
+  Bucket,
+  type BucketOptions,
+  type Credentials,
+  type Encryption,
+} from "../adapters/s3/bucket.ts";
 import { WebIdentity } from "../adapters/s3/web-identity.ts";
 import { reportFileOption } from "../daemon/backup/report-file.ts";
 import { type Env, proxyOf } from "./proxy-options.ts";
@@ -220,19 +225,18 @@ function tokenIn(path: string): string {
   throw misconfigured(`${path} must hold only a web identity token, on one line`);
 }
 
-function encryptionOf({ sse, sseKmsKeyId }: StoreFlags): Record<string, string> {
-  const algorithm = ["AES256", "aws:kms"].find(
+function encryptionOf({ sse, sseKmsKeyId }: StoreFlags): Encryption {
+  const algorithm = (["AES256", "aws:kms"] as const).find(
     (each) => each.toLowerCase() === sse?.trim().toLowerCase(),
   );
   if (sse !== undefined && algorithm === undefined)
     throw misconfigured("--sse must be AES256 or aws:kms");
-  const headers = algorithm === undefined ? {} : { "x-amz-server-side-encryption": algorithm };
   const keyId = sseKmsKeyId?.trim();
-  if (keyId === undefined) return headers;
+  if (keyId === undefined) return { ServerSideEncryption: algorithm };
   if (algorithm !== "aws:kms") throw misconfigured("--sse-kms-key-id needs --sse aws:kms");
   if (!/^[!-~]+$/.test(keyId))
     throw misconfigured("--sse-kms-key-id must be the ARN, id or alias of a key");
-  return { ...headers, "x-amz-server-side-encryption-aws-kms-key-id": keyId };
+  return { ServerSideEncryption: algorithm, SSEKMSKeyId: keyId };
 }
 
 function serverOf(flag: string, typed: string): URL {

@@ -1,4 +1,4 @@
-// No request is sent here. e2e/process/bucket.test.ts uses a real proxy.
+// No request is sent here. e2e/process/s3-client.test.ts uses a real proxy.
 
 import { expect, it } from "vitest";
 import { type Env, proxyOf } from "./proxy-options.ts";

@@ -5,7 +5,7 @@ import { BlockList, isIP } from "node:net";
 import { unescape as percentDecoded } from "node:querystring";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { originOf } from "../adapters/http/endpoint-flags.ts";
-import type { HttpProxy } from "../adapters/s3/proxy.ts";
+import type { HttpProxy } from "../adapters/s3/transport.ts";
 
 export type Env = Readonly<Record<string, string | undefined>>;
 

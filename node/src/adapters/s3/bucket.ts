@@ -3,16 +3,24 @@
 // endpoint or its proxy. No error message contains a credential.
 
 import { createHash } from "node:crypto";
+import { unescape as percentDecoded } from "node:querystring";
+import type {
+  ListObjectsV2CommandInput,
+  ListObjectsV2Output,
+  PutObjectCommandInput,
+  S3Client,
+} from "@aws-sdk/client-s3";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { Reloading } from "@timecoin/runtime/reloading";
-import { AwsV4Signer } from "aws4fetch";
-import type { Trust } from "../http/endpoint-flags.ts";
-import { type FirstConnection, NO_WAIT } from "../http/first-connection.ts";
-import { type ExchangeOptions, exchange, type Reply } from "./exchange.ts";
-import { type HttpProxy, secretsOf } from "./proxy.ts";
-import { refusalOfNetwork, refusalOfReply, unreachable, withoutSecrets } from "./refusals.ts";
+import { documentIn, refusalOfNetwork, refusalOfReply, withoutSecrets } from "./refusals.ts";
 import { type Outcome, retrying } from "./retries.ts";
-import { errorIn, type ListedObject, type ListPage, pageIn } from "./s3-xml.ts";
+import {
+  type HttpProxy,
+  type Reply,
+  type Sdk,
+  secretsOf,
+  Transport,
+  type TransportOptions,
+} from "./transport.ts";
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -20,7 +28,14 @@ export interface Credentials {
   readonly sessionToken?: string;
 }
 
-export interface BucketOptions extends Pick<ExchangeOptions, "lookup"> {
+export interface ListedObject {
+  readonly key: string;
+  readonly sizeBytes: number;
+}
+
+export type Encryption = Pick<PutObjectCommandInput, "ServerSideEncryption" | "SSEKMSKeyId">;
+
+export interface BucketOptions extends TransportOptions {
   readonly endpoint: URL;
   readonly name: string;
   readonly region: string;
@@ -33,16 +48,10 @@ export interface BucketOptions extends Pick<ExchangeOptions, "lookup"> {
   ) => Credentials | Promise<Credentials>;
   /** Undefined for a direct connection. */
   readonly proxyFor?: (server: URL) => HttpProxy | undefined;
-  /** The headers with which each upload asks the store to encrypt it. */
-  readonly encryption?: Readonly<Record<string, string>>;
-  /** In place of Node's own authorities. */
-  readonly trust?: Reloading<Trust>;
+  /** How each upload asks the store to encrypt it. */
+  readonly encryption?: Encryption;
   /** Ends every request with its reason. */
   readonly signal: AbortSignal;
-  /** Without it, a rejected first connection gets only a few attempts. */
-  readonly firstConnection?: FirstConnection;
-  /** How long a connection may be silent. 30 s by default. */
-  readonly idleMs?: number;
   /** The longest pause before the first retry; it doubles with each. 250 ms by default. */
   readonly backoffMs?: number;
 }
@@ -62,35 +71,39 @@ interface Call<T> {
   readonly method: "GET" | "PUT" | "DELETE";
   /** "" for the bucket itself. */
   readonly key: string;
-  readonly query?: Readonly<Record<string, string>>;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array;
-  /** As that of get(). */
-  readonly limit?: number | Buffer;
-  /** Reads a successful response. Undefined if it is malformed. */
-  readonly read: (reply: Reply) => T | undefined;
+  /** The largest body of a response. */
+  readonly maxBytes?: number;
+  /** Undefined if the response is malformed. */
+  readonly send: (client: S3Client, sdk: Sdk, reply: () => Reply) => Promise<T | undefined>;
   /** The results that S3 reports as errors, by their code. */
   readonly expected?: Readonly<Record<string, T>>;
   /** The same by status, for a request that the store permanently rejects, because stores differ in their codes. */
   readonly rejected?: Readonly<Record<number, T>>;
 }
 
-/** As Signature Version 4 encodes, so that the store sees the bytes that were signed. */
-const encoded = (text: string): string =>
-  encodeURIComponent(text).replace(
-    /[!'()*]/g,
-    (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
-  );
+interface ListPage {
+  readonly objects: readonly ListedObject[];
+  /** With a delimiter: the prefixes that stand for all keys below them. */
+  readonly prefixes: readonly string[];
+  /** Undefined on the last page. */
+  readonly nextToken: string | undefined;
+}
 
 /** Every method throws CodedError BUCKET_UNREACHABLE, BUCKET_DENIED or BUCKET_MISCONFIGURED. */
 export class Bucket {
   readonly #options: BucketOptions;
+  /** With the bucket's name in its host or path. */
+  readonly #url: URL;
+  readonly #transport: Transport;
   /** The store's clock minus ours. */
   #skewMs = 0;
   #hasResponded = false;
 
   constructor(options: BucketOptions) {
+    const { endpoint, name, isVirtualHosted } = options;
     this.#options = options;
+    this.#url = new URL(isVirtualHosted ? `//${name}.${endpoint.host}` : `/${name}`, endpoint);
+    this.#transport = new Transport(options);
   }
 
   /** The same bucket, for work that must outlast this one's signal. */
@@ -108,27 +121,32 @@ export class Bucket {
    * this call. A store that ignores or rejects that condition replaces the object.
    */
   async put(key: string, body: Uint8Array, { isCreateOnly = false } = {}): Promise<boolean> {
-    // A bucket with Object Lock requires the MD5.
-    const md5 = createHash("md5").update(body).digest("base64");
-    const headers = {
-      "content-md5": md5,
-      "content-type": "application/octet-stream",
+    const input: PutObjectCommandInput = {
+      Bucket: this.#options.name,
+      Key: key,
+      Body: body,
+      // A bucket with Object Lock requires the MD5.
+      ContentMD5: createHash("md5").update(body).digest("base64"),
       ...this.#options.encryption,
     };
-    const plain = { method: "PUT", key, headers, body, read: () => true } as const;
-    if (!isCreateOnly) return await this.#call(plain);
+    const upload = (condition = {}): Call<boolean> => ({
+      method: "PUT",
+      key,
+      send: (client, sdk) =>
+        client.send(new sdk.PutObjectCommand({ ...input, ...condition })).then(() => true),
+    });
+    if (!isCreateOnly) return await this.#call(upload());
     const isCreated = await this.#call<boolean | "unsupported">({
-      ...plain,
-      headers: { ...headers, "if-none-match": "*" },
+      ...upload({ IfNoneMatch: "*" }),
       expected: { PreconditionFailed: false },
       rejected: { 400: "unsupported", 412: false, 501: "unsupported" },
     });
-    return isCreated === "unsupported" ? await this.#call(plain) : isCreated;
+    return isCreated === "unsupported" ? await this.#call(upload()) : isCreated;
   }
 
   /**
    * Undefined if there is no such object.
-   * @param limit the most bytes that it may have, or a buffer to read it into.
+   * @param limit the most bytes that it may have, or a buffer of that length.
    * @throws CodedError BACKUP_DAMAGED if it is too large.
    */
   async get(key: string, limit: number | Buffer): Promise<Buffer | undefined> {
@@ -136,18 +154,25 @@ export class Bucket {
     const reply = await this.#call<Reply | "missing">({
       method: "GET",
       key,
-      limit,
-      read: (whole) => whole,
+      maxBytes,
+      send: (client, sdk, whole) =>
+        client.send(new sdk.GetObjectCommand({ Bucket: this.#options.name, Key: key })).then(whole),
       expected: { NoSuchKey: "missing" },
     });
     if (reply === "missing") return undefined;
-    if (!reply.isTooLarge && reply.body.length <= maxBytes) return reply.body;
+    if (reply.body.length <= maxBytes) return reply.body;
     throw new CodedError("BACKUP_DAMAGED", `${this.nameOf(key)} has more than ${maxBytes} bytes`);
   }
 
   /** A missing object counts as deleted. */
   async delete(key: string): Promise<void> {
-    await this.#call({ method: "DELETE", key, read: () => true, expected: { NoSuchKey: true } });
+    const input = { Bucket: this.#options.name, Key: key };
+    await this.#call({
+      method: "DELETE",
+      key,
+      send: (client, sdk) => client.send(new sdk.DeleteObjectCommand(input)).then(() => true),
+      expected: { NoSuchKey: true },
+    });
   }
 
   /**
@@ -155,32 +180,37 @@ export class Bucket {
    * @param after only keys that sort after this one.
    */
   async *list(prefix: string, after = ""): AsyncGenerator<readonly ListedObject[]> {
-    for await (const { objects } of this.#pages(
-      prefix,
-      after === "" ? {} : { "start-after": after },
-    ))
+    for await (const { objects } of this.#pages(prefix, after === "" ? {} : { StartAfter: after }))
       yield objects.filter(({ key }) => key.startsWith(prefix) && key > after);
   }
 
   /** The names of the folders directly below `prefix`, which ends with a slash. */
   async folderNames(prefix: string): Promise<string[]> {
     const names = new Set<string>();
-    for await (const { prefixes } of this.#pages(prefix, { delimiter: "/" }))
+    for await (const { prefixes } of this.#pages(prefix, { Delimiter: "/" }))
       for (const each of prefixes)
         if (each.startsWith(prefix)) names.add(each.slice(prefix.length).replace(/\/$/, ""));
     return [...names];
   }
 
-  async *#pages(prefix: string, query: Readonly<Record<string, string>>): AsyncGenerator<ListPage> {
+  async *#pages(
+    prefix: string,
+    query: Partial<ListObjectsV2CommandInput>,
+  ): AsyncGenerator<ListPage> {
     let token: string | undefined;
     for (let pages = 0; pages < MAX_PAGES; pages++) {
-      const next = token === undefined ? {} : { "continuation-token": token };
+      const input = {
+        ...query,
+        Bucket: this.#options.name,
+        Prefix: prefix,
+        EncodingType: "url",
+        ContinuationToken: token,
+      } as const;
       const page = await this.#call({
         method: "GET",
         key: "",
-        query: { "list-type": "2", "encoding-type": "url", prefix, ...query, ...next },
-        limit: MAX_PAGE_BYTES,
-        read: ({ body }) => pageIn(body),
+        maxBytes: MAX_PAGE_BYTES,
+        send: (client, sdk) => client.send(new sdk.ListObjectsV2Command(input)).then(pageIn),
       });
       yield page;
       const { nextToken } = page;
@@ -197,7 +227,7 @@ export class Bucket {
   async #call<T>(call: Call<T>): Promise<T> {
     const { signal, backoffMs, endpoint, proxyFor } = this.#options;
     const what = `${call.method} ${this.nameOf(call.key)} at ${endpoint.origin}`;
-    const proxy = proxyFor?.(this.#urlOf(call));
+    const proxy = proxyFor?.(this.#url);
     const maxAttempts = () => (this.#hasResponded ? MAX_ATTEMPTS : MAX_FIRST_ATTEMPTS);
     return await retrying({ what, proxy, maxAttempts, backoffMs, signal }, async () => {
       const credentials = await this.#options.credentials(signal);
@@ -216,38 +246,29 @@ export class Bucket {
     credentials: Credentials,
     proxy: HttpProxy | undefined,
   ): Promise<Outcome<T>> {
-    const {
+    const { region, signal } = this.#options;
+    const skewMs = this.#skewMs;
+    const maxBytes = Math.max(call.maxBytes ?? 0, MAX_ERROR_BYTES);
+    // The SDK writes into the credentials that it gets.
+    const settings = {
+      url: this.#url,
       region,
-      signal,
-      trust,
-      lookup,
-      idleMs = 30_000,
-      firstConnection = NO_WAIT,
-    } = this.#options;
-    const { method, body, limit = 0, expected = {} } = call;
-    const [url, skewMs] = [this.#urlOf(call), this.#skewMs];
-    const headers = await this.#signedHeaders(url, call, credentials);
-    // Only the pages that are written take memory.
-    const into = typeof limit === "number" ? Buffer.alloc(Math.max(limit, MAX_ERROR_BYTES)) : limit;
-    let reply: Reply;
-    try {
-      const request = { method, headers, body, signal, lookup, idleMs, into, proxy };
-      const send = () => exchange(url, { ...request, ...trust?.current() });
-      reply = await firstConnection.send(send, signal);
-    } catch (error) {
-      return refusalOfNetwork(error);
-    }
+      credentials: { ...credentials },
+      systemClockOffset: skewMs,
+    };
+    const { reply, output, error } = await this.#transport.attempt(
+      { proxy, signal, maxBytes },
+      (sdk, handler, whole) => call.send(sdk.s3Client({ ...settings, handler }), sdk, whole),
+    );
+    if (reply === undefined) return refusalOfNetwork(error);
     this.#hasResponded = true;
-    const error = errorIn(reply.body);
-    if (error === undefined && (reply.status === 200 || reply.status === 204)) {
-      const result = call.read(reply);
-      return result === undefined ? unreachable("the response is not what S3 sends") : { result };
-    }
-    const result = Object.entries(expected).find(([code]) => code === error?.code)?.[1];
-    if (result !== undefined) return { result };
-    const refusal = refusalOfReply(reply, error, region);
+    if (output !== undefined && [200, 204].includes(reply.status)) return { result: output };
+    const document = documentIn(error);
+    const result = Object.entries(call.expected ?? {}).find(([code]) => code === document?.code);
+    if (result !== undefined) return { result: result[1] };
+    const refusal = refusalOfReply(reply, document, region);
     // Stores differ in their code for a wrong clock, but all send their time.
-    const offMs = Date.parse(reply.headers.date ?? "") - Date.now();
+    const offMs = Date.parse(reply.headers["date"] ?? "") - Date.now();
     if (!refusal.isTransient && Math.abs(offMs - skewMs) > MAX_SKEW_MS) {
       this.#skewMs = offMs;
       return { ...refusal, isTransient: true };
@@ -256,36 +277,21 @@ export class Bucket {
       refusal.code === "BUCKET_MISCONFIGURED" ? call.rejected?.[reply.status] : undefined;
     return fallback === undefined ? refusal : { result: fallback };
   }
-
-  async #signedHeaders(
-    url: URL,
-    { method, headers, body = new Uint8Array() }: Call<unknown>,
-    credentials: Credentials,
-  ): Promise<Record<string, string>> {
-    const signed = await new AwsV4Signer({
-      ...credentials,
-      url: url.href,
-      method,
-      headers: {
-        ...headers,
-        "x-amz-content-sha256": createHash("sha256").update(body).digest("hex"),
-      },
-      // Some releases of Ceph refuse a Content-Type that is not signed.
-      allHeaders: true,
-      service: "s3",
-      region: this.#options.region,
-      datetime: new Date(Date.now() + this.#skewMs).toISOString().replace(/[:-]|\.\d+/g, ""),
-    }).sign();
-    return Object.fromEntries(signed.headers);
-  }
-
-  #urlOf({ key, query = {} }: Call<unknown>): URL {
-    const { endpoint, name, isVirtualHosted } = this.#options;
-    const host = isVirtualHosted ? `${name}.${endpoint.host}` : endpoint.host;
-    const segments = [...(isVirtualHosted ? [] : [name]), ...(key === "" ? [] : key.split("/"))];
-    const search = Object.entries(query).map(([field, value]) => `${field}=${encoded(value)}`);
-    const url = new URL(`${endpoint.protocol}//${host}/${segments.map(encoded).join("/")}`);
-    url.search = search.join("&");
-    return url;
-  }
 }
+
+/** Undefined unless the output is a whole page. */
+function pageIn(page: ListObjectsV2Output): ListPage | undefined {
+  const { Contents = [], CommonPrefixes = [], IsTruncated, NextContinuationToken } = page;
+  const decoded = (key = ""): string => (page.EncodingType === "url" ? decodedKey(key) : key);
+  const objects = Contents.map(({ Key, Size = -1 }) => ({ key: decoded(Key), sizeBytes: Size }));
+  const prefixes = CommonPrefixes.map(({ Prefix }) => decoded(Prefix));
+  if (!objects.every(({ sizeBytes }) => Number.isSafeInteger(sizeBytes) && sizeBytes >= 0))
+    return undefined;
+  if (IsTruncated === false) return { objects, prefixes, nextToken: undefined };
+  return IsTruncated && NextContinuationToken
+    ? { objects, prefixes, nextToken: NextContinuationToken }
+    : undefined;
+}
+
+/** S3 writes a space as "+". */
+const decodedKey = (key: string): string => percentDecoded(key.replaceAll("+", " "));

@@ -1,14 +1,20 @@
 // What a failed request to S3 or STS means: its error code, and whether a retry can help.
 
 import { CodedError, type ErrorCode, reasonOf } from "@timecoin/protocol/types/errors";
-import type { Reply } from "./exchange.ts";
-import { TunnelRefused } from "./proxy.ts";
-import type { S3Error } from "./s3-xml.ts";
+import { type Reply, TunnelRefused } from "./transport.ts";
 
 export interface Refusal {
   readonly code: ErrorCode;
   readonly reason: string;
   readonly isTransient: boolean;
+}
+
+/** An error document. Its other fields may repeat the request's credentials, and are not read. */
+export interface S3Error {
+  readonly code: string;
+  readonly message: string;
+  /** Where the bucket is, if the request went elsewhere. */
+  readonly region: string | undefined;
 }
 
 /** S3 sends these with a status of 400 or 409. The last three mean that the upload changed on its way. */
@@ -65,6 +71,17 @@ export const withoutSecrets = (
   ),
 });
 
+/** The error document that the SDK has read. Undefined if the response had none. */
+export function documentIn(thrown: unknown): S3Error | undefined {
+  const { Code, message, Region } = Object(thrown) as Readonly<Record<string, unknown>>;
+  if (typeof Code !== "string") return undefined;
+  return {
+    code: Code,
+    message: typeof message === "string" ? message : "",
+    region: typeof Region === "string" ? Region : undefined,
+  };
+}
+
 export function refusalOfNetwork(error: unknown): Refusal {
   if (error instanceof TunnelRefused)
     return error.status === 407
@@ -75,7 +92,6 @@ export function refusalOfNetwork(error: unknown): Refusal {
   return { ...unreachable(reasonOf(error) || code), isTransient: !TLS_CODES.test(code) };
 }
 
-/** For a status that is not a success, or an error document in a response with status 200. */
 export function refusalOfReply(
   { status, headers }: Reply,
   error: S3Error | undefined,
@@ -84,7 +100,8 @@ export function refusalOfReply(
   const { code = "", message = "", region = headers["x-amz-bucket-region"] } = error ?? {};
   const reason = `HTTP ${status}${error === undefined ? "" : ` ${code}: ${message}`}`;
   if (status === 407) return PROXY_LOGIN;
-  if (status < 300 || mayPass(status) || TRANSIENT_CODES.has(code)) return unreachable(reason);
+  if (status < 300) return unreachable("the response is not what S3 sends");
+  if (mayPass(status) || TRANSIENT_CODES.has(code)) return unreachable(reason);
   const wrong = (hint: string): Refusal => ({
     code: "BUCKET_MISCONFIGURED",
     reason: `${hint}${reason}`,
@@ -105,10 +122,10 @@ export function refusalOfReply(
   );
 }
 
-/** For a status other than 200. */
 export function refusalOfSts({ status }: Reply, error: S3Error | undefined): Refusal {
   if (status === 407) return PROXY_LOGIN;
   const reason = `HTTP ${status}${error === undefined ? "" : ` ${error.code}: ${error.message}`}`;
+  if (status < 300) return unreachable("the response is not what STS sends");
   if (mayPass(status)) return unreachable(reason);
   if (error === undefined)
     return {

@@ -1,11 +1,12 @@
-// Repeats a request after a failure that may pass.
+// Repeats a request after a failure that may pass. The SDK's own retries would keep credentials that have been
+// renewed meanwhile, and would accept a listing that is not whole.
 
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { printable } from "@timecoin/runtime/pure/print";
-import type { HttpProxy } from "./proxy.ts";
 import type { Refusal } from "./refusals.ts";
+import type { HttpProxy } from "./transport.ts";
 
 const MAX_PAUSE_MS = 15_000;
 

@@ -1,5 +1,5 @@
-// Against a server on loopback that responds as the API reference of STS describes. e2e/process/bucket.test.ts logs in
-// at the STS of SeaweedFS.
+// Against a server on loopback that responds as the API reference of STS describes. e2e/process/s3-client.test.ts logs
+// in at the STS of SeaweedFS.
 
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -113,6 +113,13 @@ it.each<[Reply, string, string, number]>([
   [refusal(403, "AccessDenied"), "DENIED", `for ${ROLE} at http://127.0.0.1`, 1],
   [refusal(400, "ExpiredTokenException", "a.b.c is old"), "DENIED", ": [secret] is old", 1],
   [refusal(400, "IDPCommunicationError"), "DENIED", "IDPCommunicationError", 4],
+  [
+    [400, "<Error><Code>InvalidParameterValue</Code><Message>No role.</Message></Error>"],
+    "DENIED",
+    "InvalidParameterValue: No role.",
+    1,
+  ],
+  [refusal(400, "InvalidIdentityToken"), "DENIED", "InvalidIdentityToken: No.", 4],
   [[307, ""], "MISCONFIGURED", "Check --sts-endpoint", 1],
   [[200, "<html/>"], "UNREACHABLE", "not what STS sends", 4],
   [issued("two\nlines"), "UNREACHABLE", "not what STS sends", 4],

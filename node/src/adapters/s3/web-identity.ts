@@ -2,13 +2,17 @@
 // - The token goes only to the given endpoint, in the body of a request, and into no message.
 // - Credentials are renewed after half of their life. They stay in use meanwhile, so a short outage of STS is harmless.
 
-import { NO_WAIT } from "../http/first-connection.ts";
+import type { AssumeRoleWithWebIdentityCommandOutput } from "@aws-sdk/client-sts";
 import type { BucketOptions, Credentials } from "./bucket.ts";
-import { exchange, type Reply } from "./exchange.ts";
-import { type HttpProxy, secretsOf } from "./proxy.ts";
-import { refusalOfNetwork, refusalOfSts, unreachable, withoutSecrets } from "./refusals.ts";
+import { documentIn, refusalOfNetwork, refusalOfSts, withoutSecrets } from "./refusals.ts";
 import { type Outcome, retrying } from "./retries.ts";
-import { sessionIn, stsErrorIn } from "./s3-xml.ts";
+import {
+  type HttpProxy,
+  type Reply,
+  secretsOf,
+  Transport,
+  type TransportOptions,
+} from "./transport.ts";
 
 /** Appears in the store's audit log. */
 const SESSION_NAME = "timecoin-backup";
@@ -20,10 +24,10 @@ const RENEWAL_PAUSE_MS = 60_000;
 const SHORTEST_SESSION_MS = 900_000;
 
 export interface WebIdentityOptions
-  extends Pick<
-    BucketOptions,
-    "endpoint" | "trust" | "proxyFor" | "firstConnection" | "idleMs" | "backoffMs"
-  > {
+  extends TransportOptions,
+    Pick<BucketOptions, "proxyFor" | "backoffMs"> {
+  /** It may have a path. */
+  readonly endpoint: URL;
   readonly roleArn: string;
   /** Called for each request to STS, because tokens are replaced. */
   readonly token: () => string;
@@ -40,6 +44,7 @@ type Renewed = Session | { readonly error: unknown };
 
 export class WebIdentity {
   readonly #options: WebIdentityOptions;
+  readonly #transport: Transport;
   #session: Session | undefined;
   /** It never rejects, because a renewal in the background has no caller. */
   #renewal: Promise<Renewed> | undefined;
@@ -47,6 +52,7 @@ export class WebIdentity {
 
   constructor(options: WebIdentityOptions) {
     this.#options = options;
+    this.#transport = new Transport(options);
   }
 
   /**
@@ -70,7 +76,7 @@ export class WebIdentity {
 
   async #renew(signal: AbortSignal, attempts: number): Promise<Renewed> {
     const { endpoint, roleArn, proxyFor, backoffMs } = this.#options;
-    const what = `AssumeRoleWithWebIdentity for ${roleArn} at ${endpoint.origin}`;
+    const what = `AssumeRoleWithWebIdentity for ${roleArn} at ${endpoint.href.replace(/\/$/, "")}`;
     const proxy = proxyFor?.(endpoint);
     this.#askedAtMs = performance.now();
     try {
@@ -87,42 +93,36 @@ export class WebIdentity {
   }
 
   async #attempt(signal: AbortSignal, proxy: HttpProxy | undefined): Promise<Outcome<Session>> {
-    const { endpoint, roleArn, trust, idleMs = 30_000, firstConnection = NO_WAIT } = this.#options;
+    const { endpoint, roleArn } = this.#options;
     const [token, startedAtMs] = [this.#options.token(), performance.now()];
-    const form = new URLSearchParams({
-      Action: "AssumeRoleWithWebIdentity",
-      Version: "2011-06-15",
-      RoleArn: roleArn,
-      RoleSessionName: SESSION_NAME,
-      WebIdentityToken: token,
-    });
-    const send = () =>
-      exchange(endpoint, {
-        method: "POST",
-        headers: { "content-type": "application/x-www-form-urlencoded" },
-        body: Buffer.from(form.toString()),
-        into: Buffer.alloc(MAX_REPLY_BYTES),
-        signal,
-        idleMs,
-        proxy,
-        ...trust?.current(),
-      });
-    const outcome = await firstConnection
-      .send(send, signal)
-      .then((reply) => outcomeOf(reply, startedAtMs), refusalOfNetwork);
-    return "result" in outcome ? outcome : withoutSecrets(outcome, [token, ...secretsOf(proxy)]);
+    const input = { RoleArn: roleArn, RoleSessionName: SESSION_NAME, WebIdentityToken: token };
+    const { reply, output, error } = await this.#transport.attempt(
+      { proxy, signal, maxBytes: MAX_REPLY_BYTES },
+      (sdk, handler) =>
+        sdk.stsClient(endpoint, handler).send(new sdk.AssumeRoleWithWebIdentityCommand(input)),
+    );
+    const result = reply && output && sessionIn(output, reply, startedAtMs);
+    if (result !== undefined) return { result };
+    const refusal = reply ? refusalOfSts(reply, documentIn(error)) : refusalOfNetwork(error);
+    return withoutSecrets(refusal, [token, ...secretsOf(proxy)]);
   }
 }
 
-function outcomeOf(reply: Reply, startedAtMs: number): Outcome<Session> {
-  if (reply.status !== 200) return refusalOfSts(reply, stsErrorIn(reply.body));
-  const issued = sessionIn(reply.body);
-  if (issued === undefined) return unreachable("the response is not what STS sends");
-  const { expiresAtMs, ...credentials } = issued;
-  // By the server's clock, because ours may be wrong.
-  const leftMs = expiresAtMs - (Date.parse(reply.headers.date ?? "") || Date.now());
-  const lifeMs = leftMs > 0 ? leftMs : SHORTEST_SESSION_MS;
-  return {
-    result: { credentials, dueAtMs: startedAtMs + lifeMs / 2, endsAtMs: startedAtMs + lifeMs },
+/** Undefined unless the output has whole credentials that fit into headers. */
+function sessionIn(
+  { Credentials: issued }: AssumeRoleWithWebIdentityCommandOutput,
+  { headers }: Reply,
+  startedAtMs: number,
+): Session | undefined {
+  const credentials = {
+    accessKeyId: issued?.AccessKeyId?.trim() ?? "",
+    secretAccessKey: issued?.SecretAccessKey?.trim() ?? "",
+    sessionToken: issued?.SessionToken?.trim() ?? "",
   };
+  const isWhole = Object.values(credentials).every((value) => /^[!-~]+$/.test(value));
+  if (!isWhole || issued?.Expiration === undefined) return undefined;
+  // By the server's clock, because ours may be wrong.
+  const leftMs = issued.Expiration.getTime() - (Date.parse(headers["date"] ?? "") || Date.now());
+  const lifeMs = leftMs > 0 ? leftMs : SHORTEST_SESSION_MS;
+  return { credentials, dueAtMs: startedAtMs + lifeMs / 2, endsAtMs: startedAtMs + lifeMs };
 }
