@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 const read = (path: string): string => readFileSync(path, "utf8");
 const pages = globSync([
   "docs/{concepts,incidents,runbooks}/*.md",
-  "docs/reference/{bucket-backups,kubernetes-recovery}.md",
+  "docs/reference/{bucket-backups,kubernetes-recovery,s3-stores}.md",
   "docs/guides/{kubernetes,standalone,production,consortium}/*.md",
   "docs/guides/{applications/own-client,testing/ci}.md",
   "docs/start/{install,npm-packages,production-checklist}.md",

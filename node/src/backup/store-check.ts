@@ -21,7 +21,7 @@ export async function checkStore(repository: Repository, manifest: Manifest): Pr
       await repository.open(repository.choose(await repository.folders(id), id));
       throw new CodedError("BUCKET_MISCONFIGURED", fault, {
         action:
-          "Use a store, or a kind of bucket, that lists keys as Amazon S3 does (docs/reference/bucket-backups.md#s3-stores).",
+          "Use a store, or a kind of bucket, that lists keys as Amazon S3 does (docs/reference/s3-stores.md).",
       });
     }
     const series = parseId(id)?.series;
