@@ -50,6 +50,8 @@ it.each<[Partial<BucketFlags>, string]>([
   [{ credentialsDir: import.meta.dirname }, "AWS_ACCESS_KEY_ID is missing or empty"],
   [{ roleArn: STS.roleArn }, "need --sts-endpoint"],
   [{ stsEndpoint: "sts.example" }, "--sts-endpoint must be"],
+  [{ stsEndpoint: "https://sts.example/sts?a=b" }, "without a query"],
+  [{ stsEndpoint: "https://me:hunter2@sts.example/sts" }, "or a password"],
   [{ ...STS, roleArn: "backups" }, "needs a role such as"],
   [STS, "needs --web-identity-token-file"],
   [{ ...STS, webIdentityTokenFile: import.meta.dirname }, "token cannot be read"],

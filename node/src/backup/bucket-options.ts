@@ -189,7 +189,7 @@ function webIdentityOf(
   connection: Connection,
   env: Env,
 ): BucketOptions["credentials"] {
-  const endpoint = serverOf("--sts-endpoint", flags.stsEndpoint ?? "");
+  const endpoint = stsEndpointOf(flags.stsEndpoint ?? "");
   connection.proxyFor(endpoint);
   const roleArn = (flags.roleArn ?? env["AWS_ROLE_ARN"] ?? "").trim();
   if (!/^arn:[!-~]+$/.test(roleArn))
@@ -239,11 +239,12 @@ function encryptionOf({ sse, sseKmsKeyId }: StoreFlags): Encryption {
   return { ServerSideEncryption: algorithm, SSEKMSKeyId: keyId };
 }
 
-function serverOf(flag: string, typed: string): URL {
-  const url = originOf(typed);
-  if (url !== undefined) return url;
+/** The operators of MinIO and RustFS serve STS below a path that names the tenant. */
+function stsEndpointOf(typed: string): URL {
+  const url = URL.parse(typed.trim());
+  if (url !== null && originOf(url.origin) && url.href === url.origin + url.pathname) return url;
   throw misconfigured(
-    `${flag} must be http://HOST[:PORT] or https://HOST[:PORT], without a path or a password`,
+    "--sts-endpoint must be http://HOST[:PORT][/PATH] or the same with https, without a query or a password",
   );
 }
 
@@ -255,7 +256,11 @@ export function addressOf(
   readonly root: string;
 } {
   const { name, root } = locationOf(flags.bucket);
-  const endpoint = serverOf("--endpoint", flags.endpoint);
+  const endpoint = originOf(flags.endpoint);
+  if (endpoint === undefined)
+    throw misconfigured(
+      "--endpoint must be http://HOST[:PORT] or https://HOST[:PORT], without a path or a password",
+    );
   const region = regionOf(flags.region, endpoint, env);
   return {
     endpoint,

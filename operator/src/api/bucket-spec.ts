@@ -1,4 +1,4 @@
-/** An S3 bucket, and how pods reach it and log in (docs/reference/bucket-backups.md#s3-stores). */
+/** An S3 bucket, and how pods reach it and log in (docs/reference/s3-stores.md). */
 import { z } from "zod";
 import { type Rule, rules, text } from "./schema-parts.ts";
 
@@ -25,8 +25,12 @@ const WebIdentitySchema = z.object({
     /^arn:[!-~]+$/,
     "must be the ARN of a role, e.g. arn:aws:iam::111122223333:role/backups",
   ).describe("The role that the pods assume"),
-  stsEndpoint: origin("https://sts.eu-west-1.amazonaws.com").describe(
-    "URL of the STS service, which exchanges the token for temporary credentials",
+  stsEndpoint: text(
+    255,
+    /^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9_~-][A-Za-z0-9_.~-]*)*\/?$/,
+    "must be a URL without a query or a user, e.g. https://sts.eu-west-1.amazonaws.com",
+  ).describe(
+    "URL of the STS service, which exchanges the token for temporary credentials. It may have a path",
   ),
   serviceAccountName: objectName("ServiceAccount").describe(
     "An existing ServiceAccount for the pods that use the bucket. Its annotation timecoin.dev/sts-endpoint must equal stsEndpoint",

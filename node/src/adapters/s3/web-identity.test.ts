@@ -34,6 +34,7 @@ const issued = (name: string): Reply => [
 ];
 
 let logins: Record<string, string>[] = [];
+let paths: string[] = [];
 let failing: Reply | undefined;
 /** The session tokens that the bucket refuses. */
 let revoked: string[] = [];
@@ -54,6 +55,7 @@ function replyTo(method: string | undefined, body: string, session: string): Rep
 const server = createServer((request, response) => {
   const session = String(request.headers["x-amz-security-token"]);
   const date = request.method === "POST" ? new Date(SERVER_TIME) : new Date();
+  paths.push(request.url ?? "");
   void text(request).then((body) => {
     const [status, reply] = replyTo(request.method, body, session);
     response.writeHead(status, { date: date.toUTCString(), location: "/elsewhere" }).end(reply);
@@ -69,13 +71,18 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 beforeEach(() => {
-  [logins, failing, revoked, nowMs] = [[], undefined, [], 0];
+  [logins, paths, failing, revoked, nowMs] = [[], [], undefined, [], 0];
   vi.spyOn(performance, "now").mockImplementation(() => nowMs);
 });
 afterEach(() => void vi.restoreAllMocks());
 
-const identityOf = () =>
-  new WebIdentity({ endpoint, roleArn: ROLE, token: () => "a.b.c", backoffMs: 0 });
+const identityOf = (path = "/") =>
+  new WebIdentity({
+    endpoint: new URL(path, endpoint),
+    roleArn: ROLE,
+    token: () => "a.b.c",
+    backoffMs: 0,
+  });
 const keyOf = async (identity: WebIdentity) => (await identity.credentials(NEVER)).accessKeyId;
 
 it("logs in once for many callers, and renews after half of the session without holding them up", async () => {
@@ -95,6 +102,11 @@ it("logs in once for many callers, and renews after half of the session without 
   nowMs = 30 * MINUTE_MS;
   expect(await keyOf(identity)).toBe("1");
   await expect.poll(() => keyOf(identity)).toBe("2");
+});
+
+it.each(["/", "/sts/tenant", "/sts/tenant/"])("logs in at exactly the path %s", async (path) => {
+  await identityOf(path).credentials(NEVER);
+  expect(paths).toEqual([path]);
 });
 
 it("keeps valid credentials while STS is down, fails once they end, and recovers", async () => {

@@ -123,7 +123,7 @@ export function bucketPodMetadata({ name, spec }: Network) {
 export const bucketPolicyName = (network: string): string => `${network}-bucket`;
 
 function portOf(url: string): number {
-  const [, port = url.startsWith("https:") ? 443 : 80] = /:(\d+)\/?$/.exec(url) ?? [];
+  const [, port = url.startsWith("https:") ? 443 : 80] = /:(\d+)(?:\/|$)/.exec(url) ?? [];
   return Number(port);
 }
 

@@ -14,7 +14,7 @@ import type { KubeObject } from "../../../kube/types.ts";
 import { accessWith } from "../../../observe/backup/bucket-secret.ts";
 import { bucketWorkerPod } from "../../task/restore/bucket-pod.ts";
 
-const STS = "https://sts.example:8443";
+const STS = "https://sts.example:8443/sts/tenant";
 const PROXY = "http://proxy.example:3128";
 const IDENTITY = { roleArn: "arn:aws:iam::1:role/a", stsEndpoint: STS, serviceAccountName: "s3" };
 const KEYLESS = { endpoint: BUCKET.endpoint, name: BUCKET.name, webIdentity: IDENTITY };
@@ -106,6 +106,18 @@ it.each<[string, Partial<BucketSpec>, Record<string, string> | undefined, string
     { webIdentity: { ...IDENTITY, stsEndpoint: "https://other.example" } },
     ALLOWS_STS,
     "with timecoin.dev/sts-endpoint=https://other.example",
+  ],
+  [
+    "another path at the same server",
+    { webIdentity: { ...IDENTITY, stsEndpoint: `${STS}-b` } },
+    ALLOWS_STS,
+    `with timecoin.dev/sts-endpoint=${STS}-b`,
+  ],
+  [
+    "a path that the account does not name",
+    {},
+    { "timecoin.dev/sts-endpoint": "https://sts.example:8443" },
+    `with timecoin.dev/sts-endpoint=${STS}`,
   ],
   [
     "another audience",
