@@ -439,9 +439,10 @@ spec:
                                           type: string
                                           maxLength: 255
                                           x-kubernetes-validations:
-                                            - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
-                                              message: must be a URL without a path or a user, e.g. https://sts.eu-west-1.amazonaws.com
-                                          description: URL of the STS service, which exchanges the token for temporary credentials
+                                            - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9_~-][A-Za-z0-9_.~-]*)*\/?$')
+                                              message: must be a URL without a query or a user, e.g. https://sts.eu-west-1.amazonaws.com
+                                          description: URL of the STS service, which exchanges the token for temporary credentials. It may
+                                            have a path
                                         serviceAccountName:
                                           type: string
                                           maxLength: 253
@@ -5365,9 +5366,10 @@ spec:
                               type: string
                               maxLength: 255
                               x-kubernetes-validations:
-                                - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
-                                  message: must be a URL without a path or a user, e.g. https://sts.eu-west-1.amazonaws.com
-                              description: URL of the STS service, which exchanges the token for temporary credentials
+                                - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9_~-][A-Za-z0-9_.~-]*)*\/?$')
+                                  message: must be a URL without a query or a user, e.g. https://sts.eu-west-1.amazonaws.com
+                              description: URL of the STS service, which exchanges the token for temporary credentials. It may
+                                have a path
                             serviceAccountName:
                               type: string
                               maxLength: 253
@@ -5581,9 +5583,10 @@ spec:
                               type: string
                               maxLength: 255
                               x-kubernetes-validations:
-                                - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
-                                  message: must be a URL without a path or a user, e.g. https://sts.eu-west-1.amazonaws.com
-                              description: URL of the STS service, which exchanges the token for temporary credentials
+                                - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9_~-][A-Za-z0-9_.~-]*)*\/?$')
+                                  message: must be a URL without a query or a user, e.g. https://sts.eu-west-1.amazonaws.com
+                              description: URL of the STS service, which exchanges the token for temporary credentials. It may
+                                have a path
                             serviceAccountName:
                               type: string
                               maxLength: 253
