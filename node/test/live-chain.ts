@@ -9,7 +9,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
-import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
@@ -48,8 +48,8 @@ export class LiveChain implements AsyncDisposable {
   readonly #held = new AsyncDisposableStack();
   readonly #folder = mkdtempSync(join(tmpdir(), "timecoin-live-"));
   readonly #genesisFile = join(this.#folder, "genesis.json");
-  readonly #keys: ReturnType<typeof openSigningKey>[];
-  readonly #payer: ReturnType<typeof openSigningKey>;
+  readonly #keys: SigningKey[];
+  readonly #payer: SigningKey;
   readonly reading;
   #nowMs: number;
 
