@@ -11,6 +11,7 @@ import type {
   BackupFailed,
   BackupGenesis,
   BackupSeries,
+  BlocksLoaded,
   ChainsFound,
   ListedBackup,
 } from "@timecoin/sdk/node/backup";
@@ -41,6 +42,18 @@ export function argsOf({ spec }: KubeObject): string[] {
 export function envOf({ spec }: KubeObject): Flags {
   const env = (nodeContainerIn(spec)?.["env"] ?? []) as { name: string; value?: string }[];
   return Object.fromEntries(env.map(({ name, value }) => [name, value]));
+}
+
+/** The first block that a `timed backup restore` pod leaves on its PVC. The fake chains are too short to keep 100 below a snapshot. */
+const lowestRestoredBy = (pod: KubeObject, backup: Backup): number =>
+  envOf(pod)["TIMED_SKIP_OLD_BLOCKS"] === "true" &&
+  backup.firstHeight < (backup.fullHeight ?? backup.height)
+    ? (backup.fullHeight ?? backup.height)
+    : backup.firstHeight;
+
+/** The blocks of a running node. */
+interface NodeBlocks {
+  lowestBlock: number;
 }
 
 const failure = (code: string): BackupFailed => ({ error: { code, message: "as the test asks" } });
@@ -75,8 +88,12 @@ export class FakeBucket {
   /** Commands that start and do not end. */
   readonly slow = new Set<string>();
   refusesDeletion = false;
-  /** The image is 0.3.0, which has no `find-chain`. */
-  lacksChainSearch = false;
+  /** The image is 0.3.0. It has no `find-chain` and no `load`, and each of its backups is a copy of one node. */
+  hasOldImage = false;
+  /** By the name of a member's pod; undefined if its node is down. */
+  blocksOf: (pod: string) => NodeBlocks | undefined = () => undefined;
+  /** Called with the lowest block that a pod has restored. */
+  onRestore: (pod: KubeObject, lowestBlock: number) => void = () => undefined;
   #made = 0;
   readonly #bench: OperatorBench;
   readonly #sourceAt: (url: string) => BackupSource | undefined;
@@ -124,8 +141,10 @@ export class FakeBucket {
     const [, command = ""] = argsOf(pod);
     // Every new network searches first, which would only be in the way of the tests that count commands.
     if (command !== "find-chain") this.runs.push(argsOf(pod));
-    else if (this.lacksChainSearch)
-      return { terminated: { exitCode: 2, message: "error: unknown command 'find-chain'" } };
+    if (this.hasOldImage && ["find-chain", "load"].includes(command)) {
+      const message = `error: unknown command '${command}'`;
+      return { terminated: { exitCode: 2, message, finishedAt: rfc3339(Date.now()) } };
+    }
     const flags = parseArgs({ args: argsOf(pod), strict: false }).values as Flags;
     const code = this.failing.get(command);
     const report = code === undefined ? this.#run(pod, command, flags) : failure(code);
@@ -138,6 +157,7 @@ export class FakeBucket {
     if (command === "create") return this.#create(pod, flags);
     if (command.endsWith("-keys")) return this.keys.run(pod, flags);
     if (command === "find-chain") return this.#findChain(flags);
+    if (command === "load") return this.#load(pod);
     if (command === "mark") return this.#mark(flags, pod);
     const { id, "genesis-hash": chain } = flags;
     const ofChain = this.stored.filter(({ backup }) => backup.genesisHash === chain);
@@ -161,7 +181,28 @@ export class FakeBucket {
     const series = seriesOf(ofChain, usable, shipped);
     const output: BackupGenesis = { ...found, backup, note, newestBlockTime, series };
     if (command === "genesis") this.#bench.fake.logs.set(pod.metadata.name ?? "", output);
+    if (command === "restore")
+      this.onRestore(pod, this.hasOldImage ? backup.firstHeight : lowestRestoredBy(pod, backup));
     return { backup, leftOut };
+  }
+
+  /** The lowest block that the bucket has below this one, without a gap. */
+  #lowestBelow(lowestBlock: number, genesisHash?: string): number {
+    const joined = this.stored
+      .map(({ backup }) => backup)
+      .filter((each) => each.genesisHash === (genesisHash ?? each.genesisHash))
+      .filter(
+        (each) => each.firstHeight < lowestBlock && this.#endOf(each).height + 1 >= lowestBlock,
+      );
+    return Math.min(lowestBlock, ...joined.map(({ firstHeight }) => firstHeight));
+  }
+
+  #load(pod: KubeObject): BlocksLoaded | BackupFailed {
+    const urls = argsOf(pod).flatMap((arg) => /^--to=http:\/\/([^.]+)/.exec(arg)?.[1] ?? []);
+    const nodes = urls.flatMap((name) => this.blocksOf(name) ?? []);
+    if (nodes.length < urls.length) return failure("BACKUP_SOURCE_FAILED");
+    for (const node of nodes) node.lowestBlock = this.#lowestBelow(node.lowestBlock);
+    return { firstHeight: Math.max(...nodes.map(({ lowestBlock }) => lowestBlock)) };
   }
 
   #findChain({ "chain-id": chainId }: Flags): ChainsFound {
@@ -211,6 +252,9 @@ export class FakeBucket {
       id: `${time}-${digits(source.height, 12)}-${digits(++this.#made, 20)}-${series}`,
       series,
       ...source,
+      ...(!this.hasOldImage && {
+        firstHeight: this.#lowestBelow(source.firstHeight, source.genesisHash),
+      }),
       createdAt: new Date().toISOString(),
       sizeBytes: 1_000 * source.height,
     };

@@ -16,6 +16,7 @@ import type { KubeObject } from "../src/kube/types.ts";
 import type { NodeResponse } from "../src/observe/health/node-probe.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "../src/observe/object-facts.ts";
 import { sizedClaimFactsOf } from "../src/observe/storage/claim-facts.ts";
+import type { FakeBucket } from "./fake-bucket.ts";
 import { claimNameOf } from "./fake-first-starts.ts";
 import type { OperatorBench } from "./operator-bench.ts";
 
@@ -78,6 +79,19 @@ export class FakeDisks {
       const response = await status(target);
       const pod = this.#pods().find((each) => each.status?.["podIP"] === target.address);
       return response && pod && this.#withStorage(response, pod);
+    };
+  }
+
+  /** Lets the bucket's commands write to these volumes. */
+  connect(bucket: FakeBucket): void {
+    bucket.onRestore = (pod, lowestBlock) => {
+      const claimUid = this.#claim(claimNameOf(pod))?.metadata.uid ?? "";
+      this.#volumes.set(claimUid, { signState: claimUid, lowestBlock, usedBytes: 0 });
+    };
+    bucket.blocksOf = (name) => {
+      const pod = this.#bench.object("Pod", name);
+      const member = pod?.metadata.labels?.[MEMBER_LABEL] ?? "";
+      return pod?.status?.["podIP"] === undefined ? undefined : this.volumeOf(member);
     };
   }
 

@@ -3,7 +3,7 @@
  */
 import { z } from "zod";
 import { BucketSchema } from "./bucket-spec.ts";
-import { dateTime, duration, type Rule, text } from "./schema-parts.ts";
+import { atomic, dateTime, duration, type Rule, text } from "./schema-parts.ts";
 import { revokedList, StoredKeysSpecSchema } from "./stored-keys.ts";
 
 const DEFAULT_SCHEDULE = "0 2 * * *";
@@ -13,6 +13,8 @@ export const DEFAULT_SHIPPING_INTERVAL = "5s";
 export const MAX_BACKUP_MESSAGE = 1024;
 /** As many as `timed backup genesis` reports. */
 const MAX_SERIES = 100;
+/** How many members get old blocks at a time. */
+export const MAX_LOADED_MEMBERS = 4;
 
 /** The person who writes it asserts both. It is long so that nobody sets it without reading it. */
 export const STATEMENT = "OldValidatorsAreOffAndLaterBlocksAreLost";
@@ -172,6 +174,31 @@ export const backupMessage = (what: string) => z.string().max(MAX_BACKUP_MESSAGE
 
 export const bucketUrl = z.string().max(600).describe("URL of the bucket, with its prefix");
 
+const LoadingSchema = z.object({
+  members: z
+    .array(
+      z.object({
+        name: z.string().max(32).describe("Name of the member"),
+        lowestBlock: z.int().min(0).describe("Its lowest block"),
+      }),
+    )
+    .max(MAX_LOADED_MEMBERS)
+    .describe("The members that lack old blocks and are first in line")
+    .meta(atomic),
+  firstHeight: z.int().min(0).describe("The lowest block that the bucket is known to have"),
+  blocksLeft: z.int().min(0).describe("The sum of the blocks that all such members lack"),
+  message: backupMessage("What the loading does, or what it waits for"),
+  failure: z
+    .object({
+      since: dateTime.describe("When it first failed"),
+      message: backupMessage("Why it last failed"),
+    })
+    .optional()
+    .describe("Set from a failure until the next block is loaded"),
+});
+
+export type LoadingStatus = z.output<typeof LoadingSchema>;
+
 export const BackupStatusSchema = z
   .object({
     bucket: bucketUrl,
@@ -183,6 +210,12 @@ export const BackupStatusSchema = z
     })
       .optional()
       .describe("Set while the last backup lacks old blocks: the newest backup that has block 1"),
+    restoredFrom: StoredBackupSchema.optional().describe(
+      "The backup of an earlier network that all members were restored from. This network never deletes it",
+    ),
+    loading: LoadingSchema.optional().describe(
+      "Set while members that should have all blocks lack old blocks that the bucket has. It is updated once a minute",
+    ),
     shipped: StoredBackupSchema.pick({ height: true, hash: true, blockTime: true })
       .optional()
       .describe("The last block that is known to be shipped. It is updated once a minute"),
@@ -208,7 +241,7 @@ export const BackupStatusSchema = z
     nextRunAt: dateTime.optional().describe("When the next scheduled one is due"),
   })
   .optional()
-  .describe("The backups of spec.backup. Only the condition BackedUp depends on them");
+  .describe("The backups of spec.backup. The condition Ready does not depend on them");
 
 export type BackupStatus = NonNullable<z.output<typeof BackupStatusSchema>>;
 

@@ -280,6 +280,8 @@ export const NETWORK_CONDITIONS = {
         "The StorageClass, a quota or the storage driver refuses to expand a PVC. The message has the cause.",
       LastCompleteCopy:
         "No member that keeps all blocks is known to have them. Until one has, nobody prunes, and removed full nodes stay.",
+      LoadFailed:
+        "Members lack old blocks, and for two minutes the attempts to load them from the bucket have failed. The message has the cause.",
       DiskLow:
         "A member has less than a tenth of its disk free, or less than half and seven days, and its claim does not grow.",
     },

@@ -106,6 +106,8 @@ export const GENERATION_ANNOTATION = "timecoin.dev/generation";
 /** On the pod that ships blocks: its bucket and series, and the members that it reads from. */
 export const DESTINATION_ANNOTATION = "timecoin.dev/destination";
 export const SOURCES_ANNOTATION = "timecoin.dev/sources";
+/** On the pod that loads old blocks: a hash of its image and its bucket. SOURCES_ANNOTATION names its members. */
+export const LOAD_ANNOTATION = "timecoin.dev/load";
 /** On the last state, the genesis and the claims of a chain that has ended: `HEIGHT:HASH` of its last block. */
 export const LAST_BLOCK_ANNOTATION = "timecoin.dev/last-block";
 /** On the same objects: `NETWORK:GENESIS-HASH` of the chain that has taken over the coins. */

@@ -8,7 +8,7 @@ import type { VoteStatus } from "../api/votes-spec.ts";
 import type { GenesisValidatorFacts } from "../desired/context.ts";
 import type { StateJob } from "../desired/copy/state-pod.ts";
 import type { ValidatorBudgetInput } from "../desired/drain/budgets.ts";
-import type { BackupTasks, RestoreWork, ShippingJob } from "./backup/actions.ts";
+import type { BackupTasks, LoadStep, RestoreWork, ShippingJob } from "./backup/actions.ts";
 import type { BucketPodFacts } from "./backup/facts.ts";
 
 /** A list of strings holds the names of members, so a blocker can hold back the action for some of them. */
@@ -74,6 +74,7 @@ export interface Actions {
   readonly startShipping?: ShippingJob | undefined;
   readonly updateShipping?: ShippingJob | undefined;
   readonly removeShipping?: boolean;
+  readonly loadBlocks?: LoadStep | undefined;
   readonly storeKeys?: "Upload" | "RemovePod" | undefined;
 }
 

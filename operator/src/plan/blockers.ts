@@ -86,6 +86,7 @@ const BUCKET_ACTIONS = [
   "startShipping",
   "updateShipping",
   "removeShipping",
+  "loadBlocks",
   "storeKeys",
 ] as const satisfies readonly Step[];
 

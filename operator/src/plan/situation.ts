@@ -10,6 +10,7 @@ import type { Eviction } from "./actions.ts";
 import type { BackupsPlan } from "./backup/chain-in-bucket.ts";
 import { planChainInBucket } from "./backup/chain-in-bucket.ts";
 import { awaitsSearch } from "./backup/chain-search.ts";
+import { type LoadPlan, planLoading } from "./backup/old-blocks.ts";
 import { storedReport } from "./backup/restore-report.ts";
 import type { RestorePlan } from "./backup/restore-work.ts";
 import { planRestore } from "./backup/restore-work.ts";
@@ -328,5 +329,9 @@ export class Situation {
     return this.#once("backups", () =>
       planChainInBucket(withStatusFields(this.facts, { restore: this.restore.status })),
     );
+  }
+
+  get loading(): LoadPlan {
+    return this.#once("loading", () => planLoading(this.facts, this.backups?.status));
   }
 }

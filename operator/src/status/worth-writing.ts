@@ -116,10 +116,11 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
     balance: undefined,
     message: rest.faucet.ready ? "" : rest.faucet.message,
   },
-  // The last shipped block and the lag change every few seconds.
+  // The last shipped block, the lag and the loaded blocks change every few seconds.
   backup: rest.backup && {
     ...rest.backup,
     shipped: rest.backup.shipped !== undefined,
+    loading: rest.backup.loading && { failure: rest.backup.loading.failure },
     continuous: rest.backup.continuous && {
       isBusy: rest.backup.continuous.makesFullBackup,
       hasProblem: rest.backup.continuous.message !== undefined,

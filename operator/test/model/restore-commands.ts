@@ -42,6 +42,8 @@ export class RestoreCommands {
   readonly bucket: FakeBucket;
   readonly #bench: OperatorBench;
   readonly #nodes: RestoreNodes;
+  /** The lowest block of the last restore. */
+  #restoredFrom = 1;
 
   constructor(bench: OperatorBench, nodes: RestoreNodes) {
     this.#bench = bench;
@@ -53,6 +55,19 @@ export class RestoreCommands {
     this.bucket.shipper.continues = (source, last) =>
       source.firstHeight <= last.height + 1 &&
       descendsFrom(this.copyIn(source).head, this.copyIn(last).head);
+    this.bucket.onRestore = (_, lowestBlock) => (this.#restoredFrom = lowestBlock);
+    this.bucket.blocksOf = (name) => {
+      const node = nodes.own.get(bench.object("Pod", name)?.metadata.uid ?? "");
+      if (node === undefined || node.exitCode !== undefined) return undefined;
+      return {
+        get lowestBlock(): number {
+          return node.copy.baseHeight;
+        },
+        set lowestBlock(height: number) {
+          node.copy.baseHeight = height;
+        },
+      };
+    };
   }
 
   /** The blocks of a backup. */
@@ -96,7 +111,7 @@ export class RestoreCommands {
     const { backup } = JSON.parse(textIn(end, "message")) as BackupChecked;
     const copy = this.copyIn(backup);
     const retained = Number(/--retain-blocks=(\d+)/.exec(line)?.[1] ?? Infinity);
-    copy.baseHeight = Math.max(copy.baseHeight, backup.height - retained + 1);
+    copy.baseHeight = Math.max(this.#restoredFrom, backup.height - retained + 1);
     drop(volume, line);
     volume.copies.set(backup.genesisHash, copy);
     return state;

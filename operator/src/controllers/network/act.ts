@@ -14,6 +14,7 @@ import { stopKeyless } from "../shared/stop-keyless.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { performBackupActions } from "./backup/backups.ts";
 import { keepSearchPod } from "./backup/chain-search.ts";
+import { performLoadStep } from "./backup/old-blocks.ts";
 import { performKeysAction } from "./backup/stored-keys.ts";
 import { keepStatePod } from "./copy/state-pod.ts";
 import { markEnd, recordSuccessor } from "./copy/succession.ts";
@@ -105,9 +106,10 @@ export async function actOnServices(
   const faucet = await performFaucetActions(options, view, work);
   const httpRoute = await performRouteAction(options, view, work);
   const { restoreStatus, backedUp } = await performBackupActions(options, view, work);
+  const backup = await performLoadStep(options, view, work);
   const storedKeys = await performKeysAction(options, view, work);
   const findings = { ...work.decision.findings, backedUp };
-  return { ...work.decision, faucet, httpRoute, restoreStatus, storedKeys, findings };
+  return { ...work.decision, faucet, httpRoute, restoreStatus, backup, storedKeys, findings };
 }
 
 /** Runs `step`, with a backoff, if the decision has the action. False if it was refused. */

@@ -45,7 +45,7 @@ export const backupPodName = (network: string): string => `${network}-backup`;
 export const tokenName = (network: string, nodeID: string): string =>
   `${network}-backup-token-${nodeID.slice(0, 10)}`;
 
-/** The token permits only the export of that node's chain. */
+/** The token permits only the export of that node's chain, and the import of its old blocks. */
 export const tokenSecret = (
   { network }: BuildContext,
   nodeID: string,

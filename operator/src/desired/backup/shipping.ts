@@ -56,7 +56,7 @@ export interface ShippingSource {
   readonly nodeID: string;
 }
 
-const formatSources = (sources: readonly ShippingSource[]): string =>
+export const formatSources = (sources: readonly ShippingSource[]): string =>
   sources.map(({ member, nodeID }) => `${nodeID}@${member}`).join();
 
 export const parseSources = (text: string): readonly ShippingSource[] =>
@@ -75,18 +75,38 @@ export interface ShippingInput {
   readonly omitsImage?: boolean;
 }
 
+/** The address of each member, with the file of its token. A name outlasts the member's restart. */
+export function memberArgs(
+  { network: { name: network, namespace, spec }, operator }: BuildContext,
+  flag: "--from" | "--to",
+  members: readonly ShippingSource[],
+): readonly string[] {
+  const place = { network, namespace, clusterDomain: operator.clusterDomain };
+  return members.flatMap(({ member }) => [
+    `${flag}=http://${hostName({ ...place, member })}:${portsOf(spec.chain.profile).ops}`,
+    `--token-file=${CONFIG_FOLDER}/${TOKEN_KEY}-${member}`,
+  ]);
+}
+
+/** The files that memberArgs() names. */
+export const tokenSources = (
+  { name }: Network,
+  members: readonly ShippingSource[],
+): readonly JsonObject[] =>
+  members.map(({ member, nodeID }) => ({
+    secret: {
+      name: tokenName(name, nodeID),
+      items: [{ key: TOKEN_KEY, path: `${TOKEN_KEY}-${member}` }],
+    },
+  }));
+
 /** Without --keep: only a Backup task knows whether an older backup is still needed. */
 function argsOf(context: BuildContext, input: ShippingInput): readonly string[] {
-  const { name: network, namespace, uid, spec } = context.network;
-  const place = { network, namespace, clusterDomain: context.operator.clusterDomain };
   return [
     ...bucketArgs("ship", input.access, input.genesis.hash),
-    ...input.sources.flatMap(({ member }) => [
-      `--from=http://${hostName({ ...place, member })}:${portsOf(spec.chain.profile).ops}`,
-      `--token-file=${CONFIG_FOLDER}/${TOKEN_KEY}-${member}`,
-    ]),
+    ...memberArgs(context, "--from", input.sources),
     `--note-file=${CONFIG_FOLDER}/${MEMBERS_FILE}`,
-    `--series=${uid}`,
+    `--series=${context.network.uid}`,
     `--interval=${intervalMsOf(input.continuous) / 1_000}`,
     `--status-host=${listenHostOf(context)}`,
     `--status-port=${SHIPPING_PORT}`,
@@ -98,12 +118,7 @@ export function shippingPod(context: BuildContext, input: ShippingInput): Manife
   const { network } = context;
   const { access, genesis, sources } = input;
   const fieldRef = { fieldPath: `metadata.annotations['${MEMBERS_ANNOTATION}']` };
-  const tokens = sources.map(({ member, nodeID }) => ({
-    secret: {
-      name: tokenName(network.name, nodeID),
-      items: [{ key: TOKEN_KEY, path: `${TOKEN_KEY}-${member}` }],
-    },
-  }));
+  const tokens = tokenSources(network, sources);
   const { metadata, spec, ...pod } = bucketPod(context, access, {
     name: shippingName(network.name),
     owner: ownerOf(network),

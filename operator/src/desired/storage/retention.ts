@@ -49,3 +49,7 @@ export function startFromOf(spec: NetworkSpec, member: InGroup): "Genesis" | "Sn
   const joinsLater = spec.consortium?.trustedBlock !== undefined && group?.archive !== true;
   return startFrom ?? (joinsLater || retainBlocksOf(spec, member) > 0 ? "Snapshot" : "Genesis");
 }
+
+/** Whether the member is meant to have every block from the first on. */
+export const wantsAllBlocks = (spec: NetworkSpec, member: InGroup): boolean =>
+  retainBlocksOf(spec, member) === 0 && startFromOf(spec, member) === "Genesis";

@@ -1,12 +1,24 @@
 /** Reads the pods that run `timed backup`, and the one line of JSON that each leaves as its termination message. */
 import { parseJson } from "@timecoin/sdk/client/http";
-import { Backup, BackupFailed, ChainsFound, LastBlock, Pruned } from "@timecoin/sdk/node/backup";
+import {
+  Backup,
+  BackupFailed,
+  BlocksLoaded,
+  ChainsFound,
+  LastBlock,
+  Pruned,
+} from "@timecoin/sdk/node/backup";
 import { z } from "zod";
 import type { StoredBackup } from "../../api/backup-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { ATTEMPT_ANNOTATION, BUCKET_LABEL, MEMBERS_ANNOTATION } from "../../desired/labels.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import { type BucketPodEnd, type BucketPodFacts, INTACT_BLOCKS } from "../../plan/backup/facts.ts";
+import {
+  type BucketPodEnd,
+  type BucketPodFacts,
+  IMAGE_TOO_OLD,
+  INTACT_BLOCKS,
+} from "../../plan/backup/facts.ts";
 import { nodeContainerOf, objectIn, podFactsOf, textIn } from "../object-facts.ts";
 import type { Reflectors } from "../stores.ts";
 
@@ -36,6 +48,7 @@ const Report = z.object({
   oldChain: z.string().max(200).optional(),
   leftOut: LastBlock.optional(),
   pruned: Pruned.optional(),
+  firstHeight: BlocksLoaded.shape.firstHeight.optional(),
   chains: ChainsFound.shape.chains.optional(),
 });
 
@@ -57,7 +70,7 @@ export function endOf(
   if (!("exitCode" in end) && pod.status?.["phase"] !== "Failed") return undefined;
   const atMs = Date.parse(textIn(end, "finishedAt") || (pod.metadata.creationTimestamp ?? ""));
   const text = textIn(end, "message");
-  const { error, backup, oldChain, leftOut, pruned, chains } =
+  const { error, backup, oldChain, leftOut, pruned, chains, firstHeight } =
     Report.safeParse(parseJson(text)).data ?? {};
   if (error !== undefined) return { atMs, failure: { code: error.code, message: describe(error) } };
   if (backup !== undefined)
@@ -69,11 +82,12 @@ export function endOf(
       ...(pruned?.failure && { deletionFailure: describe(pruned.failure) }),
     };
   if (chains !== undefined) return { atMs, chains };
+  if (firstHeight !== undefined) return { atMs, firstHeight };
   if (end["exitCode"] === 0) return { atMs };
   const reason = textIn(pod.status, "reason") || textIn(end, "reason");
   const isStopped =
     reason !== "OOMKilled" && (!("exitCode" in end) || SIGNAL_EXITS.has(end["exitCode"]));
-  const hint = /unknown (command|option)/.test(text) ? ". The node image is too old" : "";
+  const hint = /unknown (command|option)/.test(text) ? IMAGE_TOO_OLD : "";
   const detail = oneLine(text || textIn(pod.status, "message"));
   const message = `pod ${pod.metadata.name} has failed: ${reason} (${detail})${hint}`;
   return { atMs, failure: { code: isStopped ? "BACKUP_INTERRUPTED" : "", message } };

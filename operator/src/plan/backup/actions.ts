@@ -1,4 +1,4 @@
-/** What the controller needs to perform the actions of a restore, of backups and of the shipping. */
+/** What the controller needs to perform the actions of a restore, of backups, the shipping and the loading. */
 
 import type { BackupSpec, BackupStatus, ContinuousSpec } from "../../api/backup-spec.ts";
 import type { TaskSpec } from "../../api/task.ts";
@@ -52,3 +52,10 @@ export interface ShippingJob {
   /** A pod does not start without a token for each source. */
   readonly checksTokens: boolean;
 }
+
+export interface LoadJob {
+  readonly bucket: BackupSpec["bucket"];
+  readonly targets: readonly ShippingSource[];
+}
+
+export type LoadStep = { readonly start: LoadJob } | { readonly remove: BucketPodFacts };

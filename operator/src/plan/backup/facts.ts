@@ -10,8 +10,9 @@ import type { PodFacts } from "../pod-facts.ts";
 
 export interface BucketFacts {
   readonly runs: readonly TaskRun[];
-  /** The pods that work on the bucket, except those for the keys and for a copy. */
+  /** The pods that work on the bucket, except those for the keys, for old blocks and for a copy. */
   readonly restorePods: readonly BucketPodFacts[];
+  readonly loadPod?: LoadPodFacts | undefined;
   readonly hasShippingObjects: boolean;
   /** Undefined if the spec has no backup, or turns the shipping off. */
   readonly shipping: ShippingObservation | undefined;
@@ -61,6 +62,11 @@ export interface ShippingCheck {
 }
 
 export type ShippingRecord = Pick<BackupStatus, "shipped" | "continuous">;
+
+export interface LoadPodFacts extends BucketPodFacts {
+  readonly intent: string;
+  readonly targets: readonly ShippingSource[];
+}
 
 export interface KeysPodFacts extends BucketPodFacts {
   /** Undefined if the pod is not this network's. */
@@ -128,6 +134,8 @@ export interface BucketPodEnd {
   /** The last of the shipped blocks that it has left out. */
   readonly leftOutHeight?: number;
   readonly deletionFailure?: string;
+  /** The lowest block that it has loaded into all its members. */
+  readonly firstHeight?: number;
   /** The chains that it has found. */
   readonly chains?: ChainsFound["chains"];
   /** The folder in which a restore has set the old chain aside. */
@@ -147,6 +155,13 @@ export const INTACT_BLOCKS = /\. This fault does not affect the blocks up to (\d
 /** The height up to which a restore works in spite of this failure; undefined if the failure names none. */
 export const intactHeightIn = (failure: string): string | undefined =>
   INTACT_BLOCKS.exec(failure)?.[1];
+
+/** Ends the message of a pod whose image lacks a command or a flag. */
+export const IMAGE_TOO_OLD = ". The node image is too old";
+
+/** By the node's error code: a member has restarted or is busy, or the pod was evicted. */
+export const isPassing = (code: string): boolean =>
+  ["BACKUP_SOURCE_FAILED", "BACKUP_SOURCE_BUSY", "BACKUP_INTERRUPTED"].includes(code);
 
 /** How long a pod may wait for a worker or its image. */
 const START_MS = 300_000;

@@ -17,7 +17,7 @@ export const proposeRestore = ({ restore }: Situation): Proposal => ({
   state: { restoreStatus: restore.status },
 });
 
-export function proposeBackups({ facts, backups }: Situation): Proposal {
+export function proposeBackups({ facts, backups, loading }: Situation): Proposal {
   const { shipping, tasks } = backups ?? {};
   const isOff = shipping === undefined || shipping.mustYield;
   const action = facts.bucket?.shipping?.deployment ? "updateShipping" : "startShipping";
@@ -27,8 +27,12 @@ export function proposeBackups({ facts, backups }: Situation): Proposal {
       backupTasks: tasks,
       [action]: shipping?.job,
       removeShipping: isOff && facts.bucket?.hasShippingObjects === true,
+      loadBlocks: loading.step,
     },
-    state: { backup: backups?.status, shippingCheck: shipping?.check },
+    state: {
+      backup: backups && { ...backups.status, ...(loading.status && { loading: loading.status }) },
+      shippingCheck: shipping?.check,
+    },
     findings: { backedUp: backups?.condition },
   };
 }

@@ -59,8 +59,10 @@ export function planBackups(
   const { since = isExpected ? rfc3339(nowMs) : undefined, lastComplete, ...results } = recorded;
   // With spec.discardOldBlocksOf, spec.backup.keep deletes that backup like any other.
   const isKept = spec.keep === undefined || !discardsOldBlocks(network.spec);
+  const restoredFrom = restoredBackupOf(facts, recorded.bucket, tasks);
   const record = {
     ...results,
+    ...(restoredFrom && { restoredFrom }),
     ...(lastComplete && isKept && { lastComplete }),
     ...(spec.schedule && since && { since }),
   };
@@ -74,6 +76,20 @@ export function planBackups(
     create: isDue && open === undefined ? `${network.name}-backup-${minute}` : undefined,
     remove: surplusOf(runs),
   };
+}
+
+/** It is recorded once a Restore of all members has checked it, so it outlives that task and spec.restore. */
+function restoredBackupOf(
+  { network: { uid, status } }: Facts,
+  bucket: string,
+  tasks: readonly TaskRun[],
+): StoredBackup | undefined {
+  const backup = tasks.findLast(
+    (run) => run.spec.action === "Restore" && run.status.bucket === bucket && !run.spec.member,
+  )?.status.backup;
+  // Retention may delete a backup of the network's own series.
+  if (backup !== undefined && !backup.id.endsWith(uid)) return backup;
+  return status.backup?.bucket === bucket ? status.backup.restoredFrom : undefined;
 }
 
 const later = (a: string | undefined, b: string | undefined): boolean =>

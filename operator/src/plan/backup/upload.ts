@@ -13,6 +13,7 @@ import {
   type BucketPodFacts,
   failureOfPod,
   isFinished,
+  isPassing,
   stateOfRun,
   type TaskRun,
 } from "./facts.ts";
@@ -24,13 +25,6 @@ export const MAX_ATTEMPTS = 8;
 const PAUSE_MS_PER_ATTEMPT = 10_000;
 /** How long a backup waits for a better source. */
 const PATIENCE_MS = 300_000;
-
-/** The source has restarted or is busy, or the pod was evicted. */
-const PASSING: ReadonlySet<string> = new Set([
-  "BACKUP_SOURCE_FAILED",
-  "BACKUP_SOURCE_BUSY",
-  "BACKUP_INTERRUPTED",
-]);
 
 export interface UploadInput {
   readonly facts: Facts;
@@ -135,7 +129,7 @@ function following({ facts, task }: UploadInput, pod: BucketPodFacts): UploadSte
       ? running(`it tries again: ${why}`, { attempt: attempt + 1, retriedAt: rfc3339(nowMs) })
       : giveUp(`after ${counted(attempt, "attempt")}: ${why}`);
   const { end } = pod;
-  if (end?.failure !== undefined && PASSING.has(end.failure.code)) {
+  if (end?.failure !== undefined && isPassing(end.failure.code)) {
     const isPausing = nowMs < end.atMs + (attempt - 1) * PAUSE_MS_PER_ATTEMPT;
     return isPausing
       ? running(`it tries again: ${end.failure.message}`)

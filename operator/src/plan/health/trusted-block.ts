@@ -113,7 +113,8 @@ function startsFromSnapshot({ spec, status }: BuildContext["network"], member: M
   // The source of a Restore decides for a member that has no setting of its own.
   const group = spec.fullNodes.find(({ name }) => name === member.group);
   if (status.task?.members.includes(member.name) === true) return group?.startFrom === "Snapshot";
-  const isFirstBlockGone =
-    discardsOldBlocks(spec) && (status.storage?.completeCopies.length ?? 0) === 0;
+  // No peer can serve block 1 then. If the bucket has the old blocks, the member gets them later.
+  const mayLackOldBlocks = discardsOldBlocks(spec) || status.backup?.loading !== undefined;
+  const isFirstBlockGone = mayLackOldBlocks && (status.storage?.completeCopies.length ?? 0) === 0;
   return isFirstBlockGone || startFromOf(spec, member) === "Snapshot";
 }

@@ -38,12 +38,15 @@ const UNPRUNED_BLOCKS = 4_000;
 const lastResponse = (facts: Facts, subject: MemberFacts) =>
   validResponse(facts, subject, Number.POSITIVE_INFINITY);
 
-/** Whether the member is known to lack block 1. */
-export function lacksOldBlocks(facts: Facts, subject: MemberFacts): boolean {
+/** 1 unless the member is known to lack old blocks. */
+export function lowestBlockOf(facts: Facts, subject: MemberFacts): number {
   const { claimUID, disk } = subject.node?.status ?? {};
   const reported = claimUID === subject.claim?.uid ? disk?.lowestBlock : undefined;
-  return (lastResponse(facts, subject)?.lowestBlock ?? reported ?? 1) > 1;
+  return lastResponse(facts, subject)?.lowestBlock ?? reported ?? 1;
 }
+
+export const lacksOldBlocks = (facts: Facts, subject: MemberFacts): boolean =>
+  lowestBlockOf(facts, subject) > 1;
 
 export const keepsAllBlocks = ({ network }: Facts, { member }: MemberFacts): boolean =>
   retainBlocksOf(network.spec, member) === 0;

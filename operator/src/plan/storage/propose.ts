@@ -5,6 +5,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import { advice, nextStep } from "../../api/next-steps.ts";
 import { named } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/storage/retention.ts";
+import { isLoading, loadRisk } from "../backup/old-blocks.ts";
 import type { Proposal } from "../decision.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 import { listNames } from "../facts.ts";
@@ -24,16 +25,20 @@ import {
 import { expansionFailure, growthOf, whyNoGrowth } from "./growth.ts";
 import { unfinishedMove } from "./transfer.ts";
 
-export function proposeStorage({ facts }: Situation): Proposal {
+export function proposeStorage({ facts, loading }: Situation): Proposal {
   const grow = mayHaveForeignClaims(facts)
     ? []
     : facts.members.flatMap((each) => growthOf(facts, each) ?? []);
-  const keepsRemoved = mustKeepRemoved(facts);
-  const risk =
-    moveRisk(facts) ?? expansionRisk(facts) ?? copyRisk(facts, keepsRemoved) ?? lowDisk(facts);
+  const status = storageStatusOf(facts);
+  // Only the bucket has the old blocks then. No member holds their last copy, and the loading brings them back.
+  const awaitsBucket = isLoading(loading.status) && (status?.completeCopies.length ?? 0) === 0;
+  const keepsRemoved = !awaitsBucket && mustKeepRemoved(facts);
+  const ofOldBlocks =
+    loadRisk(facts, loading.status) ?? (awaitsBucket ? undefined : copyRisk(facts, keepsRemoved));
+  const risk = moveRisk(facts) ?? expansionRisk(facts) ?? ofOldBlocks ?? lowDisk(facts);
   return {
     actions: { growClaims: grow, limitPruning: true },
-    state: { storage: { keepsRemoved, status: storageStatusOf(facts) } },
+    state: { storage: { keepsRemoved, status } },
     findings: { diskFull: diskFull(facts), storageRisk: risk },
   };
 }

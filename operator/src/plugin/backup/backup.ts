@@ -58,8 +58,9 @@ export async function backUp(view: View): Promise<Output> {
 }
 
 export function backupLines({ backup, restore }: TimeCoinNetwork["status"]) {
-  const { last, nextRunAt, shipped, continuous } = backup ?? {};
+  const { last, nextRunAt, shipped, continuous, loading } = backup ?? {};
   const size = last && `${(last.sizeBytes / 2 ** 20).toFixed(1)} MiB`;
+  const lowest = loading?.members.map(({ name, lowestBlock }) => `${name} is at ${lowestBlock}`);
   return [
     ["backup", last && `height ${last.height}, ${size}, verified at ${last.verifiedAt}`],
     ["backup id", last?.id],
@@ -69,6 +70,11 @@ export function backupLines({ backup, restore }: TimeCoinNetwork["status"]) {
     [
       "backup lag",
       continuous && [`${continuous.lagSeconds} s`, continuous.message ?? []].flat().join("; "),
+    ],
+    [
+      "old blocks",
+      loading &&
+        `${loading.blocksLeft} left to load (${lowest?.join(", ")}); ${loading.failure?.message ?? loading.message}`,
     ],
     [
       "restore",

@@ -80,8 +80,8 @@ it("waits while the bucket cannot be read, and tries again", async () => {
 it.each<[string, Spec, boolean]>([
   ["with another id", { chain: { id: "demo-2", profile: "Testnet" } }, false],
   ["with an image that cannot search", {}, true],
-])("begins a chain %s, and removes its pod", async (_, spec, lacksChainSearch) => {
-  world.bucket.lacksChainSearch = lacksChainSearch;
+])("begins a chain %s, and removes its pod", async (_, spec, hasOldImage) => {
+  world.bucket.hasOldImage = hasOldImage;
   await syncAfterLoss(spec);
   await untilNewChain();
   await world.turns(1);

@@ -4,11 +4,21 @@ import { withBackupDefaults } from "../../../api/backup-spec.ts";
 import type { KubeObject } from "../../../api/manifest.ts";
 import { REENCRYPTED_ANNOTATION } from "../../../api/stored-keys.ts";
 import { keysPodName } from "../../../desired/backup/keys-pod.ts";
+import { loadPodName } from "../../../desired/backup/load-pod.ts";
 import { formatSavedMembers } from "../../../desired/backup/saved-members.ts";
 import { destinationOf, parseSources } from "../../../desired/backup/shipping.ts";
 import { statePodName } from "../../../desired/copy/state-pod.ts";
-import { DESTINATION_ANNOTATION, SOURCES_ANNOTATION } from "../../../desired/labels.ts";
-import { bucketPodsOf, storedBackupOf } from "../../../observe/backup/bucket-pods.ts";
+import {
+  BUCKET_LABEL,
+  DESTINATION_ANNOTATION,
+  LOAD_ANNOTATION,
+  SOURCES_ANNOTATION,
+} from "../../../desired/labels.ts";
+import {
+  bucketPodFactsOf,
+  bucketPodsOf,
+  storedBackupOf,
+} from "../../../observe/backup/bucket-pods.ts";
 import { askShipper, shippingPodOf } from "../../../observe/backup/shipping-pod.ts";
 import { readKeysPod } from "../../../observe/backup/stored-keys.ts";
 import { findPodRefusal, readPodAnnotation } from "../../../observe/deployment-facts.ts";
@@ -18,6 +28,7 @@ import { runsOf } from "../../../observe/task/task-runs.ts";
 import type {
   BucketFacts,
   KeysPodFacts,
+  LoadPodFacts,
   ShippingObservation,
   ShippingProbe,
   StoredKeysFacts,
@@ -40,15 +51,26 @@ export async function readBucketFacts(
 ): Promise<BucketFacts> {
   const { reflectors } = options;
   const { network } = observation.facts;
+  const others = [keysPodName(network.name), loadPodName(network.name), statePodName(network)];
   return {
     runs: runsOf(reflectors, network),
-    restorePods: bucketPodsOf(reflectors, network).filter(
-      ({ name }) => name !== keysPodName(network.name) && name !== statePodName(network),
-    ),
+    restorePods: bucketPodsOf(reflectors, network).filter(({ name }) => !others.includes(name)),
+    loadPod: readLoadPod(options, network),
     hasShippingObjects: listShippingObjects(options, network).length > 0,
     shipping: await readShipping(options, observation.facts),
     keys: await readStoredKeys(options, observation, object),
   };
+}
+
+function readLoadPod(
+  { reflectors }: ReconcileOptions,
+  { name, namespace }: Facts["network"],
+): LoadPodFacts | undefined {
+  const pod = reflectors.Pod.store.get(`${namespace}/${loadPodName(name)}`);
+  if (pod?.metadata.labels?.[BUCKET_LABEL] !== name) return undefined;
+  const { [LOAD_ANNOTATION]: intent = "", [SOURCES_ANNOTATION]: targets = "" } =
+    pod.metadata.annotations ?? {};
+  return { ...bucketPodFactsOf(pod), intent, targets: parseSources(targets) };
 }
 
 async function readShipping(

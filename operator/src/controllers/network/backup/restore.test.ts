@@ -425,6 +425,7 @@ it.each([
     const disks = new FakeDisks(bench);
     const fullNodes = [{ name: "old", replicas: 1, archive: true }];
     await backUp({ template: { storage: { retainBlocks: 4_000 } }, fullNodes });
+    bucket.hasOldImage = true;
     const add = bucket.add.bind(bucket);
     bucket.add = (source, ...rest) => add({ ...source, firstHeight: 2 }, ...rest);
     world.skip(HOUR_MS);

@@ -93,7 +93,7 @@ async function applyShipping(
     await applyOne(options, object, manifest);
 }
 
-async function keepToken(
+export async function keepToken(
   options: ReconcileOptions,
   view: NetworkView,
   { member: name, nodeID }: ShippingSource,

@@ -7,12 +7,17 @@ import {
   type BucketAccess,
   bucketAccount,
   bucketArgs,
+  bucketUrlOf,
   credentialsMount,
 } from "../../../desired/backup/bucket.ts";
 import { BUCKET_LABEL } from "../../../desired/labels.ts";
 import { templateOf } from "../../../desired/member/member-template.ts";
 import { DATA_FOLDER } from "../../../desired/member/paths.ts";
-import { discardsOldBlocks, retainBlocksOf } from "../../../desired/storage/retention.ts";
+import {
+  discardsOldBlocks,
+  retainBlocksOf,
+  wantsAllBlocks,
+} from "../../../desired/storage/retention.ts";
 import type { Facts, MemberFacts } from "../../../plan/facts.ts";
 import { healthOf, quorateState } from "../../../plan/health/health.ts";
 import { lowestPeerBlock } from "../../../plan/health/repairs.ts";
@@ -113,11 +118,27 @@ function argsOf(facts: Facts, task: TimeCoinTask, { subject, isCheck }: Job): re
   ];
 }
 
+/** A variable, because an older image would refuse an unknown flag. */
+const envIf = (isSet: boolean, name: string): JsonObject[] =>
+  isSet ? [{ name, value: "true" }] : [];
+
 /** A running chain gives the member the later blocks. Otherwise the command records in the bucket where it ended. */
 const leftOutEnv = (facts: Facts): JsonObject[] =>
-  quorateState(facts, healthOf(facts)).status === "True"
-    ? [{ name: "TIMED_CHAIN_CONTINUES", value: "true" }]
-    : [];
+  envIf(quorateState(facts, healthOf(facts)).status === "True", "TIMED_CHAIN_CONTINUES");
+
+/** The old blocks are loaded later, and only from spec.backup.bucket, because the user may remove spec.restore. */
+function skipsOldBlocks(
+  { network: { spec }, members }: Facts,
+  task: TaskSpec,
+  { bucket }: BucketAccess,
+): boolean {
+  return (
+    task.member === undefined &&
+    spec.backup !== undefined &&
+    bucketUrlOf(spec.backup.bucket) === bucketUrlOf(bucket) &&
+    members.some(({ member }) => wantsAllBlocks(spec, member))
+  );
+}
 
 export function bucketWorkerPod(
   context: PodContext,
@@ -133,12 +154,18 @@ export function bucketWorkerPod(
     job.isCheck || task.spec.member !== undefined
       ? undefined
       : copyPlacement(network.name, task.uid, member, templateOf(network.spec, member));
+  const ofCopy = [
+    ...oldChainEnv(task),
+    ...leftOutEnv(facts),
+    ...envIf(network.spec.history?.enabled === false, "TIMED_NO_HISTORY"),
+  ];
+  const skip = envIf(skipsOldBlocks(facts, task.spec, access), "TIMED_SKIP_OLD_BLOCKS");
   return taskPod(context, job, {
     ...placement,
     spec: { ...placement?.spec, ...bucketAccount(access.bucket) },
     labels: { ...placement?.labels, [BUCKET_LABEL]: network.name },
     args: [...bucketArgs(command, access, genesisHash), ...argsOf(facts, task, job)],
-    container: { env: job.isCheck ? [] : [...oldChainEnv(task), ...leftOutEnv(facts)] },
+    container: { env: [...skip, ...(job.isCheck ? [] : ofCopy)] },
     mounts: [credentialsMount(access.bucket), ...(job.isCheck ? [] : [dataMount(context, job)])],
   });
 }

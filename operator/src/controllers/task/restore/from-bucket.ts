@@ -10,7 +10,7 @@ import type { Manifest } from "../../../api/manifest.ts";
 import type { TimeCoinNetwork } from "../../../api/network.ts";
 import type { TaskSpec } from "../../../api/task.ts";
 import { named } from "../../../api/wording.ts";
-import { restoreBucketOf } from "../../../desired/backup/bucket.ts";
+import { bucketUrlOf, restoreBucketOf } from "../../../desired/backup/bucket.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { bucketPodsOf } from "../../../observe/backup/bucket-pods.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
@@ -142,7 +142,7 @@ function whyTooShort(
 }
 
 function checking(input: Input, subject: MemberFacts): Step {
-  const { task, findings } = input;
+  const { facts, task, findings } = input;
   const job = checkJob(task, subject);
   const { backup, failure, leftOutHeight } = endOf(findings.pods, job.name) ?? {};
   const step = runJobs(input, "CheckBucket", [job], (cause) =>
@@ -153,7 +153,9 @@ function checking(input: Input, subject: MemberFacts): Step {
   if (backup === undefined) return aborted(`pod ${job.name} has reported no backup`);
   const shortfall = whyTooShort(input, backup, leftOutHeight);
   if (shortfall !== undefined) return aborted(shortfall);
-  return running(`backup ${backup.id} is valid`, { step: "Stopping", backup });
+  const bucket = bucketOfTask(facts.network, task.spec);
+  const fields = { backup, ...(bucket && { bucket: bucketUrlOf(bucket) }) };
+  return running(`backup ${backup.id} is valid`, { step: "Stopping", ...fields });
 }
 
 function copying(input: Input, subjects: Subjects): Step {
