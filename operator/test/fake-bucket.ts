@@ -24,7 +24,7 @@ import { FakeKeyStore } from "./fake-key-store.ts";
 import { FakeShipper, isShippingPod } from "./fake-shipper.ts";
 import { isStatePod } from "./fake-state-pods.ts";
 import type { OperatorBench } from "./operator-bench.ts";
-import { type BackupSource, ShippedObjects } from "./shipped-objects.ts";
+import { type BackupSource, type RestoredEnd, ShippedObjects } from "./shipped-objects.ts";
 
 type Flags = Readonly<Record<string, string | undefined>>;
 
@@ -64,12 +64,19 @@ function seriesOf(
   shipped: ShippedObjects,
 ): BackupSeries[] {
   const newest = new Map(stored.map((each) => [each.backup.series ?? "", each]));
-  return [...newest].map(([name, last]) => {
+  const withoutBackup = shipped.continuations
+    .filter(({ series }) => !newest.has(series))
+    .map(({ series: name, full, objects }) => ({
+      name,
+      newestBlockTime: (objects.at(-1)?.last ?? full).blockTime,
+    }));
+  const withBackup = [...newest].map(([name, last]) => {
     const verified = usable.findLast(({ backup }) => backup.series === last.backup.series);
     const { backup, note } = verified ?? last;
     const newestBlockTime = (shipped.after(last.backup).at(-1)?.last ?? last.backup).blockTime;
     return { name, newestBlockTime, newestVerifiedId: verified?.backup.id, backup, note };
   });
+  return [...withoutBackup, ...withBackup];
 }
 
 export class FakeBucket {
@@ -95,6 +102,7 @@ export class FakeBucket {
   /** Called with the lowest block that a pod has restored. */
   onRestore: (pod: KubeObject, lowestBlock: number) => void = () => undefined;
   #made = 0;
+  #restored: RestoredEnd | undefined;
   readonly #bench: OperatorBench;
   readonly #sourceAt: (url: string) => BackupSource | undefined;
 
@@ -109,6 +117,7 @@ export class FakeBucket {
       shipped: this.shipped,
       sourceAt: this.#sourceAt,
       newestOf: (series) => this.stored.findLast(({ backup }) => backup.series === series)?.backup,
+      restored: () => (this.hasOldImage ? undefined : this.#restored),
       makeFull: (source, series, note) =>
         this.add(source, series, { genesis: this.#genesis(), note }),
       failure: () => this.failing.get("ship"),
@@ -181,6 +190,7 @@ export class FakeBucket {
     const series = seriesOf(ofChain, usable, shipped);
     const output: BackupGenesis = { ...found, backup, note, newestBlockTime, series };
     if (command === "genesis") this.#bench.fake.logs.set(pod.metadata.name ?? "", output);
+    if (command === "restore") this.#restored = { full: found.backup, last: backup };
     if (command === "restore")
       this.onRestore(pod, this.hasOldImage ? backup.firstHeight : lowestRestoredBy(pod, backup));
     return { backup, leftOut };

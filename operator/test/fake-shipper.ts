@@ -9,7 +9,7 @@ import type { KubeObject } from "../src/kube/types.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "../src/observe/object-facts.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 import type { OperatorBench } from "./operator-bench.ts";
-import type { BackupSource, ShippedObjects } from "./shipped-objects.ts";
+import type { BackupSource, RestoredEnd, ShippedObjects } from "./shipped-objects.ts";
 
 export const isShippingPod = ({ metadata }: KubeObject): boolean =>
   metadata.labels?.[SHIPPING_LABEL] !== undefined;
@@ -19,10 +19,15 @@ interface ShipperOptions {
   readonly shipped: ShippedObjects;
   readonly sourceAt: (url: string) => BackupSource | undefined;
   readonly newestOf: (series: string) => Backup | undefined;
+  /** The last restore, unless the image is 0.3.0, which begins each series with a backup. */
+  readonly restored: () => RestoredEnd | undefined;
   readonly makeFull: (source: BackupSource, series: string, note: string) => Backup;
   /** The error code of the bucket, if it fails. */
   readonly failure: () => string | undefined;
 }
+
+/** How long a series that continues a restored backup may have no backup of its own. */
+const WITHOUT_BACKUP_MS = 60_000;
 
 export class FakeShipper {
   /** The Deployment gets no pod. */
@@ -100,7 +105,12 @@ export class FakeShipper {
     const { bench, shipped, sourceAt, newestOf, makeFull } = this.#options;
     const note = this.pod?.metadata.annotations?.[MEMBERS_ANNOTATION] ?? "";
     const full = newestOf(series);
-    const last = full && (shipped.after(full).at(-1)?.last ?? full);
+    const ageMs = Date.now() - Date.parse(this.pod?.metadata.creationTimestamp ?? "");
+    const restored = full || ageMs > WITHOUT_BACKUP_MS ? undefined : this.#options.restored();
+    const continued = shipped.continuations.find((each) => each.series === series)?.objects.at(-1);
+    const last = full
+      ? (shipped.after(full).at(-1)?.last ?? full)
+      : restored && (continued ?? restored).last;
     const nodes = this.sources
       .map((name) => textIn(bench.object("Pod", name)?.status, "podIP"))
       .flatMap((address) => (address === "" ? [] : (sourceAt(`http://${address}`) ?? [])))
@@ -111,6 +121,8 @@ export class FakeShipper {
     const [other] = ahead;
     this.#status = { ...this.#status, shipped: next ?? other ?? last };
     if (full !== undefined && next !== undefined) shipped.add(full, next, note);
+    else if (restored !== undefined && next !== undefined)
+      shipped.continuationOf(restored, series).objects.push({ last: next, note });
     else if (other !== undefined) {
       const fullBackup = makeFull(other, series, note);
       shipped.beginTimeline(fullBackup);

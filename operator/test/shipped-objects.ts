@@ -1,4 +1,4 @@
-/** The shipped blocks in the fake bucket, with the rules of node/src/backup/shipped. */
+/** The shipped blocks in the fake bucket, with the rules of node/src/backup. */
 import type { Backup, BackupChecked, BackupFailed } from "@timecoin/sdk/node/backup";
 
 /** What a backup records of the node that it is made from. */
@@ -16,11 +16,35 @@ interface Timeline {
   readonly objects: ShippedObject[];
 }
 
+/** The blocks after a restored backup, whose newest ones a series without a backup has shipped. */
+interface Continuation extends Timeline {
+  readonly series: string;
+}
+
+/** Where a restore has ended. */
+export interface RestoredEnd {
+  readonly full: Backup;
+  readonly last: BackupSource;
+}
+
 type RestorePoint = Pick<BackupChecked, "backup" | "leftOut"> & { readonly note?: string };
 
 export class ShippedObjects {
   /** The oldest first. */
   readonly timelines: Timeline[] = [];
+
+  /** The oldest first. */
+  readonly continuations: Continuation[] = [];
+
+  /** Later restores from that backup follow this series, and no longer the blocks that the restore has left out. */
+  continuationOf({ full, last }: RestoredEnd, series: string): Continuation {
+    const known = this.continuations.find((each) => each.series === series);
+    if (known !== undefined) return known;
+    const objects = this.after(full).filter((each) => each.last.height <= last.height);
+    const continuation = { full, series, objects };
+    this.continuations.push(continuation);
+    return continuation;
+  }
 
   beginTimeline(full: Backup): Timeline {
     const timeline = { full, objects: [] };
@@ -33,7 +57,8 @@ export class ShippedObjects {
   }
 
   after(backup: Backup): readonly ShippedObject[] {
-    return (this.#timelineOf(backup)?.objects ?? []).filter(
+    const continuation = this.continuations.findLast(({ full }) => full.id === backup.id);
+    return ((continuation ?? this.#timelineOf(backup))?.objects ?? []).filter(
       ({ last }) => last.height > backup.height && last.blockTime > backup.blockTime,
     );
   }

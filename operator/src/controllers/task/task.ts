@@ -116,7 +116,11 @@ export function taskReconcile(given: ReconcileOptions): Reconcile {
     if (isOver(state)) return {};
     if ("spec" in task && !traitsOf(task.spec).needsPermit)
       return { requeueAfterMs: BACKUP_FOLLOW_MS };
-    return { requeueAfterMs: status.startTime === undefined ? PENDING_MS : FOLLOW_MS };
+    // No event announces the permit that an approved task waits for.
+    const awaitsPermit =
+      state.reason === "Waiting" && "spec" in task && task.spec.approvedPlan !== undefined;
+    const isPending = status.startTime === undefined && !awaitsPermit;
+    return { requeueAfterMs: isPending ? PENDING_MS : FOLLOW_MS };
   };
 }
 

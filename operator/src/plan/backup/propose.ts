@@ -2,6 +2,7 @@
 
 import type { Proposal } from "../decision.ts";
 import { withStatusFields } from "../facts.ts";
+import { BUSY_MS } from "../pace.ts";
 import type { Situation } from "../situation.ts";
 import {
   keysDestinationOf,
@@ -12,10 +13,16 @@ import {
 
 export const proposeChainSearch = (): Proposal => ({ actions: { searchBucket: true } });
 
-export const proposeRestore = ({ restore }: Situation): Proposal => ({
-  actions: { restore: restore.work },
-  state: { restoreStatus: restore.status },
-});
+export function proposeRestore({ facts, restore }: Situation): Proposal {
+  // Some steps change only the status, so no event triggers the next step, or the start of the shipping.
+  const isBusy =
+    restore.work?.step?.act !== undefined && facts.network.status.restore?.state === "Restoring";
+  return {
+    actions: { restore: restore.work },
+    state: { restoreStatus: restore.status },
+    requeueAfterMs: isBusy ? BUSY_MS : undefined,
+  };
+}
 
 export function proposeBackups({ facts, backups, loading }: Situation): Proposal {
   const { shipping, tasks } = backups ?? {};

@@ -30,15 +30,18 @@ const TOLERATED_LAG_MS = 60_000;
 export const isShippingOff = ({ network }: Facts): boolean =>
   network.spec.suspend || isRestoreOpen(network.status.restore);
 
-/** Why no new pod may start. The pod would make a full backup beside the first scheduled one, from the same member. */
+/**
+ * Why no new pod may start. It would make a backup beside the first scheduled one, from the same member. After a
+ * restore it needs none, because it continues from the restored backup.
+ */
 export function whyNotShipYet(
   facts: Facts,
   { schedule }: BackupSpec,
-  { last, failure, nextRunAt }: BackupStatus,
+  { last, failure, nextRunAt, restoredFrom }: BackupStatus,
 ): string | undefined {
   const isScheduled = schedule !== undefined && nextRunAt !== undefined;
-  const awaitsTask = isScheduled && last === undefined && failure === undefined;
-  return whyNoBackups(facts) ?? (awaitsTask ? "it waits for the first full backup" : undefined);
+  const awaitsTask = isScheduled && (last ?? restoredFrom ?? failure) === undefined;
+  return whyNoBackups(facts) ?? (awaitsTask ? "it waits for the first backup" : undefined);
 }
 
 /** A member that has run, and whose StatefulSet cannot create its pod. The shipping pod may have its share of a quota. */

@@ -182,6 +182,24 @@ it("restores every shipped block with the newest validators, and ships only afte
   await world.reach("Verified");
 });
 
+it("ships at once after a restore, so a second loss before the first backup loses no block", async () => {
+  const { bench, bucket } = world;
+  await beginShipping();
+  bucket.slow.add("create");
+  await loseCluster();
+  await world.until(() => world.status().restore?.state === "Restored");
+  const first = world.status().restore?.backup ?? expect.unreachable();
+  await bench.reconcile();
+  expect(shippingObjects()).toHaveLength(3);
+  await world.turns(5);
+  const { height } = bucket.shipped.continuations[0]?.objects.at(-1)?.last ?? expect.unreachable();
+  expect([bucket.stored.length, height > first.height]).toEqual([1, true]);
+
+  await loseCluster();
+  await world.until(() => world.status().restore?.state === "Restored");
+  expect(world.status().restore?.backup).toMatchObject({ id: first.id, height });
+});
+
 it("ends before a damaged object only if the request names the height and the lost blocks", async () => {
   await beginShipping();
   await world.turns(2);
