@@ -71,12 +71,11 @@ spec:
       # 30 days.
       retainBlocks: 2592000
       deletionPolicy: Retain
-  # A full backup each night, and the new blocks every 5 s. Exclude the validators' volumes from other backup tools.
+  # A snapshot of the state each night, and the new blocks every 5 s. Exclude the validators' volumes from other backup tools.
   backup:
-    # Each is a full copy of an archive. Once one takes longer than a day, BackedUp reports Late: lengthen the schedule.
     schedule: "0 2 * * *"
-    keep: 7
-    timeout: 168h
+    # You can restore to any time of the last 30 days. The blocks themselves are never deleted.
+    keepFor: 30d
     keys:
       # Change: the public recipient of your age identity. The chain starts once its keys are in the bucket.
       recipients: [AGE_RECIPIENT]

@@ -113,7 +113,14 @@ function backUp(uid: string, credentials = store.credentials) {
   const { context, access } = partsOf(uid);
   const genesis = { ...genesisOf(4), hash: chain.genesisHash };
   const source = { member: "val-0", nodeID: chain.nodeId, address: "127.0.0.1" };
-  const upload = { task: { name: "a", uid }, attempt: 1, access, genesis, source, keep: 1 };
+  const upload = {
+    task: { name: "a", uid },
+    attempt: 1,
+    access,
+    genesis,
+    source,
+    retention: { keep: 1 },
+  };
   return runPod(backupPod(context, upload), credentials);
 }
 

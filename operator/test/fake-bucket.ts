@@ -14,6 +14,7 @@ import type {
   BlocksLoaded,
   ChainsFound,
   ListedBackup,
+  Pruned,
 } from "@timecoin/sdk/node/backup";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { BUCKET_LABEL, MEMBERS_ANNOTATION } from "../src/desired/labels.ts";
@@ -95,6 +96,8 @@ export class FakeBucket {
   /** Commands that start and do not end. */
   readonly slow = new Set<string>();
   refusesDeletion = false;
+  /** It has lost blocks that no node can upload again. */
+  lacksBlocks = false;
   /** The image is 0.3.0. It has no `find-chain` and no `load`, and each of its backups is a copy of one node. */
   hasOldImage = false;
   /** By the name of a member's pod; undefined if its node is down. */
@@ -158,7 +161,7 @@ export class FakeBucket {
     const code = this.failing.get(command);
     const report = code === undefined ? this.#run(pod, command, flags) : failure(code);
     const message = JSON.stringify(report);
-    const exitCode = Number(/"(error|failure)":/.test(message));
+    const exitCode = Number(/"(error|failure|missing)":/.test(message));
     return { terminated: { exitCode, message, finishedAt: rfc3339(Date.now()) } };
   }
 
@@ -272,18 +275,33 @@ export class FakeBucket {
     return backup;
   }
 
-  #create(pod: KubeObject, { series = "", keep, from = "" }: Flags): BackupCreated | BackupFailed {
+  #create(pod: KubeObject, flags: Flags): BackupCreated | BackupFailed {
+    const { series = "", from = "" } = flags;
     const source = this.#sourceAt(from);
     if (source === undefined) return failure("BACKUP_SOURCE_FAILED");
     const note = pod.metadata.annotations?.[MEMBERS_ANNOTATION] ?? "";
     const backup = this.add(source, series, { genesis: this.#genesis(), note });
-    if (keep === undefined) return { backup, provenBy: "Genesis" };
+    const created = { backup, provenBy: "Genesis", pruned: this.#prune(series, flags) } as const;
+    if (this.hasOldImage) return created;
+    const { height, blockTime } =
+      this.stored.find((each) => each.backup.series === series)?.backup ?? backup;
+    const missing = this.lacksBlocks ? failure("BACKUP_DAMAGED").error : undefined;
+    return { ...created, oldest: { height, blockTime }, missing };
+  }
+
+  #prune(series: string, { keep, "keep-for": seconds }: Flags): Pruned | undefined {
+    if ((keep ?? seconds) === undefined) return undefined;
     const own = this.stored.filter((each) => each.backup.series === series);
-    const old = this.refusesDeletion ? [] : own.slice(0, -Number(keep));
+    const times = own.map(({ backup }) => Date.parse(backup.blockTime));
+    // The newest backup from before the period is needed for a restore to its beginning.
+    const beginMs = (times.at(-1) ?? 0) - 1_000 * Number(seconds ?? 0);
+    const needed =
+      seconds === undefined ? own.length : times.findLastIndex((timeMs) => timeMs <= beginMs);
+    const count = Math.max(0, Math.min(needed, own.length - Number(keep ?? 1)));
+    const old = this.refusesDeletion ? [] : own.slice(0, count);
     this.stored = this.stored.filter((each) => !old.includes(each));
     const refusal = this.refusesDeletion ? { failure: failure("BACKUP_DELETE_FAILED").error } : {};
-    const pruned = { kept: own.length - old.length, deleted: old.length, ...refusal };
-    return { backup, provenBy: "Genesis", pruned };
+    return { kept: own.length - old.length, deleted: old.length, ...refusal };
   }
 
   #mark(flags: Flags, pod: KubeObject): object {

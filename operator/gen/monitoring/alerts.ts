@@ -419,7 +419,8 @@ export const ALERTS = {
   TimeCoinBackupFailing: {
     severity: "warning",
     area: "operations",
-    summary: "A backup is late or has failed, or old ones cannot be deleted.",
+    summary:
+      "A backup is late or has failed, the bucket has lost blocks, or old backups cannot be deleted.",
     description: `The backups of ${IN_NETWORK} are not as its spec asks. Its condition BackedUp has the cause.`,
     for: "15m",
     expr: [perNetwork(condition("network", "BackedUp", 'status="False"', 'reason!="Lagging"'))],

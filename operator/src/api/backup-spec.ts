@@ -3,7 +3,7 @@
  */
 import { z } from "zod";
 import { BucketSchema } from "./bucket-spec.ts";
-import { atomic, dateTime, duration, type Rule, text } from "./schema-parts.ts";
+import { atomic, dateTime, daysOrDuration, duration, type Rule, text } from "./schema-parts.ts";
 import { revokedList, StoredKeysSpecSchema } from "./stored-keys.ts";
 
 const DEFAULT_SCHEDULE = "0 2 * * *";
@@ -39,7 +39,7 @@ export const BackupSpecSchema = z
     )
       .optional()
       .describe(
-        `When full backups are taken: minute, hour, day of the month, month and day of the week, in UTC. Defaults to "${DEFAULT_SCHEDULE}" unless keep is set. With ${NEVER}, only on request`,
+        `When backups are taken: minute, hour, day of the month, month and day of the week, in UTC. Defaults to "${DEFAULT_SCHEDULE}" unless keep is set without keepFor. With ${NEVER}, only on request`,
       ),
     keep: z
       .int()
@@ -47,7 +47,12 @@ export const BackupSpecSchema = z
       .max(10_000)
       .optional()
       .describe(
-        "How many of this network's verified backups are kept. Older ones are deleted. If unset, none is",
+        "How many of this network's verified backups are kept. Older ones are deleted, unless keepFor keeps them. If both fields are unset, none is deleted",
+      ),
+    keepFor: daysOrDuration("1s", 3650)
+      .optional()
+      .describe(
+        "Keeps the backups that a restore to any time in this period needs, for example 30d. Older ones are deleted, unless keep keeps them. With image 0.3.0 it makes every backup fail",
       ),
     continuous: ContinuousSchema.optional().describe(
       "Ships new blocks to the bucket every few seconds, so that a restore loses only seconds. It is on by default",
@@ -71,10 +76,17 @@ export function shippingOf(spec: BackupSpec | undefined): ContinuousSpec | undef
   return spec.continuous ?? {};
 }
 
+export type Retention = Pick<BackupSpec, "keep" | "keepFor">;
+
+/** Whether a verified backup deletes older ones. */
+export const hasRetention = ({ keep, keepFor }: Retention): boolean =>
+  (keep ?? keepFor) !== undefined;
+
 /** In the result, `schedule` and `continuous` are set exactly if they are on. */
 export function withBackupDefaults(spec: BackupSpec): BackupSpec {
-  // With `keep`, backups that nobody asked for would delete those that were taken on request.
-  const { schedule = spec.keep === undefined ? DEFAULT_SCHEDULE : NEVER } = spec;
+  // With only `keep`, backups that nobody asked for would soon delete those that were taken on request.
+  const isByCount = spec.keep !== undefined && spec.keepFor === undefined;
+  const { schedule = isByCount ? NEVER : DEFAULT_SCHEDULE } = spec;
   return {
     ...spec,
     schedule: schedule === NEVER ? undefined : schedule,
@@ -235,6 +247,9 @@ export const BackupStatusSchema = z
       })
       .optional()
       .describe("The last failed backup, until a later one is verified"),
+    missingBlocks: backupMessage(
+      "The blocks that the last backup found missing, and could not upload again",
+    ).optional(),
     deletionFailure: backupMessage("Why the last backup could not delete older ones").optional(),
     since: dateTime.optional().describe("Since when scheduled backups are expected"),
     lastRunAt: dateTime.optional().describe("When the last Backup task was created"),

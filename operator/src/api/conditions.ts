@@ -324,6 +324,8 @@ export const NETWORK_CONDITIONS = {
       Late: "A scheduled backup is missing after a period of the schedule or after spec.backup.timeout, and after at least ten minutes.",
       Lagging:
         "Continuous backup is on, and the bucket is more than a minute and one interval behind the chain. The message has the cause.",
+      BlocksMissing:
+        "The last backup is verified, but the bucket has lost older blocks that the backup's source no longer has.",
       DeletionFailed: "The last backup is verified, but older ones could not be deleted.",
       InvalidSpec: "spec.backup.schedule names no time.",
       NotApplicable: "spec.backup is not set.",

@@ -42,6 +42,10 @@ export function durationMs(text: string): number {
   return milliseconds;
 }
 
+/** For a text that the schema `daysOrDuration` has validated. */
+export const daysOrDurationMs = (text: string): number =>
+  text.endsWith("d") ? 24 * durationMs(`${text.slice(0, -1)}h`) : durationMs(text);
+
 const BINARY_UNITS = ["Ki", "Mi", "Gi", "Ti", "Pi"] as const;
 
 /** For people, e.g. "8.2Gi". */

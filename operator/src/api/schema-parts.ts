@@ -55,11 +55,33 @@ export function text(
 /** CEL: parses the duration in a field. CEL's parser accepts no spaces. */
 export const celDuration = (field: string) => `duration(${field}.replace(' ', ''))`;
 
+const durationBounds = (minimum: string, maximum: string): Rule => ({
+  rule: `!self.matches(r'${DURATION_PATTERN.source}') || (${celDuration("self")} >= duration('${minimum}') && ${celDuration("self")} <= duration('${maximum}'))`,
+  message: `must be between ${minimum} and ${maximum}`,
+});
+
 export const duration = (minimum: string, maximum: string) =>
-  text(MAX_DURATION_LENGTH, DURATION_PATTERN, `must be a duration such as ${DURATION_EXAMPLES}`, {
-    rule: `!self.matches(r'${DURATION_PATTERN.source}') || (${celDuration("self")} >= duration('${minimum}') && ${celDuration("self")} <= duration('${maximum}'))`,
-    message: `must be between ${minimum} and ${maximum}`,
-  });
+  text(
+    MAX_DURATION_LENGTH,
+    DURATION_PATTERN,
+    `must be a duration such as ${DURATION_EXAMPLES}`,
+    durationBounds(minimum, maximum),
+  );
+
+const DAYS_PATTERN = /^[1-9][0-9]{0,3}d$/;
+
+/** A duration, or a number of days such as 30d. CEL's durations have no unit for days, so those are checked apart. */
+export const daysOrDuration = (minimum: string, maximumDays: number) =>
+  text(
+    MAX_DURATION_LENGTH,
+    new RegExp(`${DAYS_PATTERN.source}|${DURATION_PATTERN.source}`),
+    "must be a number of days such as 30d, or a duration such as 12h",
+    durationBounds(minimum, `${24 * maximumDays}h`),
+    {
+      rule: `!self.matches(r'${DAYS_PATTERN.source}') || int(self.replace('d', '')) <= ${maximumDays}`,
+      message: `must be at most ${maximumDays}d`,
+    },
+  );
 
 const MAX_QUANTITY = 24;
 

@@ -221,6 +221,9 @@ export const TaskStatusSchema = z
     bucket: bucketUrl,
     attempt: z.int().min(1).describe("How often a Backup has begun to copy the chain"),
     retriedAt: dateTime.describe("When it last began again"),
+    missingBlocks: backupMessage(
+      "The blocks that a Backup found missing in the bucket, and could not upload again",
+    ),
     deletionFailure: backupMessage("Why a Backup could not delete older backups"),
     lastBlock: z
       .object({

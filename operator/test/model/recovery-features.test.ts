@@ -18,7 +18,7 @@ const OTHER_FIELDS: Readonly<Record<string, string>> = {
   "it applies only to a Mainnet": "allowNoBackup",
   "they stop the operator or the network": "operatorClass paused suspend ttl consortium.leaving",
   "no model combines them with losses yet":
-    "faucet backup.timeout rules.activationHeight votes.admit validators.allowNoFaultTolerance validators.groups validators.startFrom validators.membership validators.keys",
+    "faucet backup.keepFor backup.timeout rules.activationHeight votes.admit validators.allowNoFaultTolerance validators.groups validators.startFrom validators.membership validators.keys",
 };
 
 /** Such as "backup.keys", or "paused" for a field without fields. */

@@ -54,7 +54,7 @@ async function startUpload(
   options: ReconcileOptions,
   view: NetworkView,
   task: TimeCoinTask,
-  { spec, source, keep }: NonNullable<UploadStep["start"]>,
+  { spec, source, retention }: NonNullable<UploadStep["start"]>,
 ): Promise<void> {
   const { network, genesis } = view.facts;
   const { member, identity } = source.subject;
@@ -76,7 +76,7 @@ async function startUpload(
     access,
     genesis: genesis.genesis,
     source: { member: member.name, nodeID, address },
-    keep,
+    retention,
   };
   if (!(await createOnce(options, KINDS.Pod, backupPod(context, upload)))) return;
   const reason = `task ${task.name}, attempt ${upload.attempt}`;

@@ -3,8 +3,10 @@
  * them, so they delay no rollout and no drain.
  */
 
+import type { Retention } from "../../api/backup-spec.ts";
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { ownerOf } from "../../api/network.ts";
+import { daysOrDurationMs } from "../../api/quantity.ts";
 import type { BuildContext, GenesisFacts } from "../context.ts";
 import { ATTEMPT_ANNOTATION, MEMBERS_ANNOTATION, NOT_BACKED_UP } from "../labels.ts";
 import { CONFIG_FOLDER } from "../member/paths.ts";
@@ -105,14 +107,15 @@ export interface Upload {
   readonly access: BucketAccess;
   readonly genesis: GenesisFacts;
   readonly source: { readonly member: string; readonly nodeID: string; readonly address: string };
-  /** Undefined deletes nothing. */
-  readonly keep: number | undefined;
+  /** Without any field, nothing is deleted. */
+  readonly retention: Retention;
 }
 
 /** The series is the network's UID. A restored network has another, so it never deletes the backups that it came from. */
 export function backupPod(context: BuildContext, upload: Upload): Manifest {
   const { network } = context;
-  const { task, attempt, access, genesis, source, keep } = upload;
+  const { task, attempt, access, genesis, source, retention } = upload;
+  const { keep, keepFor } = retention;
   const host = source.address.includes(":") ? `[${source.address}]` : source.address;
   const fieldRef = { fieldPath: `metadata.annotations['${MEMBERS_ANNOTATION}']` };
   const items = [{ key: TOKEN_KEY, path: TOKEN_KEY }];
@@ -127,6 +130,10 @@ export function backupPod(context: BuildContext, upload: Upload): Manifest {
       `--note-file=${CONFIG_FOLDER}/${MEMBERS_FILE}`,
       `--series=${network.uid}`,
       ...(keep === undefined ? [] : [`--keep=${keep}`]),
+      // Not a variable: an older image would ignore that, and let --keep delete backups of this period.
+      ...(keepFor === undefined
+        ? []
+        : [`--keep-for=${Math.ceil(daysOrDurationMs(keepFor) / 1_000)}`]),
     ],
     // An older image would refuse the flag.
     env: discardsOldBlocks(network.spec)

@@ -48,6 +48,7 @@ const Report = z.object({
   oldChain: z.string().max(200).optional(),
   leftOut: LastBlock.optional(),
   pruned: Pruned.optional(),
+  missing: BackupFailed.shape.error.optional(),
   firstHeight: BlocksLoaded.shape.firstHeight.optional(),
   chains: ChainsFound.shape.chains.optional(),
 });
@@ -61,7 +62,7 @@ function describe({ code, message }: BackupFailed["error"]): string {
   return `${oneLine(`${code}: ${message.replace(INTACT_BLOCKS, "")}`)}${end}`;
 }
 
-/** A failed deletion makes the exit code non-zero although the backup is verified, so the report decides. */
+/** A failed deletion or a missing block makes the exit code non-zero although the backup is verified, so the report decides. */
 export function endOf(
   pod: KubeObject,
   container: JsonObject | undefined,
@@ -70,7 +71,7 @@ export function endOf(
   if (!("exitCode" in end) && pod.status?.["phase"] !== "Failed") return undefined;
   const atMs = Date.parse(textIn(end, "finishedAt") || (pod.metadata.creationTimestamp ?? ""));
   const text = textIn(end, "message");
-  const { error, backup, oldChain, leftOut, pruned, chains, firstHeight } =
+  const { error, backup, oldChain, leftOut, pruned, missing, chains, firstHeight } =
     Report.safeParse(parseJson(text)).data ?? {};
   if (error !== undefined) return { atMs, failure: { code: error.code, message: describe(error) } };
   if (backup !== undefined)
@@ -80,6 +81,7 @@ export function endOf(
       oldChain,
       ...(leftOut && { leftOutHeight: leftOut.height }),
       ...(pruned?.failure && { deletionFailure: describe(pruned.failure) }),
+      ...(missing && { missingBlocks: describe(missing) }),
     };
   if (chains !== undefined) return { atMs, chains };
   if (firstHeight !== undefined) return { atMs, firstHeight };

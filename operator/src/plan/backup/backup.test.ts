@@ -72,7 +72,7 @@ it("deletes no backup once every member has lost the old blocks, and says so", (
   const status = { ...facts.network.status, backup: { bucket: "https://s3.example/chains", last } };
   const backedUp = { ...facts, network: { ...facts.network, status } };
   expect(planBackups(backedUp, { keep: 2, bucket }, []).condition.message).toContain(
-    "no block below 500, so spec.backup.keep deletes nothing",
+    "no block below 500, so no backup is deleted",
   );
 });
 
@@ -112,6 +112,7 @@ it("takes no backup of a copy whose validators do not sign", () => {
 it("takes no backup by default that would delete one taken on request", () => {
   const bucket = { endpoint: "https://s3.example", name: "chains", secretRef: { name: "s3" } };
   expect(withBackupDefaults({ bucket }).schedule).toBe("0 2 * * *");
+  expect(withBackupDefaults({ bucket, keep: 3, keepFor: "30d" }).schedule).toBe("0 2 * * *");
   expect(withBackupDefaults({ bucket, keep: 3 })).toMatchObject({
     schedule: undefined,
     continuous: {},

@@ -134,6 +134,7 @@ export interface BucketPodEnd {
   /** The last of the shipped blocks that it has left out. */
   readonly leftOutHeight?: number;
   readonly deletionFailure?: string;
+  readonly missingBlocks?: string;
   /** The lowest block that it has loaded into all its members. */
   readonly firstHeight?: number;
   /** The chains that it has found. */

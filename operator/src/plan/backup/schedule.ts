@@ -7,6 +7,7 @@ import {
   type BackupSpec,
   type BackupStatus,
   DEFAULT_BACKUP_TIMEOUT,
+  hasRetention,
   MAX_BACKUP_MESSAGE,
   type StoredBackup,
 } from "../../api/backup-spec.ts";
@@ -57,8 +58,8 @@ export function planBackups(
   // Any other hold counts towards Late, so that backups cannot stop unnoticed.
   const isExpected = !network.spec.suspend && !awaitsGenesis(network);
   const { since = isExpected ? rfc3339(nowMs) : undefined, lastComplete, ...results } = recorded;
-  // With spec.discardOldBlocksOf, spec.backup.keep deletes that backup like any other.
-  const isKept = spec.keep === undefined || !discardsOldBlocks(network.spec);
+  // With spec.discardOldBlocksOf, retention deletes that backup like any other.
+  const isKept = !hasRetention(spec) || !discardsOldBlocks(network.spec);
   const restoredFrom = restoredBackupOf(facts, recorded.bucket, tasks);
   const record = {
     ...results,
@@ -114,7 +115,7 @@ function recordOf(
 ): Omit<BackupStatus, "nextRunAt"> {
   const bucket = bucketUrlOf(spec.bucket);
   const before: BackupStatus = stored?.bucket === bucket ? stored : { bucket };
-  let { last, failure, deletionFailure, lastRunAt } = before;
+  let { last, failure, deletionFailure, missingBlocks, lastRunAt } = before;
   for (const run of runs) {
     const { completionTime: time, backup } = run.status;
     if ((run.status.bucket ?? (isFinished(run) ? "" : bucket)) !== bucket) continue;
@@ -122,7 +123,7 @@ function recordOf(
     if (time === undefined || !later(time, last?.verifiedAt)) continue;
     if (backup !== undefined) {
       last = { ...backup, verifiedAt: time };
-      ({ deletionFailure } = run.status);
+      ({ deletionFailure, missingBlocks } = run.status);
     } else if (later(time, failure?.time)) {
       const message = `task ${run.name}: ${stateOfRun(run).message}`;
       failure = { time, message: message.slice(0, MAX_BACKUP_MESSAGE) };
@@ -141,6 +142,7 @@ function recordOf(
     ...(spec.continuous && continuous && { continuous }),
     ...(failure && later(failure.time, last?.verifiedAt) && { failure }),
     ...(deletionFailure && { deletionFailure }),
+    ...(missingBlocks && { missingBlocks }),
     ...(before.since && { since: before.since }),
     ...(lastRunAt && { lastRunAt }),
   };
@@ -199,7 +201,7 @@ function conditionOf(
   record: BackupStatus,
   { open, hold }: { readonly open: TaskRun | undefined; readonly hold: string | undefined },
 ): ConditionState {
-  const { last, failure, deletionFailure } = record;
+  const { last, failure } = record;
   if (spec.schedule !== undefined && nextCronTime(spec.schedule, nowMs) === undefined)
     return notBackedUp(
       "InvalidSpec",
@@ -217,12 +219,28 @@ function conditionOf(
     const message = ["no backup has been verified yet", ...why].join("; ");
     return { status: "Unknown", reason: "NoBackupYet", message };
   }
-  const keepsAll =
-    spec.keep !== undefined && last.firstHeight > 1 && !discardsOldBlocks(network.spec);
+  return verifiedCondition(network, spec, { ...record, last });
+}
+
+function verifiedCondition(
+  network: Facts["network"],
+  spec: BackupSpec,
+  {
+    last,
+    missingBlocks,
+    deletionFailure,
+  }: BackupStatus & { readonly last: NonNullable<BackupStatus["last"]> },
+): ConditionState {
+  const keepsAll = hasRetention(spec) && last.firstHeight > 1 && !discardsOldBlocks(network.spec);
   const kept = keepsAll
-    ? `. It has no block below ${last.firstHeight}, so spec.backup.keep deletes nothing without spec.discardOldBlocksOf`
+    ? `. It has no block below ${last.firstHeight}, so no backup is deleted without spec.discardOldBlocksOf`
     : "";
   const message = `backup ${last.id} of height ${last.height} was verified at ${last.verifiedAt}${kept}`;
+  if (missingBlocks !== undefined)
+    return notBackedUp(
+      "BlocksMissing",
+      `${message}, but the bucket lacks older blocks: ${missingBlocks}`,
+    );
   return deletionFailure === undefined
     ? { status: "True", reason: "Verified", message }
     : notBackedUp("DeletionFailed", `${message}, but older ones remain: ${deletionFailure}`);

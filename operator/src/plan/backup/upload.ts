@@ -2,7 +2,7 @@
  * The next step of a Backup task. It needs no permit, because it stops no member. Its result is saved before its pod is
  * removed, so an operator that dies in between neither loses nor repeats the backup.
  */
-import { type BackupSpec, MAX_BACKUP_MESSAGE } from "../../api/backup-spec.ts";
+import { type BackupSpec, MAX_BACKUP_MESSAGE, type Retention } from "../../api/backup-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import type { TaskStatus, TimeCoinTask } from "../../api/task.ts";
 import { counted } from "../../api/wording.ts";
@@ -10,6 +10,7 @@ import { bucketUrlOf } from "../../desired/backup/bucket.ts";
 import { formatSavedMembers } from "../../desired/backup/saved-members.ts";
 import type { Facts } from "../facts.ts";
 import {
+  type BucketPodEnd,
   type BucketPodFacts,
   failureOfPod,
   isFinished,
@@ -39,7 +40,11 @@ export interface UploadStep {
   readonly message: string;
   readonly fields?: TaskStatus;
   readonly remove?: BucketPodFacts;
-  readonly start?: { readonly spec: BackupSpec; readonly source: Source; readonly keep?: number };
+  readonly start?: {
+    readonly spec: BackupSpec;
+    readonly source: Source;
+    readonly retention: Retention;
+  };
 }
 
 const running = (message: string, fields: TaskStatus = {}): UploadStep => ({
@@ -80,10 +85,18 @@ export function nextUploadStep(input: UploadInput): UploadStep {
   );
 }
 
-function verified({ backup, deletionFailure }: NonNullable<BucketPodFacts["end"]>): UploadStep {
+function verified(end: BucketPodEnd): UploadStep {
+  const { backup, deletionFailure, missingBlocks } = end;
   const kept = deletionFailure === undefined ? "" : `. Older ones remain: ${deletionFailure}`;
-  const result = `backup ${backup?.id} is verified. Its last block ${backup?.height} has the hash ${backup?.hash}${kept}`;
-  return running(result, { result, backup, ...(deletionFailure && { deletionFailure }) });
+  const lost =
+    missingBlocks === undefined ? "" : `. The bucket lacks older blocks: ${missingBlocks}`;
+  const result = `backup ${backup?.id} is verified. Its last block ${backup?.height} has the hash ${backup?.hash}${lost}${kept}`;
+  return running(result, {
+    result,
+    backup,
+    ...(deletionFailure && { deletionFailure }),
+    ...(missingBlocks && { missingBlocks }),
+  });
 }
 
 function beforeStart({ facts, task, runs }: UploadInput, spec: BackupSpec): UploadStep {
@@ -114,9 +127,7 @@ function withoutPod({ facts, task, runs, pod }: UploadInput, spec: BackupSpec): 
   const isRead = runs.some(
     (run) => run.spec.source === "Bucket" && run.status.startTime !== undefined && !isFinished(run),
   );
-  const { keep } = spec;
-  const deletes = keep !== undefined && !isRead && !source.isSubstitute;
-  const start = { spec, source, ...(deletes ? { keep } : {}) };
+  const start = { spec, source, retention: isRead || source.isSubstitute ? {} : spec };
   return { ...running(`it copies the chain of ${source.subject.member.name}`), start };
 }
 
