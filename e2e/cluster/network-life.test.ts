@@ -72,7 +72,7 @@ describe("the network of a pipeline", () => {
 
   it("shows its state in kubectl get and in the troubleshooting commands", async () => {
     const { stdout } = await fixture().kube.run(["get", "tcn", "demo"]);
-    const columns = "NAME READY QUORATE MARGIN VALIDATORS HEIGHT VERSION AGE".split(" ");
+    const columns = "NAME READY QUORATE MARGIN VALIDATORS RESTORABLE HEIGHT VERSION AGE".split(" ");
     expect(stdout.split("\n")[0]?.split(/\s{2,}/)).toEqual(expect.arrayContaining(columns));
     expect(await follow("troubleshooting", "Ready is False")).toMatch(/^Accepted=True Valid: /m);
     expect(await follow("troubleshooting", "The chain is halted")).toContain("val-3");

@@ -122,6 +122,7 @@ export const DEFINITIONS: readonly Definition[] = [
       { name: "Quorate", type: "string", jsonPath: conditionPath("Quorate") },
       { name: "Margin", type: "integer", jsonPath: ".status.quorum.knownMargin" },
       { name: "Validators", type: "string", jsonPath: ".status.validators.summary" },
+      { name: "Restorable", type: "string", jsonPath: ".status.restorable" },
       { name: "Doing", type: "string", jsonPath: ".status.doing" },
       { name: "Height", type: "integer", jsonPath: ".status.chain.height" },
       { name: "Version", type: "string", jsonPath: ".status.version.current" },

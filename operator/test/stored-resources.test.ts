@@ -209,7 +209,8 @@ describe.each(RECORDINGS)("the custom resources of %s", (source) => {
         const parties = consortium?.parties.map((party) => ({ ...party, nodeIds: undefined }));
         // The shipping pod was read after the status was written.
         const moving = { shipped: undefined, continuous: undefined };
-        return { backup: { ...backup, ...moving }, signers, parties };
+        const added = { earliestTime: undefined, latestTime: undefined };
+        return { backup: { ...backup, ...moving, ...added }, signers, parties };
       });
     });
 

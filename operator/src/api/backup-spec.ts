@@ -214,6 +214,10 @@ export type LoadingStatus = z.output<typeof LoadingSchema>;
 export const BackupStatusSchema = z
   .object({
     bucket: bucketUrl,
+    earliestTime: dateTime
+      .optional()
+      .describe("The earliest time that the chain is known to be restorable to"),
+    latestTime: dateTime.optional().describe("The latest such time. It is updated once a minute"),
     last: StoredBackupSchema.extend({ verifiedAt: dateTime.describe("When it was verified") })
       .optional()
       .describe("The last backup that was written and read back"),

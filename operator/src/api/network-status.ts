@@ -123,6 +123,13 @@ export const NetworkStatusSchema = z.object({
   httpRoute: RouteStatusSchema,
   sharedAddress: SharedAddressSchema,
   faucet: FaucetStatusSchema,
+  restorable: z
+    .string()
+    .max(64)
+    .optional()
+    .describe(
+      "Yes if the bucket has the chain as spec.backup asks, and the keys are stored or saved. Otherwise NoBucket, KeysNotSaved, or the reason of the condition BackedUp",
+    ),
   backup: BackupStatusSchema,
   restore: RestoreStatusSchema,
   storedKeys: StoredKeysStatusSchema,

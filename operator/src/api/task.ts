@@ -221,6 +221,9 @@ export const TaskStatusSchema = z
     bucket: bucketUrl,
     attempt: z.int().min(1).describe("How often a Backup has begun to copy the chain"),
     retriedAt: dateTime.describe("When it last began again"),
+    earliestTime: dateTime.describe(
+      "After a Backup, the time of the oldest backup that this network still has",
+    ),
     missingBlocks: backupMessage(
       "The blocks that a Backup found missing in the bucket, and could not upload again",
     ),

@@ -5,12 +5,15 @@
  * network, the network's own cause and Stalled are reported.
  */
 
-import { isRestoreOpen } from "../api/backup-spec.ts";
+import { type BackupStatus, isRestoreOpen, shippingOf } from "../api/backup-spec.ts";
 import type { ConditionState } from "../api/condition.ts";
 import { type Kstatus, reconciling, stalled } from "../api/kstatus.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { NO_BACKUPS } from "../plan/backup/schedule.ts";
+import { keyStorageWait } from "../plan/backup/stored-keys.ts";
 import type { Decision } from "../plan/decision.ts";
+import { type Facts, isValidator } from "../plan/facts.ts";
+import { neverSaved } from "../plan/keys/saved-keys.ts";
 
 interface BucketReport {
   readonly fields: Pick<NetworkStatus, "backup" | "restore">;
@@ -49,6 +52,30 @@ export function bucketReport(decision: Decision, own: OwnReport): BucketReport {
     return reported(withCause(restore.message, Stalled.message), own.kstatus);
   const message = withCause(restore.message, awaitsNetwork ? own.summary.detail : "");
   return reported(message, reconciling({ reason, message }));
+}
+
+/** The column RESTORABLE: Yes, or why not. */
+export function restorableOf(
+  facts: Facts,
+  backup: BackupStatus | undefined,
+  { BackedUp, KeysSaved }: Readonly<Record<"BackedUp" | "KeysSaved", ConditionState>>,
+): string {
+  const spec = facts.network.spec.backup;
+  if (spec === undefined) return "NoBucket";
+  const continuesRestored =
+    backup?.restoredFrom !== undefined &&
+    (backup.shipped !== undefined || shippingOf(spec) === undefined);
+  const harmless = ["Verified", "DeletionFailed", ...(continuesRestored ? ["NoBackupYet"] : [])];
+  if (!harmless.includes(BackedUp.reason)) return BackedUp.reason;
+  // The keys are uploaded again after each backup, and the earlier file counts meanwhile.
+  const hasKeys =
+    spec.keys === undefined
+      ? neverSaved(facts) === undefined
+      : KeysSaved.reason !== "StoreFailed" &&
+        facts.members
+          .filter(isValidator)
+          .every(({ member, identity }) => !keyStorageWait(facts, member.name, identity));
+  return hasKeys ? "Yes" : "KeysNotSaved";
 }
 
 function withCause(step: string, cause: string): string {

@@ -27,7 +27,7 @@ import { pinnedImagesOf } from "../plan/upgrade/preparation.ts";
 import { isUpdated } from "../plan/upgrade/upgrade.ts";
 import { exemptReferencesOf } from "../plan/validation/grants.ts";
 import { accessStatus } from "./access-status.ts";
-import { bucketReport } from "./backup-status.ts";
+import { bucketReport, restorableOf } from "./backup-status.ts";
 import type { Assessment } from "./conditions.ts";
 import { consortiumStatus } from "./consortium-status.ts";
 import { networkKstatus } from "./network-kstatus.ts";
@@ -82,6 +82,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...endpointsStatus(facts),
     ...accessStatus(facts, assessment.httpRoute),
     ...(assessment.faucet === undefined ? {} : { faucet: assessment.faucet }),
+    restorable: restorableOf(facts, bucket.fields.backup, states),
     ...bucket.fields,
     ...keysStatus(facts, assessment),
     ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),

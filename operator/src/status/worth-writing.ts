@@ -120,12 +120,14 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   backup: rest.backup && {
     ...rest.backup,
     shipped: rest.backup.shipped !== undefined,
+    latestTime: undefined,
     loading: rest.backup.loading && { failure: rest.backup.loading.failure },
     continuous: rest.backup.continuous && {
       isBusy: rest.backup.continuous.makesFullBackup,
       hasProblem: rest.backup.continuous.message !== undefined,
     },
   },
+  restorable: rest.restorable,
   restore: rest.restore,
   copiedFrom: rest.copiedFrom,
   storedKeys: rest.storedKeys,

@@ -3,6 +3,7 @@ import { parseJson } from "@timecoin/sdk/client/http";
 import {
   Backup,
   BackupFailed,
+  BlockPosition,
   BlocksLoaded,
   ChainsFound,
   LastBlock,
@@ -48,10 +49,15 @@ const Report = z.object({
   oldChain: z.string().max(200).optional(),
   leftOut: LastBlock.optional(),
   pruned: Pruned.optional(),
+  oldest: BlockPosition.optional(),
   missing: BackupFailed.shape.error.optional(),
   firstHeight: BlocksLoaded.shape.firstHeight.optional(),
   chains: ChainsFound.shape.chains.optional(),
 });
+
+/** A status has whole seconds, and a restore to a time just before this block would find no backup. */
+const roundedUp = (blockTime: string): string =>
+  rfc3339(1_000 * Math.ceil(Date.parse(blockTime) / 1_000));
 
 const oneLine = (text: string): string =>
   text.replaceAll(/\s+/g, " ").trim().slice(0, MAX_CAUSE_CHARS);
@@ -71,7 +77,7 @@ export function endOf(
   if (!("exitCode" in end) && pod.status?.["phase"] !== "Failed") return undefined;
   const atMs = Date.parse(textIn(end, "finishedAt") || (pod.metadata.creationTimestamp ?? ""));
   const text = textIn(end, "message");
-  const { error, backup, oldChain, leftOut, pruned, missing, chains, firstHeight } =
+  const { error, backup, oldChain, leftOut, pruned, oldest, missing, chains, firstHeight } =
     Report.safeParse(parseJson(text)).data ?? {};
   if (error !== undefined) return { atMs, failure: { code: error.code, message: describe(error) } };
   if (backup !== undefined)
@@ -81,6 +87,7 @@ export function endOf(
       oldChain,
       ...(leftOut && { leftOutHeight: leftOut.height }),
       ...(pruned?.failure && { deletionFailure: describe(pruned.failure) }),
+      ...(oldest && { earliestTime: roundedUp(oldest.blockTime) }),
       ...(missing && { missingBlocks: describe(missing) }),
     };
   if (chains !== undefined) return { atMs, chains };

@@ -6,6 +6,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import type { Facts } from "../facts.ts";
 import type { BackupTasks, ShippingJob } from "./actions.ts";
 import type { ShippingCheck, ShippingObservation } from "./facts.ts";
+import { withRestorableTimes } from "./restorable-times.ts";
 import type { BackupDecision } from "./schedule.ts";
 import { failedBackups, planBackups } from "./schedule.ts";
 import {
@@ -45,13 +46,17 @@ export function planChainInBucket(facts: Facts): BackupsPlan | undefined {
   const { continuous } = spec;
   if (continuous === undefined || bucket.shipping === undefined || isShippingOff(facts)) {
     const { continuous: _off, ...status } = ofTasks.status;
-    return { status, condition: ofTasks.condition, tasks: listTaskChanges(facts, ofTasks) };
+    return {
+      status: withRestorableTimes(status),
+      condition: ofTasks.condition,
+      tasks: listTaskChanges(facts, ofTasks),
+    };
   }
   const shipping = planShipping(facts, { ...spec, continuous }, ofTasks.status, bucket.shipping);
   const { record, fault, probe } = shipping.check;
   const ofBoth = planBackups(facts, spec, bucket.runs, probe.fullBackup);
   return {
-    status: { ...ofBoth.status, ...record },
+    status: withRestorableTimes({ ...ofBoth.status, ...record }),
     condition: fault ? failedBackups(fault) : withShipping(ofBoth.condition, continuous, record),
     tasks: listTaskChanges(facts, ofBoth),
     shipping,

@@ -135,6 +135,8 @@ export interface BucketPodEnd {
   readonly leftOutHeight?: number;
   readonly deletionFailure?: string;
   readonly missingBlocks?: string;
+  /** The time of the oldest backup that remains in its series. */
+  readonly earliestTime?: string;
   /** The lowest block that it has loaded into all its members. */
   readonly firstHeight?: number;
   /** The chains that it has found. */

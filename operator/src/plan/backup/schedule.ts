@@ -115,7 +115,7 @@ function recordOf(
 ): Omit<BackupStatus, "nextRunAt"> {
   const bucket = bucketUrlOf(spec.bucket);
   const before: BackupStatus = stored?.bucket === bucket ? stored : { bucket };
-  let { last, failure, deletionFailure, missingBlocks, lastRunAt } = before;
+  let { last, earliestTime, failure, deletionFailure, missingBlocks, lastRunAt } = before;
   for (const run of runs) {
     const { completionTime: time, backup } = run.status;
     if ((run.status.bucket ?? (isFinished(run) ? "" : bucket)) !== bucket) continue;
@@ -124,6 +124,8 @@ function recordOf(
     if (backup !== undefined) {
       last = { ...backup, verifiedAt: time };
       ({ deletionFailure, missingBlocks } = run.status);
+      // Image 0.3.0 does not report which backups it has kept.
+      earliestTime = run.status.earliestTime ?? (hasRetention(spec) ? undefined : earliestTime);
     } else if (later(time, failure?.time)) {
       const message = `task ${run.name}: ${stateOfRun(run).message}`;
       failure = { time, message: message.slice(0, MAX_BACKUP_MESSAGE) };
@@ -137,6 +139,7 @@ function recordOf(
   return {
     bucket,
     ...(last && { last }),
+    ...(earliestTime && { earliestTime }),
     ...(lastComplete && { lastComplete }),
     ...(shipped && isShipped && { shipped }),
     ...(spec.continuous && continuous && { continuous }),

@@ -151,13 +151,14 @@ export function shippingRecord(
   return { ...(shipped && { shipped }), continuous };
 }
 
-/** Adds the shipping to the condition of the full backups, whose own fault comes first. */
+/** Adds the shipping to the condition of the full backups, whose own fault comes first unless it loses no block. */
 export function withShipping(
   condition: ConditionState,
   spec: ContinuousSpec,
   { shipped, continuous }: ShippingRecord,
 ): ConditionState {
-  if (condition.status === "False" || continuous === undefined) return condition;
+  const hasFault = condition.status === "False" && condition.reason !== "DeletionFailed";
+  if (hasFault || continuous === undefined) return condition;
   const { completeAt, lagSeconds, message } = continuous;
   const cause = message === undefined ? "" : `: ${message}`;
   if (1_000 * lagSeconds > intervalMsOf(spec) + TOLERATED_LAG_MS)

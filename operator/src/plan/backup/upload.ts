@@ -86,7 +86,7 @@ export function nextUploadStep(input: UploadInput): UploadStep {
 }
 
 function verified(end: BucketPodEnd): UploadStep {
-  const { backup, deletionFailure, missingBlocks } = end;
+  const { backup, deletionFailure, missingBlocks, earliestTime } = end;
   const kept = deletionFailure === undefined ? "" : `. Older ones remain: ${deletionFailure}`;
   const lost =
     missingBlocks === undefined ? "" : `. The bucket lacks older blocks: ${missingBlocks}`;
@@ -96,6 +96,7 @@ function verified(end: BucketPodEnd): UploadStep {
     backup,
     ...(deletionFailure && { deletionFailure }),
     ...(missingBlocks && { missingBlocks }),
+    ...(earliestTime && { earliestTime }),
   });
 }
 

@@ -57,11 +57,17 @@ export async function backUp(view: View): Promise<Output> {
   }
 }
 
-export function backupLines({ backup, restore }: TimeCoinNetwork["status"]) {
-  const { last, nextRunAt, shipped, continuous, loading } = backup ?? {};
+export function backupLines({ backup, restore, restorable }: TimeCoinNetwork["status"]) {
+  const { last, nextRunAt, shipped, continuous, loading, earliestTime, latestTime } = backup ?? {};
   const size = last && `${(last.sizeBytes / 2 ** 20).toFixed(1)} MiB`;
   const lowest = loading?.members.map(({ name, lowestBlock }) => `${name} is at ${lowestBlock}`);
   return [
+    [
+      "restorable",
+      backup &&
+        restorable &&
+        `${restorable}${earliestTime ? `, from ${earliestTime} to ${latestTime}` : ""}`,
+    ],
     ["backup", last && `height ${last.height}, ${size}, verified at ${last.verifiedAt}`],
     ["backup id", last?.id],
     ["backup hash", last?.hash],
