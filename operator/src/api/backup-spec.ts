@@ -98,7 +98,9 @@ export function withBackupDefaults(spec: BackupSpec): BackupSpec {
 export const BACKUP_CHOICE = {
   backupId: text(128, /^[0-9][0-9A-Za-z-]*$/, "must be the id of a backup, as the status shows it")
     .optional()
-    .describe("Id of the backup in the bucket. Defaults to the newest verified one"),
+    .describe(
+      "Id of the backup in the bucket. Defaults to the newest verified one that is not above untilHeight",
+    ),
   lastHash: text(64, /^[0-9a-f]{64}$/, "must be 64 lowercase hex digits")
     .optional()
     .describe("The hash that the last restored block must have"),
@@ -106,9 +108,7 @@ export const BACKUP_CHOICE = {
     .int()
     .min(1)
     .optional()
-    .describe(
-      "Leaves out the shipped blocks above this height, for example because an object is damaged",
-    ),
+    .describe("Ends the restore at this height, and leaves out the later blocks"),
 };
 
 /** How long a request is valid after its `requestedAt`. */
@@ -168,14 +168,20 @@ export const StoredBackupSchema = z.object({
   height: z.int().min(0).describe("Height of its last block"),
   hash: z.string().max(64).describe("Hash of that block"),
   blockTime: dateTime.describe("Time of that block"),
-  firstHeight: z.int().min(0).describe("Height of its first block; 1 if it has all blocks"),
-  sizeBytes: z.int().min(0).describe("Its size in the bucket"),
+  firstHeight: z
+    .int()
+    .min(0)
+    .describe("The lowest block that the bucket has for it; 1 if it has all blocks"),
+  sizeBytes: z
+    .int()
+    .min(0)
+    .describe("The size of its snapshot and its blocks. Backups share their blocks"),
   fullHeight: z
     .int()
     .min(0)
     .optional()
     .describe(
-      "Set if it includes shipped blocks: the last height of the full backup. The other fields then describe the last shipped block",
+      "Set if it includes shipped blocks: the height of its snapshot. The other fields then describe the last shipped block",
     ),
   signer: z.string().max(64).optional().describe("Id of the node that it was made from"),
 });
@@ -240,7 +246,7 @@ export const BackupStatusSchema = z
         completeAt: dateTime.describe("When the bucket last had every block, or shipping was due"),
         lagSeconds: z.int().min(0).describe("The time since then. It is updated once a minute"),
         message: backupMessage("Why no block is shipped at present").optional(),
-        makesFullBackup: z.boolean().optional().describe("The shipping pod makes a full backup"),
+        makesFullBackup: z.boolean().optional().describe("The shipping pod makes a backup"),
       })
       .optional()
       .describe("The state of spec.backup.continuous"),

@@ -339,7 +339,7 @@ export const NETWORK_CONDITIONS = {
         "Each validator's Secret was saved with `kubectl timecoin save-keys`, or was imported.",
       Stored: "The bucket has the current keys, encrypted for spec.backup.keys.recipients.",
       Storing:
-        "The operator uploads the keys. It does so after a change of the keys or the recipients, after each full backup, and at least once a day.",
+        "The operator uploads the keys. It does so after a change of the keys or the recipients, after each backup, and at least once a day.",
       StoreFailed: "The upload of spec.backup.keys has failed. The message has the cause.",
       FormerRecipients:
         "The bucket has the current keys, but a recipient that was removed from spec.backup.keys still opens earlier files.",

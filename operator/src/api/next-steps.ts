@@ -378,7 +378,7 @@ export const NEXT_STEPS = {
   },
   UseNewestBackup: {
     meaning:
-      "Remove `backupId`, `lastHash` and `untilHeight` from `spec.restore`, unless the newest backup is damaged.",
+      "Remove `backupId`, `lastHash` and `untilHeight` from `spec.restore`, to restore the newest block.",
     guide: "incidents/restore.md#if-the-restore-stalls",
     text: () =>
       "remove backupId, lastHash and untilHeight from spec.restore, to use the newest verified backup",

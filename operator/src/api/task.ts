@@ -219,7 +219,7 @@ export const TaskStatusSchema = z
     result: z.string().max(2048).describe("The result of the task"),
     backup: StoredBackupSchema.describe("The backup in the bucket that was written or is restored"),
     bucket: bucketUrl,
-    attempt: z.int().min(1).describe("How often a Backup has begun to copy the chain"),
+    attempt: z.int().min(1).describe("How often a Backup has started its pod"),
     retriedAt: dateTime.describe("When it last began again"),
     earliestTime: dateTime.describe(
       "After a Backup, the time of the oldest backup that this network still has",

@@ -108,7 +108,10 @@ export const OBJECT_METRICS = {
     ...NETWORK_LABELS,
   ),
   backup_height: gauge("Height of that backup's last block.", ...NETWORK_LABELS),
-  backup_size_bytes: gauge("Size of that backup in the bucket.", ...NETWORK_LABELS),
+  backup_size_bytes: gauge(
+    "Size of that backup's snapshot and blocks. Backups share their blocks.",
+    ...NETWORK_LABELS,
+  ),
   backup_lag_seconds: gauge(
     "With spec.backup.continuous, the time since the bucket last had every block. It is updated once a minute, and also grows without a shipping pod.",
     ...NETWORK_LABELS,

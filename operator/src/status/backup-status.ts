@@ -1,5 +1,5 @@
 /**
- * What backups and a restore add to a network's status. Backups change only the condition BackedUp, so they never make
+ * What backups and a restore add to a network's status. Backups have their own condition, BackedUp, so they never make
  * a network unready or unhealthy for a GitOps tool. An open restore takes the place of the lost genesis or claims in
  * Ready and in the summary, so that such a tool waits for it instead of failing. While the restore only waits for the
  * network, the network's own cause and Stalled are reported.

@@ -1,4 +1,4 @@
-/** Combines the full backups (schedule.ts) and the shipping (shipping.ts), which share a status and a condition. */
+/** Combines the backups (schedule.ts) and the shipping (shipping.ts), which share a status and a condition. */
 
 import type { BackupSpec, BackupStatus, ContinuousSpec } from "../../api/backup-spec.ts";
 import { withBackupDefaults } from "../../api/backup-spec.ts";

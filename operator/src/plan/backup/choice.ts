@@ -193,10 +193,9 @@ function whyNotThis(
   // The consent names the newest block, so a consent that has stayed in Git does not cover later backups.
   if (!isOlder || Date.parse(giveUpBlocksUntil) === Date.parse(newest)) return undefined;
   const giveUp = nextStep(facts.network, "GiveUpBlocks", { value: newest });
-  // Removing untilHeight would lead back to the damaged object that it avoids.
   if (untilHeight !== undefined)
     return advice(
-      `spec.restore.untilHeight ends the restore at ${rfc3339(Date.parse(backup.blockTime))}, and the bucket has blocks until ${newest}. Remove that field unless an object is damaged`,
+      `spec.restore.untilHeight ends the restore at ${rfc3339(Date.parse(backup.blockTime))}, and the bucket has blocks until ${newest}`,
       giveUp,
     );
   return advice(

@@ -17,7 +17,7 @@ export function claimSizeFor(
   const size = newClaimSize(facts, subject);
   if (backup === undefined) return size;
   const blocks = backup.height - backup.firstHeight + 1;
-  // The size is that of the full backup. Shipped blocks count as much as its own.
+  // The size covers the blocks up to the snapshot, also those that are loaded later. Shipped blocks count as much.
   const measured = (backup.fullHeight ?? backup.height) - backup.firstHeight + 1;
   const share = Math.min(blocks, retainBlocksOf(spec, subject.member) || blocks) / measured;
   const neededBytes = quantityBytes(quantityText(DISK_BYTES_PER_BYTE * share * backup.sizeBytes));

@@ -44,7 +44,7 @@ export interface ShippingProbe {
   /** Changes with everything that makes a new probe due. */
   readonly inputs: string;
   readonly response: ShippingStatus | undefined;
-  /** The last full backup that the pod has made. */
+  /** The last backup that the pod has made. */
   readonly fullBackup: StoredBackup | undefined;
 }
 

@@ -39,7 +39,7 @@ export interface BackupDecision {
 export const timeoutMsOf = ({ timeout = DEFAULT_BACKUP_TIMEOUT }: BackupSpec): number =>
   durationMs(timeout);
 
-/** @param ofShipper the last full backup that the shipping pod has made. */
+/** @param ofShipper the last backup that the shipping pod has made. */
 export function planBackups(
   facts: Facts,
   spec: BackupSpec,

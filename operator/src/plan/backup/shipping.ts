@@ -118,7 +118,7 @@ function problemIn({ response, silence }: ShippingFacts): string | undefined {
   if (response === undefined) return silence;
   const { failure, fullBackupReason: reason } = response;
   if (failure !== undefined) return `${failure.code}: ${failure.message}`;
-  return reason && `it makes a full backup, because ${reason}`;
+  return reason && `it makes a backup, because ${reason}`;
 }
 
 /** `before` is the newest earlier record for this bucket. The lag begins with the network's first block. */
@@ -151,7 +151,7 @@ export function shippingRecord(
   return { ...(shipped && { shipped }), continuous };
 }
 
-/** Adds the shipping to the condition of the full backups, whose own fault comes first unless it loses no block. */
+/** Adds the shipping to the condition of the backups, whose own fault comes first unless it loses no block. */
 export function withShipping(
   condition: ConditionState,
   spec: ContinuousSpec,

@@ -84,7 +84,7 @@ function repairOf({ end }: BucketPodFacts): NextAction {
 }
 
 /**
- * A file may vanish from the bucket, so it counts only until the next full backup, and for at most a day. A rule that
+ * A file may vanish from the bucket, so it counts only until the next backup, and for at most a day. A rule that
  * expires old objects then takes the keys later than the newest backup.
  */
 function isRecent({ network, nowMs }: Facts, { storedAt }: KeysUpload): boolean {

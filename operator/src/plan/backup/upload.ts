@@ -119,7 +119,7 @@ function withoutPod({ facts, task, runs, pod }: UploadInput, spec: BackupSpec): 
   const { startTime = "", retriedAt = startTime } = task.status;
   // A member sends its chain to one backup at a time.
   const isBusy = facts.network.status.backup?.continuous?.makesFullBackup === true;
-  const wait = isBusy ? "it waits for the full backup of the shipping pod" : whyNoBackups(facts);
+  const wait = isBusy ? "it waits for the backup of the shipping pod" : whyNoBackups(facts);
   const source = wait
     ? { wait }
     : sourceOf(facts, facts.nowMs - Date.parse(retriedAt) < PATIENCE_MS);
@@ -129,7 +129,7 @@ function withoutPod({ facts, task, runs, pod }: UploadInput, spec: BackupSpec): 
     (run) => run.spec.source === "Bucket" && run.status.startTime !== undefined && !isFinished(run),
   );
   const start = { spec, source, retention: isRead || source.isSubstitute ? {} : spec };
-  return { ...running(`it copies the chain of ${source.subject.member.name}`), start };
+  return { ...running(`it reads from ${source.subject.member.name}`), start };
 }
 
 function following({ facts, task }: UploadInput, pod: BucketPodFacts): UploadStep {

@@ -174,7 +174,7 @@ export function restoreOfAll(facts: Facts, spec: TaskSpec): Proposal {
     steps: [
       `Check ${describeChoice(spec)}.`,
       `Stop all ${counted(members.length, "member")}, and create the claims that are missing.`,
-      "Copy the backup to each claim, verify it, and start the members. A chain that is on a claim is set aside.",
+      "Copy the backup to each claim, verify it, and start the members. A chain that is on a claim is set aside. Old blocks may be left out, and are then loaded while the members run.",
     ],
     risks: [
       hasPeersOutside(facts)
