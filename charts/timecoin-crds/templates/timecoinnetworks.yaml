@@ -40,6 +40,9 @@ spec:
         - name: Validators
           type: string
           jsonPath: .status.validators.summary
+        - name: Restorable
+          type: string
+          jsonPath: .status.restorable
         - name: Doing
           type: string
           jsonPath: .status.doing
@@ -505,7 +508,8 @@ spec:
                                       message: set secretRef or webIdentity
                                   description: Where the original's backups are. The operator only reads it
                                 backupId:
-                                  description: Id of the backup in the bucket. Defaults to the newest verified one
+                                  description: Id of the backup in the bucket. Defaults to the newest verified one that is not above
+                                    untilHeight
                                   type: string
                                   maxLength: 128
                                   x-kubernetes-validations:
@@ -519,8 +523,7 @@ spec:
                                     - rule: self.matches(r'^[0-9a-f]{64}$')
                                       message: must be 64 lowercase hex digits
                                 untilHeight:
-                                  description: Leaves out the shipped blocks above this height, for example because an object is
-                                    damaged
+                                  description: Ends the restore at this height, and leaves out the later blocks
                                   type: integer
                                   minimum: 1
                               required:
@@ -5246,20 +5249,39 @@ spec:
                   type: object
                   properties:
                     schedule:
-                      description: 'When full backups are taken: minute, hour, day of the month, month and day of the
-                        week, in UTC. Defaults to "0 2 * * *" unless keep is set. With Never, only
-                        on request'
+                      description: 'When backups are taken: minute, hour, day of the month, month and day of the week, in
+                        UTC. Defaults to "0 2 * * *" unless keep is set without keepFor. With Never,
+                        only on request'
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
                         - rule: self.matches(r'^(Never| *[0-9*,/-]+( +[0-9*,/-]+){4} *)$')
                           message: must be five fields of numbers, such as "30 2 * * *", or Never
                     keep:
-                      description: How many of this network's verified backups are kept. Older ones are deleted. If unset,
-                        none is
+                      description: How many of this network's verified backups are kept. Older ones are deleted, unless
+                        keepFor keeps them. If both fields are unset, none is deleted
                       type: integer
                       minimum: 1
                       maximum: 10000
+                    keepFor:
+                      description: Keeps the backups that a restore to any time in this period needs, for example 30d.
+                        Older ones are deleted, unless keep keeps them. With image 0.3.0 it makes
+                        every backup fail
+                      type: string
+                      maxLength: 24
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[1-9][0-9]{0,3}d$|^(0[hms] ?)*([1-9][0-9]{0,9}
+                            ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                            ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$')
+                          message: must be a number of days such as 30d, or a duration such as 12h
+                        - rule: "!self.matches(r'^(0[hms] ?)*([1-9][0-9]{0,9}
+                            ?ms|([1-9][0-9]{0,6}(\\.[0-9]{1,3})?|0\\.([1-9][0-9]{0,2}|0[1-9][0-9]?|\
+                            00[1-9])) ?[hms])( ?[0-9]{1,4}( ?ms|(\\.[0-9]{1,3})? ?[ms]))*$') ||
+                            (duration(self.replace(' ', '')) >= duration('1s') &&
+                            duration(self.replace(' ', '')) <= duration('87600h'))"
+                          message: must be between 1s and 87600h
+                        - rule: "!self.matches(r'^[1-9][0-9]{0,3}d$') || int(self.replace('d', '')) <= 3650"
+                          message: must be at most 3650d
                     continuous:
                       description: Ships new blocks to the bucket every few seconds, so that a restore loses only seconds.
                         It is on by default
@@ -5476,7 +5498,8 @@ spec:
                       enum:
                         - OldValidatorsAreOffAndLaterBlocksAreLost
                     backupId:
-                      description: Id of the backup in the bucket. Defaults to the newest verified one
+                      description: Id of the backup in the bucket. Defaults to the newest verified one that is not above
+                        untilHeight
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
@@ -5490,8 +5513,7 @@ spec:
                         - rule: self.matches(r'^[0-9a-f]{64}$')
                           message: must be 64 lowercase hex digits
                     untilHeight:
-                      description: Leaves out the shipped blocks above this height, for example because an object is
-                        damaged
+                      description: Ends the restore at this height, and leaves out the later blocks
                       type: integer
                       minimum: 1
                     giveUpBlocksUntil:
@@ -6561,14 +6583,29 @@ spec:
                     - ready
                     - reason
                     - message
+                restorable:
+                  description: Yes if the bucket has the chain as spec.backup asks, and the keys are stored or saved.
+                    Otherwise NoBucket, KeysNotSaved, or the reason of the condition BackedUp
+                  type: string
+                  maxLength: 64
                 backup:
-                  description: The backups of spec.backup. Only the condition BackedUp depends on them
+                  description: The backups of spec.backup. The condition Ready does not depend on them
                   type: object
                   properties:
                     bucket:
                       type: string
                       maxLength: 600
                       description: URL of the bucket, with its prefix
+                    earliestTime:
+                      description: The earliest time that the chain is known to be restorable to
+                      type: string
+                      maxLength: 40
+                      format: date-time
+                    latestTime:
+                      description: The latest such time. It is updated once a minute
+                      type: string
+                      maxLength: 40
+                      format: date-time
                     last:
                       description: The last backup that was written and read back
                       type: object
@@ -6593,14 +6630,14 @@ spec:
                         firstHeight:
                           type: integer
                           minimum: 0
-                          description: Height of its first block; 1 if it has all blocks
+                          description: The lowest block that the bucket has for it; 1 if it has all blocks
                         sizeBytes:
                           type: integer
                           minimum: 0
-                          description: Its size in the bucket
+                          description: The size of its snapshot and its blocks. Backups share their blocks
                         fullHeight:
-                          description: "Set if it includes shipped blocks: the last height of the full backup. The other
-                            fields then describe the last shipped block"
+                          description: "Set if it includes shipped blocks: the height of its snapshot. The other fields then
+                            describe the last shipped block"
                           type: integer
                           minimum: 0
                         signer:
@@ -6644,14 +6681,14 @@ spec:
                         firstHeight:
                           type: integer
                           minimum: 0
-                          description: Height of its first block; 1 if it has all blocks
+                          description: The lowest block that the bucket has for it; 1 if it has all blocks
                         sizeBytes:
                           type: integer
                           minimum: 0
-                          description: Its size in the bucket
+                          description: The size of its snapshot and its blocks. Backups share their blocks
                         fullHeight:
-                          description: "Set if it includes shipped blocks: the last height of the full backup. The other
-                            fields then describe the last shipped block"
+                          description: "Set if it includes shipped blocks: the height of its snapshot. The other fields then
+                            describe the last shipped block"
                           type: integer
                           minimum: 0
                         signer:
@@ -6669,6 +6706,109 @@ spec:
                         - blockTime
                         - firstHeight
                         - sizeBytes
+                    restoredFrom:
+                      description: The backup of an earlier network that all members were restored from. This network
+                        never deletes it
+                      type: object
+                      properties:
+                        id:
+                          type: string
+                          maxLength: 128
+                          description: Its id in the bucket
+                        height:
+                          type: integer
+                          minimum: 0
+                          description: Height of its last block
+                        hash:
+                          type: string
+                          maxLength: 64
+                          description: Hash of that block
+                        blockTime:
+                          type: string
+                          maxLength: 40
+                          format: date-time
+                          description: Time of that block
+                        firstHeight:
+                          type: integer
+                          minimum: 0
+                          description: The lowest block that the bucket has for it; 1 if it has all blocks
+                        sizeBytes:
+                          type: integer
+                          minimum: 0
+                          description: The size of its snapshot and its blocks. Backups share their blocks
+                        fullHeight:
+                          description: "Set if it includes shipped blocks: the height of its snapshot. The other fields then
+                            describe the last shipped block"
+                          type: integer
+                          minimum: 0
+                        signer:
+                          description: Id of the node that it was made from
+                          type: string
+                          maxLength: 64
+                      required:
+                        - id
+                        - height
+                        - hash
+                        - blockTime
+                        - firstHeight
+                        - sizeBytes
+                    loading:
+                      description: Set while members that should have all blocks lack old blocks that the bucket has. It
+                        is updated once a minute
+                      type: object
+                      properties:
+                        members:
+                          maxItems: 4
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 32
+                                description: Name of the member
+                              lowestBlock:
+                                type: integer
+                                minimum: 0
+                                description: Its lowest block
+                            required:
+                              - name
+                              - lowestBlock
+                          description: The members that lack old blocks and are first in line
+                          x-kubernetes-list-type: atomic
+                        firstHeight:
+                          type: integer
+                          minimum: 0
+                          description: The lowest block that the bucket is known to have
+                        blocksLeft:
+                          type: integer
+                          minimum: 0
+                          description: The sum of the blocks that all such members lack
+                        message:
+                          type: string
+                          maxLength: 1024
+                          description: What the loading does, or what it waits for
+                        failure:
+                          description: Set from a failure until the next block is loaded
+                          type: object
+                          properties:
+                            since:
+                              type: string
+                              maxLength: 40
+                              format: date-time
+                              description: When it first failed
+                            message:
+                              type: string
+                              maxLength: 1024
+                              description: Why it last failed
+                          required:
+                            - since
+                            - message
+                      required:
+                        - members
+                        - firstHeight
+                        - blocksLeft
+                        - message
                     shipped:
                       description: The last block that is known to be shipped. It is updated once a minute
                       type: object
@@ -6708,7 +6848,7 @@ spec:
                           maxLength: 1024
                           description: Why no block is shipped at present
                         makesFullBackup:
-                          description: The shipping pod makes a full backup
+                          description: The shipping pod makes a backup
                           type: boolean
                       required:
                         - completeAt
@@ -6729,6 +6869,10 @@ spec:
                       required:
                         - time
                         - message
+                    missingBlocks:
+                      type: string
+                      maxLength: 1024
+                      description: The blocks that the last backup found missing, and could not upload again
                     deletionFailure:
                       type: string
                       maxLength: 1024
@@ -6791,14 +6935,14 @@ spec:
                         firstHeight:
                           type: integer
                           minimum: 0
-                          description: Height of its first block; 1 if it has all blocks
+                          description: The lowest block that the bucket has for it; 1 if it has all blocks
                         sizeBytes:
                           type: integer
                           minimum: 0
-                          description: Its size in the bucket
+                          description: The size of its snapshot and its blocks. Backups share their blocks
                         fullHeight:
-                          description: "Set if it includes shipped blocks: the last height of the full backup. The other
-                            fields then describe the last shipped block"
+                          description: "Set if it includes shipped blocks: the height of its snapshot. The other fields then
+                            describe the last shipped block"
                           type: integer
                           minimum: 0
                         signer:

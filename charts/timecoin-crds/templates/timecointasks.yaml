@@ -125,7 +125,8 @@ spec:
                     - PeerSnapshot
                     - Bucket
                 backupId:
-                  description: Id of the backup in the bucket. Defaults to the newest verified one
+                  description: Id of the backup in the bucket. Defaults to the newest verified one that is not above
+                    untilHeight
                   type: string
                   maxLength: 128
                   x-kubernetes-validations:
@@ -139,8 +140,7 @@ spec:
                     - rule: self.matches(r'^[0-9a-f]{64}$')
                       message: must be 64 lowercase hex digits
                 untilHeight:
-                  description: Leaves out the shipped blocks above this height, for example because an object is
-                    damaged
+                  description: Ends the restore at this height, and leaves out the later blocks
                   type: integer
                   minimum: 1
                 newClaim:
@@ -429,14 +429,14 @@ spec:
                     firstHeight:
                       type: integer
                       minimum: 0
-                      description: Height of its first block; 1 if it has all blocks
+                      description: The lowest block that the bucket has for it; 1 if it has all blocks
                     sizeBytes:
                       type: integer
                       minimum: 0
-                      description: Its size in the bucket
+                      description: The size of its snapshot and its blocks. Backups share their blocks
                     fullHeight:
-                      description: "Set if it includes shipped blocks: the last height of the full backup. The other
-                        fields then describe the last shipped block"
+                      description: "Set if it includes shipped blocks: the height of its snapshot. The other fields then
+                        describe the last shipped block"
                       type: integer
                       minimum: 0
                     signer:
@@ -458,12 +458,21 @@ spec:
                 attempt:
                   type: integer
                   minimum: 1
-                  description: How often a Backup has begun to copy the chain
+                  description: How often a Backup has started its pod
                 retriedAt:
                   type: string
                   maxLength: 40
                   format: date-time
                   description: When it last began again
+                earliestTime:
+                  type: string
+                  maxLength: 40
+                  format: date-time
+                  description: After a Backup, the time of the oldest backup that this network still has
+                missingBlocks:
+                  type: string
+                  maxLength: 1024
+                  description: The blocks that a Backup found missing in the bucket, and could not upload again
                 deletionFailure:
                   type: string
                   maxLength: 1024

@@ -466,7 +466,7 @@ alerts:
         severity: warning
         area: operations
       annotations:
-        summary: A backup is late or has failed, or old ones cannot be deleted.
+        summary: A backup is late or has failed, the bucket has lost blocks, or old backups cannot be deleted.
         description: The backups of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} are not as its spec asks. Its condition BackedUp has the cause.
         runbook: docs/runbooks/backup-failing.md
   - rule:
