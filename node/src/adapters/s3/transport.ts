@@ -88,6 +88,8 @@ export class Transport {
     context: AttemptContext,
     send: (sdk: Sdk, handler: Handler, reply: () => Reply) => Promise<T>,
   ): Promise<Attempt<T>> {
+    // With this variable, the proxy agents would print the headers, which have credentials.
+    delete process.env["DEBUG"];
     const sdk = await import("./aws-sdk.ts");
     const { firstConnection = NO_WAIT } = this.#options;
     let reply: Reply | undefined;
