@@ -36,7 +36,10 @@ export async function checkOut(folder: string, commit: string): Promise<void> {
   await run("tar", ["-xf", archive, "-C", folder], TIMEOUT);
 }
 
-/** Makes the node of an earlier checkout runnable, with its own workspace packages and today's other libraries. */
+/**
+ * Makes the node of an earlier checkout runnable, with its own workspace packages and today's other libraries. Those
+ * that only 0.3.0 needs, such as its XML parser, are dependencies of e2e.
+ */
 export function linkDependencies(folder: string): void {
   symlinkSync(fromRoot("node_modules"), join(folder, "node_modules"));
   for (const parent of ["node", "packages"].filter((name) => existsSync(join(folder, name)))) {
