@@ -85,7 +85,7 @@ export const KeysUploadSchema = z.object({
   recipients: recipients.describe("Whose identities open it").meta(atomic),
   storedAt: dateTime.describe("When it was encrypted"),
   file: z.string().max(160).optional().describe("Its name in the chain's folder keys/"),
-  digest: z.string().max(64).describe("Hash of its Secrets, recipients and bucket"),
+  digest: z.string().max(64).describe("Hash of its spec, Secrets, recipients and bucket"),
   keyHashes: z
     .array(z.string().max(40))
     .max(MAX_STORED_KEYS)
@@ -94,6 +94,12 @@ export const KeysUploadSchema = z.object({
 });
 
 export type KeysUpload = z.output<typeof KeysUploadSchema>;
+
+/** Only this many leading digits of a digest depend on the spec. */
+export const SPEC_DIGITS = 16;
+
+export const haveSameKeys = (a: KeysUpload, b: KeysUpload): boolean =>
+  a.digest.slice(SPEC_DIGITS) === b.digest.slice(SPEC_DIGITS);
 
 export const StoredKeysStatusSchema = z
   .object({

@@ -497,7 +497,7 @@ it("restores an empty namespace with one command, and takes nothing from a forge
       : item;
   const items = real.items.map(withOwnKeys);
   const forged = await plant({ ...real, storedAt: "2100-01-01T00:00:00Z", items });
-  const later = await plant({ ...real, type: "timecoin/stored-keys/2" });
+  const later = await plant({ ...real, type: "timecoin/stored-keys/3" });
   const cut = bucket.keys.add(
     "a",
     Buffer.from(bucket.keys.files[0]?.base64 ?? "", "base64").subarray(0, -1),
@@ -521,7 +521,7 @@ it("restores an empty namespace with one command, and takes nothing from a forge
   const output = await plugin(restore);
   expect(output).toMatch(/^0 [^]*4 of 4 validator keys[^]*restored from backup/);
   expect(output).toContain(`${forged} is ignored: it lacks the key`);
-  expect(output).toContain(`${later} is ignored: it has the format timecoin/stored-keys/2`);
+  expect(output).toContain(`${later} is ignored: it has the format timecoin/stored-keys/3`);
   expect(output).toContain(`${cut} is ignored: it is damaged`);
   expect(names.map(dataOf)).toEqual(before);
   await world.reach("Stored", "KeysSaved");
@@ -578,13 +578,17 @@ it("follows the keys from file to file, and keeps the files of two parties apart
   }
 });
 
-it("opens the stored file of version 1", async () => {
+it.each([
+  [1, undefined],
+  [2, { id: "demo-1", profile: "Testnet" }],
+])("opens the stored file of version %i", async (version, chain) => {
   const { identity, genesisHash, ...file } = JSON.parse(
-    readFileSync("fixtures/stored-keys-1.json", "utf8"),
+    readFileSync(`fixtures/stored-keys-${version}.json`, "utf8"),
   ) as Record<"identity" | "genesisHash" | "name" | "base64", string>;
   const parsed = parseNetwork(world.bench.object("TimeCoinNetwork", "demo"));
   if (!parsed.ok) throw new Error(parsed.reason);
   const decrypt = await readIdentities(saved("identity", identity));
-  const { lines } = await openStoredKeys({ ...parsed, genesisHash, files: [file], decrypt });
-  expect(lines).toEqual([expect.stringContaining("4 of 4 validator keys")]);
+  const opened = await openStoredKeys({ ...parsed, genesisHash, files: [file], decrypt });
+  expect(opened.lines).toEqual([expect.stringContaining("4 of 4 validator keys")]);
+  expect(opened.file.spec?.["chain"]).toEqual(chain);
 });

@@ -1,7 +1,7 @@
 /** The pod that uploads the encrypted keys, and the ConfigMap that hands them to it. Neither has a plaintext key. */
 import type { Manifest } from "../../api/manifest.ts";
 import { ownerOf } from "../../api/network.ts";
-import type { KeysUpload } from "../../api/stored-keys.ts";
+import { haveSameKeys, type KeysUpload } from "../../api/stored-keys.ts";
 import type { BuildContext } from "../context.ts";
 import { NOT_BACKED_UP } from "../labels.ts";
 import { CONFIG_FOLDER } from "../member/paths.ts";
@@ -47,7 +47,7 @@ export function keysPod(
   const { network } = context;
   const last = network.status.storedKeys?.last;
   // Only a file with the same keys is replaced. An older image would refuse a flag, and ignores the variable.
-  const replaced = last?.digest === upload.digest ? last.file : undefined;
+  const replaced = last && haveSameKeys(last, upload) ? last.file : undefined;
   const { flags, mounts } = storeKeysCommand(network.uid, keysConfigMapName(network.name, upload));
   const pod = bucketPod(context, access, {
     name: keysPodName(network.name),

@@ -1,5 +1,5 @@
 /** What a file of saved keys holds, whether the plugin writes it to a disk or the operator to the bucket. */
-import type { KubeObject } from "../../api/manifest.ts";
+import type { JsonObject, KubeObject } from "../../api/manifest.ts";
 import type { BuildContext } from "../context.ts";
 import { CONFIRMED_ANNOTATION, SAVED_ANNOTATION } from "../labels.ts";
 import { chaosSecretName, faucetKeyName, genesisName, treasuryName } from "../names.ts";
@@ -41,6 +41,15 @@ export function portable(network: string, item: KubeObject): KubeObject {
   } = item.metadata.annotations ?? {};
   const annotations = { ...kept, [SAVED_ANNOTATION]: network };
   return { ...item, metadata: { name, labels, annotations } };
+}
+
+/**
+ * The spec as the API server has it, without what applies only to a moment. A restore needs nothing of the metadata
+ * but the name.
+ */
+export function savedSpec({ spec }: Pick<KubeObject, "spec">): JsonObject {
+  const { restore: _restore, suspend: _suspend, paused: _paused, ...lasting } = spec ?? {};
+  return lasting;
 }
 
 /** kubectl ignores the fields of `header`. */

@@ -3,12 +3,14 @@
 import { hash } from "node:crypto";
 import { KeysStored } from "@timecoin/runtime/daemon/stored-keys";
 import { parseJson } from "@timecoin/sdk/client/http";
+import { isRestoreOpen } from "../../api/backup-spec.ts";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import {
   type KeysUpload,
   KeysUploadSchema,
   MAX_STORED_KEYS,
   revokedRecipientsOf,
+  SPEC_DIGITS,
 } from "../../api/stored-keys.ts";
 import {
   keysConfigMapName,
@@ -16,13 +18,13 @@ import {
   UPLOAD_ANNOTATION,
 } from "../../desired/backup/keys-pod.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
-import { portable, savedNames } from "../../desired/keys/saved-objects.ts";
+import { portable, savedNames, savedSpec } from "../../desired/keys/saved-objects.ts";
 import { ROSTER_ANNOTATION } from "../../desired/labels.ts";
 import { keysName, type Member, validatorNamed, withNextKey } from "../../desired/names.ts";
 import { eachLimited } from "../../kube/each-limited.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
-import type { KubeObject } from "../../kube/types.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import type { KeysPodFacts } from "../../plan/backup/facts.ts";
 import { keysDestinationOf } from "../../plan/backup/stored-keys.ts";
 import type { Facts } from "../../plan/facts.ts";
@@ -33,8 +35,6 @@ import type { ObserveOptions } from "../observation.ts";
 import { bucketPodFactsOf } from "./bucket-pods.ts";
 
 const PARALLEL_READS = 8;
-/** A record of 0.3.0 may lack the hash of a new key. Its digest has no version, so the keys are stored once more. */
-const DIGEST_VERSION = 2;
 
 type Network = Facts["network"];
 
@@ -77,8 +77,16 @@ export async function readSavedObjects(
   return [...found.keys()].toSorted().flatMap((id) => found.get(id) ?? []);
 }
 
+/** A restore that has not ended may be a rehearsal, whose spec must not pass for the newest one of the chain. */
+export const specToStore = ({ status }: Network, object: KubeObject): JsonObject | undefined =>
+  isRestoreOpen(status.restore) ? undefined : savedSpec(object);
+
 /** The bucket's own credentials do not count. They may change each hour, and whoever reads the file has valid ones. */
-export function digestOf(network: Network, items: readonly KubeObject[]): string {
+export function digestOf(
+  network: Network,
+  items: readonly KubeObject[],
+  spec: JsonObject | undefined,
+): string {
   const credentials = network.spec.backup?.bucket.secretRef?.name;
   const contents = items
     .filter(({ kind, metadata }) => kind !== "Secret" || metadata.name !== credentials)
@@ -86,7 +94,9 @@ export function digestOf(network: Network, items: readonly KubeObject[]): string
       const { name, annotations } = item.metadata;
       return [name, annotations?.[ROSTER_ANNOTATION], item.data, ...revokedRecipientsOf(item)];
     });
-  return hash("sha256", JSON.stringify([DIGEST_VERSION, keysDestinationOf(network), contents]));
+  const ofKeys = hash("sha256", JSON.stringify([keysDestinationOf(network), contents]));
+  const ofSpec = hash("sha256", JSON.stringify([spec, ofKeys]));
+  return `${ofSpec.slice(0, SPEC_DIGITS)}${ofKeys.slice(SPEC_DIGITS)}`;
 }
 
 /** Of the validator keys among `items`. The members do not count: a Secret may be newer than the list of members. */

@@ -1,6 +1,7 @@
 /**
  * The file of saved keys: a Kubernetes List of Secrets and ConfigMaps without a namespace or an owner, so that
- * `kubectl create -f` accepts it in any cluster. Secrets that were exported with kubectl can be read too.
+ * `kubectl create -f` accepts it in any cluster. Secrets that were exported with kubectl can be read too. From
+ * version 2 on, a field beside the items has the network's spec.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -10,12 +11,14 @@ import { isDeepStrictEqual } from "node:util";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { reasonOf } from "@timecoin/protocol/types/errors";
+import { plainJson } from "@timecoin/protocol/types/pasted-spaces";
 import {
   STORED_FORMATS,
   typeInJson,
   whyOtherVersion,
 } from "@timecoin/protocol/types/stored-formats";
 import { readText } from "@timecoin/runtime/local-files";
+import { parseJson } from "@timecoin/sdk/client/http";
 import { z } from "zod";
 import { GENESIS_KEY } from "../../desired/keys/genesis-config-map.ts";
 import { listText, portable } from "../../desired/keys/saved-objects.ts";
@@ -26,9 +29,14 @@ import {
   SIGNS_FOR_ANNOTATION,
 } from "../../desired/labels.ts";
 import { chaosSecretName, faucetKeyName, genesisName } from "../../desired/names.ts";
-import type { KubeObject } from "../../kube/types.ts";
+import { isJsonObject } from "../../kube/errors.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import { PluginError } from "../errors.ts";
 import { objectsIn } from "../manifest-file.ts";
+
+export const KEYS_FORMATS = [STORED_FORMATS.storedKeys1, STORED_FORMATS.storedKeys] as const;
+
+const SpecFieldSchema = z.object({ spec: z.custom<JsonObject>(isJsonObject) });
 
 const ItemSchema = z.union([
   z.object({
@@ -88,12 +96,13 @@ export interface KeysFile {
   readonly items: readonly KubeObject[];
   /** An export of a whole namespace also has other networks' keys, and Secrets that the operator recreates. */
   readonly others: readonly KubeObject[];
+  readonly spec?: JsonObject | undefined;
 }
 
 export function readKeysFile(path: string, network: string, text = readText(path)): KeysFile {
   const unreadable = text.startsWith("age-encryption.org/")
     ? "it is encrypted. Open it with age --decrypt first"
-    : whyOtherVersion(STORED_FORMATS.storedKeys, typeInJson(text));
+    : whyOtherVersion(KEYS_FORMATS, typeInJson(text));
   if (unreadable !== undefined) throw new PluginError("PLUGIN_INPUT", `${path}: ${unreadable}`);
   const all = objectsIn(path, text);
   const invalid = all.find((item) => !ItemSchema.safeParse(item).success);
@@ -114,7 +123,8 @@ export function readKeysFile(path: string, network: string, text = readText(path
     isKey(network, item);
   const items = all.filter(isOwn).map((item) => portable(network, item));
   const others = all.filter((item) => !isOwn(item));
-  return { path, genesisHash: chainOf(network, items), items, others };
+  const spec = SpecFieldSchema.safeParse(parseJson(plainJson(text))).data?.spec;
+  return { path, genesisHash: chainOf(network, items), items, others, spec };
 }
 
 export function refuseOtherChain({ path, genesisHash }: KeysFile, chain: string | undefined): void {
@@ -126,11 +136,16 @@ export function refuseOtherChain({ path, genesisHash }: KeysFile, chain: string 
 }
 
 /** A crash leaves the old file or the new one. A symbolic link keeps pointing to the file. */
-export async function writeKeysFile(path: string, items: readonly KubeObject[]): Promise<void> {
+export async function writeKeysFile(
+  path: string,
+  items: readonly KubeObject[],
+  spec: JsonObject,
+): Promise<void> {
+  const text = listText(items, { type: STORED_FORMATS.storedKeys, spec });
   const target = existsSync(path) ? realpathSync(path) : path;
   const temporary = `${target}.${randomUUID()}.tmp`;
   try {
-    writeFileSync(temporary, listText(items), { flag: "wx", mode: 0o600, flush: true });
+    writeFileSync(temporary, text, { flag: "wx", mode: 0o600, flush: true });
     renameSync(temporary, target);
     await using folder = await open(dirname(target));
     await folder.sync();

@@ -100,6 +100,7 @@ export async function reencryptKeys(
     type: STORED_FORMATS.storedKeys,
     network: network.name,
     storedAt: opened.storedAt,
+    spec: opened.file.spec,
   };
   const bytes = await encrypt(listText(opened.file.items, header), recipients, decrypt);
 

@@ -1,17 +1,17 @@
-/** `save-keys`: adds the cluster's keys to a file. The file never loses a key, and is written before the save is recorded. */
+/** `save-keys`: adds the cluster's keys and the spec to a file. The file never loses a key, and is written before the save is recorded. */
 import { hash } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { counted } from "../../api/wording.ts";
-import { portable } from "../../desired/keys/saved-objects.ts";
+import { portable, savedSpec } from "../../desired/keys/saved-objects.ts";
 import { TREASURY_KEY_FILE } from "../../desired/keys/treasury-secret.ts";
 import { SAVED_ANNOTATION } from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { fileIn } from "../../observe/keys/key-custody.ts";
 import { PluginError } from "../errors.ts";
 import type { Output } from "../output.ts";
-import type { View } from "../view.ts";
+import { findBy, NETWORKS, type View } from "../view.ts";
 import {
   checkValidator,
   clusterItems,
@@ -109,7 +109,8 @@ export async function saveKeys(view: View, path: string): Promise<Output> {
   const genesisHash = chainOf(network.name, current) ?? earlier.genesisHash;
   refuseOtherChain(earlier, genesisHash);
   const { items, notes } = merge(network, earlier, current);
-  await writeKeysFile(path, items);
+  const object = await findBy(view.kubectl, NETWORKS, network.name);
+  await writeKeysFile(path, items, savedSpec(object ?? {}));
   const validators = validatorsOf(network, items);
   // A file without the genesis cannot restore the chain, so the status must keep asking for a save.
   const unrecorded = validators && (await recordSave(view, keys));

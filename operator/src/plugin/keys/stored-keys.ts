@@ -6,7 +6,7 @@
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { parseGenesisFor } from "@timecoin/protocol/genesis";
-import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
+import { whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
 import type { KeysFetched } from "@timecoin/runtime/daemon/stored-keys";
 import { parseJson } from "@timecoin/sdk/client/http";
 import { z } from "zod";
@@ -25,11 +25,11 @@ import { hasPeersOutside } from "../../plan/backup/restore.ts";
 import { PluginError } from "../errors.ts";
 import { checkValidator, isUsable, validatorsOf } from "./cluster-keys.ts";
 import type { Decrypt } from "./identity-file.ts";
-import { findItem, genesisIdOf, type KeysFile, readKeysFile } from "./keys-file.ts";
+import { findItem, genesisIdOf, KEYS_FORMATS, type KeysFile, readKeysFile } from "./keys-file.ts";
 import { merge } from "./save-keys.ts";
 
 const HeaderSchema = z.object({
-  type: z.literal(STORED_FORMATS.storedKeys),
+  type: z.literal(KEYS_FORMATS),
   network: z.string(),
   storedAt: z.iso.datetime(),
 });
@@ -55,7 +55,8 @@ interface Unopened {
   readonly problem?: string;
 }
 
-function nodeIDsIn({ items }: KeysFile): string[] {
+/** Of the validators whose private node keys are among the items. */
+export function nodeIDsIn({ items }: Pick<KeysFile, "items">): string[] {
   return items
     .filter(({ data = {} }) => VALIDATOR_KEY_FILE in data || VAULT_KEY_FILE in data)
     .map((item) => fileIn(item, NODE_KEY_FILE))
@@ -73,7 +74,7 @@ async function open(
     const text = await decrypt(Buffer.from(base64, "base64"));
     if (text === undefined) return { path };
     const json = z.looseObject({ type: z.unknown() }).parse(parseJson(text));
-    const problem = whyOtherVersion(STORED_FORMATS.storedKeys, json.type);
+    const problem = whyOtherVersion(KEYS_FORMATS, json.type);
     if (problem !== undefined) return { path, problem };
     const { network: name, storedAt } = HeaderSchema.parse(json);
     if (name !== network.name) return { path, problem: "it is for a network of another name" };
@@ -160,9 +161,16 @@ interface OpenedKeys {
   readonly lines: readonly string[];
 }
 
-/** @throws PluginError PLUGIN_STORED_KEYS if no file counts. */
-export async function openStoredKeys(input: StoredKeysInput): Promise<OpenedKeys> {
-  const { network, genesisHash, nodeId } = input;
+interface SortedFiles {
+  /** The oldest first. */
+  readonly trusted: readonly Opened[];
+  readonly unopened: readonly Unopened[];
+  /** A line for each file that does not count, unless it is for other recipients. */
+  readonly ignored: readonly string[];
+}
+
+async function sortFiles(input: StoredKeysInput): Promise<SortedFiles> {
+  const { nodeId } = input;
   const all: (Opened | Unopened)[] = [];
   for (const each of input.files) all.push(await open(input, each));
   const opened = all.filter((each) => "items" in each);
@@ -178,8 +186,29 @@ export async function openStoredKeys(input: StoredKeysInput): Promise<OpenedKeys
           `${path} is ignored: it lacks the key of ${anchor}, so it may be forged. After the loss of all earlier keys, pass the node id of a current one with --node-id`,
       ),
   ];
+  return { trusted, unopened, ignored };
+}
+
+const newestSpec = (files: readonly Opened[]): KeysFile["spec"] =>
+  files.findLast(({ spec }) => spec !== undefined)?.spec;
+
+/** What the files of a chain say before the network's spec is known. `refusal` is set if no file counts. */
+export async function peekStoredKeys(
+  input: StoredKeysInput,
+): Promise<{ readonly spec?: KeysFile["spec"]; readonly refusal?: string }> {
+  const { trusted, ignored } = await sortFiles(input);
+  return trusted.length === 0
+    ? { refusal: whyNone(input, ignored) }
+    : { spec: newestSpec(trusted) };
+}
+
+/** @throws PluginError PLUGIN_STORED_KEYS if no file counts. */
+export async function openStoredKeys(input: StoredKeysInput): Promise<OpenedKeys> {
+  const { network, genesisHash } = input;
+  const { trusted, unopened, ignored } = await sortFiles(input);
   if (trusted.length === 0) throw new PluginError("PLUGIN_STORED_KEYS", whyNone(input, ignored));
-  let file: KeysFile = { path: "the bucket", genesisHash, items: [], others: [] };
+  const spec = newestSpec(trusted);
+  let file: KeysFile = { path: "the bucket", genesisHash, items: [], others: [], spec };
   const notes = new Set<string>();
   for (const { items } of trusted) {
     const merged = merge(network, file, items);

@@ -127,7 +127,7 @@ async function readStoredKeys(
   const fault = await attempt(options, observation, "check the stored keys", async () => {
     pod = await readKeysPod(options, network);
     if (keysDestinationOf(network) !== undefined)
-      digest = await readKeysDigest(options, facts, genesis.genesis);
+      digest = await readKeysDigest(options, facts, genesis.genesis, object);
   });
   const reencrypted = object.metadata.annotations?.[REENCRYPTED_ANNOTATION];
   return { pod, digest, fault: fault?.message, reencrypted };

@@ -1,5 +1,5 @@
 /**
- * Keeps the network's Secrets in the bucket, encrypted for spec.backup.keys.recipients. Only ciphertext leaves this
+ * Keeps the network's Secrets and spec in the bucket, encrypted for spec.backup.keys.recipients. Only ciphertext leaves this
  * module. A failure shows in the condition KeysSaved, and delays nothing but a new validator key.
  */
 
@@ -15,15 +15,19 @@ import { genesisName } from "../../../desired/names.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { accessTo } from "../../../observe/backup/bucket-secret.ts";
-import { digestOf, keyHashesIn, readSavedObjects } from "../../../observe/backup/stored-keys.ts";
-import type { KeysPodFacts } from "../../../plan/backup/facts.ts";
+import {
+  digestOf,
+  keyHashesIn,
+  readSavedObjects,
+  specToStore,
+} from "../../../observe/backup/stored-keys.ts";
 import { stateOfRun } from "../../../plan/backup/facts.ts";
 import { revocationsOf } from "../../../plan/backup/revoked-recipients.ts";
 import { keysDestinationOf, storeFailed } from "../../../plan/backup/stored-keys.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { createOnce, evictBucketPod } from "../../shared/bucket-objects.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
-import type { ReconcileOptions } from "../../shared/options.ts";
+import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import type { Work } from "../apply.ts";
 import { AdvisedError, attempt } from "./attempt.ts";
 
@@ -34,7 +38,7 @@ const READ_EVERY = { minMs: 60_000, msPerMember: 15_000, maxMs: 600_000 };
 export async function performKeysAction(
   options: ReconcileOptions,
   view: NetworkView,
-  { decision: { storeKeys, storedKeys: planned } }: Work,
+  { decision: { storeKeys, storedKeys: planned }, object }: Work,
 ): Promise<StoredKeysStatus | undefined> {
   const { network, genesis, bucket } = view.facts;
   if (storeKeys === undefined || genesis.state !== "Present") return planned;
@@ -45,7 +49,7 @@ export async function performKeysAction(
           evictBucketPod(options, network.namespace, pod),
         )
       : await attempt(options, view, "store the keys", () =>
-          upload(options, view, genesis.genesis, pod),
+          upload(options, view, genesis.genesis, object),
         );
   if (fault === undefined || planned === undefined) return planned;
   const { state, message } = storeFailed(view.facts, fault.message);
@@ -59,6 +63,7 @@ function signsOfChange({ network, members, tasks, nowMs }: Facts, genesis: Genes
   return JSON.stringify([
     Math.floor(nowMs / periodMs),
     network.generation,
+    network.status.restore?.state,
     network.status.faucet?.address,
     genesis.roster,
     genesis.revokedRecipients,
@@ -74,12 +79,14 @@ export async function readKeysDigest(
   options: ReconcileOptions,
   facts: Facts,
   genesis: GenesisFacts,
+  object: NetworkObject,
 ): Promise<string> {
   const { network } = facts;
   const inputs = signsOfChange(facts, genesis);
   const known = options.keysChecks.get(network.uid);
   if (known?.inputs === inputs) return known.digest;
-  const digest = digestOf(network, await readSavedObjects(options, facts, genesis));
+  const items = await readSavedObjects(options, facts, genesis);
+  const digest = digestOf(network, items, specToStore(network, object));
   options.keysChecks.set(network.uid, { inputs, digest });
   return digest;
 }
@@ -104,7 +111,7 @@ async function encrypt(facts: Facts, text: string): Promise<Uint8Array> {
     }
   const bytes = await encrypter.encrypt(text);
   if (bytes.length <= MAX_KEYS_FILE_BYTES) return bytes;
-  const cause = `the keys and the genesis have more than ${MAX_KEYS_FILE_BYTES} bytes, which spec.backup.keys cannot store. Use kubectl timecoin save-keys instead`;
+  const cause = `the keys, the spec and the genesis have more than ${MAX_KEYS_FILE_BYTES} bytes, which spec.backup.keys cannot store. Use kubectl timecoin save-keys instead`;
   throw refused(facts, cause, "CorrectSpec");
 }
 
@@ -121,21 +128,23 @@ async function upload(
   options: ReconcileOptions,
   view: NetworkView,
   genesis: GenesisFacts,
-  pod: KeysPodFacts | undefined,
+  object: NetworkObject,
 ): Promise<void> {
   const { facts } = view;
   const { network } = facts;
+  const pod = facts.bucket?.keys?.pod;
   const [destination, bucket] = [keysDestinationOf(network), network.spec.backup?.bucket];
   if (destination === undefined || bucket === undefined) return;
   refuseRevoked(facts, destination.recipients);
   const access = await accessTo(options.http, network, bucket);
   if ("fault" in access) throw refused(facts, access.fault, "RepairBucket");
   const items = await readSavedObjects(options, facts, genesis);
-  const [digest, storedAt] = [digestOf(network, items), rfc3339(facts.nowMs)];
+  const spec = specToStore(network, object);
+  const [digest, storedAt] = [digestOf(network, items, spec), rfc3339(facts.nowMs)];
   options.keysChecks.set(network.uid, { inputs: signsOfChange(facts, genesis), digest });
   // The next reconcile removes that pod.
   if (pod !== undefined && pod.upload?.digest !== digest) return;
-  const header = { type: STORED_FORMATS.storedKeys, network: network.name, storedAt };
+  const header = { type: STORED_FORMATS.storedKeys, network: network.name, storedAt, spec };
   const base64 = Buffer.from(await encrypt(facts, listText(items, header))).toString("base64");
   const record = pod?.upload ?? {
     ...destination,
