@@ -21,6 +21,11 @@ export interface ChoiceInput {
   readonly nodeIDs: ReadonlySet<string>;
 }
 
+type SeriesInput = Omit<ChoiceInput, "facts" | "request"> & {
+  readonly facts: Pick<Facts, "network" | "genesis">;
+  readonly request: Pick<RestoreSpec, "backupId">;
+};
+
 export interface Choice {
   readonly backup: Backup;
   /** Undefined for a backup that the operator has not made. The members are then those of the genesis. */
@@ -56,7 +61,7 @@ function recognisedSeries({
   request,
   found,
   nodeIDs,
-}: ChoiceInput): readonly BackupSeries[] {
+}: SeriesInput): readonly BackupSeries[] {
   const isOfAny = (ids: ReadonlySet<string>, each: BackupSeries): boolean =>
     ids.has(each.backup?.signer ?? "") || validatorsIn(each).some(({ nodeID }) => ids.has(nodeID));
   // Without any key, the user's word decides.
@@ -73,7 +78,7 @@ function recognisedSeries({
  * A series that cannot be read counts as this network's, so that its blocks are not given up unnoticed. But a partner's
  * backups may stay unreadable and grow, so a party that names its backup disowns every such series.
  */
-function seriesOfOthers(input: ChoiceInput): readonly BackupSeries[] {
+export function seriesOfOthers(input: SeriesInput): readonly BackupSeries[] {
   const { facts, request, found } = input;
   const all = found.series;
   const hasPartners = isShared(facts.network);
