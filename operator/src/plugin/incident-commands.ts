@@ -4,9 +4,10 @@ import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
 import { STATEMENT } from "../api/backup-spec.ts";
 import { type TaskSpec, TaskSpecSchema } from "../api/task.ts";
-import { hexArgument, prepareFetch } from "./backup/fetch-keys.ts";
+import { fetchKeys, hexArgument } from "./backup/fetch-keys.ts";
 import { listBackups } from "./backup/read-bucket.ts";
-import { type RestoreFlags, restoreNetwork } from "./backup/restore-network.ts";
+import { RESTORE_OPTIONS, type RestoreFlags } from "./backup/restore-flags.ts";
+import { restoreNetwork } from "./backup/restore-network.ts";
 import type { Dialog } from "./dialog.ts";
 import { PluginError } from "./errors.ts";
 import { checkKeys } from "./keys/check-keys.ts";
@@ -16,7 +17,12 @@ import { type ReencryptFlags, reencryptKeys } from "./keys/reencrypt-keys.ts";
 import { restoreKeys } from "./keys/restore-keys.ts";
 import { saveKeys } from "./keys/save-keys.ts";
 import type { Kubectl, Target } from "./kubectl.ts";
-import { type NetworkSource, networkOrManifest } from "./manifest-file.ts";
+import {
+  type FoundNetwork,
+  lookUpNetwork,
+  type NetworkSource,
+  networkOrManifest,
+} from "./manifest-file.ts";
 import type { Output } from "./output.ts";
 import { approveTask, runTask, showTask, type TaskFlags } from "./task/tasks.ts";
 import { memberNamed, viewOf } from "./view.ts";
@@ -41,6 +47,8 @@ interface CallContext {
   readonly kubectl: Kubectl;
   readonly dialog: Dialog;
   readonly findNetwork: () => Promise<NetworkSource>;
+  /** For a network that may exist nowhere but in its bucket. */
+  readonly lookUp: () => Promise<FoundNetwork>;
 }
 
 interface Row {
@@ -90,14 +98,13 @@ const OF_NETWORK = [
   "statement",
   "giveUpBlocksUntil",
   "replacesImage",
-  ...FROM_BUCKET.map((option) => option.attributeName()),
+  ...[...FROM_BUCKET, ...RESTORE_OPTIONS].map((option) => option.attributeName()),
 ];
 
 /** The keys of --file or of --identity. */
 async function givenKeys({ name, flags, dialog, findNetwork }: CallContext): Promise<KeysFile> {
   if (flags.file !== undefined) return readKeysFile(flags.file, name);
-  const fetchKeys = await prepareFetch(await findNetwork(), flags, dialog);
-  return await fetchKeys();
+  return await fetchKeys(await findNetwork(), flags, dialog);
 }
 
 async function rotateKey({ name, member, flags, kubectl, dialog }: CallContext): Promise<Output> {
@@ -111,16 +118,10 @@ async function rotateKey({ name, member, flags, kubectl, dialog }: CallContext):
   return { ...output, lines: [...output.lines, `Save the new key now: ${save}`] };
 }
 
-async function restore({
-  name,
-  flags,
-  kubectl,
-  dialog,
-  findNetwork,
-}: CallContext): Promise<Output> {
+async function restore({ name, flags, kubectl, dialog, lookUp }: CallContext): Promise<Output> {
   const { member, source, claim, newClaim, backupId, lastHash, untilHeight } = flags;
   if ((source ?? member ?? claim ?? newClaim) === undefined)
-    return await restoreNetwork(await findNetwork(), flags, dialog);
+    return await restoreNetwork(name, await lookUp(), flags, dialog);
   const usage = (message: string): PluginError => new PluginError("PLUGIN_USAGE", message);
   if (source === undefined) throw usage("--member, --claim and --new-claim need --source");
   if (member === "" || (member === undefined && (source !== "Bucket" || newClaim)))
@@ -169,7 +170,7 @@ async function recoverQuorum({ name, flags, kubectl, dialog }: CallContext): Pro
 const COMMANDS: readonly Row[] = [
   {
     usage: "save-keys <network>",
-    what: "save all keys, the genesis and the credentials that a restore needs to one file of mode 0600; keeps the keys that the file already has",
+    what: "save all keys, the spec, the genesis and the credentials that a restore needs to one file of mode 0600; keeps the keys that the file already has",
     options: [KEYS_FILE],
     run: async ({ kubectl, name, flags }) =>
       await saveKeys(await viewOf(kubectl, name), flags.file ?? ""),
@@ -249,14 +250,15 @@ const COMMANDS: readonly Row[] = [
   },
   {
     usage: "restore <network>",
-    what: "restore a lost network from its bucket, or with --source the members of an existing network",
+    what: "restore a network from its bucket, after a loss or to an earlier time; with --source, restore members of an existing network",
     options: [
       MANIFEST,
       new Option("--file <file>", "saved keys, which are restored first"),
       ...FROM_BUCKET,
+      ...RESTORE_OPTIONS,
       new Option(
         "--statement <statement>",
-        `let the validators of a lost network sign again, without a question; must be ${STATEMENT}`,
+        `let the validators sign again, without a question; a network that has a chain also needs --yes; must be ${STATEMENT}`,
       ).choices([STATEMENT]),
       new Option("--no-statement", "restore the data of a lost network, and let no validator sign"),
       new Option(
@@ -264,13 +266,12 @@ const COMMANDS: readonly Row[] = [
         "the backup in the bucket; defaults to the newest verified one",
       ),
       new Option("--last-hash <hash>", "the hash that the backup's last block must have"),
-      new Option(
-        "--until-height <height>",
-        "leave out the shipped blocks above this height",
-      ).argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER)),
+      new Option("--until-height <height>", "leave out the blocks above this height").argParser(
+        wholeNumber(1, Number.MAX_SAFE_INTEGER),
+      ),
       new Option(
         "--give-up-blocks-until <time>",
-        "the time of the bucket's newest block, if --backup-id or --until-height is older",
+        "stall unless the bucket's newest block has this time; by default the plugin fills it in",
       ),
       new Option(
         "--replaces-image <image>",
@@ -288,7 +289,10 @@ const COMMANDS: readonly Row[] = [
       ),
       new Option("--claim <name>", "the PVC that has the backup"),
       new Option("--new-claim", "delete the member's PVC and its sign state, and create a new PVC"),
-      YES,
+      new Option(
+        "--yes",
+        "approve the task's plan, or with --statement the deletion of the network's PVCs, without a question",
+      ),
       ...REQUEST,
     ],
     run: restore,
@@ -355,6 +359,11 @@ export function addIncidentCommands(
         );
       if (flags.identity === undefined && (flags.credentialsDir ?? flags.nodeId) !== undefined)
         command.error("error: --credentials-dir and --node-id need --identity");
+      if (
+        flags.bucket !== undefined &&
+        (flags.identity === undefined || flags.endpoint === undefined)
+      )
+        command.error("error: --bucket needs --endpoint and --identity");
       const findNetwork = (): Promise<NetworkSource> => networkOrManifest(connect, name, flags);
       const output = await run({
         name,
@@ -363,6 +372,7 @@ export function addIncidentCommands(
         kubectl: connect(flags),
         dialog,
         findNetwork,
+        lookUp: () => lookUpNetwork(connect, name, flags),
       });
       print(output);
       if (output.failure !== undefined) throw output.failure;

@@ -66,6 +66,7 @@ it.each([
     },
   };
   const file = write("network.json", JSON.stringify(manifest));
+  installKubectl(`case "$*" in *"get secrets,configmaps"*) echo '{"items": []}' ;; esac`);
   const readLine = (): Promise<string> => {
     useContext("other");
     return Promise.resolve("yes");

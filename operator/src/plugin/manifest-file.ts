@@ -57,8 +57,12 @@ function networkIn(file: string, name: string): KubeObject {
   );
   if (found === undefined)
     throw new PluginError("PLUGIN_INPUT", `${file} has no ${NETWORK_KIND} named ${name}`);
-  // An export from a cluster also has a status, and metadata that the API server has set.
-  const { namespace, labels, annotations } = found.metadata;
+  return asManifest(found);
+}
+
+/** An export from a cluster also has a status, and metadata that the API server has set. */
+export function asManifest(found: KubeObject): KubeObject {
+  const { name = "", namespace, labels, annotations } = found.metadata;
   const metadata = {
     name,
     ...(namespace && { namespace }),
@@ -77,12 +81,21 @@ export interface NetworkSource {
 
 const NOT_STORED = { namespace: "", uid: "", resourceVersion: "", creationTimestamp: "" };
 
-/** The network in the cluster, or else the one in the file of --manifest. */
-export async function networkOrManifest(
-  connect: (target: Target) => Kubectl,
+/** What the cluster and the file of --manifest have of a network. */
+export interface FoundNetwork {
+  readonly kubectl: Kubectl;
+  readonly stored: KubeObject | undefined;
+  readonly manifest: KubeObject | undefined;
+}
+
+type Connect = (target: Target) => Kubectl;
+type Given = Target & { readonly manifest?: string };
+
+export async function lookUpNetwork(
+  connect: Connect,
   name: string,
-  given: Target & { readonly manifest?: string },
-): Promise<NetworkSource> {
+  given: Given,
+): Promise<FoundNetwork> {
   const manifest = given.manifest === undefined ? undefined : networkIn(given.manifest, name);
   const namespace = manifest?.metadata.namespace ?? given.namespace;
   if (given.namespace !== undefined && namespace !== given.namespace)
@@ -91,15 +104,29 @@ export async function networkOrManifest(
       `${given.manifest} is for namespace ${namespace}, and -n names ${given.namespace}`,
     );
   const kubectl = connect({ ...given, ...(namespace && { namespace }) });
-  const stored = await findBy(kubectl, NETWORKS, name);
+  return { kubectl, stored: await findBy(kubectl, NETWORKS, name), manifest };
+}
+
+/** For an object of the cluster, or a manifest. */
+export function networkFrom(object: KubeObject): TimeCoinNetwork {
+  const metadata = { ...NOT_STORED, generation: 0, ...object.metadata };
+  const parsed = parseNetwork({ ...object, metadata });
+  if (parsed.ok) return parsed.network;
+  throw new PluginError("PLUGIN_UNREADABLE", `network ${metadata.name}: ${parsed.reason}`);
+}
+
+/** The network in the cluster, or else the one in the file of --manifest. */
+export async function networkOrManifest(
+  connect: Connect,
+  name: string,
+  given: Given,
+): Promise<NetworkSource> {
+  const { kubectl, stored, manifest } = await lookUpNetwork(connect, name, given);
   const object = stored ?? manifest;
   if (object === undefined)
     throw new PluginError(
       "PLUGIN_USAGE",
       `the namespace has no network ${name}. If the network is lost, pass its manifest with --manifest`,
     );
-  const metadata = { ...NOT_STORED, generation: 0, ...object.metadata };
-  const parsed = parseNetwork({ ...object, metadata });
-  if (!parsed.ok) throw new PluginError("PLUGIN_UNREADABLE", `network ${name}: ${parsed.reason}`);
-  return { kubectl, network: parsed.network, unapplied: stored ? undefined : manifest };
+  return { kubectl, network: networkFrom(object), unapplied: stored ? undefined : manifest };
 }

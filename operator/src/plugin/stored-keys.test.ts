@@ -515,7 +515,7 @@ it("restores an empty namespace with one command, and takes nothing from a forge
   expect(await plugin(restore)).toMatch(
     /^1 [^]*PLUGIN_STORED_KEYS: .*may be forged.*with --node-id/,
   );
-  expect([...bench.names("Secret"), ...bench.names("TimeCoinNetwork")]).toEqual(["s3"]);
+  expect([...bench.names("Secret"), ...bench.names("TimeCoinNetwork")]).toEqual([]);
 
   bucket.keys.files = all;
   const output = await plugin(restore);

@@ -5,13 +5,14 @@ import { parseJson } from "@timecoin/sdk/client/http";
 import { BackupList, remarksOn, shownStateOf } from "@timecoin/sdk/node/backup";
 import type { z } from "zod";
 import type { BucketSpec } from "../../api/backup-spec.ts";
-import type { TimeCoinNetwork } from "../../api/network.ts";
-import { bucketAccount, restoreBucketOf } from "../../desired/backup/bucket.ts";
+import { ownerOf, type TimeCoinNetwork } from "../../api/network.ts";
+import { bucketAccount, bucketFlags, restoreBucketOf } from "../../desired/backup/bucket.ts";
 import {
   BUCKET_CONTAINER,
+  bucketPod,
   type RestoreCommand,
-  restoreCommandPod,
 } from "../../desired/backup/bucket-pods.ts";
+import { imageOf, pinned } from "../../desired/upgrade/member-image.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { bucketPodFactsOf } from "../../observe/backup/bucket-pods.ts";
 import { accessWith } from "../../observe/backup/bucket-secret.ts";
@@ -25,10 +26,16 @@ import { columns, type Output } from "../output.ts";
 import { childrenBy, findBy } from "../view.ts";
 
 const TIMEOUT_SECONDS = 300;
+/** A pod that starts normally waits too, for its image and its volumes. */
+const QUIET_MS = 15_000;
 
-interface BucketRead extends Omit<RestoreCommand, "name"> {
+export interface BucketRead extends Omit<RestoreCommand, "name" | "command"> {
+  readonly command: RestoreCommand["command"] | "check" | "find-chain";
   /** The genesis hash, which names the chain's folder in the bucket. */
-  readonly hash: string;
+  readonly hash: string | undefined;
+  /** The line of progress. */
+  readonly doing?: string;
+  readonly timeoutSeconds?: number;
 }
 
 /** `given` is the value of --genesis-hash. */
@@ -62,7 +69,7 @@ export function bucketToRead(network: TimeCoinNetwork): BucketSpec {
 
 async function podFor(
   { kubectl, network }: NetworkSource,
-  { hash, command, flags, ...more }: BucketRead,
+  { hash, command, flags, env = [], mounts = [], timeoutSeconds = TIMEOUT_SECONDS }: BucketRead,
 ): Promise<KubeObject> {
   const bucket = bucketToRead(network);
   const access = await accessWith(
@@ -71,18 +78,19 @@ async function podFor(
     bucket,
   );
   if ("fault" in access) {
-    const canCreate = command === "fetch-keys" && /^Secret \S+ with /.test(access.fault);
+    const canCreate =
+      ["fetch-keys", "find-chain"].includes(command) && /^Secret \S+ with /.test(access.fault);
     const hint = canCreate ? ". Or pass --credentials-dir" : "";
     throw new PluginError("PLUGIN_BUCKET", `${access.fault}${hint}`);
   }
-  const pinned = { ...network, spec: { ...network.spec, expectedGenesisHash: hash } };
-  const context = { network: pinned, operator: { namespace: undefined, clusterDomain: "" } };
-  const name = `${network.name}-read-bucket-${randomBytes(3).toString("hex")}`;
-  const pod = restoreCommandPod(context, access, {
-    ...more,
-    name,
-    command,
-    flags: ["--json", ...flags],
+  const context = { network, operator: { namespace: undefined, clusterDomain: "" } };
+  const pod = bucketPod(context, access, {
+    name: `${network.name}-read-bucket-${randomBytes(3).toString("hex")}`,
+    owner: ownerOf(network),
+    image: pinned(network, imageOf(network, "restore")),
+    args: ["backup", command, ...bucketFlags(access, hash), "--json", ...flags],
+    env,
+    mounts,
   });
   // The operator removes every bucket pod that the network owns and that no restore needs.
   const { ownerReferences: _owners, namespace: _namespace, ...metadata } = pod.metadata;
@@ -97,23 +105,25 @@ async function podFor(
     serviceAccountName,
     ...bucketAccount(bucket),
     securityContext,
-    activeDeadlineSeconds: TIMEOUT_SECONDS,
+    activeDeadlineSeconds: timeoutSeconds,
   };
   return { ...pod, metadata, spec };
 }
 
 async function logOf(
   kubectl: Kubectl,
-  name: string,
+  { name, timeoutSeconds = TIMEOUT_SECONDS }: BucketRead & { readonly name: string },
   dialog: Dialog,
   stop: AbortSignal,
 ): Promise<string> {
-  const unfinished = `pod ${name} has not read the bucket within ${TIMEOUT_SECONDS} s`;
-  const { failure } = await poll({ timeout: TIMEOUT_SECONDS }, unfinished, async () => {
+  const unfinished = `pod ${name} has not read the bucket within ${timeoutSeconds} s`;
+  const quietUntilMs = performance.now() + QUIET_MS;
+  const { failure } = await poll({ timeout: timeoutSeconds }, unfinished, async () => {
     const pod = stop.aborted ? undefined : await findBy(kubectl, "pods", name);
     if (pod === undefined) throw new PluginError("PLUGIN_BUCKET", `pod ${name} was stopped`);
     const { waiting, end } = bucketPodFactsOf(pod);
-    dialog.progress(`pod ${name} ${waiting ? `waits: ${waiting}` : "reads the bucket"}`);
+    if (waiting !== "" && performance.now() > quietUntilMs)
+      dialog.progress(`pod ${name} waits: ${waiting}`);
     return end;
   });
   if (failure !== undefined) throw new PluginError("PLUGIN_BUCKET", failure.message);
@@ -128,11 +138,12 @@ export async function readBucket<T>(
 ): Promise<T> {
   const { kubectl } = source;
   const pod = await podFor(source, read);
+  dialog.progress(read.doing ?? "reading the bucket");
   const { name = "" } = pod.metadata;
   await kubectl.run(["create", "--filename=-"], { input: JSON.stringify(pod) });
   const signals = stopOnSignals();
   try {
-    const lines = (await logOf(kubectl, name, dialog, signals.stop)).split("\n");
+    const lines = (await logOf(kubectl, { ...read, name }, dialog, signals.stop)).split("\n");
     const result = lines.map((line) => schema.safeParse(parseJson(line)).data).findLast(Boolean);
     if (result !== undefined) return result;
     throw new PluginError("PLUGIN_BUCKET", `pod ${name} has printed no result`);

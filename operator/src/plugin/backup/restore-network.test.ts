@@ -47,10 +47,9 @@ it.each([
 ])("a restore whose next step is %s for minutes ends with %s", async (action, expected) => {
   let [minutes, text] = [0, ""];
   using _clock = vi.spyOn(performance, "now").mockImplementation(() => minutes * 60_000);
-  const run = () =>
-    Promise.resolve(
-      JSON.stringify(stalledNetwork(++minutes > 3 ? "Restored" : "Restoring", action)),
-    );
+  const network = (): object => stalledNetwork(++minutes > 3 ? "Restored" : "Restoring", action);
+  const run = (args: readonly string[]) =>
+    Promise.resolve(JSON.stringify(args.includes("timecoinnetworks") ? network() : { items: [] }));
   const refuse = () => Promise.reject(new Error("unexpected call"));
   const connect = () => ({ run, show: refuse, forward: refuse, proxy: refuse });
   const out = (more: string): void => void (text += more);

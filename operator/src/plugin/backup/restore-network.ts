@@ -1,280 +1,231 @@
 /**
- * `restore` of a lost network: creates its keys, sets spec.restore, and follows the operator. The statement comes only
- * from --statement or from the user's answer, never from a manifest or an earlier request.
+ * `restore` of a whole network: reads the bucket, asks once, creates the keys, sets spec.restore, and follows the
+ * operator. The statement comes only from --statement or from the user's answer, never from a manifest or an earlier
+ * request. Until the answer, only pods that read the bucket and their login exist.
  */
-import { isRestoreOpen, type RestoreSpec, STATEMENT } from "../../api/backup-spec.ts";
-import type { TimeCoinNetwork } from "../../api/network.ts";
-import { rfc3339 } from "../../api/rfc3339.ts";
-import { revokedRecipientsOf } from "../../api/stored-keys.ts";
-import { bucketUrlOf, restoreBucketOf } from "../../desired/backup/bucket.ts";
-import { isJsonObject } from "../../kube/errors.ts";
-import type { KubeObject } from "../../kube/types.ts";
-import { patchArgs } from "../changes.ts";
-import { type Dialog, poll, type Waiting } from "../dialog.ts";
+import { randomBytes } from "node:crypto";
+import type { Dialog } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
-import { findItem, genesisIdOf, idOf, type KeysFile, readKeysFile } from "../keys/keys-file.ts";
+import { clusterItems } from "../keys/cluster-keys.ts";
+import { genesisIdOf, idOf } from "../keys/keys-file.ts";
 import { restoreKeys } from "../keys/restore-keys.ts";
 import { revoke } from "../keys/revoke.ts";
-import type { NetworkSource } from "../manifest-file.ts";
-import { networkPatch, type Output, printed } from "../output.ts";
-import { nextStepLines, withoutNextSteps } from "../suggestions.ts";
-import { conditionIn, NETWORKS, networkBy } from "../view.ts";
-import { type IdentityFlags, prepareFetch } from "./fetch-keys.ts";
-import { bucketChainOf } from "./read-bucket.ts";
+import { nodeIDsIn } from "../keys/stored-keys.ts";
+import type { FoundNetwork } from "../manifest-file.ts";
+import { type Output, printed } from "../output.ts";
+import { findBy, NETWORKS } from "../view.ts";
+import { createLogin, loginOf } from "./bucket-login.ts";
+import { bucketToRead } from "./read-bucket.ts";
+import { checkReplacement, refuseSharedChain, refuseUnfit } from "./replace-checks.ts";
+import { deleteRecord, type Replaced, Replacement } from "./replace-network.ts";
+import { CHOICES, choosesEnd, type RestoreFlags } from "./restore-flags.ts";
+import {
+  findPoint,
+  hasLaterBlocks,
+  listGivenUp,
+  type PointSearch,
+  type RestorePoint,
+  verifyPoint,
+} from "./restore-point.ts";
+import { followRestore } from "./restore-progress.ts";
+import { askForStatement, describeRestore, imageAt } from "./restore-question.ts";
+import { type Choices, fieldsOf, manifestOf, protectFromApply, submit } from "./restore-request.ts";
+import { findRestoreSource, type RestoreSource } from "./restore-source.ts";
 
-const CHOICES = [
-  "backupId",
-  "lastHash",
-  "untilHeight",
-  "giveUpBlocksUntil",
-  "replacesImage",
-] as const;
-
-export interface RestoreFlags
-  extends Waiting,
-    IdentityFlags,
-    Pick<RestoreSpec, (typeof CHOICES)[number]> {
-  readonly file?: string;
-  readonly statement?: typeof STATEMENT | false;
-  readonly print?: true;
-}
-
-/** A failure stays in the status while the operator tries again, which it does after 30 s. */
-const STALLED_MS = 45_000;
-
-/** Returns the URL of the bucket. */
-function checkRestorable(network: TimeCoinNetwork): string {
-  const { name, spec, status } = network;
-  const bucket = restoreBucketOf(network);
-  if (status.chain !== undefined && !isRestoreOpen(status.restore))
-    throw new PluginError(
-      "PLUGIN_USAGE",
-      `network ${name} already has a chain in this cluster. To restore one member, pass --member and --source. To restore all members, pass --source Bucket (docs/incidents/halted-chain.md#restore-all-members)`,
-    );
-  if (bucket === undefined)
-    throw new PluginError("PLUGIN_USAGE", `${name} has no spec.backup, which names the bucket`);
+function checkRestorable(source: RestoreSource, flags: RestoreFlags): void {
+  const { network, replaced, isUnpinned, genesisHash } = source;
+  const { name, spec } = network;
+  bucketToRead(network);
   if (spec.paused || spec.suspend)
     throw new PluginError("PLUGIN_USAGE", `${name} is ${spec.paused ? "paused" : "suspended"}`);
-  return bucketUrlOf(bucket);
+  if (replaced !== undefined || flags.toTime !== undefined) refuseSharedChain(source);
+  if (isUnpinned && flags.statement !== undefined && !flags.print)
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `without a question, the restore needs --genesis-hash, because anyone who can write to the bucket can add a chain. The bucket has chain ${genesisHash}. Compare that with your own records`,
+    );
 }
 
-async function askForStatement(
-  dialog: Dialog,
-  lastBlock: string,
-  namespace: string,
-): Promise<typeof STATEMENT> {
-  dialog.show([
-    `The validators will sign again, after ${lastBlock}.`,
-    "The operator cannot check these two facts:",
-    "  1. No other node runs with these validator keys, and none ever will.",
-    "  2. You give up all later blocks, although their payments were final.",
-  ]);
-  if (await dialog.confirm("Are both true?", namespace)) return STATEMENT;
-  throw new PluginError(
-    "PLUGIN_NOT_CONFIRMED",
-    `nothing was changed. Pass --statement ${STATEMENT}, or --no-statement to restore the data without letting a validator sign`,
-  );
-}
-
-function requestOf(
-  { spec }: TimeCoinNetwork,
+/**
+ * A new requestedAt would make the operator choose the backup again, so a repeated command only follows. After
+ * the end of the restore, it would even give up the new blocks.
+ */
+function isUnderWay(
+  { present, network }: RestoreSource,
   flags: RestoreFlags,
-  statement: RestoreFlags["statement"],
-): RestoreSpec {
-  const { statement: _, ...earlier } = spec.restore ?? {};
-  const chosen = Object.fromEntries(
-    CHOICES.filter((key) => flags[key] !== undefined).map((key) => [key, flags[key]]),
-  );
-  return {
-    ...earlier,
-    ...chosen,
-    requestedAt: rfc3339(Date.now()),
-    ...(statement && { statement }),
-  };
-}
-
-function withRevoked(request: RestoreSpec, recipients: readonly string[]): RestoreSpec {
-  const revokedRecipients = [...new Set([...(request.revokedRecipients ?? []), ...recipients])];
-  return revokedRecipients.length === 0 ? request : { ...request, revokedRecipients };
-}
-
-/** A new requestedAt would make the operator choose the backup again, so a repeated command only follows. */
-function isUnderWay({ spec: { restore }, status }: TimeCoinNetwork, flags: RestoreFlags): boolean {
-  if (restore === undefined || status.restore?.state !== "Restoring") return false;
+  point?: RestorePoint,
+): boolean {
+  const { restore, image, suspend } = present?.spec ?? {};
+  const { state } = present?.status.restore ?? {};
+  if (restore === undefined || suspend || (state !== "Restoring" && state !== "Restored"))
+    return false;
+  if (flags.image !== undefined && JSON.stringify(image) !== JSON.stringify(network.spec.image))
+    return false;
+  if (choosesEnd(flags) && restore.lastHash !== point?.backup.blockHash) return false;
   return [...CHOICES, "statement" as const].every(
     (key) => flags[key] === undefined || flags[key] === (restore[key] ?? false),
   );
 }
 
-interface RestoreFields {
-  readonly expectedGenesisHash: string;
-  readonly restore: RestoreSpec;
-}
-
-const manifestOf = ({ network, unapplied }: NetworkSource, fields: RestoreFields): object =>
-  unapplied
-    ? { ...unapplied, spec: { ...unapplied.spec, ...fields } }
-    : networkPatch(network.name, fields);
-
-const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
-/** The field manager with which `kubectl apply set-last-applied` writes. */
-const RECORD_MANAGER = "kubectl";
-
-/** The manifest without a record of an earlier apply, which `kubectl create` would rewrite to all that it sends. */
-function withoutApplyRecord(manifest: KubeObject): KubeObject {
-  const { [LAST_APPLIED]: _, ...annotations } = manifest.metadata.annotations ?? {};
-  return { ...manifest, metadata: { ...manifest.metadata, annotations } };
-}
-
-function submit(
-  source: NetworkSource,
-  fields: RestoreFields,
-  ...flags: readonly string[]
-): Promise<string> {
-  const { kubectl, network, unapplied } = source;
-  if (unapplied !== undefined)
-    return kubectl.run(["create", `--field-manager=${RECORD_MANAGER}`, "--filename=-", ...flags], {
-      input: JSON.stringify({
-        ...withoutApplyRecord(unapplied),
-        spec: { ...unapplied.spec, ...fields },
-      }),
-    });
-  // In a merge patch, null removes the statement of an earlier request.
-  const restore = { ...fields.restore, statement: fields.restore.statement ?? null };
-  return kubectl.run([
-    ...patchArgs(network.name, JSON.stringify({ spec: { ...fields, restore } })),
-    ...flags,
-  ]);
-}
-
-/** The fields of an object, as metadata.managedFields lists them. */
-const fieldSetOf = (value: unknown): object =>
-  Object.fromEntries(
-    Object.entries(isJsonObject(value) ? value : {})
-      .filter(([, inner]) => inner !== undefined)
-      .map(([name, inner]) => [`f:${name}`, fieldSetOf(inner)]),
-  );
-
-/**
- * Lets the user apply the manifest later without removing the restore's fields.
- * - `kubectl apply` removes only fields of the last applied manifest, so the user's manifest is recorded as that.
- * - `kubectl apply --server-side` takes over all fields of the manager of that record, and keeps a field that has a
- *   second manager. That manager is added with a patch, because an apply would take over the other fields too.
- */
-async function protectFromApply(
-  { kubectl, network, unapplied }: NetworkSource,
-  spec: RestoreFields,
-): Promise<void> {
-  if (unapplied === undefined) return;
-  const value = {
-    manager: "timecoin-restore",
-    operation: "Update",
-    apiVersion: unapplied.apiVersion,
-    fieldsType: "FieldsV1",
-    fieldsV1: fieldSetOf({ spec }),
+/** A chosen end replaces that of an earlier request. Without one, the operator guards the later blocks as usual. */
+function choicesOf(flags: RestoreFlags, point: RestorePoint | undefined): Choices {
+  const given = CHOICES.filter((key) => flags[key] !== undefined).map((key) => [key, flags[key]]);
+  const end = point && {
+    backupId: undefined,
+    untilHeight: point.backup.height,
+    lastHash: point.backup.blockHash,
+    giveUpBlocksUntil: point.newestTime,
   };
-  const patch = JSON.stringify([{ op: "add", path: "/metadata/managedFields/-", value }]);
-  await kubectl.run(["patch", NETWORKS, network.name, "--type=json", `--patch=${patch}`]);
-  await kubectl.run(["apply", "set-last-applied", "--create-annotation", "--filename=-"], {
-    input: JSON.stringify(withoutApplyRecord(unapplied)),
-  });
+  return {
+    ...(choosesEnd(flags) && end),
+    ...(flags.image && imageAt(point) && { replacesImage: imageAt(point) }),
+    ...(Object.fromEntries(given) as Choices),
+    ...(flags.statement && { statement: flags.statement }),
+  };
 }
 
-/** Creates the file's objects except the genesis, which the operator takes from the backup with its validators. */
-async function restoreKeysOnly(
-  { kubectl, network: { name, spec } }: NetworkSource,
-  file: KeysFile,
+/** For a restore whose end the operator chooses. Its pods may reach a bucket that the plugin's pod cannot. */
+async function expectedPoint(
+  search: PointSearch,
+  { present, network }: RestoreSource,
+  flags: RestoreFlags,
+): Promise<RestorePoint | undefined> {
+  const { backup, hasData } = present?.status.restore ?? {};
+  const end =
+    hasData && backup ? { backupId: backup.id, untilHeight: backup.height } : network.spec.restore;
+  try {
+    return await findPoint(search, end ?? {});
+  } catch (error) {
+    if (!(error instanceof PluginError) || flags.identity !== undefined) throw error;
+    search.dialog.progress(`warning: the bucket could not be read: ${error.message}`);
+    return undefined;
+  }
+}
+
+interface Prepared {
+  readonly search: PointSearch;
+  readonly point: RestorePoint | undefined;
+  readonly isNew: boolean;
+}
+
+/** Reads and verifies all that the question shows. */
+async function prepare(
+  source: RestoreSource,
+  flags: RestoreFlags,
+  dialog: Dialog,
+): Promise<Prepared> {
+  const { kubectl, network, reader, genesisHash, keys, replaced } = source;
+  const base = { reader, network, genesisHash, dialog, nodeIDs: [] };
+  const isNew = choosesEnd(flags) || !isUnderWay(source, flags);
+  const asks = isNew && flags.statement === undefined && !flags.print;
+  if (!asks && !choosesEnd(flags) && flags.image === undefined)
+    return { search: base, point: undefined, isNew };
+  const items = [...(await clusterItems(kubectl, network)), ...(keys?.items ?? [])];
+  const search = { ...base, nodeIDs: [...new Set(nodeIDsIn({ items }))] };
+  await using _login = await createLogin(kubectl, loginOf(reader.network, flags, keys?.items));
+  if (!choosesEnd(flags))
+    return { search, point: await expectedPoint(search, source, flags), isNew };
+  const point = await findPoint(search, flags);
+  if (isUnderWay(source, flags, point)) return { search, point, isNew: false };
+  if (replaced !== undefined) {
+    refuseUnfit(source, flags);
+    await checkReplacement(source, point, flags, items);
+  }
+  await verifyPoint(search, point, flags.lastHash);
+  const isUnlisted = flags.toTime === undefined && hasLaterBlocks(point);
+  const givenUp = isUnlisted ? await listGivenUp(search, point) : point.givenUp;
+  return { search, point: { ...point, givenUp }, isNew: true };
+}
+
+/** Lets the API server check the new spec. A network that is still there has the name, so the trial gets another. */
+async function tryRequest(source: RestoreSource, choices: Choices): Promise<void> {
+  const { unapplied, present } = source;
+  const name = `trial-${randomBytes(4).toString("hex")}`;
+  const trial = unapplied &&
+    present && { unapplied: { ...unapplied, metadata: { ...unapplied.metadata, name } } };
+  await submit({ ...source, ...trial }, fieldsOf(source, choices), "--dry-run=server");
+}
+
+/** Creates the saved objects except the genesis, which the operator takes from the backup with its validators. */
+async function createKeys(
+  source: RestoreSource,
+  flags: RestoreFlags,
   dialog: Dialog,
 ): Promise<void> {
-  const items = file.items.filter((item) => idOf(item) !== genesisIdOf(name));
-  const { lines, failure } = await restoreKeys(kubectl, name, { ...file, items });
-  for (const line of lines) dialog.progress(line);
+  const { kubectl, network, keys, revokedRecipients } = source;
+  const { name, spec } = network;
+  (await createLogin(kubectl, loginOf(network, flags))).keep();
+  if (keys === undefined) return;
+  const items = keys.items.filter((item) => idOf(item) !== genesisIdOf(name));
+  const { lines, failure } = await restoreKeys(kubectl, name, { ...keys, items });
+  for (const line of lines) if (line.startsWith("warning:")) dialog.progress(line);
   // A restore needs only a quorum of the keys.
   if (failure?.code === "PLUGIN_KEY_CONFLICT") throw failure;
-  const revoked = revokedIn(name, file);
   // A genesis that the operator has yet to create gets them from the request.
-  await revoke(kubectl, name, revoked);
+  await revoke(kubectl, name, revokedRecipients);
   for (const each of spec.backup?.keys?.recipients ?? [])
-    if (revoked.includes(each.trim()))
+    if (revokedRecipients.includes(each.trim()))
       dialog.progress(
         `warning: spec.backup.keys.recipients lists ${each.trim()}, which is revoked. No keys are stored until you remove it`,
       );
 }
 
-const revokedIn = (network: string, file: KeysFile | undefined): readonly string[] =>
-  revokedRecipientsOf(findItem(file?.items ?? [], genesisIdOf(network)));
+async function request(source: RestoreSource, choices: Choices): Promise<void> {
+  const fields = fieldsOf(source, choices);
+  await submit(source, fields);
+  await protectFromApply(source, fields);
+}
 
-function follow(
-  { kubectl, network: { name } }: NetworkSource,
-  waiting: Waiting,
-  dialog: Dialog,
-): Promise<Output> {
-  let activeAtMs = performance.now();
-  let lastMessage = "";
-  return poll(waiting, `the restore of ${name} has not finished`, async () => {
-    const { status, generation } = await networkBy(kubectl, ["get", NETWORKS, name]);
-    const isCurrent = status.observedGeneration === generation;
-    const restore = isCurrent ? status.restore : undefined;
-    const stalled = isCurrent ? conditionIn(status, "Stalled") : undefined;
-    const fault = stalled?.status === "True" ? stalled.message : undefined;
-    const state = restore?.state ?? "Waiting";
-    const message = withoutNextSteps(
-      restore?.message ?? fault ?? "no operator has read the current spec",
-      status,
-    );
-    const value = { network: name, restore, nextSteps: status.nextSteps };
-    const steps = nextStepLines(status);
-    if (state === "Restored" || state === "AwaitingStatement")
-      return { value, lines: [`${name}: ${message}`, ...steps] };
-    dialog.progress(`${state}: ${message}`);
-    // With a missing key, the network is Stalled even while the restore's own task runs.
-    const needsUser = fault !== undefined && status.nextSteps?.[0]?.action !== "AwaitTask";
-    if (state === "Restoring" && (!needsUser || message !== lastMessage))
-      activeAtMs = performance.now();
-    lastMessage = message;
-    if (state !== "NotNeeded" && performance.now() - activeAtMs < STALLED_MS) return undefined;
-    const failure = new PluginError(
-      "PLUGIN_RESTORE_STALLED",
-      withoutNextSteps(fault ?? message, status),
-    );
-    return { value, lines: steps, failure };
-  });
+/** The answer covers the blocks that have reached the bucket since the question. */
+async function replace(
+  source: RestoreSource & { readonly replaced: Replaced },
+  search: PointSearch,
+  choices: Choices,
+  waiting: RestoreFlags,
+): Promise<void> {
+  const {
+    kubectl,
+    network: { name },
+    replaced,
+    present,
+  } = source;
+  const replacement = new Replacement({ kubectl, name, waiting, dialog: search.dialog });
+  await replacement.stopMembers(replaced, present);
+  const { newestTime } = await findPoint(search, choices);
+  await replacement.deleteChain(present);
+  const isAppliedAgain = (await findBy(kubectl, NETWORKS, name)) !== undefined;
+  const target = isAppliedAgain ? { ...source, unapplied: undefined } : source;
+  await request(target, { ...choices, giveUpBlocksUntil: newestTime });
 }
 
 export async function restoreNetwork(
-  source: NetworkSource,
+  name: string,
+  found: FoundNetwork,
   flags: RestoreFlags,
   dialog: Dialog,
 ): Promise<Output> {
-  const { network } = source;
-  const { name } = network;
-  const bucket = checkRestorable(network);
-  const saved = flags.file === undefined ? undefined : readKeysFile(flags.file, name);
-  const fetchKeys =
-    flags.identity === undefined ? undefined : await prepareFetch(source, flags, dialog);
-  const expectedGenesisHash = bucketChainOf(network, saved, flags.genesisHash);
-  const fieldsWith = (statement: RestoreFlags["statement"], file?: KeysFile): RestoreFields => ({
-    expectedGenesisHash,
-    restore: withRevoked(requestOf(network, flags, statement), revokedIn(name, file)),
-  });
-  const draft = fieldsWith(flags.statement, saved);
-  if (flags.print) return printed(manifestOf(source, draft));
-  const isNew = !isUnderWay(network, flags);
-  if (isNew) await submit(source, draft, "--dry-run=server");
-  const { backupId = "the newest verified backup", untilHeight } = draft.restore;
-  const lastBlock =
-    untilHeight === undefined
-      ? `the last block of ${backupId} in ${bucket}, or the last block that was shipped after that backup`
-      : `block ${untilHeight} from ${bucket}`;
-  const statement =
-    isNew && (flags.statement ?? (await askForStatement(dialog, lastBlock, network.namespace)));
-  const file = saved ?? (await fetchKeys?.());
-  if (file !== undefined) await restoreKeysOnly(source, file, dialog);
+  const { kubectl } = found;
+  const source = await findRestoreSource(name, found, flags, dialog);
+  checkRestorable(source, flags);
+  const { search, point, isNew } = await prepare(source, flags, dialog);
+  const draft = choicesOf(flags, point);
+  if (flags.print) return printed(manifestOf(source, fieldsOf(source, draft)));
   if (isNew) {
-    const fields = fieldsWith(statement, file);
-    await submit(source, fields);
-    await protectFromApply(source, fields);
+    await tryRequest(source, draft);
+    const asks = flags.statement === undefined || (source.replaced !== undefined && !flags.yes);
+    if (asks || point !== undefined) dialog.show(describeRestore(source, point));
+    const choices = asks ? { ...draft, statement: await askForStatement(source, dialog) } : draft;
+    await createKeys(source, flags, dialog);
+    if (source.replaced === undefined) await request(source, choices);
+    else await replace({ ...source, replaced: source.replaced }, search, choices, flags);
+  } else {
+    if (source.present?.status.restore?.state === "Restored")
+      dialog.progress(
+        "spec.restore has this request already. To restore the same block once more, remove that field",
+      );
+    await createKeys(source, flags, dialog);
   }
-  if (flags.wait !== false) return await follow(source, flags, dialog);
+  if (choosesEnd(flags)) await deleteRecord(kubectl, name);
+  if (flags.wait !== false) return await followRestore(kubectl, name, flags, dialog);
   return { value: { network: name }, lines: [`${name}: the restore is requested`] };
 }
