@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { BackupBench, CREDENTIALS, HOURLY } from "@timecoin/operator/test/backup-bench";
+import { BackupBench, BUCKET, CREDENTIALS, HOURLY } from "@timecoin/operator/test/backup-bench";
 import { BenchKubectl } from "@timecoin/operator/test/bench-kubectl";
 import { OWNED } from "@timecoin/operator/test/operator-bench";
 import { expect, it, onTestFinished } from "vitest";
@@ -23,6 +23,8 @@ it("stores keys that age opens, and restores a lost namespace with the identity"
     IDENTITY: inFolder("identity.txt"),
     KEYS: inFolder("keys.json"),
     CREDENTIALS: inFolder("credentials"),
+    BUCKET: `s3://${BUCKET.name}`,
+    ENDPOINT: BUCKET.endpoint,
   };
   const env = { ...variables, PATH: [...programs, process.env["PATH"]].join(":") };
   const shell = (block = "") =>
@@ -31,7 +33,6 @@ it("stores keys that age opens, and restores a lost namespace with the identity"
     const line = block
       .replace("kubectl timecoin ", "")
       .replaceAll(/\s*\\\n\s*/g, " ")
-      .replace("network.yaml", inFolder("network.yaml"))
       .replaceAll(/\$(\w+)/g, (_, name: string) => variables[name] ?? "");
     return new BenchKubectl(world).plugin(line.trim(), "yes");
   };
@@ -54,8 +55,6 @@ it("stores keys that age opens, and restores a lost namespace with the identity"
   expect(JSON.parse(readFileSync(inFolder("keys.json"), "utf8"))).toHaveProperty("kind", "List");
   expect(await plugin("check-keys $NETWORK --file $KEYS")).toMatch(/^0 [^]*4 of 4/);
 
-  variables["GENESIS_HASH"] = world.status().chain?.genesisHash ?? "";
-  writeFileSync(inFolder("network.yaml"), JSON.stringify(bench.object("TimeCoinNetwork", "demo")));
   mkdirSync(inFolder("credentials"));
   for (const [name, text] of Object.entries(CREDENTIALS))
     writeFileSync(inFolder(`credentials/${name}`), text);
@@ -66,6 +65,8 @@ it("stores keys that age opens, and restores a lost namespace with the identity"
   for (const kind of [...OWNED, "Pod", "TimeCoinTask", "TimeCoinNetwork"] as const)
     for (const name of bench.names(kind)) bench.remove(kind, name);
   bench.restart();
-  const [restore] = blocksOf("incidents/restore.md", "With the keys in the bucket");
-  expect(await plugin(restore)).toMatch(/^0 [^]*the chain is restored/);
+  const [restore] = blocksOf("incidents/restore.md", "Restore a lost network from a bucket");
+  expect(await plugin(`${restore?.trim()} --image=registry.example/timed:1.4.0`)).toMatch(
+    /^0 [^]*the chain is restored/,
+  );
 });

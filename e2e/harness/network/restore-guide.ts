@@ -10,6 +10,17 @@ import type { KubeAccess } from "../../../tools/network/kube-access.ts";
 /** Longer than any wait of the pages. */
 const TIMEOUT_MS = 660_000;
 
+export interface BucketRestore {
+  /** s3://NAME/PREFIX */
+  readonly bucket: string;
+  readonly endpoint: string;
+  /** By the names of their files, such as AWS_ACCESS_KEY_ID. */
+  readonly credentials: Readonly<Record<string, string>>;
+  readonly identity: string;
+  /** Needed unless the node's image is beside the operator's, with the same tag. */
+  readonly image?: string;
+}
+
 export class RestoreGuide implements Disposable {
   readonly #kube: KubeAccess;
   readonly #folder = mkdtempSync(join(tmpdir(), "timecoin-restore-"));
@@ -78,7 +89,38 @@ export class RestoreGuide implements Disposable {
   /** Restores the saved keys and the bucket's credentials too, and gives the statement. */
   async restoreFromBucket(manifest: object): Promise<void> {
     writeFileSync(join(this.#atHand, "network.yaml"), JSON.stringify(manifest));
-    await this.#follow("incidents/restore.md", "Restore a lost network from a bucket");
+    await this.#follow("incidents/restore.md", "With a file of saved keys");
+  }
+
+  /** Needs no manifest and no genesis hash, and gives the statement. Returns the output. */
+  async restoreWithIdentity({
+    bucket,
+    endpoint,
+    credentials,
+    identity,
+    image,
+  }: BucketRestore): Promise<string> {
+    const [CREDENTIALS, IDENTITY] = [
+      join(this.#folder, "credentials"),
+      join(this.#folder, "identity.txt"),
+    ];
+    mkdirSync(CREDENTIALS, { recursive: true });
+    for (const [name, value] of Object.entries(credentials))
+      writeFileSync(join(CREDENTIALS, name), value, { mode: 0o600 });
+    writeFileSync(IDENTITY, `${identity}\n`, { mode: 0o600 });
+    // The page's variables are not quoted, so one of them can carry a further option.
+    const ENDPOINT = image === undefined ? endpoint : `${endpoint} --image ${image}`;
+    const variables = { BUCKET: bucket, ENDPOINT, CREDENTIALS, IDENTITY };
+    return await this.#follow(
+      "incidents/restore.md",
+      "Restore a lost network from a bucket",
+      variables,
+    );
+  }
+
+  /** For a network that has its chain. It gives the statement, and returns the output. */
+  async restoreToTime(time: string): Promise<string> {
+    return await this.#follow("incidents/earlier-time.md", "Restore to a time", { TIME: time });
   }
 
   async keepVolumes(): Promise<void> {
@@ -132,8 +174,13 @@ export class RestoreGuide implements Disposable {
   }
 
   /** If the commands fail, the error shows what the network and its tasks wait for. */
-  async #follow(page: string, heading: string): Promise<string> {
-    const reader = { atHand: this.#atHand, variables: this.#variables(), timeoutMs: TIMEOUT_MS };
+  async #follow(
+    page: string,
+    heading: string,
+    more: Readonly<Record<string, string>> = {},
+  ): Promise<string> {
+    const variables = { ...this.#variables(), ...more };
+    const reader = { atHand: this.#atHand, variables, timeoutMs: TIMEOUT_MS };
     try {
       return await followGuide(this.#kube, heading, { page, member: "val-0", ...reader });
     } catch (cause) {
