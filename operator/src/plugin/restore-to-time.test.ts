@@ -327,3 +327,17 @@ it("counts only the network's own blocks in a bucket that another network shares
     newest?.blockTime.replace(".000", ""),
   );
 });
+
+it("restores the same block once more after spec.restore is removed, as when a thief was first", async () => {
+  await using scene = await RestoreScene.start();
+  const { world, kubectl } = scene;
+  const block = chooseBlock(scene);
+  const restore = `restore demo --to-time=${block.blockTime}`;
+  expect(await kubectl.plugin(restore, "yes")).toMatch(RESTORED);
+  const { uid } = scene.network();
+  await world.bench.patchForeign("TimeCoinNetwork", "demo", { spec: { restore: null } });
+  await world.until(() => (scene.blocks().at(-1)?.height ?? 0) > block.height);
+  expect(await kubectl.plugin(restore, "yes")).toMatch(RESTORED);
+  expectRestoredTo(scene, block);
+  expect([scene.network().uid === uid, world.bucket.marks.size]).toEqual([false, 4]);
+});
