@@ -7036,7 +7036,7 @@ spec:
                         digest:
                           type: string
                           maxLength: 64
-                          description: Hash of its Secrets, recipients and bucket
+                          description: Hash of its spec, Secrets, recipients and bucket
                         keyHashes:
                           maxItems: 1024
                           type: array
