@@ -43,6 +43,10 @@ it("starts from the snapshot, lists the recent payments, and takes the old block
   const restored = await chain.restore({ skipOldBlocks: true });
   const { store, dataDir, provenBy } = restored;
   expect([store.base(), store.head(), provenBy]).toEqual([40, node.store.head(), "Genesis"]);
+  const { backup } = await checkInBucket(repository, { skipOldBlocks: true });
+  expect(backup.firstHeight).toBe(
+    Number(/-(\d{12})-\d{12}-/.exec(chain.keys("/merged/")[0] ?? "")?.[1]),
+  );
 
   const ignore = (): void => {};
   const log = { debug: ignore, info: ignore, warn: ignore, error: ignore };

@@ -30,6 +30,7 @@ import { beginHistory } from "../history/restored-history.ts";
 import { appendBlocks } from "./append-blocks.ts";
 import { newestBlocks, readContents } from "./contents.ts";
 import { isBefore, recordCut } from "./cuts.ts";
+import { type BlockId, parentOf } from "./log/range.ts";
 import { blocksDownFrom, missingBlocks } from "./log/read-blocks.ts";
 import type { Repository } from "./repository.ts";
 import { type Choice, choosePoint, OTHER_BRANCH_ACTION } from "./restore-point.ts";
@@ -128,26 +129,23 @@ async function verifyChosen(repository: Repository, chosen: Chosen, sink?: Sink)
   return { checked, head, later: verifiedBlocks(contents.log, head, backup, params) };
 }
 
-/** Returns the lowest block that the bucket is known to have. */
+/** Returns the lowest block that the bucket has. */
 async function readOldBlocks(
   { contents: { log }, manifest, lowest, mayLackBlocks }: Chosen,
   { block: { header } }: CertifiedBlock,
   sink: Sink | undefined,
 ): Promise<Height> {
-  let reached = header.height;
-  const parent = { height: reached - 1, blockHash: toHex(header.parentHash) };
-  for await (const { certified } of blocksDownFrom(log, parent, lowest)) {
+  let parent: BlockId = { height: header.height - 1, blockHash: toHex(header.parentHash) };
+  for await (const { certified, logged } of blocksDownFrom(log, parent, lowest)) {
     await sink?.addParent(certified);
-    reached--;
+    parent = parentOf(logged);
   }
   const needed = Math.max(lowest, manifest.firstHeight);
-  if (reached <= needed || mayLackBlocks) return Math.min(reached, manifest.firstHeight);
-  const [, lower] = await Array.fromAsync(log.routes({ ...parent, height: reached - 1 }, needed));
-  const { code, message } = missingBlocks(
-    log,
-    Math.max(needed, (lower?.top.height ?? 0) + 1),
-    reached - 1,
-  );
+  // The names of the ranges show how far the blocks that were not read go back.
+  if (parent.height < needed || mayLackBlocks) return (await log.route(parent)).below.height + 1;
+  const [, lower] = await Array.fromAsync(log.routes(parent, needed));
+  const from = Math.max(needed, (lower?.top.height ?? 0) + 1);
+  const { code, message } = missingBlocks(log, from, parent.height);
   throw new CodedError(code, message, {
     action:
       "If a node has those blocks, delete any damaged object and make a backup from that node, which uploads them again. To restore the chain without them, pass --skip-old-blocks.",

@@ -1,8 +1,9 @@
 // A restore to an earlier block, of a lost network and of one that still has its chain.
 import { randomUUID } from "node:crypto";
-import type { LastBlock } from "@timecoin/sdk/node/backup";
+import { BackupChecked, type LastBlock } from "@timecoin/sdk/node/backup";
 import { expect, it } from "vitest";
 import type { Spec } from "../../test/backup-bench.ts";
+import { FakeDisks } from "../../test/fake-disks.ts";
 import { VAULT } from "../../test/fake-signers.ts";
 import { BACKUP, RestoreScene } from "../../test/restore-scene.ts";
 import { STATEMENT } from "../api/backup-spec.ts";
@@ -171,6 +172,38 @@ it("changes nothing if the restore could not succeed", async () => {
   expect([claimsOf(scene), membersOf(scene).length]).toEqual([claims, 4]);
   // A hash from the bucket must not be its own proof.
   expect(bucket.runs.flat().join()).not.toContain("--last-hash");
+});
+
+it("deletes no PVC with old blocks that the bucket lacks, and reads those that it has", async () => {
+  await using scene = await RestoreScene.start();
+  const { bucket, bench } = scene.world;
+  new FakeDisks(bench).connect(bucket);
+  await scene.world.until(() => scene.world.status().storage !== undefined);
+  const [block, claims] = [chooseBlock(scene), claimsOf(scene)];
+  const [end, checks] = [bucket.end.bind(bucket), [] as string[]];
+  bucket.end = (pod) => {
+    const [state, name] = [end(pod), pod.metadata.name ?? ""];
+    const checked = BackupChecked.safeParse(bench.fake.logs.get(name)).data;
+    if (checked === undefined) return state;
+    checks.push(JSON.stringify(pod.spec));
+    bench.fake.logs.set(name, { ...checked, backup: { ...checked.backup, firstHeight: 2 } });
+    return state;
+  };
+  const restore = `restore demo --to-time=${block.blockTime}`;
+  expect(await scene.kubectl.plugin(restore, "yes")).toContain("has no blocks below 2, and the");
+  expect(claimsOf(scene)).toEqual(claims);
+  expect(checks).toEqual([expect.not.stringContaining("SKIP_OLD_BLOCKS")]);
+});
+
+it("deletes no PVC of another application", async () => {
+  await using scene = await RestoreScene.start();
+  const { bench } = scene.world;
+  const metadata = { name: "demo-redis-0-data", namespace: "chain" };
+  const kind = "PersistentVolumeClaim";
+  await bench.createForeign(kind, { apiVersion: "v1", kind, metadata, spec: {} });
+  const restore = `restore demo --until-height=${chooseBlock(scene).height} ${UNATTENDED}`;
+  expect(await scene.kubectl.plugin(restore)).toMatch(RESTORED);
+  expect(bench.names(kind)).toContain(metadata.name);
 });
 
 /** Each is the start of a call of kubectl, in the order of the calls. */

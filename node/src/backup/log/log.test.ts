@@ -107,7 +107,7 @@ it("uploads a missing range at once, and a damaged one within 30 days", async ()
     code: "BACKUP_DAMAGED",
     action: expect.stringContaining("--skip-old-blocks"),
   });
-  expect(await reached({ skipOldBlocks: true })).toEqual([1, 30]);
+  expect(await reached({ skipOldBlocks: true })).toEqual([26, 30]);
   const reads: string[] = [];
   for (let day = 0; day < 30; day++) {
     passDays(1);

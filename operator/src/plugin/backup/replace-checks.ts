@@ -2,6 +2,7 @@
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { parseSavedMembers } from "../../desired/backup/saved-members.ts";
 import { parseRoster } from "../../desired/membership/roster.ts";
+import { discardsOldBlocks } from "../../desired/storage/retention.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { isShared } from "../../plan/keys/external-validators.ts";
 import { PluginError } from "../errors.ts";
@@ -52,6 +53,23 @@ function refuseShortBucket({ network }: RestoreSource, point: RestorePoint): voi
   const { height, blockTime } = point.backup;
   throw refusal(
     `the bucket ends with block ${height} of ${blockTime}, and the members may have more blocks from before the time. Run kubectl timecoin backup ${network.name} first. To end with that block, pass --until-height ${height} instead`,
+  );
+}
+
+/** Reading this much takes a few minutes. Of a larger chain, only the names of the old ranges are checked. */
+export const MAX_CHECKED_BYTES = 2 ** 30;
+
+/** Whether the restore deletes a PVC with all blocks, which the user has not given up. */
+export const deletesFirstBlock = ({ replaced, present }: RestoreSource): boolean =>
+  replaced !== undefined &&
+  present !== undefined &&
+  (present.status.storage?.completeCopies.length ?? 0) > 0 &&
+  !discardsOldBlocks(present.spec);
+
+export function refuseLossOfOldBlocks(source: RestoreSource, firstHeight: number): void {
+  if (firstHeight === 1 || !deletesFirstBlock(source)) return;
+  throw refusal(
+    `the bucket has no blocks below ${firstHeight}, and the restore would delete the PVCs that have them. Run kubectl timecoin backup ${source.network.name} first, which uploads them. To give them up, set spec.discardOldBlocksOf`,
   );
 }
 

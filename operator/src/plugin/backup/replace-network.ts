@@ -194,12 +194,12 @@ export class Replacement {
     );
   }
 
-  /** By name, as the pods find them. A PVC with a backup has another name. */
+  /** A PVC with a backup has another name. */
   async #deleteClaims(suffixes: string): Promise<void> {
     const { kubectl, name } = this.#options;
     const pattern = new RegExp(`^${name}-[a-z0-9]+-\\d+-(${suffixes})$`);
-    const claims = (await listBy(kubectl, [CLAIMS])).filter(({ metadata }) =>
-      pattern.test(metadata.name ?? ""),
+    const claims = (await listBy(kubectl, [CLAIMS, `--selector=${NETWORK_LABEL}=${name}`])).filter(
+      ({ metadata }) => pattern.test(metadata.name ?? ""),
     );
     if (claims.length === 0) return;
     await kubectl.run([

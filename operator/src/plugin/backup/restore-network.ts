@@ -16,7 +16,14 @@ import { type Output, printed } from "../output.ts";
 import { findBy, NETWORKS } from "../view.ts";
 import { createLogin, loginOf } from "./bucket-login.ts";
 import { bucketToRead } from "./read-bucket.ts";
-import { checkReplacement, refuseSharedChain, refuseUnfit } from "./replace-checks.ts";
+import {
+  checkReplacement,
+  deletesFirstBlock,
+  MAX_CHECKED_BYTES,
+  refuseLossOfOldBlocks,
+  refuseSharedChain,
+  refuseUnfit,
+} from "./replace-checks.ts";
 import { deleteRecord, type Replaced, Replacement } from "./replace-network.ts";
 import { CHOICES, choosesEnd, type RestoreFlags } from "./restore-flags.ts";
 import {
@@ -131,10 +138,19 @@ async function prepare(
     refuseUnfit(source, flags);
     await checkReplacement(source, point, flags, items);
   }
-  await verifyPoint(search, point, flags.lastHash);
+  const readsOldBlocks = deletesFirstBlock(source) && point.backup.sizeBytes <= MAX_CHECKED_BYTES;
+  const firstHeight = await verifyPoint(search, point, {
+    lastHash: flags.lastHash,
+    readsOldBlocks,
+  });
+  refuseLossOfOldBlocks(source, firstHeight);
   const isUnlisted = flags.toTime === undefined && hasLaterBlocks(point);
   const givenUp = isUnlisted ? await listGivenUp(search, point) : point.givenUp;
-  return { search, point: { ...point, givenUp }, isNew: true };
+  return {
+    search,
+    point: { ...point, backup: { ...point.backup, firstHeight }, givenUp },
+    isNew: true,
+  };
 }
 
 /** Lets the API server check the new spec. A network that is still there has the name, so the trial gets another. */

@@ -93,20 +93,20 @@ export async function listGivenUp(
 
 /**
  * The operator takes spec.restore.lastHash as a proof. So the plugin writes only a hash that the genesis, a node key of
- * the network or the user's --last-hash has proven.
+ * the network or the user's --last-hash has proven. Returns the lowest block that the bucket has.
  */
 export async function verifyPoint(
   { reader, genesisHash: hash, nodeIDs, dialog }: PointSearch,
   { backup }: RestorePoint,
-  lastHash: string | undefined,
-): Promise<void> {
+  { lastHash, readsOldBlocks }: { lastHash: string | undefined; readsOldBlocks: boolean },
+): Promise<number> {
   const flags = [
     ...flagsOf({ backupId: backup.id, untilHeight: backup.height }),
     ...(lastHash === undefined ? [] : [`--last-hash=${lastHash}`]),
     ...nodeIDs.map((nodeID) => `--signer=${nodeID}`),
   ];
   // An older image would refuse the flag.
-  const env = [{ name: "TIMED_SKIP_OLD_BLOCKS", value: "true" }];
+  const env = readsOldBlocks ? [] : [{ name: "TIMED_SKIP_OLD_BLOCKS", value: "true" }];
   const doing = `checking that block ${backup.height} can be restored`;
   const read = {
     command: "check",
@@ -119,4 +119,5 @@ export async function verifyPoint(
   const checked = await readBucket(reader, read, BackupChecked, dialog);
   if (checked.backup.blockHash !== backup.blockHash)
     throw new PluginError("PLUGIN_BUCKET", `the bucket has two different blocks ${backup.height}`);
+  return checked.backup.firstHeight;
 }
