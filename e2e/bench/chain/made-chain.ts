@@ -1,7 +1,8 @@
 // Generates a chain for the first nodes of a stopped devnet, certified by all its validators: `node
 // e2e/bench/chain/made-chain.ts DIRECTORY --blocks 1000 --payments 50 --nodes 3`. Each payment spends one coin and
 // creates two, like a wallet's. With `--outputs N`, the first blocks instead hold payments of 500 outputs each until
-// there are N, and the rest are empty. The real ledger and store build it, so it is a valid chain.
+// there are N, and the rest are empty. With `--steady`, each payment creates one coin, so the state does not grow. The
+// real ledger and store build it, so it is a valid chain.
 
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -38,6 +39,7 @@ const { values, positionals } = parseArgs({
     payments: { type: "string", default: "0" },
     outputs: { type: "string", default: "0" },
     nodes: { type: "string", default: "3" },
+    steady: { type: "boolean", default: false },
   },
 });
 const [blocks, payments] = [Number(values.blocks), Number(values.payments)];
@@ -94,6 +96,7 @@ function nextPayments(coins: readonly Utxo[], view: Pick<Store, "utxo">, height:
   if (payments === 0) return { transactions: [], coins };
   if (height === 1) return split(coins, view);
   const transactions = coins.map((coin, index) => {
+    if (values.steady) return pay(coin, [{ value: coin.value - MIN_FEE, address }], view);
     const change = coin.value - PAID - feeOf(coin.value);
     const outputs = [
       { value: change, address },

@@ -12,6 +12,7 @@ export interface MadeChain {
   readonly nodes: number;
   readonly payments?: number;
   readonly outputs?: number;
+  readonly steady?: true;
 }
 
 /** Resolves when the nodes have added a block of their own. */
@@ -21,7 +22,9 @@ export async function startOnMadeChain(
   say: Say,
   options: readonly string[] = [],
 ): Promise<void> {
-  const flags = Object.entries(chain).map(([name, value]) => `--${name}=${value}`);
+  const flags = Object.entries(chain).map(([name, value]) =>
+    value === true ? `--${name}` : `--${name}=${value}`,
+  );
   say(`generating a chain: ${flags.join(" ")}`);
   await resultOf(["e2e/bench/chain/made-chain.ts", network.directory, ...flags], say);
   const nodes = network.nodes.slice(0, chain.nodes);

@@ -1,95 +1,166 @@
-// The part of ops.backup about growth: `timed backup create` and `restore` on a generated chain, and on one that is ten
-// times as long. They run as local processes, with the heap limit of a backup's pod.
+// The part of ops.backup about a chain's age: `timed backup` on a generated chain, and on one that is ten times as long
+// and has the same state. The commands run as local processes, with the heap limit of a backup's pod.
 
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { BackupChecked } from "@timecoin/sdk/node/backup";
 import { run } from "../../../tools/programs/run-command.ts";
 import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
-import { withNetwork } from "../../harness/processes/local-network.ts";
+import { allReach, type LocalNetwork, withNetwork } from "../../harness/processes/local-network.ts";
 import { Seaweed } from "../../harness/processes/seaweed.ts";
 import type { Say } from "../benchmark.ts";
+import { builtDaemon, type Daemon } from "../builds/built-daemon.ts";
 import { startOnMadeChain } from "../chain/write-chain.ts";
-import { atLeast, atMost, type Figure, figure, timed } from "../figure.ts";
+import { PREVIOUS_RELEASE } from "../earlier-checkout.ts";
+import { atLeast, atMost, below, type Figure, figure, timed } from "../figure.ts";
+import { BucketGate } from "./bucket-gate.ts";
 
 const BUCKET = "growth";
 const COMMAND_MS = 3_600_000;
-/** The peak memory of two runs on the same data differs by a few percent. */
-const SAME_MEMORY = 1.05;
+const VALIDATORS = 7;
+const QUORUM = 5;
+/** With the snapshot's own block, so that both restores find the 100 blocks below it in a small range. */
+const NEW_BLOCKS = 101;
+/** Of each restore. The run with the median time counts. */
+const RUNS = 3;
 const REPORT_PEAK =
   'data:text/javascript,process.on("exit", () => console.error("peak " + process.resourceUsage().maxRSS))';
 
-/** Of the smaller chain. `payments` is for each block. */
+/** Of the shorter chain. `payments` is for each block. */
 export interface GrowthSize {
   readonly blocks: number;
   readonly payments: number;
 }
 
-async function timedBackup(store: Seaweed, args: readonly string[]) {
-  const node = ["--max-old-space-size=128", `--import=${REPORT_PEAK}`, compiledDaemon()];
-  const bucket = [`--bucket=s3://${BUCKET}`, `--endpoint=${store.url}`, "--json"];
-  const startedMs = performance.now();
-  const { stdout, stderr } = await run(process.execPath, [...node, "backup", ...args, ...bucket], {
-    env: store.credentials,
-    timeoutMs: COMMAND_MS,
-  });
-  return {
-    seconds: (performance.now() - startedMs) / 1_000,
-    peakMib: Number(/^peak (\d+)$/m.exec(stderr)?.[1]) / 1_024,
-    sizeBytes: BackupChecked.parse(JSON.parse(stdout)).backup.sizeBytes,
-  };
+interface Parts {
+  readonly store: Seaweed;
+  readonly gate: BucketGate;
+  readonly previous: Daemon;
+  readonly say: Say;
 }
 
-const backUpAndRestore = (store: Seaweed, size: GrowthSize, say: Say) =>
-  withNetwork({ validators: 4, entry: compiledDaemon() }, async (network) => {
-    await startOnMadeChain(network, { ...size, nodes: 3 }, say);
-    // The chain halts, so that both commands have the machine to themselves.
-    await network.node(2).end("SIGTERM");
-    const source = network.node(0);
-    const chain = `--genesis-hash=${(await source.answer()).genesisHash}`;
-    const key = `--node-key-file=${network.paths.nodeKey(source.plan.name)}`;
-    const args = ["create", chain, key, `--from=${opsUrlOf(source.plan)}`];
-    // The server delays its first uploads, which would flatter the ratio.
-    await timedBackup(store, args);
-    const create = await timedBackup(store, args);
-    const folder = `--data-dir=${join(network.directory, "restored")}`;
-    const restore = await timedBackup(store, ["restore", chain, folder]);
-    say(`${size.blocks} blocks: ${JSON.stringify({ create, restore })}`);
-    return { create, restore };
-  });
+interface Cost {
+  readonly seconds: number;
+  readonly peakMb: number;
+  readonly movedBytes: number;
+}
+
+type Backup = (...args: readonly string[]) => Promise<Cost>;
+
+const backupCommand =
+  ({ store, gate }: Parts, entry: string, common: readonly string[]): Backup =>
+  async (...args) => {
+    const node = ["--max-old-space-size=128", `--import=${REPORT_PEAK}`, entry];
+    const command = [...node, "backup", ...args, `--endpoint=${gate.url}`, ...common];
+    const [startedMs, passedBytes] = [performance.now(), gate.passedBytes];
+    const options = { env: store.credentials, timeoutMs: COMMAND_MS };
+    const { stderr } = await run(process.execPath, command, options);
+    return {
+      seconds: (performance.now() - startedMs) / 1_000,
+      peakMb: (Number(/^peak (\d+)$/m.exec(stderr)?.[1]) * 1_024) / 1e6,
+      movedBytes: gate.passedBytes - passedBytes,
+    };
+  };
+
+/** Restores into an empty directory. The peak is the highest of all runs. */
+async function restoreCost(backup: Backup, directory: string, ...flags: string[]): Promise<Cost> {
+  const costs: Cost[] = [];
+  for (let index = 0; index < RUNS; index++) {
+    costs.push(await backup("restore", `--data-dir=${directory}`, ...flags));
+    rmSync(directory, { recursive: true });
+  }
+  const [median] = costs.toSorted((a, b) => a.seconds - b.seconds).slice(RUNS >> 1);
+  if (median === undefined) throw new Error("no restore has run");
+  return { ...median, peakMb: Math.max(...costs.map(({ peakMb }) => peakMb)) };
+}
+
+/** Without a quorum the chain halts, so that each command has the machine to itself. */
+async function addBlocksAndHalt(network: LocalNetwork, blocks: number): Promise<void> {
+  const [source, last] = [network.node(0), network.node(QUORUM - 1)];
+  if (blocks > 0) last.start();
+  await allReach([source], (await source.height()) + blocks, COMMAND_MS);
+  await last.end("SIGTERM");
+}
+
+async function measureChain(network: LocalNetwork, parts: Parts, size: GrowthSize) {
+  await startOnMadeChain(network, { ...size, steady: true, nodes: QUORUM }, parts.say);
+  await addBlocksAndHalt(network, 0);
+  const [source, empty] = [network.node(0), network.node(QUORUM)];
+  const chain = `--genesis-hash=${(await source.answer()).genesisHash}`;
+  const [backup, ofPrevious] = [
+    backupCommand(parts, compiledDaemon(), [chain, `--bucket=s3://${BUCKET}/new`]),
+    backupCommand(parts, parts.previous.entry, [chain, `--bucket=s3://${BUCKET}/previous`]),
+  ];
+  const access = (flag: string, { plan }: typeof source): string[] => [
+    `${flag}=${opsUrlOf(plan)}`,
+    `--node-key-file=${network.paths.nodeKey(plan.name)}`,
+  ];
+  const first = await backup("create", ...access("--from", source));
+  await addBlocksAndHalt(network, NEW_BLOCKS);
+  const next = await backup("create", ...access("--from", source));
+  await ofPrevious("create", ...access("--from", source));
+  const directory = join(network.directory, "restored");
+  const validator = await restoreCost(backup, directory, "--skip-old-blocks");
+  const archive = await restoreCost(backup, directory);
+  const previousArchive = await restoreCost(ofPrevious, directory);
+
+  // The node runs alone, so the chain stays halted.
+  for (const node of network.nodes.slice(0, QUORUM - 1)) await node.end("SIGTERM");
+  await backup("restore", `--data-dir=${empty.dataDirectory}`, "--skip-old-blocks");
+  empty.start();
+  await empty.answer();
+  const load = await backup("load", ...access("--to", empty));
+  await empty.rpc("getblock", [1]);
+  return { first, next, validator, archive, previousArchive, load };
+}
 
 export async function measureGrowth(weed: string, size: GrowthSize, say: Say): Promise<Figure[]> {
   await using store = await Seaweed.start({ weed });
   await store.createBucket(BUCKET);
-  const small = await backUpAndRestore(store, size, say);
-  const large = await backUpAndRestore(store, { ...size, blocks: 10 * size.blocks }, say);
-  const figuresOf = (what: string, command: "create" | "restore"): Figure[] => {
-    const [one, ten] = [small[command], large[command]];
-    return [
-      timed(`time of the larger ${what}`, ten.seconds, undefined, "s"),
-      timed(
-        `time of a ${what} of ten times the data`,
-        ten.seconds / one.seconds,
-        atMost(12),
-        "times",
-      ),
-      timed(`peak memory of the larger ${what}`, ten.peakMib, undefined, "MiB"),
-      timed(
-        `memory of a ${what} of ten times the data`,
-        ten.peakMib / one.peakMib,
-        atMost(SAME_MEMORY),
-        "times",
-      ),
-    ];
-  };
+  using gate = await BucketGate.start(store.url, "127.0.0.1");
+  const previous = await builtDaemon(PREVIOUS_RELEASE);
+  const { rulesVersion } = previous;
+  const plan = { validators: VALIDATORS, entry: compiledDaemon(), rulesVersion };
+  const measure = (blocks: number) =>
+    withNetwork({ ...plan, emptyBlockIntervalMs: 200 }, async (network) => {
+      const costs = await measureChain(
+        network,
+        { store, gate, previous, say },
+        { ...size, blocks },
+      );
+      say(`${blocks} blocks: ${JSON.stringify(costs)}`);
+      return costs;
+    });
+  const blocks = 10 * size.blocks;
+  const [short, long] = [await measure(size.blocks), await measure(blocks)];
+  const rate = (name: string, { seconds }: Cost): Figure =>
+    timed(name, blocks / seconds, undefined, "blocks/s");
   return [
     figure(
-      "size of the larger backup",
-      large.create.sizeBytes / small.create.sizeBytes,
-      atLeast(5),
+      "bytes that a backup moves at ten times the age",
+      long.next.movedBytes / short.next.movedBytes,
+      atMost(1.5),
       "times",
     ),
-    ...figuresOf("backup", "create"),
-    ...figuresOf("restore", "restore"),
+    timed(
+      "time of a validator's restore at ten times the age",
+      long.validator.seconds / short.validator.seconds,
+      atMost(1.5),
+      "times",
+    ),
+    timed(
+      "rate of an archive's restore, relative to 0.3.0",
+      long.previousArchive.seconds / long.archive.seconds,
+      atLeast(2),
+      "times",
+    ),
+    timed("peak memory of an archive's restore", long.archive.peakMb, below(500), "MB"),
+    timed("peak memory of the first backup", long.first.peakMb, undefined, "MB"),
+    timed("peak memory of loading old blocks", long.load.peakMb, undefined, "MB"),
+    timed("a backup after 100 blocks", long.next.seconds, undefined, "s"),
+    timed("a validator's restore", long.validator.seconds, undefined, "s"),
+    rate("the first backup", long.first),
+    rate("an archive's restore", long.archive),
+    rate("loading old blocks into a running node", long.load),
   ];
 }

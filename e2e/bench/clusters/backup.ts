@@ -1,5 +1,5 @@
 // ops.backup: a network on kind writes a backup each minute to a real SeaweedFS while it receives payments. It then
-// loses its namespace, and comes back by docs/incidents/restore.md#restore-a-lost-network-from-a-bucket. backup-growth.ts measures ten times the data.
+// loses its namespace, and comes back by docs/incidents/restore.md#restore-a-lost-network-from-a-bucket. backup-growth.ts measures a chain of ten times the age.
 
 import { NetworkStatusSchema } from "@timecoin/operator/api/network-status";
 import { bridgeAddress } from "../../../tools/cluster/kind/bridge-address.ts";
@@ -47,7 +47,7 @@ const statusOf = async (network: NetworkHandle) =>
 /** The ids of the backups in the bucket, in any state. */
 async function idsIn(store: Seaweed): Promise<string[]> {
   const folders = (await store.keys(BUCKET)).map((key) => key.split("/")[1] ?? "");
-  return [...new Set(folders)].filter((folder) => folder !== "marks");
+  return [...new Set(folders)].filter((folder) => /^\d/.test(folder));
 }
 
 /** Returns how many have been verified, and how many the bucket has right after the last. */
@@ -177,8 +177,8 @@ async function measure(say: Say, size: Size): Promise<Measurement> {
 export const BACKUP_BENCHMARK: Benchmark = {
   name: "ops.backup",
   target:
-    "no gap over 3 s, and exactly two backups remain; restored within 5 minutes with the backup's balances; ten times the data takes at most twelve times as long, and no more memory",
-  what: "a backup each minute to SeaweedFS at 50 payments per second, a lost namespace, and chains of 50,000 and 500,000 payments",
+    "no gap over 3 s, and exactly two backups remain; restored within 5 minutes with the backup's balances; at ten times the age, a backup moves at most 1.5 times the bytes, and a validator's restore takes at most 1.5 times as long; an archive restores twice as fast as with 0.3.0, in under 500 MB",
+  what: "a backup each minute to SeaweedFS at 50 payments per second, a lost namespace, and chains of 5,000 and 50,000 blocks with seven validators, ten payments in a block and equal state",
   measure: (say) =>
-    measure(say, { backups: 5, txPerSec: 50, growth: { blocks: 1_000, payments: 50 } }),
+    measure(say, { backups: 5, txPerSec: 50, growth: { blocks: 5_000, payments: 10 } }),
 };

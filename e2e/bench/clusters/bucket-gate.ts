@@ -5,6 +5,8 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { pipeline } from "node:stream";
 
 export class BucketGate implements Disposable {
+  /** In both directions. */
+  passedBytes = 0;
   readonly #server: Server;
   readonly #target: URL;
   readonly #sockets = new Set<Socket>();
@@ -45,6 +47,10 @@ export class BucketGate implements Disposable {
     this.#sockets.add(socket);
     const { hostname: host, port } = this.#target;
     const server = connect({ host, port: Number(port), noDelay: true });
+    for (const side of [socket, server])
+      side.on("data", ({ length }: Buffer) => {
+        this.passedBytes += length;
+      });
     pipeline(socket, server, socket, () => this.#sockets.delete(socket));
   }
 }

@@ -1,46 +1,43 @@
 // ops.continuous-backup: a network on kind ships its blocks to a real SeaweedFS under load. After an outage of the
-// bucket, its pods are killed and its namespace is deleted. One command restores it, and its keyed jobs run again.
+// bucket, it is lost twice, and its keyed jobs run again. It then goes back to an earlier time, and is lost once more.
 
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { STATEMENT } from "@timecoin/operator/api/backup-spec";
-import { NetworkStatusSchema } from "@timecoin/operator/api/network-status";
 import { newAgeIdentity } from "@timecoin/operator/test/age-identity";
-import { disposableFolder } from "../../../tools/cluster/cache.ts";
-import { docker } from "../../../tools/cluster/docker.ts";
 import { bridgeAddress } from "../../../tools/cluster/kind/bridge-address.ts";
 import { Faucet } from "../../../tools/network/faucet.ts";
-import { runCommands } from "../../../tools/network/guides.ts";
 import type { KubeAccess } from "../../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../../tools/network/operator-release.ts";
 import { Progress } from "../../../tools/programs/progress.ts";
-import { waitFor } from "../../../tools/programs/wait-for.ts";
 import { KubeGateway } from "../../harness/network/kube-gateway.ts";
-import { killAllProcesses } from "../../harness/network/pod-processes.ts";
+import { RestoreGuide } from "../../harness/network/restore-guide.ts";
 import { smallNetwork } from "../../harness/network/small-network.ts";
 import { ensureSeaweed, Seaweed } from "../../harness/processes/seaweed.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
-import { atLeast, atMost, below, exactly, type Figure, figure, timed } from "../figure.ts";
+import { atLeast, atMost, below, check, exactly, type Figure, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { type BlockFacts, blockFigures } from "../stress/blocks.ts";
 import { Payer, payingNetwork } from "../stress/stress-network.ts";
 import { BucketGate } from "./bucket-gate.ts";
 import { KeyedJobs } from "./keyed-jobs.ts";
+import {
+  BUCKET,
+  killAndDelete,
+  type LossTrial,
+  restoreAfter,
+  untilShippedAbove,
+} from "./lost-namespace.ts";
 import { demandKind, untilAllHave, WAIT_MS } from "./steps.ts";
 
 const NAME = "demo";
-const BUCKET = "backups";
 const VALIDATORS = 4;
 /** The load must outlast everything up to the loss. */
 const LOAD_SECONDS = 600;
 /** The most payments that are pending at once. */
 const CHAINS = 20_000;
-/** With the default interval of 5 s, this is near the worst moment for a loss. */
-const LOSS_AFTER_OBJECT_MS = 3_000;
+const SECOND_LOSS_AFTER_MS = 60_000;
 
 interface Size {
   readonly txPerSec: number;
@@ -49,18 +46,10 @@ interface Size {
   readonly outageMs: number;
 }
 
-interface Trial extends Size {
-  readonly network: NetworkHandle;
-  readonly gateway: KubeGateway;
-  readonly store: Seaweed;
+interface Trial extends Size, LossTrial {
   readonly gate: BucketGate;
   readonly jobs: KeyedJobs;
-  readonly faucet: Faucet;
-  readonly say: Say;
 }
-
-const statusOf = async (network: NetworkHandle) =>
-  NetworkStatusSchema.parse((await network.object())?.status ?? {});
 
 const createBucketSecret = (kube: KubeAccess, { credentials: stringData }: Seaweed) =>
   kube.apply({
@@ -69,17 +58,6 @@ const createBucketSecret = (kube: KubeAccess, { credentials: stringData }: Seawe
     metadata: { name: "bucket", labels: { "grant.timecoin.dev/demo": "true" } },
     stringData,
   });
-
-/** The name of a shipped object begins with its last height. Returns that height, once it is above `height`. */
-function untilShippedAbove({ store }: Trial, height: number): Promise<number> {
-  return waitFor(`a block above ${height} is shipped`, WAIT_MS, async () => {
-    const heights = (await store.keys(BUCKET)).map((key) =>
-      Number(/\/shipped\/.*\/(\d{12})-\d{12}-/.exec(key)?.[1] ?? 0),
-    );
-    const newest = Math.max(0, ...heights);
-    return newest > height ? { done: newest } : { waiting: `block ${newest}` };
-  });
-}
 
 const heightOf = ({ gateway }: Trial): Promise<number> => gateway.rpc<number>("getblockcount");
 
@@ -119,32 +97,6 @@ async function sufferOutage(trial: Trial): Promise<Figure> {
   return timed("from the end of the outage to a complete bucket", tookS, undefined, "s");
 }
 
-/** The kubelets are stopped meanwhile, or they would restart the containers. Returns the time just after the kill. */
-async function killAndDelete(trial: Trial, onKilled: () => void): Promise<number> {
-  const { kube } = trial.network;
-  const pods = (await kube.list("pods")).filter(({ status }) => status?.["phase"] === "Running");
-  const nodes = [...new Set(pods.map(({ spec }) => String(spec?.["nodeName"])))];
-  const kubelets = (verb: string) =>
-    Promise.all(
-      nodes.map((node) =>
-        docker(["exec", node, "systemctl", verb, "kubelet"], { timeoutMs: WAIT_MS }),
-      ),
-    );
-  try {
-    await kubelets("stop");
-    await untilShippedAbove(trial, await untilShippedAbove(trial, 0));
-    await pause(LOSS_AFTER_OBJECT_MS);
-    await killAllProcesses(kube, pods);
-    const killedAtMs = Date.now();
-    onKilled();
-    await kube.run(["delete", "namespace", kube.namespace, "--wait=false"]);
-    await kube.run(["delete", "pods", "--all", "--force", "--grace-period=0", "--wait=false"]);
-    return killedAtMs;
-  } finally {
-    await kubelets("start");
-  }
-}
-
 async function runUntilLoss(trial: Trial, payer: Payer) {
   const { network, gateway, jobs, txPerSec } = trial;
   const [paying, urls] = [await payingNetwork(network, gateway, payer), [gateway.rpcUrl]];
@@ -172,41 +124,45 @@ async function runUntilLoss(trial: Trial, payer: Payer) {
   }
 }
 
-/** The user has only the manifest with the genesis hash, the bucket's credentials and the identity. */
-async function restore(trial: Trial, manifest: object, identity: string): Promise<Figure> {
-  const { network, faucet, store, say } = trial;
-  const { kube } = network;
-  await kube.run(["delete", "namespace", kube.namespace, "--ignore-not-found"], {
-    timeoutMs: WAIT_MS,
-  });
-  await kube.ensureNamespace();
-  await createBucketSecret(kube, store);
-  using atHand = disposableFolder("continuous-backup");
-  writeFileSync(join(atHand.path, "network.yaml"), JSON.stringify(manifest));
-  writeFileSync(join(atHand.path, "identity.txt"), `${identity}\n`, { mode: 0o600 });
-  const command = `kubectl timecoin restore ${NAME} --manifest network.yaml --identity identity.txt --statement ${STATEMENT}`;
-  const startedMs = performance.now();
-  say(await runCommands(kube, command, { member: "", atHand: atHand.path, timeoutMs: WAIT_MS }));
-  await heightOf(trial);
-  await faucet.send(network, Faucet.newAddress(), "1");
-  const tookS = (performance.now() - startedMs) / 1_000;
-  return timed("from the restore command to a final payment", tookS, atMost(180), "s");
-}
-
-async function checkPayments(trial: Trial, killedAtMs: number): Promise<Measurement> {
+async function loseTwice(trial: Trial, killedAtMs: number): Promise<readonly Figure[]> {
   const { network, gateway, jobs } = trial;
-  const { height = 0 } = (await statusOf(network)).restore?.backup ?? {};
-  const { timeMs } = await gateway.rpc<BlockFacts>("getblock", [height]);
+  const first = await restoreAfter(trial, killedAtMs);
+  await pause(SECOND_LOSS_AFTER_MS);
+  const second = await restoreAfter(trial, await killAndDelete(trial));
   await jobs.runAgain(gateway.rpcUrl);
   await untilAllHave(network, VALIDATORS, await network.height());
   const wrongBalances = await jobs.countWrongBalances(gateway.rpcUrl);
-  const figures = [
-    timed("blocks lost", (killedAtMs - timeMs) / 1_000, atMost(10), "s"),
+  return [
+    timed("from the restore command to a final payment", first.tookS, atMost(90), "s"),
+    timed("blocks lost", first.lostS, atMost(10), "s"),
+    timed("blocks lost by a second loss", second.lostS, atMost(10), "s"),
     figure("keyed jobs", jobs.count, atLeast(10)),
-    timed("final jobs that the restore has undone", jobs.countAbove(height), atLeast(1)),
+    timed("final jobs that the restore has undone", jobs.countAbove(first.height), atLeast(1)),
     figure("receivers that are not paid exactly once", wrongBalances, exactly(0)),
   ];
-  return { figures };
+}
+
+async function undoPayment(trial: Trial): Promise<readonly Figure[]> {
+  const { network, gateway, faucet, guide, say } = trial;
+  const [shop, thief] = [Faucet.newAddress(), Faucet.newAddress()];
+  await faucet.send(network, shop, "1");
+  const { height } = await faucet.send(network, thief, "7");
+  await untilShippedAbove(trial, height);
+  const { timeMs } = await gateway.rpc<BlockFacts>("getblock", [height]);
+  const isUndone = async (): Promise<boolean> => {
+    const balances = [shop, thief].map((to) => gateway.rpc<{ amount: string }>("getbalance", [to]));
+    return (await Promise.all(balances)).map(({ amount }) => Number(amount)).join() === "1,0";
+  };
+  const startedMs = performance.now();
+  say(await guide.restoreToTime(new Date(timeMs - 1).toISOString()));
+  const wasUndone = await isUndone();
+  const tookS = (performance.now() - startedMs) / 1_000;
+  await restoreAfter(trial, await killAndDelete(trial));
+  return [
+    timed("a running network's restore to a time", tookS, undefined, "s"),
+    check("that restore undoes only the chosen payment", wasUndone),
+    check("the next restore does not bring it back", await isUndone()),
+  ];
 }
 
 async function onKind(
@@ -215,6 +171,7 @@ async function onKind(
   parts: Size & Pick<Trial, "store" | "gate" | "say">,
 ): Promise<Measurement> {
   using jobs = new KeyedJobs();
+  using guide = new RestoreGuide(kube);
   const [network, payer] = [new NetworkHandle(kube, NAME), new Payer()];
   const [faucet, { identity, recipient }] = [
     await Faucet.ensure(kube, NAME),
@@ -224,7 +181,7 @@ async function onKind(
   const create = { allocations, blockInterval: "500ms" };
   const chain = { id: NAME, profile: "Testnet", genesis: { create } };
   const backup = {
-    // Only the first full backup is taken, so the restore depends on the shipped blocks.
+    // Only the first backup is taken, so the restore depends on the shipped blocks.
     schedule: "0 0 29 2 *",
     continuous: { enabled: false },
     keys: { recipients: [recipient] },
@@ -235,15 +192,19 @@ async function onKind(
   for (const type of ["Ready", "BackedUp", "KeysSaved"])
     await network.waitForCondition(type, "True", WAIT_MS);
   await network.waitForRest(WAIT_MS);
-  const expectedGenesisHash = (await statusOf(network)).chain?.genesisHash;
-  const spec = { chain, expectedGenesisHash, backup: { ...backup, continuous: {} } };
   const gateway = await KubeGateway.open(network);
   try {
-    const trial = { ...parts, network, gateway, jobs, faucet };
+    const atHand = {
+      bucket: `s3://${BUCKET}`,
+      endpoint: parts.gate.url,
+      credentials: parts.store.credentials,
+      identity,
+      image: `${product.repository}:${product.tag}`,
+    };
+    const trial = { ...parts, network, gateway, jobs, faucet, guide, atHand };
     const { figures, killedAtMs } = await runUntilLoss(trial, payer);
-    const restored = await restore(trial, smallNetwork(NAME, product, spec), identity);
-    const checked = await checkPayments(trial, killedAtMs);
-    return { ...checked, figures: [...figures, restored, ...checked.figures] };
+    const afterLosses = await loseTwice(trial, killedAtMs);
+    return { figures: [...figures, ...afterLosses, ...(await undoPayment(trial))] };
   } finally {
     gateway.close();
   }
@@ -263,7 +224,7 @@ async function measure(say: Say, size: Size): Promise<Measurement> {
 export const CONTINUOUS_BACKUP: Benchmark = {
   name: "ops.continuous-backup",
   target:
-    "one command leads to a final payment within 3 minutes; at most 10 s of blocks are lost; every receiver is paid exactly once; shipping changes the block interval by under 5 %",
-  what: "shipping to SeaweedFS at 50 payments per second, an outage of the bucket for a minute, killed pods and a deleted namespace, and a restore from the bucket, the genesis hash and an age identity",
+    "one command leads to a final payment within 90 s; at most 10 s of blocks are lost, also by a second loss a minute later; a restore to a time undoes a payment, which no later restore brings back; every receiver is paid exactly once; shipping changes the block interval by under 5 %",
+  what: "shipping to SeaweedFS at 50 payments per second, an outage of the bucket for a minute, killed pods and a deleted namespace, and restores from the bucket, its credentials and an age identity",
   measure: (say) => measure(say, { txPerSec: 50, windowMs: 90_000, outageMs: 60_000 }),
 };
