@@ -192,15 +192,15 @@ describe("a restore", () => {
   const damaged = (text: string) => failure("BACKUP_DAMAGED", text);
 
   // The numbers are the harmed range, and the last height that can be restored.
-  it.each<[string, number, number, (key: string) => Promise<void>, object]>([
-    ["the first range is missing", 1, 2, remove, incomplete("blocks 3 to 5 are missing")],
-    ["a range is missing", 2, 5, remove, incomplete("blocks 6 to 6 are missing")],
-    ["a range is cut off", 2, 5, cut, damaged("-000000000006-000000000006-")],
-    ["the last range is cut off", 3, 6, cut, damaged("-000000000007-000000000009-")],
-    ["a certificate is false", 3, 2, unsigned, damaged("block 9: ")],
+  it.each<[string, [index: number, intact: number], (key: string) => Promise<void>, object]>([
+    ["the first range is missing", [1, 2], remove, incomplete("blocks 3 to 5 are missing")],
+    ["a range is missing", [2, 5], remove, incomplete("blocks 6 to 6 are missing")],
+    ["a range is cut off", [2, 5], cut, damaged("-000000000006-000000000006-")],
+    ["the last range is cut off", [3, 6], cut, damaged("-000000000007-000000000009-")],
+    ["a certificate is false", [3, 2], unsigned, damaged("block 9: ")],
   ])(
     "fails and keeps the chain if %s, and names the way on",
-    async (_what, index, intact, harm, error) => {
+    async (_what, [index, intact], harm, error) => {
       await shipAt(shipperOf(), [2, 5, 6, 9]);
       await restoreFromBucket(repository(), { dataDir, untilHeight: 3 });
       const files = readdirSync(dataDir);
@@ -265,7 +265,7 @@ describe("shipping", () => {
     expect(await reached()).toMatchObject({ height: 8, fullHeight: 2 });
   });
 
-  it("takes the next block from any node that has it, before it makes a full backup", async () => {
+  it("takes the next block from any node that has it, before it makes a backup", async () => {
     await using behind = await serveGrowing(whole);
     await using pruned = await serveGrowing(whole);
     await using foreign = await serveChain("fixtures/b1dcf56a/devnet.tar.gz");
@@ -280,7 +280,7 @@ describe("shipping", () => {
     expect(await reached()).toMatchObject({ height: 9, fullHeight: 4 });
   });
 
-  it("closes a gap of pruning with one full backup, even if pruning passes that backup while it runs", async () => {
+  it("closes a gap of pruning with one backup, even if pruning passes that backup while it runs", async () => {
     const shipper = shipperOf();
     await shipAt(shipper, [2, 3]);
     await node.growTo(7);
@@ -315,7 +315,7 @@ describe("shipping", () => {
     ]);
   });
 
-  it("replaces a missing object with a full backup", async () => {
+  it("replaces a missing object with a backup", async () => {
     await shipAt(shipperOf(), [2, 4, 6]);
     await store.remove(NAME, (await shippedKeys())[1] ?? "");
     await shipAt(shipperOf(), [6, 8]);
@@ -429,7 +429,7 @@ it("the guide's command ships a validator's blocks, and leaves a branch that a r
     exitCode: 0,
     stdout: expect.stringMatching(/^stopped; the bucket has the blocks up to \d+$/),
     stderr: expect.stringMatching(
-      /^making a full backup, because the series has no .*where a restore has ended/s,
+      /^making a backup, because the series has no .*where a restore has ended/s,
     ),
   });
   const { backup } = await checkInBucket(to, {});

@@ -29,12 +29,12 @@ const ENDPOINTS: readonly (readonly [string, string, string])[] = [
   [
     "/backup",
     "200, 401, 429, 503",
-    "The chain at one height, for [`timed backup create`](../guides/standalone/bucket.md). It needs a bearer token that is derived from the node key, and serves one request at a time.",
+    "The state at one height, and the blocks above the height in `?after=`, for [`timed backup create`](../guides/standalone/bucket.md). It needs a bearer token that is derived from the node key, and serves one request at a time.",
   ],
   [
     "/backup/blocks",
-    "200, 400, 401, 429, 503",
-    "About 1 MiB of the blocks above the height in `?after=`, for [`timed backup ship`](../guides/standalone/bucket.md#ship-blocks). It needs the same token as `/backup`, and also serves one request at a time.",
+    "200, 400, 401, 409, 429, 503",
+    "About 1 MiB of the blocks above the height in `?after=`, for [`timed backup ship`](../guides/standalone/bucket.md#ship-blocks). With POST, it takes [old blocks](bucket-backups.md#loading-old-blocks). It needs the same token as `/backup`, and also serves one request at a time.",
   ],
   [
     "/genesis-state/HEIGHT",

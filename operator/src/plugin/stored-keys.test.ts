@@ -165,7 +165,7 @@ it("stores no Secret that the spec only names, and labels one that it restores",
   expect(bench.object("Secret", "billing")?.metadata.labels).toEqual(GRANTED);
 });
 
-it("stores the keys again after each full backup and each day, in place of the same keys", async () => {
+it("stores the keys again after each backup and each day, in place of the same keys", async () => {
   const { bench, bucket } = world;
   const backup = { ...HOURLY, schedule: "0 11 1 * *", keys: { recipients: [RECIPIENT] } };
   await world.reach("Verified");

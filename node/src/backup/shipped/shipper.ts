@@ -30,7 +30,7 @@ const UPKEEP_MS = 3_600_000;
 const IDLE_MS = 5_000;
 /** How often the backup below the shipped blocks is looked for, which finds an emptied bucket. */
 const FIND_BACKUP_MS = 30_000;
-/** A full backup loads its node, so the next one begins only this many intervals after its end. */
+/** A backup loads its node, so the next one begins only this many intervals after its end. */
 const INTERVALS_BEFORE_NEXT_FULL = 12;
 
 type Source = Omit<SourceOptions, "signal">;
@@ -56,7 +56,7 @@ interface Level {
   readonly last: LastBlock;
 }
 
-/** A node that can continue the bucket's chain only with a full backup. */
+/** A node that can continue the bucket's chain only with a backup. */
 interface Gap extends Pick<SentBlocks, "about"> {
   readonly source: Source;
   readonly reason: string;
@@ -77,7 +77,7 @@ export class Shipper {
   readonly #startedAtMs = performance.now();
   #fullFailure: CodedError | undefined;
   #failure: CodedError | undefined;
-  /** Aborted by an error of the full backup that has no code. */
+  /** Aborted by an error of the backup that has no code. */
   readonly #broken = new AbortController();
 
   constructor(options: ShipperOptions) {
@@ -96,7 +96,7 @@ export class Shipper {
     };
   }
 
-  /** Returns after the signal, once an unfinished full backup has removed its objects. */
+  /** Returns after the signal, once an unfinished backup has removed its objects. */
   async run(): Promise<void> {
     const { intervalMs } = this.#options;
     const signal = AbortSignal.any([this.#options.signal, this.#broken.signal]);
@@ -135,7 +135,7 @@ export class Shipper {
     await this.#full?.ended;
   }
 
-  /** Ships at most one object, or begins a full backup. Returns whether the node has further blocks. */
+  /** Ships at most one object, or begins a backup. Returns whether the node has further blocks. */
   async step(): Promise<boolean> {
     try {
       const startedAtMs = performance.now();
@@ -240,7 +240,7 @@ export class Shipper {
     throw new CodedError("BACKUP_SOURCE_FAILED", reasons.join("; "), { action: BEHIND_ACTION });
   }
 
-  /** The blocks after an unfinished full backup cannot be restored yet. */
+  /** The blocks after an unfinished backup cannot be restored yet. */
   #completeAt(atMs: number): void {
     if (this.#position === undefined || !("backup" in this.#position)) return;
     [this.#completeAtMs, this.#fullFailure] = [atMs, undefined];
@@ -288,7 +288,7 @@ export class Shipper {
   }
 
   #beginFull(source: Source, reason: string, onBegin?: CreateOptions["onBegin"]): void {
-    this.#options.log(`making a full backup, because ${reason}`);
+    this.#options.log(`making a backup, because ${reason}`);
     const ended = this.#makeFull({ ...source, onBegin }).finally(() => {
       // The bucket knows which backup is the newest now.
       [this.#full, this.#position, this.#fullEndedAtMs] = [undefined, undefined, performance.now()];

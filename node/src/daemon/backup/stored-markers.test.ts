@@ -151,7 +151,7 @@ async function restored(): Promise<string> {
   return dataDir;
 }
 
-/** The full backup ends with block 3, and block 4 is shipped. */
+/** The backup ends with block 3, and block 4 is shipped. */
 async function restoredFromBucket(): Promise<string> {
   const dataDir = folder();
   const repository = new Repository(memoryBucket(objects), "", toHex(genesisHash));

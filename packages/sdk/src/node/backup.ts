@@ -143,9 +143,9 @@ export const ShippingStatus = z.object({
   shipped: LastBlock.optional(),
   /** The time since the bucket was last known to have every block of the chain, or since the command started. */
   lagSeconds: z.number().min(0),
-  /** Why the command is making a full backup, while it does. */
+  /** Why the command is making a backup, while it does. */
   fullBackupReason: z.string().optional(),
-  /** The last full backup that the command has made. */
+  /** The last backup that the command has made. */
   fullBackup: Backup.optional(),
   /** Why the last attempt failed. The command keeps trying. */
   failure: Failure.optional(),
@@ -165,7 +165,7 @@ export const BackupSeries = z.object({
    * may be damaged.
    */
   newestVerifiedId: z.string().optional(),
-  /** The newest full backup that can be opened, and its note. A verified backup is preferred. */
+  /** The newest backup that can be opened, and its note. A verified backup is preferred. */
   backup: Backup.optional(),
   note: z.string().optional(),
 });

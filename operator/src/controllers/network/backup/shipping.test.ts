@@ -113,7 +113,7 @@ it("reports a growing lag while the bucket fails, the pod restarts, or it has no
   await world.reach("Verified");
 });
 
-it("follows the bucket, records the pod's own full backup, and stops with the network", async () => {
+it("follows the bucket, records the pod's own backup, and stops with the network", async () => {
   const { bench, bucket } = world;
   await beginShipping({ backup: { ...ON_REQUEST, continuous: { interval: "2s" } } });
   expect([world.status().backup?.last?.id, bucket.runs]).toEqual([bucket.stored[0]?.backup.id, []]);
