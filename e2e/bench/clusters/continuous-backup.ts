@@ -27,7 +27,7 @@ import {
   killAndDelete,
   type LossTrial,
   restoreAfter,
-  untilShippedAbove,
+  untilShipped,
 } from "./lost-namespace.ts";
 import { demandKind, untilAllHave, WAIT_MS } from "./steps.ts";
 
@@ -74,7 +74,8 @@ async function beginShipping(trial: Trial): Promise<readonly Figure[]> {
   const lives = await network.lives();
   const before = await measureBlocks(trial, "without shipping");
   await network.patch({ backup: { continuous: null } });
-  await untilShippedAbove(trial, await untilShippedAbove(trial, await heightOf(trial)));
+  await untilShipped(trial);
+  await untilShipped(trial);
   const after = await measureBlocks(trial, "with shipping");
   const now = await network.lives();
   const restarted = Object.entries(lives).filter(([pod, life]) => now[pod] !== life).length;
@@ -89,10 +90,9 @@ async function beginShipping(trial: Trial): Promise<readonly Figure[]> {
 async function sufferOutage(trial: Trial): Promise<Figure> {
   trial.gate.close();
   await pause(trial.outageMs);
-  const height = await heightOf(trial);
   const openedAtMs = performance.now();
   trial.gate.open();
-  await untilShippedAbove(trial, height);
+  await untilShipped(trial);
   const tookS = (performance.now() - openedAtMs) / 1_000;
   return timed("from the end of the outage to a complete bucket", tookS, undefined, "s");
 }
@@ -147,21 +147,23 @@ async function undoPayment(trial: Trial): Promise<readonly Figure[]> {
   const [shop, thief] = [Faucet.newAddress(), Faucet.newAddress()];
   await faucet.send(network, shop, "1");
   const { height } = await faucet.send(network, thief, "7");
-  await untilShippedAbove(trial, height);
+  await untilShipped(trial);
   const { timeMs } = await gateway.rpc<BlockFacts>("getblock", [height]);
-  const isUndone = async (): Promise<boolean> => {
+  const amounts = async (): Promise<string> => {
     const balances = [shop, thief].map((to) => gateway.rpc<{ amount: string }>("getbalance", [to]));
-    return (await Promise.all(balances)).map(({ amount }) => Number(amount)).join() === "1,0";
+    return (await Promise.all(balances)).map(({ amount }) => Number(amount)).join();
   };
   const startedMs = performance.now();
   say(await guide.restoreToTime(new Date(timeMs - 1).toISOString()));
-  const wasUndone = await isUndone();
+  const restored = await amounts();
   const tookS = (performance.now() - startedMs) / 1_000;
+  await faucet.send(network, shop, "1");
+  await untilShipped(trial);
   await restoreAfter(trial, await killAndDelete(trial));
   return [
     timed("a running network's restore to a time", tookS, undefined, "s"),
-    check("that restore undoes only the chosen payment", wasUndone),
-    check("the next restore does not bring it back", await isUndone()),
+    check("that restore undoes only the chosen payment", restored === "1,0"),
+    check("the next restore has a later payment, and not that one", (await amounts()) === "2,0"),
   ];
 }
 

@@ -31,16 +31,18 @@ export interface LossTrial {
   readonly say: Say;
 }
 
-/** Of the range with the latest block, by its name. */
-async function shippedHeight({ store }: LossTrial): Promise<number> {
-  const names = (await store.keys(BUCKET)).flatMap((key) => /\d{14}-\d{12}-\d{12}/.exec(key) ?? []);
-  return Number(names.toSorted().at(-1)?.slice(-12) ?? 0);
+/** The time of the latest shipped block, with which the name of its range begins. */
+async function shippedTimeMs({ store }: LossTrial): Promise<number> {
+  const times = (await store.keys(BUCKET)).map((key) => /\/(\d{14})-/.exec(key)?.[1] ?? 0);
+  return Math.max(0, ...times.map(Number));
 }
 
-export function untilShippedAbove(trial: LossTrial, height: number): Promise<number> {
-  return waitFor(`a block above ${height} is shipped`, WAIT_MS, async () => {
-    const newest = await shippedHeight(trial);
-    return newest > height ? { done: newest } : { waiting: `block ${newest}` };
+/** Waits until the bucket has a block from after this call. */
+export async function untilShipped(trial: LossTrial): Promise<void> {
+  const nowMs = Date.now();
+  await waitFor("a new block is shipped", WAIT_MS, async () => {
+    const timeMs = await shippedTimeMs(trial);
+    return timeMs > nowMs ? { done: undefined } : { waiting: `a block of ${timeMs}` };
   });
 }
 
@@ -57,8 +59,8 @@ export async function killAndDelete(trial: LossTrial, onKilled?: () => void): Pr
     );
   try {
     await kubelets("stop");
-    const [before, untilMs] = [await shippedHeight(trial), performance.now() + NEXT_RANGE_MS];
-    while (performance.now() < untilMs && (await shippedHeight(trial)) === before) await pause(250);
+    const [before, untilMs] = [await shippedTimeMs(trial), performance.now() + NEXT_RANGE_MS];
+    while (performance.now() < untilMs && (await shippedTimeMs(trial)) === before) await pause(250);
     await pause(LOSS_AFTER_RANGE_MS);
     await killAllProcesses(kube, pods);
     const killedAtMs = Date.now();

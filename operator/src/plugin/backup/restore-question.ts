@@ -40,16 +40,12 @@ function givenUpLines(point: RestorePoint): string[] {
   const { backup, givenUp, newestTime } = point;
   if (givenUp !== undefined) return describeGivenUp(backup, givenUp);
   if (!hasLaterBlocks(point)) return [];
-  return [
-    `The restore gives up the blocks after ${backup.height}, which end at ${newestTime}. Their payments could not be listed.`,
-  ];
+  return [`The bucket also has blocks up to ${newestTime}, which the restore leaves out.`];
 }
 
-function replacementLines({ network, present }: RestoreSource, { backup }: RestorePoint): string[] {
-  const { height } = present?.status.chain ?? {};
-  const reached = height === undefined ? "" : `, which has reached block ${height}`;
+function replacementLines({ network }: RestoreSource, { backup }: RestorePoint): string[] {
   return [
-    `Network ${network.name} has this chain${reached}. The restore stops all members, deletes their PVCs, and creates the network again. It keeps the keys.`,
+    `Network ${network.name} has this chain. The restore stops all members, deletes their PVCs, and creates the network again. It keeps the keys.`,
     `It gives up every block after ${backup.height}, also those that the bucket lacks, and those that are decided until the validators have stopped.`,
     ...(backup.firstHeight > 1
       ? [
