@@ -252,6 +252,16 @@ it.each(STEPS)("continues after an interruption before `%s`", async (step) => {
   expect(world.bench.names("Secret")).not.toContain("demo-restore-manifest");
 });
 
+it("tells a colleague to repeat an interrupted restore, and not to bring the volumes back", async () => {
+  await using scene = await RestoreScene.start();
+  onCall(scene, "annotate timecoinnetworks", interrupt);
+  await scene.kubectl.plugin(`restore demo --to-time=${chooseBlock(scene).blockTime}`, "yes");
+  await scene.world.turns(5);
+  const output = await scene.kubectl.plugin("status demo");
+  expect(output).toContain("repeat that command");
+  expect(output).not.toContain("bring back");
+});
+
 it.each([false, true])(
   "continues if GitOps applies the deleted network again (interrupted: %s)",
   async (isInterrupted) => {

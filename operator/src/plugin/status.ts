@@ -6,6 +6,7 @@ import type { NetworkStatus } from "../api/network-status.ts";
 import { counted } from "../api/wording.ts";
 import { parametersText } from "../plan/rules/parameters.ts";
 import { backupLines } from "./backup/backup.ts";
+import { unfinishedRestoreOf } from "./backup/replace-network.ts";
 import { admitterText, voteLines } from "./member-votes.ts";
 import { columns, type Output } from "./output.ts";
 import { partyLines, turnText } from "./parties.ts";
@@ -28,7 +29,9 @@ function conditionRows(status: NetworkStatus, trouble: string | undefined): stri
   });
 }
 
-export function showStatus({ network, members }: View): Output {
+export async function showStatus(view: View): Promise<Output> {
+  const { network, members } = view;
+  const unfinished = await unfinishedRestoreOf(view);
   const { name, namespace, spec, status } = network;
   const { chain, expiresAt } = status;
   const party = spec.consortium?.party;
@@ -71,7 +74,7 @@ export function showStatus({ network, members }: View): Output {
       ...columns([...figures, ...conditionRows(status, trouble)]).map((line) =>
         withoutNextSteps(line, status),
       ),
-      ...stalledLines(status),
+      ...(unfinished === undefined ? stalledLines(status) : ["", unfinished]),
     ],
   };
 }

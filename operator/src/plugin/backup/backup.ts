@@ -80,7 +80,7 @@ export function backupLines({ backup, restore, restorable }: TimeCoinNetwork["st
     [
       "old blocks",
       loading &&
-        `${loading.blocksLeft} left to load (${lowest?.join(", ")}); ${loading.failure?.message ?? loading.message}`,
+        `${loading.blocksLeft} left to load, in all members together (${lowest?.join(", ")}); ${loading.failure?.message ?? loading.message}`,
     ],
     [
       "restore",

@@ -25,7 +25,7 @@ import { type Dialog, poll, type Waiting } from "../dialog.ts";
 import { PluginError } from "../errors.ts";
 import type { Kubectl } from "../kubectl.ts";
 import { asManifest, type FoundNetwork, networkFrom, objectsIn } from "../manifest-file.ts";
-import { findBy, listBy, NETWORKS } from "../view.ts";
+import { findBy, listBy, NETWORKS, type View } from "../view.ts";
 import { choosesEnd, type RestoreFlags } from "./restore-flags.ts";
 
 const CLAIMS = "persistentvolumeclaims";
@@ -52,6 +52,17 @@ async function readRecord(kubectl: Kubectl, name: string): Promise<Replaced | un
     Buffer.from(data.manifest, "base64").toString(),
   );
   return manifest && { manifest, genesisHash: atob(data.genesisHash) };
+}
+
+/** The operator does not know that a restore has deleted the PVCs, and would advise bringing them back. */
+export async function unfinishedRestoreOf({ kubectl, network }: View): Promise<string | undefined> {
+  if (!network.spec.suspend) return undefined;
+  // A user who may only view the network cannot read Secrets.
+  const record = await readRecord(kubectl, network.name).catch(() => undefined);
+  return (
+    record &&
+    "A restore to an earlier block has not finished. Unless its command is still running, repeat that command, and repair nothing else (docs/incidents/earlier-time.md)."
+  );
 }
 
 export const deleteRecord = (kubectl: Kubectl, name: string): Promise<string> =>
