@@ -127,7 +127,9 @@ function backUp(uid: string, credentials = store.credentials) {
 it("backs up, returns the genesis and the validators, and checks and restores the backup", async () => {
   const [{ backup: origin }, { backup }] = [await backUp("first"), await backUp("restored")];
   const keys = await store.keys("chains", `a/b/${chain.genesisHash}/`);
-  expect(new Set(keys.map((key) => key.split("/")[3]))).toEqual(new Set([origin?.id, backup?.id]));
+  expect(new Set(keys.map((key) => key.split("/")[3]))).toEqual(
+    new Set([origin?.id, backup?.id, "log"]),
+  );
 
   const { facts, context, access } = partsOf();
   const { log } = await runPod(restoreCommandPod(context, access, genesisCommand("a", origin?.id)));

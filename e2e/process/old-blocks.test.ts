@@ -65,7 +65,9 @@ it("undoes a theft, continues at once, and lists the old payments after the load
     stderr: expect.stringMatching(`${theft.txid} pays 500 TIME to ${thief}[^]*pass --yes`),
   });
   expect(existsSync(join(cwd, "data/chain"))).toBe(false);
-  expect((await type(`${restore} --yes`)).stdout).toContain(` to ${theft.height - 1}; `);
+  expect((await type(`${restore} --yes`)).stdout).toMatch(
+    new RegExp(`blocks \\d\\d+ to ${theft.height - 1}; `),
+  );
   rmSync(node.dataDirectory, { recursive: true });
   cpSync(join(cwd, "data"), node.dataDirectory, { recursive: true });
   const init = `timed init --config '${paths.config("node-1")}' --signed-up-to ${theft.height - 1}`;

@@ -24,7 +24,7 @@ import { listBackups } from "./listing.ts";
 import { takeMark } from "./mark.ts";
 import { type Outcome, reporting } from "./reporting.ts";
 import type { Repository } from "./repository.ts";
-import { addRestoreCommands, describe } from "./restore-commands.ts";
+import { addRestoreCommands, describe, lossIn } from "./restore-commands.ts";
 import { prune } from "./retention.ts";
 import { addShipOptions, ship } from "./shipped/ship-command.ts";
 import {
@@ -151,11 +151,10 @@ async function create(repository: Repository, flags: Flags, signal: AbortSignal)
     behind === undefined
       ? undefined
       : new CodedError("BACKUP_SOURCE_FAILED", reason, { action: BEHIND_ACTION });
-  const loss = result.missing && new CodedError("BACKUP_BLOCKS_LOST", result.missing.message);
   return {
     result,
     text: `${describe("verified", result)}${text}`,
-    failure: loss ?? failure ?? doubt,
+    failure: lossIn(result) ?? failure ?? doubt,
   };
 }
 

@@ -97,7 +97,7 @@ async function applyRetention(repository: Repository, retention: Retention) {
 function describeLoss(log: BlockLog, { below: { height } }: Route): BackupCreated["missing"] {
   const from = (log.ranges.find((range) => range.height < height)?.height ?? 0) + 1;
   const { message } = missingBlocks(log, from, height);
-  return { code: "BACKUP_BLOCKS_LOST", message: `${message}. The node has pruned block ${height}` };
+  return { code: "BACKUP_BLOCKS_LOST", message: `${message}. The node lacks block ${height} too` };
 }
 
 /** Of the series' backups that no restore has left out. For the newest, any series will do if this one has none. */

@@ -2,11 +2,12 @@
 // (docs/design/backups.md#the-chain-returns-first). The nodes hold its only state, so it can be killed at any moment.
 
 import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { BlocksLoaded } from "@timecoin/sdk/node/backup";
 import { BLOCKS_AT_ONCE_BYTES } from "../daemon/backup/chain-stream.ts";
 import { type Contents, readContents } from "./contents.ts";
 import type { BlockId, LoggedBlock } from "./log/range.ts";
-import { blocksDownFrom } from "./log/read-blocks.ts";
+import { blocksDownFrom, lossBelow, REPAIR_ACTION } from "./log/read-blocks.ts";
 import type { Repository } from "./repository.ts";
 import { type SourceOptions, sendOldBlocks } from "./source.ts";
 
@@ -40,7 +41,7 @@ export async function loadOldBlocks(
     options.nodes.map(async (node) => ({ node, wanted: await send(node, []) })),
   );
   const contents = await readContents(repository);
-  repository.choose(contents.folders, undefined);
+  const newest = repository.choose(contents.folders, undefined);
   // One pass serves all nodes, unless the log has a gap between two of them.
   let stopHeight = Number.POSITIVE_INFINITY;
   for (const { wanted } of receivers.toSorted((a, b) => b.wanted.height - a.wanted.height))
@@ -48,8 +49,12 @@ export async function loadOldBlocks(
       stopHeight = await sendFrom(contents, wanted, receivers, options);
   const height = Math.max(...receivers.map(({ wanted }) => wanted.height));
   const fault = contents.log.faultAt(height);
-  if (fault !== undefined) throw fault;
-  return { firstHeight: height + 1 };
+  if (fault !== undefined)
+    throw new CodedError(fault.code, fault.message, { action: REPAIR_ACTION });
+  if (height === 0) return { firstHeight: 1 };
+  const { manifest } = await repository.open(newest);
+  // The log never had the blocks of an earlier release's backup.
+  return { firstHeight: height + 1, ...(manifest.proofSha256 && lossBelow(height + 1, manifest)) };
 }
 
 /** Returns the height of the first block that it could not send. */

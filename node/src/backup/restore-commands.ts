@@ -120,22 +120,25 @@ const PROOFS = {
 
 export function describe(
   verb: string,
-  { backup, provenBy, leftOut, abandoned }: BackupChecked,
+  { backup, provenBy, leftOut, abandoned, lowestRead }: BackupChecked,
 ): string {
   const { id, firstHeight, height, fullHeight } = backup;
   const what = fullHeight === undefined ? id : `${id} and ${height - fullHeight} shipped blocks`;
-  const line = `${verb} ${what}: blocks ${firstHeight} to ${height}; the last has the hash ${backup.blockHash}${PROOFS[provenBy].replace("SIGNER", backup.signer)}\n`;
+  const line = `${verb} ${what}: blocks ${lowestRead ?? firstHeight} to ${height}; the last has the hash ${backup.blockHash}${PROOFS[provenBy].replace("SIGNER", backup.signer)}\n`;
   if (abandoned !== undefined)
     return `${line}an earlier restore gave up the shipped blocks ${height + 1} to ${abandoned.height}\n`;
   if (leftOut === undefined) return line;
   return `${line}left out the shipped blocks ${height + 1} to ${leftOut.height}\n`;
 }
 
+export const lossIn = ({ missing }: Pick<BackupChecked, "missing">): CodedError | undefined =>
+  missing && new CodedError("BACKUP_BLOCKS_LOST", missing.message);
+
 async function check(repository: Repository, flags: Flags): Promise<Outcome> {
   lowerPriority();
   const { skipOldBlocks } = flags;
   const result = await checkInBucket(repository, { ...choiceOf(flags), skipOldBlocks });
-  return { result, text: describe("checked", result) };
+  return { result, text: describe("checked", result), failure: lossIn(result) };
 }
 
 async function genesis(repository: Repository, flags: Flags): Promise<Outcome> {
@@ -202,8 +205,11 @@ async function restore(
       );
     });
   process.stderr.write(undone?.warning() ?? "");
-  const aside = result.oldChain === undefined ? "" : `the old chain is in ${result.oldChain}\n`;
-  const rest = flags.skipOldBlocks
+  const skips = flags.skipOldBlocks === true && result.lowestRead !== undefined;
+  const keep = skips ? ". Keep it until the node has its old blocks" : "";
+  const aside =
+    result.oldChain === undefined ? "" : `the old chain is in ${result.oldChain}${keep}\n`;
+  const rest = skips
     ? "the old blocks were skipped. Once the node runs, `timed backup load` adds them\n"
     : "";
   return { result, text: `${describe("restored", result)}${rest}${aside}` };
@@ -233,5 +239,9 @@ async function load(repository: Repository, flags: Flags, signal: AbortSignal): 
   };
   const result = await loadOldBlocks(repository, { nodes, onProgress });
   const rest = result.firstHeight === 1 ? "" : `; the bucket lacks block ${result.firstHeight - 1}`;
-  return { result, text: `each node has the blocks from ${result.firstHeight} on${rest}\n` };
+  return {
+    result,
+    text: `each node has the blocks from ${result.firstHeight} on${rest}\n`,
+    failure: lossIn(result),
+  };
 }

@@ -43,7 +43,8 @@ it("starts from the snapshot, lists the recent payments, and takes the old block
   const restored = await chain.restore({ skipOldBlocks: true });
   const { store, dataDir, provenBy } = restored;
   expect([store.base(), store.head(), provenBy]).toEqual([40, node.store.head(), "Genesis"]);
-  const { backup } = await checkInBucket(repository, { skipOldBlocks: true });
+  const { backup, lowestRead } = await checkInBucket(repository, { skipOldBlocks: true });
+  expect(lowestRead).toBe(store.base());
   expect(backup.firstHeight).toBe(
     Number(/-(\d{12})-\d{12}-/.exec(chain.keys("/merged/")[0] ?? "")?.[1]),
   );
@@ -61,7 +62,10 @@ it("starts from the snapshot, lists the recent payments, and takes the old block
   store.onCommitted((blocks) => history.committed(blocks));
   try {
     await expect.poll(() => history.range).toEqual({ from: 141, to: 145 });
-    expect((await loadOldBlocks(repository, { nodes: [restored] })).firstHeight).toBeGreaterThan(1);
+    expect(await loadOldBlocks(repository, { nodes: [restored] })).toMatchObject({
+      firstHeight: backup.firstHeight,
+      missing: { code: "BACKUP_BLOCKS_LOST" },
+    });
     for (const [key, bytes] of old) chain.objects.set(key, bytes ?? expect.unreachable());
     const [loaded] = await Promise.all([
       loadOldBlocks(repository, { nodes: [restored, node] }),

@@ -31,7 +31,7 @@ import { appendBlocks } from "./append-blocks.ts";
 import { newestBlocks, readContents } from "./contents.ts";
 import { isBefore, recordCut } from "./cuts.ts";
 import { type BlockId, parentOf } from "./log/range.ts";
-import { blocksDownFrom, missingBlocks } from "./log/read-blocks.ts";
+import { blocksDownFrom, lossBelow, missingBlocks, REPAIR_ACTION } from "./log/read-blocks.ts";
 import type { Repository } from "./repository.ts";
 import { type Choice, choosePoint, OTHER_BRANCH_ACTION } from "./restore-point.ts";
 import { type ChainSink, type VerifyOptions, verifyBackup } from "./verify.ts";
@@ -125,9 +125,20 @@ async function verifyChosen(repository: Repository, chosen: Chosen, sink?: Sink)
     },
   });
   const firstHeight = first ? await readOldBlocks(chosen, first, sink) : backup.firstHeight;
-  const checked: BackupChecked = { backup: { ...backup, firstHeight }, provenBy, ...omitted };
+  const lowestRead = Math.max(lowestStored(chosen), firstHeight);
+  const checked: BackupChecked = {
+    backup: { ...backup, firstHeight },
+    provenBy,
+    ...omitted,
+    ...(lowestRead > firstHeight && { lowestRead }),
+    ...lossBelow(firstHeight, chosen.manifest),
+  };
   return { checked, head, later: verifiedBlocks(contents.log, head, backup, params) };
 }
+
+/** A backup of an earlier release has its blocks in its parts, which are read in any case. */
+const lowestStored = ({ manifest, lowest, prunedHeight }: Chosen): Height =>
+  Math.min(manifest.proofSha256 === undefined ? prunedHeight + 1 : lowest, manifest.height);
 
 /** Returns the lowest block that the bucket has. */
 async function readOldBlocks(
@@ -146,10 +157,8 @@ async function readOldBlocks(
   const [, lower] = await Array.fromAsync(log.routes(parent, needed));
   const from = Math.max(needed, (lower?.top.height ?? 0) + 1);
   const { code, message } = missingBlocks(log, from, parent.height);
-  throw new CodedError(code, message, {
-    action:
-      "If a node has those blocks, delete any damaged object and make a backup from that node, which uploads them again. To restore the chain without them, pass --skip-old-blocks.",
-  });
+  const action = `${REPAIR_ACTION} To restore the chain without them, pass --skip-old-blocks.`;
+  throw new CodedError(code, message, { action });
 }
 
 /** @throws CodedError BACKUP_*, BUCKET_*, FORMAT_VERSION, RULES_UNSUPPORTED. */

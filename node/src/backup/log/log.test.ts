@@ -135,11 +135,14 @@ it.each(["missing", "damaged"])(
       const { backup, missing } = await create({ keep: 1 });
       expect(missing?.code).toBe("BACKUP_BLOCKS_LOST");
       expect(backup.firstHeight).toBeGreaterThan(1);
+      expect((await checkInBucket(chain.repository(), {})).missing?.code).toBe(missing?.code);
     }
     expect((await listBackups(chain.repository())).map(({ firstHeight }) => firstHeight)).toContain(
       1,
     );
+    await node.grow(1);
     expect((await create({ discardOldBlocks: true })).missing).toBeUndefined();
+    expect((await checkInBucket(chain.repository(), {})).missing).toBeUndefined();
   },
 );
 

@@ -3,13 +3,25 @@
 
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import type { BackupChecked } from "@timecoin/sdk/node/backup";
 import { freeDeadBuffers } from "../dead-buffers.ts";
+import type { Manifest } from "../layout.ts";
 import { type BlockLog, brokenAfter, type Step } from "./block-log.ts";
 import { type BlockId, decodeBlock, isSameBlock, type LoggedBlock, parentOf } from "./range.ts";
 
 export interface ReadBlock {
   readonly logged: LoggedBlock;
   readonly certified: CertifiedBlock;
+}
+
+export const REPAIR_ACTION =
+  "If a node has those blocks, delete any damaged object and make a backup from that node, which uploads them again.";
+
+/** Has `missing` if this backup or an earlier one had the block below `firstHeight`. */
+export function lossBelow(firstHeight: Height, manifest: Manifest): Pick<BackupChecked, "missing"> {
+  const isLost = firstHeight > manifest.firstHeight || (manifest.hasLostBlocks && firstHeight > 1);
+  const message = `the bucket has lost block ${firstHeight - 1}, and perhaps older ones`;
+  return isLost ? { missing: { code: "BACKUP_BLOCKS_LOST", message } } : {};
 }
 
 /** Why the log lacks these blocks, which are in one gap. */

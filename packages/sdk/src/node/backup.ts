@@ -118,6 +118,10 @@ export const BackupChecked = z.object({
   leftOut: LastBlock.optional(),
   /** Set if it ends where an earlier restore has given up the later shipped blocks: the last of them. */
   abandoned: LastBlock.optional(),
+  /** Set if old blocks were skipped: the lowest block that was read. */
+  lowestRead: z.int().min(1).optional(),
+  /** The bucket has lost old blocks, which the node of the backup could not supply. */
+  missing: Failure.optional(),
 });
 export type BackupChecked = z.infer<typeof BackupChecked>;
 
@@ -125,8 +129,6 @@ export const BackupCreated = BackupChecked.extend({
   pruned: Pruned.optional(),
   /** The last block of the oldest backup that remains in the series. No restore of the series can end earlier. */
   oldest: BlockPosition.optional(),
-  /** The bucket has lost blocks that the node has pruned, so they could not be uploaded again. */
-  missing: Failure.optional(),
 });
 export type BackupCreated = z.infer<typeof BackupCreated>;
 
@@ -134,7 +136,7 @@ export const BackupRestored = BackupChecked.extend({ oldChain: z.string().option
 export type BackupRestored = z.infer<typeof BackupRestored>;
 
 /** The result of `load`: the lowest block that all of the nodes have. */
-export const BlocksLoaded = z.object({ firstHeight: z.int().min(1) });
+export const BlocksLoaded = z.object({ firstHeight: z.int().min(1), missing: Failure.optional() });
 export type BlocksLoaded = z.infer<typeof BlocksLoaded>;
 
 /** What `timed backup ship` serves at /status, and its result. */

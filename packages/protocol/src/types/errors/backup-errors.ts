@@ -60,8 +60,8 @@ export const BACKUP_ERRORS = {
     "Name the last block with --until-height: that of the earlier restore, or the newest.",
   ),
   BACKUP_BLOCKS_LOST: entry(
-    "The new backup is verified, but the bucket has lost old blocks, and the node has pruned them.",
-    "Make a backup from a node that has those blocks, or put the objects back. To give the blocks up, pass --discard-old-blocks. Check that no lifecycle rule expires objects.",
+    "The bucket has lost old blocks. The state and the later blocks can still be restored.",
+    "Put the objects back, or make a backup from a node that has those blocks. A directory chain.before-restore-N may have them. To give the blocks up, pass --discard-old-blocks to `create`. Check that no lifecycle rule expires objects.",
   ),
   BACKUP_DELETE_FAILED: entry(
     "An old backup could not be deleted. The newer ones are not affected.",
