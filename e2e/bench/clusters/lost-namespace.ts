@@ -49,7 +49,10 @@ export async function untilShipped(trial: LossTrial): Promise<void> {
 /** The kubelets are stopped meanwhile, or they would restart the containers. Returns the time just after the kill. */
 export async function killAndDelete(trial: LossTrial, onKilled?: () => void): Promise<number> {
   const { kube } = trial.network;
-  const pods = (await kube.list("pods")).filter(({ status }) => status?.["phase"] === "Running");
+  // The other pods may end by themselves before the kill.
+  const pods = (await kube.list("pods")).filter(
+    ({ spec, status }) => status?.["phase"] === "Running" && spec?.["restartPolicy"] === "Always",
+  );
   const nodes = [...new Set(pods.map(({ spec }) => String(spec?.["nodeName"])))];
   const kubelets = (verb: string) =>
     Promise.all(
