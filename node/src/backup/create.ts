@@ -78,7 +78,7 @@ export async function createBackup(
     ...checked,
     ...(pruned && { pruned }),
     ...(oldest && { oldest: { height: oldest.height, blockTime: oldest.blockTime } }),
-    ...(manifest.hasLostBlocks && { missing: describeLoss(log, route) }),
+    ...(manifest.lostFrom && { missing: describeLoss(log, route, manifest.lostFrom) }),
   };
 }
 
@@ -94,8 +94,12 @@ async function applyRetention(repository: Repository, retention: Retention) {
   });
 }
 
-function describeLoss(log: BlockLog, { below: { height } }: Route): BackupCreated["missing"] {
-  const from = (log.ranges.find((range) => range.height < height)?.height ?? 0) + 1;
+function describeLoss(
+  log: BlockLog,
+  { below: { height } }: Route,
+  lostFrom: number,
+): BackupCreated["missing"] {
+  const from = (log.ranges.find((range) => range.height < height)?.height ?? lostFrom - 1) + 1;
   const { message } = missingBlocks(log, from, height);
   return { code: "BACKUP_BLOCKS_LOST", message: `${message}. The node lacks block ${height} too` };
 }
@@ -185,6 +189,10 @@ async function uploadBlocks(
   const firstHeight = options.discardOldBlocks ? Math.max(inLog, about.firstHeight) : inLog;
   const steps = route.steps.filter(({ to }) => to >= firstHeight);
   const suspects = log.faulty.slice(0, MAX_SUSPECTS).map(({ name }) => name);
+  // The log never had the blocks of an earlier release's backup.
+  const lostFrom = previous?.proofSha256
+    ? (previous.lostFrom ?? previous.firstHeight)
+    : firstHeight;
   const manifest: Manifest = {
     ...about,
     type: STORED_FORMATS.bucketBackupWithRanges,
@@ -192,18 +200,11 @@ async function uploadBlocks(
     ...fields,
     proofSha256: sha256Of(bytes),
     rangeBytes: steps.reduce((sum, { range }) => sum + range.sizeBytes, 0),
-    ...(!options.discardOldBlocks && hasLost(previous, firstHeight) && { hasLostBlocks: true }),
+    ...(!options.discardOldBlocks && lostFrom < firstHeight && { lostFrom }),
     ...(suspects.length > 0 && { suspects }),
   };
   await repository.write(fields.id, MANIFEST, jsonBytes(manifest));
   return { manifest, log, route };
-}
-
-/** Whether an earlier backup had the block below `firstHeight`. A block that the log never had is not lost. */
-function hasLost(previous: Manifest | undefined, firstHeight: number): boolean {
-  if (previous?.proofSha256 === undefined || firstHeight === 1) return false;
-  const hadIt = previous.firstHeight < firstHeight && firstHeight <= previous.height + 1;
-  return hadIt || (previous.hasLostBlocks === true && firstHeight <= previous.firstHeight);
 }
 
 /** The proof reads the new blocks. A range in which it finds a fault is uploaded again. */

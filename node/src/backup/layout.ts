@@ -38,8 +38,8 @@ export const Manifest = About.extend({
   proofSha256: z.string().length(64).optional(),
   /** The size of the ranges with those blocks. */
   rangeBytes: z.int().min(0).optional(),
-  /** The bucket has lost the block below `firstHeight`. */
-  hasLostBlocks: z.boolean().optional(),
+  /** Set if earlier backups began lower, and nobody has given those blocks up: the lowest `firstHeight`. */
+  lostFrom: z.int().min(1).optional(),
   /** The names of ranges that could not be read. The next backup checks them again. */
   suspects: z.array(z.string()).optional(),
 });

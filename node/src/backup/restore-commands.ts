@@ -186,12 +186,13 @@ async function restore(
   const isNamed = (flags.id ?? flags.untilHeight ?? flags.toTime ?? choice.lastHash) !== undefined;
   const undone = flags.chainContinues === true ? undefined : new UndoneChanges();
   const onChosen = async (chosen: Chosen): Promise<void> => {
-    const givenUp = undone && isNamed && (await readGivenUp(chosen, chosen.genesis, undone));
+    const isListed = flags.toTime !== undefined || (isNamed && undone !== undefined);
+    const givenUp = isListed && (await readGivenUp(chosen, chosen.genesis, undone));
     if (!givenUp || flags.toTime === undefined) return;
     const { backup } = chosen;
     const last = `The restore ends with block ${backup.height} of ${backup.blockTime}.`;
     process.stderr.write(`${[last, ...describeGivenUp(backup, givenUp)].join("\n")}\n`);
-    if (flags.yes !== true) await confirm(signal);
+    if (flags.yes !== true && flags.chainContinues !== true) await confirm(signal);
   };
   const options = { ...flags, ...choice, publicKey, undone, onChosen };
   const result = await restoreFromBucket(repository, options);
@@ -206,7 +207,8 @@ async function restore(
     });
   process.stderr.write(undone?.warning() ?? "");
   const skips = flags.skipOldBlocks === true && result.lowestRead !== undefined;
-  const keep = skips ? ". Keep it until the node has its old blocks" : "";
+  const keep =
+    "\nit may have the only copy of some blocks. Keep it until the node gets new blocks, and has the old ones that you need";
   const aside =
     result.oldChain === undefined ? "" : `the old chain is in ${result.oldChain}${keep}\n`;
   const rest = skips
@@ -222,7 +224,7 @@ const missingBlocksWarning = (
 ): string =>
   firstHeight === 1 || retainBlocks > 0
     ? ""
-    : `warning: the bucket has no blocks below ${firstHeight}, and the node will not fetch them from its peers. To add them, run \`timed backup create\` on a node that has block 1, and then \`timed backup load\`. Until then, do not delete an old chain.\n`;
+    : `warning: the bucket lacks block ${firstHeight - 1}, so the node has no blocks below ${firstHeight}, and will not fetch them from its peers. To add them, run \`timed backup create\` on a node that has block 1, and then \`timed backup load\`. Until then, do not delete an old chain.\n`;
 
 async function load(repository: Repository, flags: Flags, signal: AbortSignal): Promise<Outcome> {
   const nodes = nodesOf("--to", flags.to, flags).map((node) => ({

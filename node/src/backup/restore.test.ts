@@ -1,11 +1,15 @@
 // Restores that skip the old blocks or end at a time, and the shipping that follows them.
 
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { LiveChain, shipAll } from "../../test/live-chain.ts";
 import { memoryBucket } from "../../test/memory-bucket.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
 import { serveChain, serveGrowing } from "../../test/served-chain.ts";
 import { historyDirectory } from "../daemon/open-chain.ts";
+import { HistoryDatabase } from "../history/history-database.ts";
 import { HistoryIndex } from "../history/history-index.ts";
 import { createBackup } from "./create.ts";
 import { readGivenUp } from "./given-up.ts";
@@ -13,7 +17,7 @@ import { loadOldBlocks } from "./load.ts";
 import { loggedBlockOf } from "./log/range.ts";
 import { takeMark } from "./mark.ts";
 import { Repository } from "./repository.ts";
-import { checkInBucket, recordLeftOut } from "./restore.ts";
+import { checkInBucket, recordLeftOut, restoreFromBucket } from "./restore.ts";
 import { choosePoint } from "./restore-point.ts";
 import { sendOldBlocks } from "./source.ts";
 
@@ -62,23 +66,39 @@ it("starts from the snapshot, lists the recent payments, and takes the old block
   store.onCommitted((blocks) => history.committed(blocks));
   try {
     await expect.poll(() => history.range).toEqual({ from: 141, to: 145 });
-    expect(await loadOldBlocks(repository, { nodes: [restored] })).toMatchObject({
+    const [first] = await Promise.all([
+      loadOldBlocks(repository, { nodes: [restored] }),
+      restored.grow(5),
+    ]);
+    expect(first).toMatchObject({
       firstHeight: backup.firstHeight,
       missing: { code: "BACKUP_BLOCKS_LOST" },
     });
     for (const [key, bytes] of old) chain.objects.set(key, bytes ?? expect.unreachable());
-    const [loaded] = await Promise.all([
-      loadOldBlocks(repository, { nodes: [restored, node] }),
-      restored.grow(5),
-    ]);
+    // The chain is halted from here on.
+    const loaded = await loadOldBlocks(repository, { nodes: [restored, node] });
     expect([loaded.firstHeight, store.base()]).toEqual([1, 1]);
     for (let height = 1; height < 145; height++)
       expect(store.block(height)).toEqual(node.store.block(height));
-    await restored.grow(1);
-    await expect.poll(() => history.range).toEqual({ from: 0, to: 151 });
+    await expect.poll(() => history.range).toEqual({ from: 0, to: 150 });
   } finally {
     await history.close();
   }
+});
+
+it("replaces a history only if the restored chain lacks its last block", async () => {
+  const { repository } = await start(130);
+  using dataDir = mkdtempDisposableSync(join(tmpdir(), "timecoin-restore-"));
+  const rangeAfter = async (options: object) => {
+    const restoring = { dataDir: dataDir.path, skipOldBlocks: true, deleteOld: true, ...options };
+    await restoreFromBucket(repository, restoring);
+    const db = await HistoryDatabase.open(historyDirectory(dataDir.path), false);
+    const checkpoint = await db.readCheckpoint().finally(() => db.close());
+    return [checkpoint?.from, checkpoint?.head.height];
+  };
+  expect(await rangeAfter({})).toEqual([141, 145]);
+  expect(await rangeAfter({ untilHeight: 143 })).toEqual([141, 143]);
+  expect(await rangeAfter({})).toEqual([141, 143]);
 });
 
 it("gives a node no block of another branch, and no block after a gap", async () => {

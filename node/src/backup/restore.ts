@@ -26,7 +26,7 @@ import type { OldChainOptions } from "../daemon/backup/old-chain.ts";
 import { readGenesis } from "../daemon/genesis-file.ts";
 import { finished, historyDirectory, walPath } from "../daemon/open-chain.ts";
 import { forgetTrust } from "../daemon/sync/pending-trust.ts";
-import { beginHistory } from "../history/restored-history.ts";
+import { beginHistory, historyFits } from "../history/restored-history.ts";
 import { appendBlocks } from "./append-blocks.ts";
 import { newestBlocks, readContents } from "./contents.ts";
 import { isBefore, recordCut } from "./cuts.ts";
@@ -230,12 +230,13 @@ async function appendTo(
   ];
   try {
     const isSlowToBuild = store.base() > 1 || head.height > LONG_CHAIN;
-    if (!history || !isSlowToBuild || existsSync(target))
-      return await appendBlocks(store, later, chosen);
+    if (!history || !isSlowToBuild) return await appendBlocks(store, later, chosen);
     {
       await using index = await beginHistory(unfinished, chosen.genesis, store, head);
       await appendBlocks(store, later, { ...chosen, onCommitted: (commits) => index.add(commits) });
     }
+    if (await historyFits(target, store)) return;
+    rmSync(target, { recursive: true, force: true });
     renameSync(unfinished, target);
   } finally {
     rmSync(unfinished, { recursive: true, force: true });

@@ -1,6 +1,7 @@
 // Indexes the blocks that a restore executes, so that their payments can be listed as soon as the node starts. The
 // history begins after the restore's snapshot.
 
+import { existsSync } from "node:fs";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 import type { Store } from "../ports.ts";
@@ -10,6 +11,20 @@ import { HistoryDatabase } from "./history-database.ts";
 export interface RestoredHistory extends AsyncDisposable {
   /** The next blocks, once they are in the store. */
   add(commits: readonly BlockCommit[]): Promise<void>;
+}
+
+/** Whether the directory has a history that the node can continue on this chain. */
+export async function historyFits(
+  directory: string,
+  store: Pick<Store, "heightOf">,
+): Promise<boolean> {
+  if (!existsSync(directory)) return false;
+  const db = await HistoryDatabase.open(directory, false).catch(() => undefined);
+  const checkpoint = await db?.readCheckpoint().catch(() => undefined);
+  await db?.close();
+  return (
+    checkpoint !== undefined && store.heightOf(checkpoint.head.blockHash) === checkpoint.head.height
+  );
 }
 
 /** @param start the store's head. */

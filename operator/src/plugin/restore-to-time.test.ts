@@ -190,7 +190,7 @@ it("deletes no PVC with old blocks that the bucket lacks, and reads those that i
     return state;
   };
   const restore = `restore demo --to-time=${block.blockTime}`;
-  expect(await scene.kubectl.plugin(restore, "yes")).toContain("has no blocks below 2, and the");
+  expect(await scene.kubectl.plugin(restore, "yes")).toContain("lacks block 1, and the");
   expect(claimsOf(scene)).toEqual(claims);
   expect(checks).toEqual([expect.not.stringContaining("SKIP_OLD_BLOCKS")]);
 });

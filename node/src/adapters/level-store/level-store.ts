@@ -240,6 +240,7 @@ export class LevelStore implements Store {
       });
       if (this.#uncheckedHeight < before) this.#uncheckedHeight = base - 1;
       this.#bases = this.#written = { base, headerBase: Math.min(headerBase, base) };
+      if (base === 1) this.#onCommitted?.([]);
     });
   }
 
@@ -343,7 +344,7 @@ export class LevelStore implements Store {
     });
   }
 
-  /** Sets the one listener of durable commits. It also gets the block that a stopping driver finishes. */
+  /** Sets the one listener of durable commits. It also gets the block that a stopping driver finishes, and an empty list once block 1 is added. */
   onCommitted(listener: (blocks: readonly BlockCommit[]) => void): void {
     this.#onCommitted = listener;
   }

@@ -146,6 +146,26 @@ it.each(["missing", "damaged"])(
   },
 );
 
+it("reports blocks that were pruned before their upload, until the gap is closed", async () => {
+  const { chain, node, create } = await start(20);
+  await node.pruneTo(5);
+  await create();
+  await node.grow(20);
+  await create({ series: "archive" }, chain.repository());
+  const later = [...chain.objects].filter(([key]) => key.includes("archive"));
+  for (const [key] of later) chain.objects.delete(key);
+  for (const base of [30, 45]) {
+    await node.grow(10);
+    await node.pruneTo(base);
+    expect((await create()).missing?.message).toMatch("blocks 21 to 29 are missing");
+    expect((await checkInBucket(chain.repository(), {})).missing?.code).toBe("BACKUP_BLOCKS_LOST");
+  }
+  for (const [key, bytes] of later) chain.objects.set(key, bytes);
+  await node.grow(1);
+  const { backup, missing } = await create();
+  expect([backup.firstHeight, missing]).toEqual([5, undefined]);
+});
+
 it("completes a pruned node's backup from the log, and an incomplete log from an archive", async () => {
   const { chain, node, create, reached } = await start(20);
   await create({ series: "other" });

@@ -17,10 +17,10 @@ export interface ReadBlock {
 export const REPAIR_ACTION =
   "If a node has those blocks, delete any damaged object and make a backup from that node, which uploads them again.";
 
-/** Has `missing` if this backup or an earlier one had the block below `firstHeight`. */
+/** Has `missing` if this backup or an earlier one began below `firstHeight`. */
 export function lossBelow(firstHeight: Height, manifest: Manifest): Pick<BackupChecked, "missing"> {
-  const isLost = firstHeight > manifest.firstHeight || (manifest.hasLostBlocks && firstHeight > 1);
-  const message = `the bucket has lost block ${firstHeight - 1}, and perhaps older ones`;
+  const isLost = firstHeight > (manifest.lostFrom ?? manifest.firstHeight);
+  const message = `the bucket lacks block ${firstHeight - 1}, and perhaps older ones`;
   return isLost ? { missing: { code: "BACKUP_BLOCKS_LOST", message } } : {};
 }
 

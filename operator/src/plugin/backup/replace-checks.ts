@@ -69,7 +69,7 @@ export const deletesFirstBlock = ({ replaced, present }: RestoreSource): boolean
 export function refuseLossOfOldBlocks(source: RestoreSource, firstHeight: number): void {
   if (firstHeight === 1 || !deletesFirstBlock(source)) return;
   throw refusal(
-    `the bucket has no blocks below ${firstHeight}, and the restore would delete the PVCs that have them. Run kubectl timecoin backup ${source.network.name} first, which uploads them. To give them up, set spec.discardOldBlocksOf`,
+    `the bucket lacks block ${firstHeight - 1}, and the restore would delete the PVCs that have the old blocks. Run kubectl timecoin backup ${source.network.name} first, which uploads them. To give them up, set spec.discardOldBlocksOf`,
   );
 }
 

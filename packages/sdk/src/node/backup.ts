@@ -105,6 +105,9 @@ export function describeGivenUp(last: BlockPosition, givenUp: GivenUp): string[]
     `The restore gives up the blocks ${last.height + 1} to ${until.height}, which end at ${until.blockTime} and have ${count}.`,
     ...lines,
     ...(paymentCount > payments.length ? [`  and ${paymentCount - payments.length} more`] : []),
+    ...(isIncomplete
+      ? ["Some of those blocks cannot be read from the bucket, so their payments are not listed."]
+      : []),
     ...(validatorChanges.length > 0 ? ["It undoes these changes to the validators:"] : []),
     ...validatorChanges.map((change) => `  ${change}`),
   ];

@@ -60,7 +60,7 @@ export const BACKUP_ERRORS = {
     "Name the last block with --until-height: that of the earlier restore, or the newest.",
   ),
   BACKUP_BLOCKS_LOST: entry(
-    "The bucket has lost old blocks. The state and the later blocks can still be restored.",
+    "The bucket has lost old blocks, or the node has pruned blocks before they were uploaded. The state and the later blocks can still be restored.",
     "Put the objects back, or make a backup from a node that has those blocks. A directory chain.before-restore-N may have them. To give the blocks up, pass --discard-old-blocks to `create`. Check that no lifecycle rule expires objects.",
   ),
   BACKUP_DELETE_FAILED: entry(
