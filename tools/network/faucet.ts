@@ -2,6 +2,7 @@
 // the genesis allocation. It pays through the network's RPC with transactions of version 1, which every chain accepts.
 
 import { randomBytes } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
 import { parseTime } from "@timecoin/protocol/codec/amount";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
@@ -21,6 +22,8 @@ const MAX_FEE = 100_000_000_000_000n;
 /** Just below the time that a request through the API server may take. */
 const FINAL_MS = 55_000;
 const COINS = 24;
+const MAX_ATTEMPTS = 20;
+const RETRY_MS = 500;
 
 interface Unspent {
   readonly txid: string;
@@ -79,6 +82,18 @@ export class Faucet {
 
   /** Pays `amount` TIME and waits until the payment is final. */
   async send(network: NetworkHandle, to: string, amount: string): Promise<FinalPayment> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#sendOnce(network, to, amount);
+      } catch (error) {
+        // The Service may route each call to another node, and one of them can be a block behind. Nothing was paid.
+        if (attempt >= MAX_ATTEMPTS || !reasonOf(error).includes("is not unspent")) throw error;
+        await pause(RETRY_MS);
+      }
+    }
+  }
+
+  async #sendOnce(network: NetworkHandle, to: string, amount: string): Promise<FinalPayment> {
     const [rules, coins, info] = await Promise.all([
       getFeeRules({ url: network.name, call: (method) => network.rpc(method) }),
       this.#coins(network),
