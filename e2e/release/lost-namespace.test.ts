@@ -133,6 +133,8 @@ async function withoutVolumes(trial: Trial): Promise<void> {
   const stage = "Velero without volumes";
   const balance = await pay(trial, network);
   const height = await guide.saveToFiles();
+  // Velero would restore the objects of retained volumes, although their disks are gone.
+  await network.setReclaimPolicy("Delete");
   await guide.backUpWithVelero();
   await pay(trial, network);
   const before = await loseRunning(trial);

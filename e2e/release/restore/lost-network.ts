@@ -64,7 +64,7 @@ export class LostNetwork extends NetworkHandle {
 
   /** Deletes the namespace, and returns the last heights. All volumes stay, as `Released`. */
   async loseNamespace(): Promise<Signatures["lastHeights"]> {
-    await this.#setReclaimPolicy("Retain");
+    await this.setReclaimPolicy("Retain");
     await this.kube.run(["delete", "namespace", this.kube.namespace], { timeoutMs: WAIT_MS });
     return await this.lastHeights();
   }
@@ -77,11 +77,11 @@ export class LostNetwork extends NetworkHandle {
 
   /** Deletes the volumes of a deleted namespace, with their data. */
   async loseVolumes(): Promise<void> {
-    await this.#setReclaimPolicy("Delete");
+    await this.setReclaimPolicy("Delete");
     await untilEqual("no volume is left", async () => (await this.#volumes()).length, 0);
   }
 
-  async #setReclaimPolicy(policy: "Retain" | "Delete"): Promise<void> {
+  async setReclaimPolicy(policy: "Retain" | "Delete"): Promise<void> {
     const names = (await this.#volumes())
       .filter((volume) => specOf(volume).persistentVolumeReclaimPolicy !== policy)
       .map(({ metadata }) => metadata.name);
