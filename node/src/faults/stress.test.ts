@@ -1,15 +1,16 @@
-// Faults of the whole process. They cannot be mocked, so they run in this one.
+// Faults of the whole process. They cannot be mocked, so they run in real ones.
 
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
-import { until } from "../../test/ws-nodes.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import type { Log } from "../ports.ts";
 import { Faults } from "./open-faults.ts";
 
 const silent = (): void => {};
 const log: Log = { debug: silent, info: silent, warn: silent, error: silent };
-const MIB = 2 ** 20;
 
 let faults: Faults;
 
@@ -40,16 +41,7 @@ it("a pause that is ended before it begins does not begin", async () => {
 });
 
 it("stress takes CPU time and memory, and gives both back", async () => {
-  const before = { rss: process.memoryUsage().rss, cpu: process.cpuUsage() };
-  const stress = { cpuPercent: 50, memoryBytes: 400 * MIB };
-  faults.active.begin("busy", { ttlMs: 60_000, fault: { stress } });
-  const grownBytes = (): number => process.memoryUsage().rss - before.rss;
-  await until(() => grownBytes() > 300 * MIB, "400 MiB are taken");
-  await until(() => process.cpuUsage(before.cpu).user > 500_000, "CPU time is taken");
-  expect(faults.active.list()[0]).toMatchObject({
-    hits: 2,
-    counts: { cpuPercent: 1, memoryBytes: 1 },
-  });
-  faults.active.endAll();
-  await until(() => grownBytes() < 200 * MIB, "the memory is free again");
+  const program = fileURLToPath(new URL("../../test/stressed-process.ts", import.meta.url));
+  const { stdout } = await promisify(execFile)(process.execPath, [program], { timeout: 120_000 });
+  expect(JSON.parse(stdout)).toMatchObject({ counts: { cpuPercent: 1, memoryBytes: 1 } });
 });
