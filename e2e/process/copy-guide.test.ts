@@ -1,6 +1,6 @@
 // Runs the commands of copies.md on a stored backup, with real nodes. shipping.test.ts runs its command for a bucket.
 
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSeedFile } from "@timecoin/node/adapters/signer/seed-file";
 import { createState } from "@timecoin/node/backup/state/create-state";
@@ -111,4 +111,30 @@ it("copies a backup to a devnet, and that devnet to a standalone node, whose own
   expect(await checkBackup(saved)).toContain("checked blocks 1 to");
   node.start(...options);
   await expect.poll(payments).toEqual(before);
+});
+
+it("runs an experiment on a copy, and leaves no balance in the report of a failure", async () => {
+  const { genesisHash } = readGenesis(inFolder("backup/genesis.json")).choose(undefined);
+  rmSync(inFolder("state"), { recursive: true, force: true });
+  await reader.type(block("Read the backup", 2, 1).replace("$GENESIS_HASH", toHex(genesisHash)));
+  const step =
+    "{name: far, for: 3s, slo: {finalityP50: 1ms}, faults: [{target: {all: true}, network: {delay: 20ms}}]}";
+  writeFileSync(
+    inFolder("far.yaml"),
+    `{baseline: 1s, load: {ratePerSecond: 20}, steps: [${step}]}`,
+  );
+  const command = block("Or run an experiment", 1, 0).trim().replace("$EXPERIMENT", "far.yaml");
+  await reader.type(`${command} --set mempool.maxTxs=4321 || test $? = 1`);
+  const report = JSON.parse(readFileSync(inFolder("report/report.json"), "utf8"));
+  expect(report.reasons).toEqual([expect.stringContaining("FinalityP50")]);
+  expect(report.replay).toContain("--set mempool.maxTxs=4321 --state state");
+  expect(report.tested.settings).toMatchObject({
+    "chain.rulesVersion": 2,
+    "node.mempool.maxTxs": 4_321,
+    copyOf: expect.stringContaining(toHex(genesisHash)),
+  });
+  expect(readdirSync(inFolder("report/devnet/node-1")).toSorted()).toEqual([
+    "config.yaml",
+    "node.log",
+  ]);
 });

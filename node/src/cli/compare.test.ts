@@ -62,6 +62,9 @@ it("prints JSON, and leaves no earlier verdict behind if it refuses a report", a
 it.each([
   ["a.yaml --baseline a --candidate b", "needs --devnet"],
   ["--baseline a --candidate b --pairs 5", "--pairs needs --devnet"],
+  ["--baseline a --candidate b --set mempool.maxTxs=5", "--set needs --devnet"],
+  ["--baseline a", "need --baseline and --candidate"],
+  ["a.yaml --devnet", "name what differs"],
   ["--devnet --baseline a --candidate b a.yaml", "needs an experiment"],
   ["a.yaml --devnet --baseline a b --candidate c", "each take one timed"],
   ["a.yaml --devnet --baseline a --candidate b --allow-differences", "for stored reports"],

@@ -104,8 +104,11 @@ function rpcAppOf({ config, log, ...options }: RpcOptions): RequestListener {
   });
 }
 
-export async function openRpc(options: RpcOptions): Promise<HttpListener> {
-  const { config, log } = options;
+export async function openRpc(
+  options: RpcOptions & { readonly faults: Faults | undefined },
+): Promise<HttpListener> {
+  const { config, log, api, faults } = options;
+  const app = rpcAppOf(options);
   const subscriptions = new SubscriptionServer({
     ...options,
     ...config.rpc,
@@ -113,7 +116,7 @@ export async function openRpc(options: RpcOptions): Promise<HttpListener> {
     monotonicMs: () => systemClock.monotonicMs(),
     cpuMs: threadCpuMs,
   });
-  return await listenHttp(rpcAppOf(options), {
+  return await listenHttp(faults?.rpc(app, api) ?? app, {
     what: "RPC",
     ...config.rpc,
     webSockets: subscriptions,

@@ -10,7 +10,7 @@ import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { parseGenesis } from "@timecoin/protocol/genesis";
 import { CodedError, invariant, orThrow } from "@timecoin/protocol/types/errors";
 import { readText } from "@timecoin/runtime/local-files";
-import { type DevnetPlan, devnetPaths } from "./devnet-plan.ts";
+import { clientHostOf, type DevnetPlan, devnetPaths } from "./devnet-plan.ts";
 
 const [NAMESPACE, NAME] = ["local", "devnet"];
 const ID = `${NAMESPACE}/${NAME}`;
@@ -47,7 +47,7 @@ export function startDevnetConsole(
       const node = plan.nodes.find(({ name }) => name === member);
       invariant(node !== undefined, "only members are dialled");
       const socket = connect({
-        host: node.host,
+        host: clientHostOf(node),
         port: which === "rpc" ? node.rpcPort : node.opsPort,
         noDelay: true,
       });

@@ -7,13 +7,13 @@ import type { RunningFaucet } from "../faucet/start-faucet.ts";
 import {
   type DevnetPlan,
   devnetPaths,
-  FAUCET_HOST,
+  faucetHostOf,
   faucetPortOf,
   rpcUrlOf,
 } from "./devnet-plan.ts";
 
 export interface DevnetFaucetOptions {
-  readonly corsOrigins?: readonly string[] | undefined;
+  readonly corsOrigins: readonly string[];
   readonly firstBlockTimeoutMs: number;
   readonly out: (text: string) => void;
   readonly stop: AbortSignal;
@@ -27,7 +27,7 @@ export const hasFaucet = (directory: string): boolean =>
 export async function startDevnetFaucet(
   directory: string,
   { nodes }: DevnetPlan,
-  { corsOrigins = [], firstBlockTimeoutMs, out, stop }: DevnetFaucetOptions,
+  { corsOrigins, firstBlockTimeoutMs, out, stop }: DevnetFaucetOptions,
 ): Promise<RunningFaucet | undefined> {
   if (!hasFaucet(directory)) return undefined;
   // Loaded only here, so that it does not delay the first block.
@@ -36,7 +36,7 @@ export async function startDevnetFaucet(
     key: readKeyFile(devnetPaths(directory).faucetKey),
     rpcUrls: nodes.map(rpcUrlOf),
     connectTimeoutMs: firstBlockTimeoutMs,
-    host: FAUCET_HOST,
+    host: faucetHostOf(nodes),
     port: faucetPortOf(nodes),
     corsOrigins,
     limits: {},

@@ -15,17 +15,14 @@ import {
   type GenesisFile,
   genesisHashOf,
   genesisValidatorOf,
-  parametersFor,
   parseGenesis,
 } from "@timecoin/protocol/genesis";
-import { inheritedParametersOf } from "@timecoin/protocol/genesis/inherited-state";
 import { countStateBlocks } from "@timecoin/protocol/ledger/inherited-markers";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
 import type { NodeConfigInput } from "@timecoin/runtime/daemon/config";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
-import { type StateDirectory } from "@timecoin/runtime/state-summary";
 import { coinLadder } from "@timecoin/sdk/draft/coin-ladder";
 import { stringify } from "yaml";
 import { initSignState } from "../adapters/signer/init-sign-state.ts";
@@ -41,6 +38,8 @@ import {
   type NodePlan,
   peersOf,
 } from "./devnet-plan.ts";
+import type { DevnetLogLevel } from "./network-options.ts";
+import { allParametersOf, type NewGenesis } from "./network-setup.ts";
 import { limitForAllMs } from "./shared-machine.ts";
 
 /** Per account. The ladder for a million TIME has twenty coins. */
@@ -53,7 +52,7 @@ const [SHUTDOWN_MS, MAX_SHUTDOWN_MS] = [8_000, 60_000];
 const SECRET_MODE = 0o600;
 const PUBLIC_MODE = 0o644;
 
-export interface DevnetSpec {
+export interface DevnetSpec extends NewGenesis {
   readonly directory: string;
   readonly nodes: readonly NodePlan[];
   /** The nodes dial each other by this name, and not by address. It must resolve to the host that they all share. */
@@ -61,14 +60,11 @@ export interface DevnetSpec {
   readonly accounts: number;
   /** TIME of each account, decimal. */
   readonly amount: string;
-  readonly logLevel: "debug" | "info" | "warn" | "error";
+  readonly logLevel?: DevnetLogLevel | undefined;
   /** Each node gets an admin API and a token. Fault injection implies it. */
   readonly hasAdmin?: boolean;
   /** The genesis also funds the key of a faucet. */
   readonly hasFaucet?: boolean;
-  readonly parameters: NonNullable<GenesisFile["parameters"]>;
-  /** The coins and parameters to inherit. `parameters` replace the inherited ones. */
-  readonly state?: StateDirectory | undefined;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly nowMs: number;
 }
@@ -134,19 +130,14 @@ function allocationsOf(accounts: readonly AccountPlan[], faucet: Allocations): A
 
 /** Returns the genesis hash. */
 function writeGenesis(spec: DevnetSpec, plan: DevnetPlan, members: readonly Member[]): Uint8Array {
-  const inherited = spec.state?.summary;
   const parsed = parseGenesis(
     {
       chainId: plan.chainId,
       profile: "Devnet",
       nonce: toHex(spec.randomBytes(32)),
       timeMs: spec.nowMs,
-      parameters: {
-        ...parametersFor(spec.nodes.length),
-        ...(inherited && inheritedParametersOf(inherited)),
-        ...spec.parameters,
-      },
-      state: inherited?.state,
+      parameters: allParametersOf(spec.nodes.length, spec),
+      state: spec.state?.summary.state,
       validators: members.map(({ entry }) => entry),
       allocations: allocationsOf(plan.accounts, spec.hasFaucet === true ? writeFaucet(spec) : []),
     },
@@ -187,7 +178,7 @@ function configOf(members: readonly Member[], index: number, spec: DevnetSpec): 
     ...(hasAdminApi(spec)
       ? { admin: { host, port: adminPortOf(self), tokenFile: "admin-token" } }
       : {}),
-    log: { level: spec.logLevel, format: "json" },
+    log: { level: spec.logLevel ?? "info", format: "json" },
     // All nodes close their links at once.
     shutdownTimeoutMs: Math.min(MAX_SHUTDOWN_MS, limitForAllMs(SHUTDOWN_MS, members.length)),
   };
@@ -210,7 +201,7 @@ export function writeDevnet(spec: DevnetSpec): DevnetPlan {
     if (spec.state !== undefined) copyState(spec.state, paths.dataDirectory(name));
     writeNewFile(paths.config(name), stringify(configOf(members, index, spec)), PUBLIC_MODE);
   }
-  const file = { type: STORED_FORMATS.devnet, ...plan };
+  const file = { type: STORED_FORMATS.devnet, ...DevnetPlan.parse(plan) };
   writeNewFile(paths.plan, `${JSON.stringify(file, null, 2)}\n`, PUBLIC_MODE);
   return plan;
 }

@@ -32,7 +32,10 @@ const NodePlan = z.object({
   rpcPort: z.int(),
   opsPort: z.int(),
 });
-export type NodePlan = z.output<typeof NodePlan>;
+export type NodePlan = z.output<typeof NodePlan> & {
+  /** The address of the RPC and operations ports in this run, instead of `host`. It is not stored. */
+  readonly listenHost?: string | undefined;
+};
 
 const AccountPlan = z.object({ name: z.string(), address: z.string(), amount: z.string() });
 export type AccountPlan = z.output<typeof AccountPlan>;
@@ -44,7 +47,9 @@ export const DevnetPlan = z.object({
   /** The blocks that pay out an inherited state. */
   stateBlocks: z.int().optional(),
 });
-export type DevnetPlan = z.output<typeof DevnetPlan>;
+export type DevnetPlan = Omit<z.output<typeof DevnetPlan>, "nodes"> & {
+  readonly nodes: readonly NodePlan[];
+};
 
 /** Each node has a loopback address of its own (127.0.0.1, .2, …), or all share 127.0.0.1. */
 export type AddressScheme = "own" | "shared";
@@ -73,12 +78,19 @@ export function peersOf<T>(nodes: readonly T[], index: number): readonly T[] {
   return others.slice(0, CONFIGURED_PEERS);
 }
 
-export const rpcUrlOf = ({ host, rpcPort }: NodePlan): string => `http://${host}:${rpcPort}`;
-export const opsUrlOf = ({ host, opsPort }: NodePlan): string => `http://${host}:${opsPort}`;
+/** The address at which a program on this machine reaches a listener. */
+export const reachableHost = (listenHost: string): string =>
+  listenHost === "0.0.0.0" ? "127.0.0.1" : listenHost;
+export const clientHostOf = ({ host, listenHost }: NodePlan): string =>
+  reachableHost(listenHost ?? host);
+
+export const rpcUrlOf = (node: NodePlan): string => `http://${clientHostOf(node)}:${node.rpcPort}`;
+export const opsUrlOf = (node: NodePlan): string => `http://${clientHostOf(node)}:${node.opsPort}`;
 export const adminPortOf = ({ opsPort }: NodePlan): number => opsPort + ADMIN_AFTER_OPS;
 export const adminUrlOf = (node: NodePlan): string => `https://${node.host}:${adminPortOf(node)}`;
 
-export const FAUCET_HOST = "127.0.0.1";
+export const faucetHostOf = ([first]: readonly NodePlan[]): string =>
+  first?.listenHost ?? "127.0.0.1";
 export const faucetPortOf = ([first]: readonly NodePlan[]): number =>
   (first?.opsPort ?? 0) + FAUCET_AFTER_OPS;
 

@@ -10,7 +10,7 @@ import { listenError } from "../adapters/http/listen-errors.ts";
 import {
   type AddressScheme,
   adminPortOf,
-  FAUCET_HOST,
+  faucetHostOf,
   faucetPortOf,
   type NodePlan,
   planNodes,
@@ -33,8 +33,9 @@ function listenFailure(host: string, port: number): Promise<NodeJS.ErrnoExceptio
 /** The first port of the nodes that cannot be used, as an error of the catalogue. */
 async function firstBusyPort(nodes: readonly NodePlan[]): Promise<Error | undefined> {
   for (const node of nodes) {
-    const { name, host, p2pPort, rpcPort, opsPort } = node;
+    const { name, p2pPort, rpcPort, opsPort, listenHost = node.host } = node;
     for (const port of [p2pPort, rpcPort, opsPort, adminPortOf(node)]) {
+      const host = port === rpcPort || port === opsPort ? listenHost : node.host;
       const failure = await listenFailure(host, port);
       if (failure !== undefined) return listenError(failure, name, host, port);
     }
@@ -43,9 +44,9 @@ async function firstBusyPort(nodes: readonly NodePlan[]): Promise<Error | undefi
 }
 
 async function busyFaucetPort(nodes: readonly NodePlan[]): Promise<Error | undefined> {
-  const port = faucetPortOf(nodes);
-  const failure = await listenFailure(FAUCET_HOST, port);
-  return failure && listenError(failure, "the faucet", FAUCET_HOST, port);
+  const [host, port] = [faucetHostOf(nodes), faucetPortOf(nodes)];
+  const failure = await listenFailure(host, port);
+  return failure && listenError(failure, "the faucet", host, port);
 }
 
 /** The console starts last, so a port that the user chose for it is checked first. @throws CodedError PORT_IN_USE */
@@ -111,6 +112,19 @@ export async function claimPorts(nodes: readonly NodePlan[], hasFaucet = true): 
   throw failure;
 }
 
+/** @throws CodedError CLI_USAGE if two nodes would then have the same port. */
+export function listeningOn(
+  nodes: readonly NodePlan[],
+  listenHost: string | undefined,
+): readonly NodePlan[] {
+  if (listenHost === undefined) return nodes;
+  if (new Set(nodes.map(({ rpcPort }) => rpcPort)).size < nodes.length)
+    throw new CodedError("CLI_USAGE", "the nodes of this devnet differ by address, not by port", {
+      action: "Start it without --host, or create a new devnet with --host.",
+    });
+  return nodes.map((node) => ({ ...node, listenHost }));
+}
+
 export interface PortChoice {
   readonly nodes: readonly NodePlan[];
   readonly claim: PortClaim;
@@ -126,13 +140,14 @@ export async function choosePorts(
   validators: number,
   basePort: number | undefined,
   wanted?: AddressScheme,
+  listenHost?: string,
 ): Promise<PortChoice> {
-  const scheme = wanted ?? (await addressScheme());
+  const scheme = listenHost === undefined ? (wanted ?? (await addressScheme())) : "shared";
   const tries = basePort === undefined ? MAX_BASE_PORTS : 1;
   let firstFailure: unknown;
   for (let attempt = 0; attempt < tries; attempt++) {
     const base = basePort ?? DEFAULT_BASE_PORT + attempt * BASE_PORT_STEP;
-    const nodes = planNodes(validators, base, scheme);
+    const nodes = listeningOn(planNodes(validators, base, scheme), listenHost);
     try {
       const claim = await claimPorts(nodes);
       const note =

@@ -13,29 +13,27 @@ export interface StarterOptions {
   /** Path of timed.ts or timed.js. */
   readonly timedEntry: string;
   readonly env: Environment;
-  /** Replaces rpc.corsOrigins for this run. */
-  readonly corsOrigins?: readonly string[] | undefined;
-  /** Replaces consensus.blockBudgetMs for this run. */
-  readonly blockBudgetMs?: number | undefined;
+  /** The settings of this run, from checkSettings(). */
+  readonly variables?: Environment | undefined;
 }
 
 /** How to run one node. TIMECOIN_* variables are removed: one that sets a port would set it for every node. */
 export function nodeCommand(
   directory: string,
   name: string,
-  { timedEntry, env, corsOrigins, blockBudgetMs }: StarterOptions,
+  { timedEntry, env, variables }: StarterOptions,
 ): NodeProcessOptions {
   const paths = devnetPaths(directory);
   const kept = Object.entries(env).filter(([variable]) => !variable.startsWith("TIMECOIN_"));
-  const own = {
-    ...(corsOrigins && { TIMECOIN_RPC_CORS_ORIGINS: corsOrigins.join(",") }),
-    ...(blockBudgetMs && { TIMECOIN_CONSENSUS_BLOCK_BUDGET_MS: String(blockBudgetMs) }),
-  };
   return {
     name,
     logPath: paths.log(name),
     args: [...memoryFlags(env), timedEntry, "run", "--config", paths.config(name)],
-    env: { NODE_COMPILE_CACHE: compileCacheDirectory(env), ...Object.fromEntries(kept), ...own },
+    env: {
+      NODE_COMPILE_CACHE: compileCacheDirectory(env),
+      ...Object.fromEntries(kept),
+      ...variables,
+    },
   };
 }
 

@@ -24,8 +24,9 @@ import {
   MAX_DEVNET_VALIDATORS,
   peersOf,
   planNodes,
+  rpcUrlOf,
 } from "./devnet-plan.ts";
-import { addressScheme, claimPorts } from "./devnet-ports.ts";
+import { addressScheme, claimPorts, listeningOn } from "./devnet-ports.ts";
 import { type DevnetOptions, runDevnet } from "./run-devnet.ts";
 
 const timedEntry = fileURLToPath(new URL("../../test/fake-timed.ts", import.meta.url));
@@ -119,6 +120,13 @@ describe("runDevnet", () => {
     await runDevnet(options({ forNew, validators: 3 }));
     expect(output).toContain("only a new devnet uses --validators, --amount");
     expect(readFileSync(paths.genesis, "utf8")).toBe(text);
+  });
+
+  it("creates nothing for a wrong setting or parameter", async () => {
+    const settings = { "mempool.maxTxs": "many" };
+    await expect(runDevnet(options({ settings }))).rejects.toThrow("mempool.maxTxs");
+    await expect(runDevnet(options({ parameters: { dust: "-1" } }))).rejects.toThrow("dust");
+    expect(readdirSync(directory)).toEqual([]);
   });
 
   it("says which node died, how, and its last words; no other is left", async () => {
@@ -249,7 +257,8 @@ describe("claimPorts", () => {
 
 it("writes a valid configuration for the last node of the largest devnet", () => {
   const nodes = planNodes(MAX_DEVNET_VALIDATORS, 24_100, "own");
-  writeDevnet({ ...options(), directory, nodes, state: undefined, randomBytes, nowMs: Date.now() });
+  const genesis = { accounts: 1, amount: "1", parameters: {}, nowMs: Date.now() };
+  writeDevnet({ ...genesis, directory, nodes, randomBytes });
   const file = devnetPaths(directory).config(`node-${MAX_DEVNET_VALIDATORS}`);
   expect(loadConfig({ file, env: {}, directory })).toMatchObject({ ok: true });
 });
@@ -272,6 +281,12 @@ describe("plan", () => {
     expect(new Set(ports).size).toBe(300);
     const hosts = planNodes(256, 24_100, "own").map(({ host }) => host);
     expect(hosts.slice(-3)).toEqual(["127.0.0.254", "127.0.1.1", "127.0.1.2"]);
+  });
+
+  it("moves nodes to one address only if their ports differ", () => {
+    const [, node] = listeningOn(planNodes(2, 24_100, "shared"), "0.0.0.0");
+    expect(node && rpcUrlOf(node)).toBe("http://127.0.0.1:24111");
+    expect(() => listeningOn(planNodes(2, 24_100, "own"), "0.0.0.0")).toThrow("differ by address");
   });
 
   it("names all others as peers, or the next eight", () => {

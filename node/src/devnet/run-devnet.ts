@@ -6,32 +6,43 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { dirname, extname, join, relative, resolve } from "node:path";
 import type { RunningConsole } from "@timecoin/console/server/start-console";
-import { FAST_VALIDATORS, type GenesisFile } from "@timecoin/protocol/genesis";
+import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RunningDevnet } from "@timecoin/sdk/node/devnet-schema";
-import { openWholeState } from "../daemon/state/state-directory.ts";
 import type { RunningFaucet } from "../faucet/start-faucet.ts";
 import { reachFirstBlock } from "./await-first-block.ts";
 import { hasFaucet, startDevnetFaucet } from "./devnet-faucet.ts";
 import { readDevnet, writeDevnet } from "./devnet-files.ts";
+import { type Crash, DevnetMembers } from "./devnet-members.ts";
 import { type DevnetPlan, devnetPaths, MAX_DEVNET_VALIDATORS } from "./devnet-plan.ts";
-import { checkConsolePort, choosePorts, claimPorts, type PortClaim } from "./devnet-ports.ts";
+import {
+  checkConsolePort,
+  choosePorts,
+  claimPorts,
+  listeningOn,
+  type PortClaim,
+} from "./devnet-ports.ts";
 import { devnetReport, firstBlockReport, runningDevnetOf } from "./devnet-report.ts";
 import { awaitState } from "./devnet-state.ts";
-import { endOf, type NodeExit, type NodeProcess, tailOf } from "./node-process.ts";
-import { heldStarter, stopNodes } from "./node-starter.ts";
-import { type RestartedNode, restartedNode } from "./restarted-node.ts";
+import type { NetworkOptions } from "./network-options.ts";
+import {
+  checkNewGenesis,
+  checkSettings,
+  type GenesisParameters,
+  type RunSettings,
+} from "./network-setup.ts";
+import { endOf, tailOf } from "./node-process.ts";
+import { restarter } from "./node-restarts.ts";
+import { heldStarter } from "./node-starter.ts";
+import type { FaultChannel } from "./requested-faults.ts";
 import { slowerPaceOf, startLimitMs } from "./shared-machine.ts";
 import { sharedStarter } from "./shared-processes.ts";
 
-export interface DevnetOptions {
-  readonly validators: number;
+export interface DevnetOptions extends NetworkOptions {
   /** Kept afterwards; a temporary one, removed afterwards, if absent. */
   readonly directory?: string | undefined;
   /** Keeps the temporary directory too. */
   readonly keep: boolean;
-  /** Exactly these ports from here up; the first free ones if absent. */
-  readonly basePort?: number | undefined;
   /** The first delay before a node that exits is restarted. If absent, the devnet stops when a node exits. */
   readonly restartAfterMs?: number | undefined;
   /** Several validators run in each process during this run. It excludes `restartAfterMs`. */
@@ -43,16 +54,10 @@ export interface DevnetOptions {
   readonly amount: string;
   /** A new devnet gets a faucet. */
   readonly hasFaucet?: boolean;
-  /** The web pages that may use the nodes and the faucet during this run. */
-  readonly corsOrigins?: readonly string[] | undefined;
-  /** The nodes' consensus.blockBudgetMs during this run. */
-  readonly blockBudgetMs?: number | undefined;
+  /** A test suite requests faults through it. */
+  readonly faults?: FaultChannel | undefined;
   /** Serves the console on this port; 0 for any free one. */
   readonly consolePort?: number | undefined;
-  readonly logLevel: "debug" | "info" | "warn" | "error";
-  readonly parameters: NonNullable<GenesisFile["parameters"]>;
-  /** The directory of a state that a new devnet inherits. */
-  readonly state?: string | undefined;
   /** Path of timed.ts or timed.js. */
   readonly timedEntry: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -78,20 +83,21 @@ interface Prepared {
 }
 
 /** Slows a large devnet down to what this machine carries, unless the user has chosen an interval. */
-function withPace({ validators, parameters, out }: DevnetOptions): DevnetOptions["parameters"] {
+function paceOf({ validators, parameters = {}, out }: DevnetOptions): GenesisParameters {
   const pace = slowerPaceOf(validators, availableParallelism());
-  if (pace === undefined || parameters.emptyBlockIntervalMs !== undefined) return parameters;
+  if (pace === undefined || Object.keys(pace).some((name) => name in parameters)) return {};
   out(
     `==> note: a block every ${pace.minBlockMs / 1_000} s, because ${validators} validators share this machine's cores\n`,
   );
-  return { ...pace, ...parameters };
+  return pace;
 }
 
 async function preparePlan(options: DevnetOptions, directory: string): Promise<Prepared> {
   await checkConsolePort(options.consolePort);
   const kept = readDevnet(directory);
   if (kept !== undefined) {
-    const claim = await claimPorts(kept.nodes, hasFaucet(directory));
+    const nodes = listeningOn(kept.nodes, options.host);
+    const claim = await claimPorts(nodes, hasFaucet(directory));
     options.out(`==> ${kept.chainId}: ${kept.nodes.length} nodes kept in ${directory}\n`);
     const ignored = (options.forNew ?? [])
       .filter((flag) => flag !== "--validators" || options.validators !== kept.nodes.length)
@@ -100,23 +106,24 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
       options.out(
         `==> note: the existing devnet is unchanged; only a new devnet uses ${ignored}\n`,
       );
-    return { plan: kept, claim, isNew: false };
+    return { plan: { ...kept, nodes }, claim, isNew: false };
   }
   const { validators, accounts, amount, logLevel, randomBytes } = options;
   if (!(validators >= 1 && validators <= MAX_DEVNET_VALIDATORS)) {
     throw new CodedError("CLI_USAGE", `a devnet has 1 to ${MAX_DEVNET_VALIDATORS} validators`);
   }
-  const state = options.state === undefined ? undefined : openWholeState(options.state);
-  const { nodes, claim, note } = await choosePorts(validators, options.basePort);
+  const faults = options.faults && { faultInjection: true };
+  const genesis = checkNewGenesis(options, { ...paceOf(options), ...faults });
+  const { basePort, host } = options;
+  const { nodes, claim, note } = await choosePorts(validators, basePort, undefined, host);
   if (note !== undefined) options.out(`==> note: ${note}\n`);
   options.out(`==> devnet of ${validators}: keys, genesis and configuration in ${directory}\n`);
-  const parameters = withPace(options);
   const nowMs = Date.now();
   try {
-    const spec = { directory, nodes, accounts, amount, logLevel, parameters, randomBytes, nowMs };
+    const spec = { directory, nodes, accounts, amount, logLevel, randomBytes, nowMs };
     const plan = writeDevnet({
       ...spec,
-      state,
+      ...genesis,
       hasAdmin: true,
       hasFaucet: options.hasFaucet === true,
     });
@@ -128,7 +135,7 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
 }
 
 /** The error of a node that ended although nobody stopped it. */
-function exitError(node: NodeProcess, exit: NodeExit): CodedError {
+function exitError({ node, exit }: Crash): CodedError {
   const { name, logPath } = exit.source ?? node;
   const tail = tailOf(logPath, TAIL_LINES).filter((line) => line !== "");
   const quoted = [`the end of ${logPath}:`, ...tail].join("\n  | ");
@@ -169,7 +176,7 @@ async function openConsole(
 
 /** From the first child to the last: starts, reports, waits, stops. */
 async function live(
-  options: DevnetOptions,
+  options: DevnetOptions & RunSettings,
   plan: DevnetPlan,
   { directory, isKept }: { readonly directory: string; readonly isKept: boolean },
 ): Promise<void> {
@@ -178,16 +185,14 @@ async function live(
     options;
   const ended = new AbortController();
   const stop = AbortSignal.any([options.stop, ended.signal]);
-  const starter = options.sharesProcesses === true ? sharedStarter : heldStarter;
-  const { start, nodes, death } = supervise(starter(directory, plan, options), {
-    ...options,
-    stop,
-  });
+  const { members, death } = supervise(directory, plan, { ...options, stop });
+  let serving: Promise<void> | undefined;
   let starting: Promise<RunningFaucet | undefined> | undefined;
   let webConsole: RunningConsole | undefined;
   if (plan.nodes.length > FAST_VALIDATORS)
     options.out(`==> starting the nodes; waiting up to ${firstBlockTimeoutMs / 1_000} s\n`);
   try {
+    const start = members.start.bind(members);
     const ready = reachFirstBlock(plan.nodes, start, firstBlockTimeoutMs, stop);
     await Promise.race([ready, death]);
     if (!options.stop.aborted) {
@@ -196,7 +201,8 @@ async function live(
         awaitState(plan, { ...options, timeoutMs: firstBlockTimeoutMs, stop }),
         death,
       ]);
-      starting = startDevnetFaucet(directory, plan, { ...options, firstBlockTimeoutMs, stop });
+      const faucet = { ...options, ...options.config.rpc, firstBlockTimeoutMs, stop };
+      starting = startDevnetFaucet(directory, plan, faucet);
     }
     const faucetUrl = (await Promise.race([starting, death]))?.url;
     if (!options.stop.aborted) {
@@ -213,6 +219,9 @@ async function live(
         restarts,
         sharesProcesses: options.sharesProcesses,
       };
+      const devnet = { directory, plan, members, timeoutMs: firstBlockTimeoutMs, stop };
+      if (options.faults !== undefined)
+        serving = (await import("./requested-faults.ts")).serveFaults(devnet, options.faults);
       options.out(devnetReport(report));
       options.onRunning?.(plan, directory, runningDevnetOf(report));
       await Promise.race([untilAborted(options.stop), death]);
@@ -225,49 +234,38 @@ async function live(
     death.catch(() => undefined);
     // A failure to start is already on its way to the caller.
     await (await starting?.catch(() => undefined))?.close(0);
-    await stopNodes(nodes(), options);
+    await members.stop(options);
+    await serving;
   }
 }
 
-interface Supervisor {
-  readonly start: (name: string) => NodeProcess;
-  /** Those that have been started. */
-  readonly nodes: () => readonly NodeProcess[];
-  /** Rejects if a node's exit stops the devnet; never resolves. */
-  readonly death: Promise<never>;
-}
-
+/** `death` rejects if a node's exit stops the devnet, and never resolves. */
 function supervise(
-  spawn: (name: string) => NodeProcess,
-  {
-    restartAfterMs: firstWaitMs,
-    out,
-    stop,
-  }: Pick<DevnetOptions, "restartAfterMs" | "out" | "stop">,
-): Supervisor {
-  const started: RestartedNode[] = [];
+  directory: string,
+  plan: DevnetPlan,
+  options: DevnetOptions & RunSettings,
+): { readonly members: DevnetMembers; readonly death: Promise<never> } {
+  const { restartAfterMs: firstWaitMs, out, stop } = options;
   const { promise: death, reject } = Promise.withResolvers<never>();
-  const start = (name: string): NodeProcess => {
-    if (firstWaitMs !== undefined) {
-      const restarted = restartedNode({ start: () => spawn(name), firstWaitMs, out, stop });
-      started.push(restarted);
-      return restarted.current();
-    }
-    const node = spawn(name);
-    started.push({ current: () => node });
-    node.exited.then((exit) => reject(exitError(node, exit))).catch(reject);
-    return node;
-  };
-  return { start, nodes: () => started.map(({ current }) => current()), death };
+  const starter = options.sharesProcesses === true ? sharedStarter : heldStarter;
+  const members: DevnetMembers = new DevnetMembers({
+    start: starter(directory, plan, options),
+    onCrash:
+      firstWaitMs === undefined
+        ? (crash) => reject(exitError(crash))
+        : restarter({ start: (name) => members.start(name), firstWaitMs, out, stop }),
+  });
+  return { members, death };
 }
 
 async function run(options: DevnetOptions, directory: string, isKept: boolean): Promise<void> {
+  const settings = checkSettings(options);
   const { plan, claim, isNew } = await preparePlan(options, directory);
   try {
     // Loaded only here, to keep the first start fast.
     if (!isNew)
       await (await import("./migrate-devnet.ts")).migrateDevnet(directory, plan, options.out);
-    if (!options.stop.aborted) await live(options, plan, { directory, isKept });
+    if (!options.stop.aborted) await live({ ...options, ...settings }, plan, { directory, isKept });
   } finally {
     claim.release();
   }

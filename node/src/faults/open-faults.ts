@@ -1,6 +1,7 @@
 // Assembles one node's fault injection. It is loaded only if the genesis allows faults and the
 // admin API is enabled, so no other node has this code in memory.
 
+import type { RequestListener } from "node:http";
 import type { LookupFunction } from "node:net";
 import { type DiskState, type Fault, kindOf, type SpecOf } from "@timecoin/chaos/plan/fault-spec";
 import { whyOwnProcess } from "@timecoin/chaos/plan/own-process";
@@ -15,6 +16,7 @@ import { FaultyTransport } from "./faulty-transport.ts";
 import { Hits } from "./hits.ts";
 import type { MeasuredLink } from "./link-probe.ts";
 import { isPartitioned, type LinkFaults } from "./link-rules.ts";
+import { LostResponses, type PaymentSource } from "./lost-responses.ts";
 import { type MachinePorts, NodeFaults } from "./node-faults.ts";
 import { RoundNotes } from "./round-notes.ts";
 import { Stress } from "./stress.ts";
@@ -39,6 +41,7 @@ export class Faults {
   readonly notes: RoundNotes;
   readonly #hits = new Hits();
   readonly #machine: NodeFaults;
+  readonly #responses = new LostResponses(this.#hits);
   #links: LinkFaults = { network: [], partition: [] };
   #transport: FaultyTransport | undefined;
 
@@ -90,6 +93,11 @@ export class Faults {
     return this.#machine.lookup(resolve);
   }
 
+  /** Wraps the application of the RPC port. */
+  rpc(app: RequestListener, api: PaymentSource): RequestListener {
+    return this.#responses.around(app, api);
+  }
+
   /** Each link's round trip, as evidence of the faults' effect. */
   async measure(): Promise<readonly MeasuredLink[]> {
     return (await this.#transport?.measure()) ?? [];
@@ -120,6 +128,7 @@ export class Faults {
       disk: (specs, lastsMs) => this.#changeDisk(specs, lastsMs),
       process: (specs, lastsMs) => machine.pause(specs, lastsMs),
       dns: (specs) => machine.setDnsFaults(specs),
+      rpc: (specs) => this.#responses.follow(specs),
       stress: (specs) => stress.follow(specs),
       byzantine: (specs) => this.#changeByzantine(specs),
     };

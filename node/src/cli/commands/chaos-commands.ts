@@ -9,6 +9,11 @@ import { VERDICT_CODES } from "@timecoin/runtime/daemon/cli-exit-codes";
 import { printable } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
+import {
+  networkOptions,
+  readNetworkOptions,
+  validatorsOption,
+} from "../../devnet/network-options.ts";
 import type { CliIo } from "../cli-io.ts";
 import { CommandEnd } from "../cli-io.ts";
 import { show } from "./command-tools.ts";
@@ -21,7 +26,6 @@ interface RunOptions {
   readonly validators: number;
   readonly seed?: number;
   readonly out?: string;
-  readonly basePort?: number;
   readonly timed?: string;
   readonly upgradeTo?: string;
   readonly sharedProcesses?: boolean;
@@ -40,14 +44,13 @@ export function runOutputOf(report: Report, directory: string): object {
 async function run(io: CliIo, file: string, command: Command): Promise<void> {
   const application = applicationCommandOf(command);
   const { runChaos } = await import("../../devnet/chaos/run-command.ts");
-  const { validators, seed, basePort, out, timed, upgradeTo } = command.opts<RunOptions>();
+  const { seed, out, timed, upgradeTo } = command.opts<RunOptions>();
   const say = (line: string): void => io.err(`==> ${line}\n`);
   const options = {
     ...io,
+    ...readNetworkOptions(command),
     file,
-    validators,
     seed,
-    basePort,
     application,
     out,
     timed,
@@ -109,12 +112,6 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .description("run an experiment; exit code 0 means Passed, 1 Failed, 2 Inconclusive")
     .argument("<file>", FILE_HELP)
     .requiredOption("--devnet", "on a new network of processes on this machine")
-    .option(
-      "-n, --validators <count>",
-      `number of validators, 1 to ${MAX_DEVNET_VALIDATORS}`,
-      wholeNumber(1, MAX_DEVNET_VALIDATORS),
-      4,
-    )
     .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
     .option("--out <directory>", "report directory; defaults to a new one under chaos-reports")
     .option(
@@ -122,32 +119,17 @@ export function addChaosCommands(program: Command, io: CliIo): void {
       "the build to run instead of this one: its timed.js, or its directory",
     )
     .option("--upgrade-to <path>", "the build of the experiment's Upgrade step, given like --timed")
-    .addOption(sharedOption().conflicts(["timed", "upgradeTo"]))
-    .option(
-      "--base-port <port>",
-      "first port of the range to use; defaults to a free range",
-      wholeNumber(1, 64_000),
-    );
+    .addOption(sharedOption().conflicts(["timed", "upgradeTo"]));
+  for (const option of networkOptions(MAX_DEVNET_VALIDATORS)) runCommand.addOption(option);
   addApplicationOptions(runCommand).action((file: string) => run(io, file, runCommand));
-  addCompareCommand(chaos, io)
-    .option(
-      "-n, --validators <count>",
-      `number of validators, 1 to ${MAX_DEVNET_VALIDATORS}`,
-      wholeNumber(1, MAX_DEVNET_VALIDATORS),
-      4,
-    )
+  addCompareCommand(chaos, io, networkOptions(MAX_DEVNET_VALIDATORS))
     .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
     .option("--out <directory>", "result directory; defaults to a new one under chaos-reports");
   chaos
     .command("validate")
     .description("check an experiment and print its plan; starts nothing, and needs no network")
     .argument("<file>", FILE_HELP)
-    .option(
-      "-n, --validators <count>",
-      `number of validators to plan for, 1 to ${MAX_DEVNET_VALIDATORS}`,
-      wholeNumber(1, MAX_DEVNET_VALIDATORS),
-      4,
-    )
+    .addOption(validatorsOption(MAX_DEVNET_VALIDATORS))
     .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
     .addOption(sharedOption())
     .action((file: string, _options: RunOptions, command: Command) => validate(io, file, command));

@@ -39,7 +39,7 @@ export function addFaultCommands(program: Command, io: CliIo): void {
     },
   )
     .argument("<name>", "any name; reusing it replaces the fault")
-    .argument("<kind>", "network, partition, clock, disk, process, dns, stress or byzantine")
+    .argument("<kind>", "network, partition, clock, disk, process, dns, rpc, stress or byzantine")
     .argument("[settings...]", "such as delayMs=250 direction=Egress")
     .option(
       "--ttl <seconds>",

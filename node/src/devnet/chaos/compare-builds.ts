@@ -14,9 +14,23 @@ import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-file
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { RemoteError } from "@timecoin/sdk/client/rpc-client";
+import type { NetworkOptions } from "../network-options.ts";
 import { timedProgramOf } from "../timed-program.ts";
-import { buildArgument, pathArgument, programIn } from "./replay.ts";
-import { type DevnetRunOptions, makeParents, removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
+import { withCommonRules } from "./common-rules.ts";
+import {
+  assignmentArguments,
+  buildArgument,
+  networkArguments,
+  pathArgument,
+  programIn,
+} from "./replay.ts";
+import {
+  checkNetwork,
+  type DevnetRunOptions,
+  makeParents,
+  removeDevnet,
+  runOnDevnet,
+} from "./run-on-devnet.ts";
 
 interface CompareOptions {
   /** The comparison's directory; a new one under chaos-reports if absent. */
@@ -32,10 +46,13 @@ export interface StoredOptions extends CompareOptions {
 
 export interface DevnetOptions
   extends CompareOptions,
-    Pick<DevnetRunOptions, "validators" | "env" | "randomBytes" | "say"> {
+    Pick<DevnetRunOptions, "timedEntry" | "env" | "randomBytes" | "say"> {
   readonly file: string;
-  /** The user's paths of the two `timed`. */
-  readonly programs: Readonly<Record<Side, string>>;
+  /** The user's paths of the two `timed`. `timedEntry` runs in place of one that is absent. */
+  readonly programs: Readonly<Record<Side, string | undefined>>;
+  readonly network: NetworkOptions;
+  /** What the candidate has instead. */
+  readonly changes: Pick<NetworkOptions, "settings" | "parameters">;
   readonly maxPairs: number;
   readonly seed?: number | undefined;
 }
@@ -135,51 +152,74 @@ async function runOnce(run: RunName, options: DevnetRunOptions): Promise<Run | u
 /** In an image, they describe the image's own build. */
 const WITHOUT_BUILD = { BUILD_VERSION: undefined, TIMED_BUILD_COMMIT: undefined };
 
+const changed = (network: NetworkOptions, changes: DevnetOptions["changes"]): NetworkOptions => ({
+  ...network,
+  settings: { ...network.settings, ...changes.settings },
+  parameters: { ...network.parameters, ...changes.parameters },
+});
+
+const buildArguments = (flag: string, path: string | undefined): readonly string[] =>
+  path === undefined ? [] : [flag, buildArgument(path)];
+
+/** The build and the devnet of each side. Wrong options are refused here, so that they never count against a build. */
+async function prepareSides({ programs, network, changes, timedEntry, ...options }: DevnetOptions) {
+  const named = { ...options.env, ...WITHOUT_BUILD };
+  const buildOf = async (path: string | undefined) =>
+    path === undefined
+      ? { timedEntry, env: options.env }
+      : { timedEntry: (await timedProgramOf(path, named)).entry, env: named };
+  const builds = {
+    baseline: await buildOf(programs.baseline),
+    candidate: await buildOf(programs.candidate),
+  };
+  const others = SIDES.map((side) => programs[side] && builds[side].timedEntry);
+  const common = await withCommonRules(network, others, named);
+  const sides = {
+    baseline: { ...common.network, ...builds.baseline },
+    candidate: { ...changed(common.network, changes), ...builds.candidate },
+  };
+  for (const side of SIDES) checkNetwork(sides[side]);
+  return { sides, warnings: common.note === undefined ? [] : [common.note] };
+}
+
 /** @throws CodedError for the file, the programs, the experiment or the directory. No verdict is an error. */
 export async function compareOnDevnets(options: DevnetOptions): Promise<CompareResult> {
-  const { file, programs, out, validators, maxPairs, tolerancePercent } = options;
+  const { file, programs, out, changes, maxPairs, tolerancePercent, randomBytes } = options;
   clearOut(out, ["report.json", ...SIDES]);
   const { name, spec: written } = await readExperiment(file, options.seed);
   const spec = { ...written, seed: options.seed ?? written.seed };
-  const env = { ...options.env, ...WITHOUT_BUILD };
-  const builds = {
-    baseline: await timedProgramOf(programs.baseline, env),
-    candidate: await timedProgramOf(programs.candidate, env),
-  };
+  const { sides, warnings } = await prepareSides(options);
   const now = (): string => new Date(options.nowMs()).toISOString();
   const startedAt = now();
   const directory = directoryOf(out, startedAt);
-  const commandOf = (command: string, flags: readonly string[]): string =>
-    `${programIn(env)} chaos ${command} ${pathArgument(file)} --devnet --validators ${validators} --seed ${spec.seed} ${flags.join(" ")}`;
+  const commandOf = (command: string, network: NetworkOptions, flags: readonly string[]): string =>
+    [
+      `${programIn(options.env)} chaos ${command} ${pathArgument(file)} --devnet`,
+      `${networkArguments(network)} --seed ${spec.seed}`,
+      ...flags,
+    ].join(" ");
   const signals = stopOnSignals();
   const run = async (side: Side, pair: number): Promise<Run | undefined> => {
     if (signals.stop.aborted) return undefined;
     const say = (line: string): void => options.say(`pair ${pair}, ${side}: ${line}`);
-    const replay = commandOf("run", ["--timed", buildArgument(programs[side])]);
+    const replay = commandOf("run", sides[side], buildArguments("--timed", programs[side]));
     const own = join(directory, side, String(pair).padStart(3, "0"));
     const finished = await runOnce(
       { name, seed: spec.seed, startedAt: now(), replay },
-      {
-        spec,
-        validators,
-        env,
-        say,
-        signals,
-        randomBytes: options.randomBytes,
-        directory: own,
-        timedEntry: builds[side].entry,
-      },
+      { ...sides[side], spec, say, signals, randomBytes, directory: own },
     );
     say([finished?.outcome ?? "stopped", ...(finished?.reasons.slice(0, 1) ?? [])].join(": "));
     return finished;
   };
-  const replay = commandOf("compare", [
-    ...SIDES.map((side) => `--${side} ${buildArgument(programs[side])}`),
+  const replay = commandOf("compare", options.network, [
+    ...SIDES.flatMap((side) => buildArguments(`--${side}`, programs[side])),
+    ...assignmentArguments("--candidate-set", changes.settings),
+    ...assignmentArguments("--candidate-parameter", changes.parameters),
     `--pairs ${maxPairs} --tolerance ${tolerancePercent}`,
   ]);
   try {
     return save(
-      await runPairs({ name, startedAt, tolerancePercent, replay, maxPairs, run }),
+      await runPairs({ name, startedAt, tolerancePercent, replay, warnings, maxPairs, run }),
       directory,
     );
   } finally {

@@ -10,19 +10,19 @@ import type { Report, RunName } from "@timecoin/chaos/verdict/report";
 import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import type { ApplicationCommand } from "@timecoin/runtime/application-options";
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
+import type { NetworkOptions } from "../network-options.ts";
 import { timedProgramOf } from "../timed-program.ts";
-import { buildArgument, pathArgument, programIn } from "./replay.ts";
+import { withCommonRules } from "./common-rules.ts";
+import { buildArgument, networkArguments, pathArgument, programIn } from "./replay.ts";
 import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
 
-export interface ChaosRunOptions {
+export interface ChaosRunOptions extends NetworkOptions {
   readonly file: string;
-  readonly validators: number;
   readonly sharesProcesses?: boolean | undefined;
   /** Overrides the experiment's seed. */
   readonly seed: number | undefined;
   /** The report directory; a new one under chaos-reports if absent. */
   readonly out: string | undefined;
-  readonly basePort?: number | undefined;
   readonly application?: ApplicationCommand | undefined;
   readonly timedEntry: string;
   /** The user's path of a build that replaces `timedEntry`. */
@@ -41,15 +41,13 @@ export interface ChaosRunResult {
 }
 
 /** The command that repeats this run, in the form in which the user invoked the program. */
-function replayOf(
-  { file, validators, env, timed, upgradeTo, sharesProcesses }: ChaosRunOptions,
-  seed: number,
-): string {
+function replayOf(options: ChaosRunOptions, seed: number): string {
+  const { file, env, timed, upgradeTo, sharesProcesses } = options;
   const builds = Object.entries({ timed, "upgrade-to": upgradeTo })
     .map(([flag, path]) => (path === undefined ? "" : ` --${flag} ${buildArgument(path)}`))
     .join("");
   const shared = sharesProcesses === true ? " --shared-processes" : "";
-  return `${programIn(env)} chaos run ${pathArgument(file)} --devnet --validators ${validators} --seed ${seed}${shared}${builds}`;
+  return `${programIn(env)} chaos run ${pathArgument(file)} --devnet ${networkArguments(options)} --seed ${seed}${shared}${builds}`;
 }
 
 const DEVNET = "devnet";
@@ -66,7 +64,7 @@ function removePassedReport(directory: string): void {
 
 /** @throws CodedError for the file, the experiment or the devnet. A Failed verdict is not an error. */
 export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult> {
-  const { validators, timed, env, randomBytes, say } = options;
+  const { timed, env, say } = options;
   if (options.out !== undefined) removePassedReport(options.out);
   const { name, spec: written } = await readExperiment(options.file, options.seed);
   const spec = { ...written, seed: options.seed ?? written.seed };
@@ -74,6 +72,9 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
     timed === undefined ? options.timedEntry : (await timedProgramOf(timed, env)).entry;
   const upgradeTo =
     options.upgradeTo === undefined ? undefined : await timedProgramOf(options.upgradeTo, env);
+  const named = [timed === undefined ? undefined : timedEntry, upgradeTo?.entry];
+  const { network, note } = await withCommonRules(options, named, env);
+  if (note !== undefined) say(`note: ${note}`);
   const startedAt = new Date(options.nowMs()).toISOString();
   const directory = resolve(options.out ?? reportDirectory(name, startedAt));
   const devnet = join(directory, DEVNET);
@@ -83,14 +84,13 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
   try {
     const application =
       options.application && new Application({ ...options.application, env, say, signals });
-    const network = { spec, validators, directory: devnet, timedEntry, env, randomBytes };
     const seen = await runOnDevnet({
       ...network,
+      spec,
+      directory: devnet,
+      timedEntry,
       upgradeTo,
-      basePort: options.basePort,
-      sharesProcesses: options.sharesProcesses,
       application,
-      say,
       signals,
     });
     const { report, files } = reportFilesOf(run, spec, seen, application?.facts);

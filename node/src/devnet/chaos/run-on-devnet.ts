@@ -1,7 +1,7 @@
 // Runs an experiment on a temporary devnet. The devnet's files are in the report directory, so that the logs are at
 // hand after a failure.
 
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { requireRules } from "@timecoin/chaos/alert-watch";
 import type { Application } from "@timecoin/chaos/application/application";
@@ -10,52 +10,47 @@ import type { ChaosNetwork } from "@timecoin/chaos/chaos-network";
 import { type BegunStep, runExperiment } from "@timecoin/chaos/experiment-run";
 import { ChainReader } from "@timecoin/chaos/live/chain-reader";
 import { LiveNetwork } from "@timecoin/chaos/live/live-network";
-import type { UrlOf } from "@timecoin/chaos/live/member-host";
-import { NodeFaults } from "@timecoin/chaos/live/node-faults";
 import { PrometheusAlerts } from "@timecoin/chaos/live/prometheus-alerts";
 import { withTested } from "@timecoin/chaos/live/with-tested";
 import { timesOf } from "@timecoin/chaos/plan/changes";
 import { checkPlan } from "@timecoin/chaos/plan/check-plan";
 import { type ExperimentSpec, meshFaultsOf } from "@timecoin/chaos/plan/experiment";
-import type { Member } from "@timecoin/chaos/plan/member";
 import { checkSharedProcesses } from "@timecoin/chaos/plan/own-process";
 import { inRegions } from "@timecoin/chaos/plan/targets";
 import { SYSTEM_CLOCK } from "@timecoin/chaos/system-clock";
 import type { Observations } from "@timecoin/chaos/verdict/observations";
-import { toHex } from "@timecoin/protocol/codec/hex";
-import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import { type Genesis, parseGenesis } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
-import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import type { StopSignals } from "@timecoin/runtime/stop-on-signals";
 import { reachFirstBlock } from "../await-first-block.ts";
+import { openDevnetAdmin } from "../devnet-admin.ts";
 import { writeDevnet } from "../devnet-files.ts";
+import { DevnetMembers } from "../devnet-members.ts";
 import {
-  adminUrlOf,
+  clientHostOf,
   type DevnetPlan,
   devnetPaths,
   type NodePlan,
-  opsUrlOf,
   rpcUrlOf,
 } from "../devnet-plan.ts";
 import { choosePorts } from "../devnet-ports.ts";
+import { awaitState } from "../devnet-state.ts";
+import type { NetworkOptions } from "../network-options.ts";
+import { checkNewGenesis, checkSettings, type NewGenesis } from "../network-setup.ts";
 import { heldStarter } from "../node-starter.ts";
 import { limitForAllMs } from "../shared-machine.ts";
 import { sharedStarter } from "../shared-processes.ts";
-import { DevnetMembers } from "./devnet-members.ts";
 import { newBuildOf, requireUpgradeFits, type UpgradeOptions } from "./devnet-upgrade.ts";
+import { reportedSettingsOf } from "./reported-settings.ts";
 import { sourceCommitOf } from "./source-commit.ts";
 
 const FIRST_BLOCK_MS = 120_000;
 const STOP_TIMEOUT_MS = 10_000;
 const ACCOUNTS = 1;
 const AMOUNT = "10000000";
-const LOG_LEVEL = "info";
 
-export interface DevnetRunOptions extends UpgradeOptions {
+export interface DevnetRunOptions extends NetworkOptions, UpgradeOptions {
   readonly spec: ExperimentSpec;
-  readonly validators: number;
   /** Several validators run in each process. */
   readonly sharesProcesses?: boolean | undefined;
   /** Directory for the devnet's files. It must not exist yet. */
@@ -63,8 +58,6 @@ export interface DevnetRunOptions extends UpgradeOptions {
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly say: (line: string) => void;
   readonly signals: Pick<StopSignals, "stop" | "now">;
-  /** Without it, the first free range of ports. */
-  readonly basePort?: number | undefined;
   /** Runs from before the baseline until it ends after the faults. */
   readonly application?: Application | undefined;
   /** Wraps the network, so that a benchmark can test whether the verdict detects a planted failure. */
@@ -102,8 +95,12 @@ function makeFolder(directory: string): void {
 const needsNames = ({ steps }: ExperimentSpec): boolean =>
   steps.some(({ faults }) => faults.some(({ dns }) => dns !== undefined));
 
-function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): DevnetPlan {
-  const { directory, randomBytes } = options;
+function writePlan(
+  options: DevnetRunOptions,
+  genesis: NewGenesis,
+  nodes: readonly NodePlan[],
+): DevnetPlan {
+  const { directory, logLevel, randomBytes } = options;
   makeFolder(directory);
   return writeDevnet({
     directory,
@@ -111,38 +108,21 @@ function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): Devne
     peerName: needsNames(options.spec) ? "localhost" : undefined,
     accounts: ACCOUNTS,
     amount: AMOUNT,
-    logLevel: LOG_LEVEL,
-    parameters: { faultInjection: true, rulesVersion: NEWEST_RULES },
+    logLevel,
+    ...genesis,
     randomBytes,
     nowMs: Date.now(),
   });
 }
 
-const URLS = { rpc: rpcUrlOf, ops: opsUrlOf, admin: adminUrlOf };
-
-const urlsOf =
-  ({ nodes }: DevnetPlan): UrlOf =>
-  (name, port) => {
-    const node = nodes.find((one) => one.name === name);
-    return node === undefined ? undefined : URLS[port](node);
-  };
-
-const membersOf = ({ validators }: Genesis): readonly Member[] =>
-  validators.map(({ name, publicKey, nodeKey }) => ({
-    name,
-    publicKey: toHex(publicKey),
-    nodeId: nodeIdOf(nodeKey),
-    power: 1,
-  }));
-
 /** For file_sd_configs, because a devnet's ports vary. The labels are those of a member in a cluster. */
 function writeTargets(file: string, { nodes }: DevnetPlan): void {
-  const targets = nodes.map(({ name, host, opsPort }) => ({
-    targets: [`${host}:${opsPort}`],
+  const targets = nodes.map((node) => ({
+    targets: [`${clientHostOf(node)}:${node.opsPort}`],
     labels: {
       namespace: "devnet",
       timecoin_dev_network: "devnet",
-      timecoin_dev_member: name,
+      timecoin_dev_member: node.name,
       timecoin_dev_role: "Validator",
     },
   }));
@@ -150,43 +130,55 @@ function writeTargets(file: string, { nodes }: DevnetPlan): void {
 }
 
 /** @throws CodedError DEVNET_NO_BLOCK, at once if a node exits. */
-async function startMembers(processes: DevnetMembers, { nodes }: DevnetPlan, stop: AbortSignal) {
-  const exited = new AbortController();
-  const start = (name: string) => {
-    const node = processes.start(name);
-    void node.exited.then(() => exited.abort());
-    return node;
-  };
-  const limitMs = limitForAllMs(FIRST_BLOCK_MS, nodes.length);
-  await reachFirstBlock(nodes, start, limitMs, AbortSignal.any([stop, exited.signal]));
+async function startMembers(
+  processes: DevnetMembers,
+  plan: DevnetPlan,
+  { stop, say }: { readonly stop: AbortSignal; readonly say: (line: string) => void },
+): Promise<void> {
+  const timeoutMs = limitForAllMs(FIRST_BLOCK_MS, plan.nodes.length);
+  await reachFirstBlock(plan.nodes, (name) => processes.start(name), timeoutMs, stop);
+  await awaitState(plan, { timeoutMs, stop, out: outTo(say) });
   const [crash] = processes.crashes;
   if (crash !== undefined) throw new CodedError("DEVNET_NO_BLOCK", crash);
 }
 
+const outTo =
+  (say: (line: string) => void) =>
+  (text: string): void =>
+    say(text.trimEnd().replace(/^==> /, ""));
+
 async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Observations> {
   const { directory, spec, say, signals, application } = options;
-  const genesis = orThrow(parseGenesis(readFileSync(devnetPaths(directory).genesis, "utf8")));
+  const { genesis, urlOf, faults, ...admin } = openDevnetAdmin(directory, plan);
   const keys = readKeyFile(devnetPaths(directory).accountKey(plan.accounts[0]?.name ?? ""));
-  const { sharesProcesses = false } = options;
-  const processes = new DevnetMembers(
-    (sharesProcesses ? sharedStarter : heldStarter)(directory, plan, options),
-    newBuildOf(directory, plan, options),
-  );
+  const crashed = new AbortController();
+  const processes = new DevnetMembers({
+    start: (options.sharesProcesses === true ? sharedStarter : heldStarter)(
+      directory,
+      plan,
+      options,
+    ),
+    onCrash: () => crashed.abort(),
+    newBuild: newBuildOf(directory, plan, options),
+  });
   const { targets } = devnetPaths(directory);
   try {
-    say(`starting ${plan.nodes.length} validators`);
-    await startMembers(processes, plan, signals.stop);
+    const { rulesVersion = 1 } = genesis.parameters;
+    say(`starting ${plan.nodes.length} validators under rules version ${rulesVersion}`);
+    const stop = AbortSignal.any([signals.stop, crashed.signal]);
+    await startMembers(processes, plan, { stop, say });
     if (spec.alerts !== undefined) {
       writeTargets(targets, plan);
       say(`scrape targets for Prometheus: ${targets}`);
     }
-    const [members, urlOf] = [inRegions(spec, membersOf(genesis)), urlsOf(plan)];
-    const faults = new NodeFaults(() => members, urlOf, devnetPaths(directory).adminToken);
+    const members = inRegions(spec, admin.members);
+    const urls = plan.nodes.map(rpcUrlOf);
     const reader = new ChainReader(genesis, members);
+    // The first blocks of a copy hold all inherited coins, and need not be read.
+    if (genesis.state !== undefined && !stop.aborted) await reader.startFrom(urls[0] ?? "");
     const live = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
     const network = options.mutate?.(live) ?? live;
     if (application !== undefined && !signals.stop.aborted) {
-      const urls = plan.nodes.map(rpcUrlOf);
       await application.start({ urls, ...(await fundNewKey(urls, keys.seed)) });
     }
     const alertSource = spec.alerts && new PrometheusAlerts(spec.alerts);
@@ -195,9 +187,7 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     const originOf = (name: string) => ({
       commit: processes.isUpgraded(name) ? newCommit : oldCommit,
     });
-    const setup = {
-      settings: { logLevel: LOG_LEVEL, ...(sharesProcesses && { sharesProcesses }) },
-    };
+    const setup = { settings: reportedSettingsOf(options, genesis) };
     const listener = {
       began: ({ name }: BegunStep) => application?.noteStep(name),
       ended: () => undefined,
@@ -212,25 +202,33 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   } finally {
     await application?.stop();
     rmSync(targets, { force: true });
-    const out = (text: string): void => say(text.trimEnd().replace(/^==> /, ""));
-    await processes.stop({ stopTimeoutMs: STOP_TIMEOUT_MS, stopNow: signals.now, out });
+    await processes.stop({ stopTimeoutMs: STOP_TIMEOUT_MS, stopNow: signals.now, out: outTo(say) });
   }
 }
 
-/** Pipelines publish the report directory, so it must not contain keys. */
-function removeSecrets(directory: string, { nodes, accounts }: DevnetPlan): void {
-  const { validatorKey, nodeKey, adminToken, accountKey } = devnetPaths(directory);
+/** Pipelines publish the report directory, so it must contain neither keys nor the balances of a copied chain. */
+function removeSecrets(directory: string, { nodes, accounts, stateBlocks }: DevnetPlan): void {
+  const { validatorKey, nodeKey, adminToken, accountKey, dataDirectory } = devnetPaths(directory);
   const files = [
     ...nodes.flatMap(({ name }) => [validatorKey(name), nodeKey(name), adminToken(name)]),
     ...accounts.map(({ name }) => accountKey(name)),
+    ...(stateBlocks === undefined ? [] : nodes.map(({ name }) => dataDirectory(name))),
   ];
-  for (const file of files) rmSync(file, { force: true });
+  for (const file of files) rmSync(file, { recursive: true, force: true });
+}
+
+/** @throws CodedError CLI_USAGE, and as checkSettings and checkNewGenesis. */
+export function checkNetwork(network: NetworkOptions) {
+  const genesis = checkNewGenesis(network, { faultInjection: true });
+  if (genesis.parameters.faultInjection !== true)
+    throw new CodedError("CLI_USAGE", "an experiment needs the parameter faultInjection");
+  return { genesis, variables: checkSettings(network).variables };
 }
 
 /**
  * Creates the network, runs the experiment, and stops every process.
  * @throws CodedError CHAOS_EXPERIMENT, CHAOS_TARGET, CHAOS_QUORUM, CHAOS_ALERTS, DEVNET_NO_BLOCK or PORT_IN_USE;
- * CLI_FILE or CLI_FILE_EXISTS for the directory.
+ * CLI_FILE or CLI_FILE_EXISTS for the directory; and as checkNetwork.
  */
 export async function runOnDevnet(options: DevnetRunOptions): Promise<Observations> {
   const { spec, validators, directory, say } = options;
@@ -245,10 +243,12 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
       "a devnet has no Chaos Mesh. Remove via, or run it with kubectl timecoin chaos run";
     throw new CodedError("CHAOS_EXPERIMENT", reason);
   }
+  const { genesis, variables } = checkNetwork(options);
   const { nodes, claim } = await choosePorts(
     validators,
     options.basePort,
     needsNames(spec) ? "shared" : undefined,
+    options.host,
   );
   try {
     // Targets are chosen by name, so the plan can be checked before the keys exist.
@@ -259,8 +259,8 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
       const source = new PrometheusAlerts(alerts);
       await requireRules({ alerts, source, clock: SYSTEM_CLOCK, stop: options.signals.stop });
     }
-    const plan = writePlan(options, nodes);
-    return await runOn(options, plan)
+    const plan = writePlan(options, genesis, nodes);
+    return await runOn({ ...options, variables }, plan)
       .catch((error: unknown) => {
         say(`the logs of the devnet: ${directory}`);
         throw error;

@@ -107,6 +107,7 @@ export type EnteredRounds = z.output<typeof EnteredRounds>;
 
 const Process = z.strictObject({ action: z.enum(["Pause"]) });
 const Dns = z.strictObject({ action: z.enum(["Fail"]) });
+const Rpc = z.strictObject({ action: z.enum(["LoseResponses"]) });
 
 const Stress = z
   .strictObject({
@@ -138,6 +139,7 @@ export const FAULT_KINDS = {
   disk: Disk,
   process: Process,
   dns: Dns,
+  rpc: Rpc,
   stress: Stress,
   byzantine: Byzantine,
 } as const;

@@ -60,6 +60,8 @@ const ACTIONS: Partial<Record<ErrorCode, string>> = {
     "Pay through a node that keeps all blocks. Or, if the node is your own, add --trust-node; a dishonest node could make you pay a higher fee.",
   DEVNET_NODE_EXITED:
     "Read the last lines of its log above; the named file has the full log. To kill nodes while the others keep running, start the devnet with --restart.",
+  DEVNET_FAULT:
+    "Correct the request (docs/reference/sdk.md#faults). If a node did not return, read its log in the devnet's directory.",
   HISTORY_OFF: "Use another node, or set history.enabled in this node's configuration.",
   HISTORY_INCOMPLETE:
     "Use a caught-up node that keeps all blocks, or list payments from the height that the message names. Do not pay again: send the same bytes.",

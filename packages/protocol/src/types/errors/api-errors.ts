@@ -200,6 +200,10 @@ export const API_ERRORS = {
     "A devnet node exited unexpectedly, which stopped the devnet.",
     "Read the last lines of its log above; the named file has the full log. To kill nodes while the others keep running, start the devnet with --restart.",
   ),
+  DEVNET_FAULT: entry(
+    "A devnet could not cause or end the fault that a test requested.",
+    "Correct the request (docs/reference/sdk.md#faults). If a node did not return, read its log in the devnet's directory.",
+  ),
   DEVNET_NO_BLOCK: entry(
     "The devnet produced no block in time.",
     "Read the nodes' logs in the named directory. On a busy machine, start fewer nodes, or give timed devnet a longer --first-block-timeout.",

@@ -1,5 +1,4 @@
-// The nodes of a devnet as processes that an experiment kills, pauses and restarts. A node that exits unexpectedly is
-// not restarted: the verdict reports it as a crash.
+// The nodes of a devnet as processes that a fault kills, pauses and restarts. Any other exit is a crash.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { relative } from "node:path";
@@ -12,15 +11,27 @@ import {
 } from "@timecoin/chaos/live/member-host";
 import type { Change } from "@timecoin/chaos/plan/changes";
 import type { Absence } from "@timecoin/chaos/plan/experiment";
-import { endOf, type NodeProcess } from "../node-process.ts";
-import { type StopOptions, stopNodes } from "../node-starter.ts";
-import type { NewBuild } from "./devnet-upgrade.ts";
+import type { NewBuild } from "./chaos/devnet-upgrade.ts";
+import { endOf, type NodeExit, type NodeProcess } from "./node-process.ts";
+import { type StopOptions, stopNodes } from "./node-starter.ts";
+
+export interface Crash {
+  readonly node: NodeProcess;
+  readonly exit: NodeExit;
+  readonly ranMs: number;
+}
+
+export interface MembersOptions {
+  readonly start: (name: string) => NodeProcess;
+  readonly onCrash: (crash: Crash) => void;
+  readonly newBuild?: NewBuild | undefined;
+}
 
 interface Slot {
   process: NodeProcess;
   /** The process is of the build of the Upgrade. */
   readonly isNew: boolean;
-  /** The experiment stopped it. */
+  /** A fault stopped it. */
   isHeldDown: boolean;
   /** Resumes a paused node even if this program dies. */
   waker?: ChildProcess | undefined;
@@ -43,14 +54,16 @@ export class DevnetMembers implements MemberHost {
   /** Nobody joins a devnet. */
   readonly guests = [];
   readonly #start: (name: string) => NodeProcess;
+  readonly #onCrash: (crash: Crash) => void;
   readonly #slots = new Map<string, Slot>();
   readonly #newBuild: NewBuild | undefined;
   /** The members whose next process is of the new build. */
   readonly #upgraded = new Set<string>();
   #isStopping = false;
 
-  constructor(start: (name: string) => NodeProcess, newBuild?: NewBuild) {
+  constructor({ start, onCrash, newBuild }: MembersOptions) {
     this.#start = start;
+    this.#onCrash = onCrash;
     this.#newBuild = newBuild;
   }
 
@@ -73,6 +86,7 @@ export class DevnetMembers implements MemberHost {
     const slot: Slot = { process: start(name), isNew: build !== undefined, isHeldDown: false };
     this.#slots.set(name, slot);
     const { process } = slot;
+    const startMs = performance.now();
     process.exited.then(
       (exit) => {
         if (slot.isHeldDown || this.#isStopping) return;
@@ -80,6 +94,7 @@ export class DevnetMembers implements MemberHost {
         const crash = `${source.name} ${endOf(exit)}; its log: ${logOf(source.logPath)}`;
         // Each node of a shared process reports the same exit.
         if (exit.source === undefined || !this.crashes.includes(crash)) this.crashes.push(crash);
+        this.#onCrash({ node: process, exit, ranMs: performance.now() - startMs });
       },
       () => undefined,
     );
@@ -96,12 +111,14 @@ export class DevnetMembers implements MemberHost {
       return;
     }
     slot.process.kill(action === "Kill" ? "SIGKILL" : "SIGTERM");
+    // Ends the waker of a paused process, whose id may be used again.
+    this.#resume(name);
     await slot.process.exited;
   }
 
   bringBack(name: string): Promise<void> {
-    if (this.#slot(name).isHeldDown) this.start(name);
-    else this.#resume(name);
+    if (!this.#slot(name).isHeldDown) this.#resume(name);
+    else if (!this.#isStopping) this.start(name);
     return Promise.resolve();
   }
 
