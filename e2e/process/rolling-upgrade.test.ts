@@ -5,6 +5,7 @@
 
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { withCommonRules } from "@timecoin/node/devnet/chaos/common-rules";
 import { PAYMENT_ID_RULES } from "@timecoin/protocol/types/rules";
 import * as currentSdk from "@timecoin/sdk";
 import { fileStore } from "@timecoin/sdk/file-store";
@@ -18,6 +19,7 @@ import {
   allReach,
   LocalNetwork,
   LocalNode,
+  TIMED,
   topHeight,
 } from "../harness/processes/local-network.ts";
 
@@ -95,6 +97,10 @@ async function invoicePayer(sdk: Sdk, network: LocalNetwork, to: string, hasStor
 it("upgrades a network of the previous release and its rules under load, and its clients still pay", async () => {
   await using held = new AsyncDisposableStack();
   const { path: checkout, sdk: oldSdk } = held.use(await checkOutPreviousRelease());
+  const builds = [join(checkout, "node/src/timed.ts"), TIMED];
+  expect((await withCommonRules({ validators: 4 }, builds, process.env)).network).toMatchObject({
+    parameters: { rulesVersion: `${NEWEST_RULES_OF_BOTH}` },
+  });
   // Until such a chain has voted, validators of 0.3.0 send frames that this checkout only ignores.
   const parameters = { rulesVersion: 1, emptyBlockIntervalMs: 500, minBlockMs: 200 } as const;
   const network = await LocalNetwork.create(4, parameters, { accounts: 10 });

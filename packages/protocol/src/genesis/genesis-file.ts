@@ -34,7 +34,7 @@ const timeAmount = z.string('must be an amount of TIME in quotes, such as "10000
 const satoshi = z
   .union(
     [
-      z.string().regex(/^(0|[1-9]\d{0,19})$/),
+      z.string().regex(/^(0|[1-9]\d{0,19})$/, "must be whole satoshi"),
       z.int("is too large for a number: put it in quotes").min(0),
     ],
     "must be whole satoshi",
