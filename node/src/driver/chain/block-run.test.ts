@@ -2,14 +2,22 @@
 // follow. The blocks are those of a network that a node was cut off from.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { blockHashOf } from "@timecoin/protocol/crypto/ids";
-import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import { blockHashOf, certificateHashOf } from "@timecoin/protocol/crypto/ids";
+import type { Certificate, CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
+import { refuseCommit } from "./block-run.ts";
 
 const HEIGHT = 20;
+
+const always = (): boolean => true;
+const blocksOf = (chain: readonly CertifiedBlock[]) => chain.map(({ block }) => block);
+const forged = (certificate: Certificate): Certificate => ({
+  ...certificate,
+  signatures: certificate.signatures.map(() => new Uint8Array(64)),
+});
 
 /** Three validators at HEIGHT, and a full node that has heard of nothing. Blocks hold payments. */
 function network(): { network: DriverNetwork; late: TestNode; chain: CertifiedBlock[] } {
@@ -42,7 +50,12 @@ describe("a run of certified blocks", () => {
   it("comes to the state that its last header names, in one write", async () => {
     const { late, chain } = network();
     const run = runOf(late, chain);
-    for (const certified of chain.slice(1)) expect(run.add(certified)).toBeUndefined();
+    const before = late.verifications;
+    expect(run.add(chain.slice(1), always)).toBeUndefined();
+    const payments = chain.slice(1).flatMap(({ block }) => block.transactions).length;
+    expect(late.verifications - before).toBe(
+      payments + (chain.at(-1)?.certificate.signatures.length ?? 0),
+    );
     const { chain: own } = late.node;
     await new Promise<void>((resolve, reject) => {
       own.commit(run.blocks, (error) => (error === undefined ? resolve() : reject(error)));
@@ -50,7 +63,58 @@ describe("a run of certified blocks", () => {
     });
     expect(own.head.stateRoot).toEqual(chain.at(-1)?.block.header.stateRoot);
     expect(own.lastCommit).toEqual(chain.at(-1)?.certificate);
-    expect(chain.map((_, i) => late.store.block(i + 1))).toEqual(chain);
+    expect(chain.map((_, i) => late.store.block(i + 1)?.block)).toEqual(blocksOf(chain));
+  });
+
+  it.each<[string, (real: CertifiedBlock) => CertifiedBlock, number]>([
+    ["beside", (real) => ({ ...real, certificate: forged(real.certificate) }), HEIGHT],
+    [
+      "inside",
+      ({ block, certificate }) => ({
+        block: { ...block, lastCommit: forged(block.lastCommit as Certificate) },
+        certificate,
+      }),
+      9,
+    ],
+    [
+      "inside the header of",
+      ({ block, certificate }) => {
+        const lastCommit = forged(block.lastCommit as Certificate);
+        const header = { ...block.header, lastCommitHash: certificateHashOf(lastCommit) };
+        return { block: { ...block, header, lastCommit }, certificate };
+      },
+      9,
+    ],
+  ])("keeps no false certificate that comes %s block 10", (_, forge, kept) => {
+    const { late, chain } = network();
+    const run = runOf(late, chain);
+    run.add(chain.with(9, forge(chain[9] as CertifiedBlock)).slice(1), always);
+    const added = run.blocks.map(({ certified }) => certified);
+    expect(blocksOf(added)).toEqual(blocksOf(chain.slice(0, kept)));
+    for (const certified of added)
+      expect(refuseCommit(certified, late.node.chain.verifyContext)).toBeUndefined();
+  });
+
+  it("executes no block of a chain that has only false certificates", () => {
+    const { late, chain } = network();
+    const run = runOf(late, chain);
+    const forgedChain = chain.map((one) => ({ ...one, certificate: forged(one.certificate) }));
+    expect(run.add(forgedChain.slice(1), always)).toContain("signature of validator");
+    expect(run.blocks.length).toBe(1);
+  });
+
+  it("ends when it is told to, with a true certificate of its last block", () => {
+    const { late, chain } = network();
+    const run = runOf(late, chain);
+    const fifth = chain[4] as CertifiedBlock;
+    run.add(
+      chain.with(4, { ...fifth, certificate: forged(fifth.certificate) }).slice(1),
+      (height) => height < 5,
+    );
+    expect(run.blocks.at(-1)?.certified).toEqual({
+      ...fifth,
+      certificate: chain[5]?.block.lastCommit,
+    });
   });
 
   const second = (chain: readonly CertifiedBlock[]): CertifiedBlock => chain[1] as CertifiedBlock;
@@ -78,7 +142,7 @@ describe("a run of certified blocks", () => {
         const signatures = lastCommit.signatures.map(() => new Uint8Array(64));
         return { certificate, block: { ...block, lastCommit: { ...lastCommit, signatures } } };
       },
-      "its certificate of the parent",
+      "BLOCK_LAST_COMMIT",
     ],
     [
       "a body that is not its header's",
@@ -93,10 +157,9 @@ describe("a run of certified blocks", () => {
   ])("refuses %s, and goes on without it", (_, wrong, reason) => {
     const { late, chain } = network();
     const run = runOf(late, chain);
-    expect(run.add(wrong(chain))).toContain(reason);
+    expect(run.add([wrong(chain)], always)).toContain(reason);
     expect(run.blocks.length).toBe(1);
-    expect(run.add(second(chain))).toBeUndefined();
-    expect(run.add(chain[2] as CertifiedBlock)).toBeUndefined();
+    expect(run.add(chain.slice(1, 3), always)).toBeUndefined();
   });
 });
 
@@ -106,7 +169,7 @@ describe("a node that catches up", () => {
     const before = late.verifications;
     made.heal();
     made.untilHeight(HEIGHT, late);
-    expect(late.commits.slice(0, HEIGHT)).toEqual(chain);
+    expect(blocksOf(late.commits.slice(0, HEIGHT))).toEqual(blocksOf(chain));
     expect(late.metrics.observed("db_seconds", { op: "commit" }).length).toBeLessThan(HEIGHT / 2);
     expect(late.metrics.value("sync_blocks_total")).toBeGreaterThanOrEqual(HEIGHT);
     const signatures = new Set(

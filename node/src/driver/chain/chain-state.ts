@@ -282,7 +282,6 @@ export class ChainState {
       clock,
       metrics,
       context: (validators) => this.#verifyContext(validators),
-      reached: (height) => this.#verified.committed(height),
     });
   }
 

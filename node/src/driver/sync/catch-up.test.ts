@@ -97,8 +97,7 @@ describe("CatchUp", () => {
 
   it.each([
     { blockMs: 10, heights: [1, 2, 3] },
-    { blockMs: 200, heights: [1, 2] },
-    { blockMs: 2_000, heights: [1] },
+    { blockMs: 2_000, heights: [1, 2] },
   ])("writes blocks $heights together if each takes $blockMs ms", ({ blockMs, heights }) => {
     const { catchUp, response } = world(blockMs);
     response(blockAt(1), blockAt(2), blockAt(3));

@@ -4,7 +4,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { weightOf } from "@timecoin/protocol/ledger/block-weight";
-import type { Height } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
 import type { Clock } from "../../ports.ts";
 import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
@@ -108,22 +108,35 @@ export class CatchUp {
    * one stays queued, and deliver() reports it later.
    */
   withFollowers(first: DecidedBlock): readonly DecidedBlock[] {
-    const { clock, chain, hold, sync } = this.#options;
+    const { clock, chain, sync } = this.#options;
     let { height } = first.certified.block.header;
-    let txs = weightOf(first.certified.block);
     if (!this.brought(height)) return [first];
     const run = chain.runFrom(first);
     const endMs = clock.monotonicMs() + MAX_RUN_MS;
     this.#lookAhead.executed(height);
-    while (run.blocks.length < MAX_RUN_BLOCKS && txs < MAX_RUN_TXS && height < hold.stopHeight) {
-      const next = sync.waitingAt(height + 1);
-      if (next === undefined || clock.monotonicMs() > endMs || run.add(next) !== undefined) break;
-      txs += weightOf(next.block);
-      height++;
+    run.add(this.#waitingAfter(first.certified), (executed) => {
+      height = executed;
       this.#lookAhead.executed(height);
-    }
+      return clock.monotonicMs() <= endMs;
+    });
     this.#deliveredHeight = height;
     sync.reached(height);
     return run.blocks;
+  }
+
+  /** As many as fit into one write with `first`. */
+  #waitingAfter(first: CertifiedBlock): readonly CertifiedBlock[] {
+    const { hold, sync } = this.#options;
+    const { height } = first.block.header;
+    const lastHeight = Math.min(height + MAX_RUN_BLOCKS - 1, hold.stopHeight);
+    const blocks: CertifiedBlock[] = [];
+    let txs = weightOf(first.block);
+    while (txs < MAX_RUN_TXS && height + blocks.length < lastHeight) {
+      const next = sync.waitingAt(height + blocks.length + 1);
+      if (next === undefined) break;
+      blocks.push(next);
+      txs += weightOf(next.block);
+    }
+    return blocks;
   }
 }
