@@ -12,7 +12,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import { weightOf } from "@timecoin/protocol/ledger/block-weight";
-import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, Height, OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 import { oncePer } from "@timecoin/protocol/types/once-per";
@@ -66,8 +66,10 @@ const WRITE_TXS = 1_000;
 const CHECKPOINT_BLOCKS = 64;
 /** A node that prunes looks for spent payouts once in this many blocks. */
 const SWEEP_BLOCKS = 256;
-/** Executing old blocks pauses after this long, and for twice as long: it takes a third of the thread. */
+/** Executing old blocks gives way to the rest of the node after this long. */
 const SLICE_MS = 5;
+/** With it, a node that needs half of its thread for other work gets the longest pause. */
+const BUSY_FACTOR = 4;
 const MAX_PAUSE_MS = 1_000;
 const MAX_RETRY_MS = 300_000;
 const SETTLE_MS = 250;
@@ -374,12 +376,11 @@ export class HistoryIndex implements PaymentHistory {
       if (queued.blocks.length > 0) await this.#add(open, queued);
       else if (this.#isClosing) return void (await open.db.add([], open.checkpoint));
       else if (head.height < (store.head()?.height ?? 0)) {
-        const certified = store.block(head.height + 1);
         if (head.height + 1 < store.base()) throw unusable(`block ${head.height + 1} is pruned`);
+        const commits = await replay.execute(head, this.#storedAfter(head.height));
         // A lost block comes back from a peer.
-        if (certified === undefined) await this.#sleep(MAX_PAUSE_MS);
-        else await this.#add(open, this.#additionOf(head, [await replay.execute(head, certified)]));
-        await this.#pace();
+        if (commits.length === 0) await this.#sleep(MAX_PAUSE_MS);
+        else await this.#add(open, this.#additionOf(head, commits));
       } else if (store.base() > Math.max(1, prunedBelow)) {
         open.checkpoint = { head, from: Math.max(open.checkpoint.from, store.base()) };
         this.#changed();
@@ -393,6 +394,18 @@ export class HistoryIndex implements PaymentHistory {
       } else await this.#idle();
     }
     throw this.#readFailure;
+  }
+
+  /** The blocks of one write. */
+  *#storedAfter(height: Height): Generator<CertifiedBlock> {
+    for (let [count, txs] = [1, 0]; count <= CHECKPOINT_BLOCKS && txs < WRITE_TXS; count++) {
+      const { store } = this.#options;
+      const isStored = height + count <= (store.head()?.height ?? 0) && !this.#isClosing;
+      const certified = isStored ? store.block(height + count) : undefined;
+      if (certified === undefined) return;
+      txs += weightOf(certified.block);
+      yield certified;
+    }
   }
 
   /** The queued blocks from `next` on, if that one is among them. */
@@ -438,10 +451,17 @@ export class HistoryIndex implements PaymentHistory {
     for (const listener of this.#listeners) listener(paid);
   }
 
+  /**
+   * The work that has waited for a slice shows how busy the node is, and the pause grows with it. So the history gets
+   * nearly all of an idle thread, and at most a third of a busy one.
+   */
   async #pace(): Promise<void> {
-    const workedMs = performance.now() - this.#sliceStartMs;
+    const endMs = performance.now();
+    const workedMs = endMs - this.#sliceStartMs;
     if (workedMs < SLICE_MS) return;
-    await this.#sleep(Math.min(2 * workedMs, MAX_PAUSE_MS));
+    await nextTurn();
+    const pauseMs = Math.min(BUSY_FACTOR * (performance.now() - endMs), 2 * workedMs, MAX_PAUSE_MS);
+    if (pauseMs >= 1) await this.#sleep(pauseMs);
     this.#sliceStartMs = performance.now();
   }
 

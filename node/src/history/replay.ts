@@ -1,4 +1,4 @@
-// Executes a stored block again, because the chain keeps neither the coins that a block spent nor its payouts. The
+// Executes stored blocks again, because the chain keeps neither the coins that a block spent nor its payouts. The
 // coins come from the genesis and from earlier payments. Signatures are not verified again.
 //
 // Up to rules version 3, the block's state root confirms the result. From version 4 on that root also covers markers,
@@ -39,27 +39,40 @@ export class Replay {
   }
 
   /**
-   * @param head the block's parent, which is the last block in the database.
+   * @param last the last block in the database.
+   * @param blocks follow it.
    * @throws CodedError STORE_CORRUPT if a coin is unknown, because its block was pruned or the index is damaged.
    */
-  async execute(head: ChainHead, certified: CertifiedBlock): Promise<BlockCommit> {
-    const { block } = certified;
+  async execute(last: ChainHead, blocks: Iterable<CertifiedBlock>): Promise<BlockCommit[]> {
+    const commits: BlockCommit[] = [];
+    /** The inputs, and what these blocks have changed. A spent coin has an entry without a value. */
     const coins = new Map<string, Utxo | undefined>();
-    for (const tx of block.transactions) {
-      for (const [index, outPoint] of tx.body.inputs.entries()) {
-        coins.set(idsOf(tx).inputKeys[index] ?? "", this.#coinAt(outPoint, head));
-        await this.#options.pace();
-      }
-    }
     // The ledger also asks for the latest rewards, and for markers of used keys. No valid block finds a marker.
-    const utxo = (outPoint: OutPoint): Utxo | undefined =>
-      isMarkerRow(outPoint)
-        ? undefined
-        : (coins.get(outPointKey(outPoint)) ?? this.#db.payout(outPoint));
-    const apply = hasPaymentIds(head) ? executeBlock : applyBlock;
-    const applied = apply({ view: { utxo }, head, block }, this.#rules);
-    if (applied.ok) return { certified, ...applied.value };
-    throw unusable(`block ${block.header.height} cannot be executed again: ${applied.reason}`);
+    const utxo = (outPoint: OutPoint): Utxo | undefined => {
+      if (isMarkerRow(outPoint)) return undefined;
+      const key = outPointKey(outPoint);
+      return coins.has(key) ? coins.get(key) : this.#db.payout(outPoint);
+    };
+    for (const certified of blocks) {
+      const [head, { block }] = [commits.at(-1)?.head ?? last, certified];
+      for (const tx of block.transactions)
+        for (const [index, outPoint] of tx.body.inputs.entries()) {
+          const key = idsOf(tx).inputKeys[index] ?? "";
+          if (coins.has(key)) continue;
+          const coin = this.#coinAt(outPoint, last);
+          if (coin !== undefined) coins.set(key, coin);
+          await this.#options.pace();
+        }
+      const apply = hasPaymentIds(head) ? executeBlock : applyBlock;
+      const applied = apply({ view: { utxo }, head, block }, this.#rules);
+      if (!applied.ok)
+        throw unusable(`block ${block.header.height} cannot be executed again: ${applied.reason}`);
+      for (const { outPoint } of applied.value.spent) coins.set(outPointKey(outPoint), undefined);
+      for (const coin of applied.value.created) coins.set(outPointKey(coin.outPoint), coin);
+      commits.push({ certified, ...applied.value });
+      await this.#options.pace();
+    }
+    return commits;
   }
 
   /** An output of the genesis, or of a transaction up to the head. */
