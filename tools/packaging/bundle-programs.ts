@@ -109,9 +109,14 @@ export async function bundlePlugin(outfile: string): Promise<string[]> {
 
 /** Returns the folders of the packages that are in the bundle. */
 export const bundleOperator = (outfile: string): Promise<string[]> =>
-  bundleScript("operator/src/main.ts", outfile, []);
+  bundleScript("operator/src/main.ts", outfile);
 
-async function bundleScript(entry: string, outfile: string, plugins: Plugin[]): Promise<string[]> {
+/** `entry` is relative to the checkout. Returns the folders of the packages that are in the bundle. */
+export async function bundleScript(
+  entry: string,
+  outfile: string,
+  plugins: Plugin[] = [],
+): Promise<string[]> {
   const { metafile } = await build({
     ...BUNDLE,
     plugins,

@@ -1,9 +1,11 @@
 // Generates a chain for the first nodes of a stopped devnet, certified by all its validators: `node
 // e2e/bench/chain/made-chain.ts DIRECTORY --blocks 1000 --payments 50 --nodes 3`. Each payment spends one coin and
 // creates two, like a wallet's. With `--outputs N`, the first blocks instead hold payments of 500 outputs each until
-// there are N, and the rest are empty. With `--steady`, each payment creates one coin, so the state does not grow. The
-// real ledger and store build it, so it is a valid chain.
+// there are N, and the rest are empty. With `--steady`, each payment creates one coin, so the state does not grow. With
+// `--turnover`, the blocks instead hold requests: every three blocks, a new validator replaces the oldest. The real ledger
+// and store build it, so it is a valid chain.
 
+import { randomBytes } from "node:crypto";
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
@@ -16,6 +18,11 @@ import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes"
 import { sha256 } from "@timecoin/protocol/crypto/hash";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
+import {
+  exitPayload,
+  readyPayload,
+  registerPayload,
+} from "@timecoin/protocol/crypto/member-request";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
@@ -28,7 +35,12 @@ import {
   identify,
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
-import { type Certificate, PRECOMMIT, type ValidatorSet } from "@timecoin/protocol/types/chain";
+import {
+  type Certificate,
+  type OutPoint,
+  PRECOMMIT,
+  type ValidatorSet,
+} from "@timecoin/protocol/types/chain";
 import { invariant, orThrow } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 
@@ -40,6 +52,7 @@ const { values, positionals } = parseArgs({
     outputs: { type: "string", default: "0" },
     nodes: { type: "string", default: "3" },
     steady: { type: "boolean", default: false },
+    turnover: { type: "boolean", default: false },
   },
 });
 const [blocks, payments] = [Number(values.blocks), Number(values.payments)];
@@ -58,6 +71,7 @@ const genesis = orThrow(parseGenesis(readFileSync(paths.genesis, "utf8")));
 const genesisHash = genesisHashOf(genesis);
 const start = genesisState(genesis, genesisHash);
 const rules: TxRules = { params: ledgerParamsOf(genesis, genesisHash), verify: () => true };
+/** Oldest first, including the validators that have left. */
 const validatorKeys = plan.nodes.map(({ name }) => keyIn(paths.validatorKey(name)));
 const payer = keyIn(paths.accountKey("account-1"));
 const payee = keyHashOf(keyIn(paths.accountKey("account-2")).publicKey);
@@ -75,8 +89,9 @@ function pay(
   coin: Utxo,
   outputs: readonly { value: bigint; address: Uint8Array }[],
   view: Pick<Store, "utxo">,
+  payload: Uint8Array = new Uint8Array(),
 ): CheckedTransaction {
-  const body = { version: 1, inputs: [coin.outPoint], outputs, payload: new Uint8Array() };
+  const body = { version: 1, inputs: [coin.outPoint], outputs, payload };
   const signature = payer.sign(txSignBytes(genesisHash, txidOf(body)));
   const tx = { body, witnesses: [{ publicKey: payer.publicKey, signature }] };
   const priced = orThrow(checkSpend(identify(tx), view, rules.params));
@@ -105,6 +120,28 @@ function nextPayments(coins: readonly Utxo[], view: Pick<Store, "utxo">, height:
     return pay(coin, outputs, view);
   });
   return { transactions, coins: transactions.map((paid) => outputAt(paid, 0, height)) };
+}
+
+/** The blocks take turns: a new validator registers, it becomes ready, and the oldest validator exits. */
+function nextRequest(firstInput: OutPoint, { height, blockHash }: ChainHead) {
+  const step = height % 3;
+  if (step === 0) validatorKeys.push(openSigningKey(randomBytes(32)));
+  const [newest, oldest] = [validatorKeys.at(-1), validatorKeys.at(-1 - plan.nodes.length)];
+  invariant(newest !== undefined && oldest !== undefined, "there are two validators");
+  const request = { genesisHash, firstInput, blockHash, owner: address };
+  if (step === 1) return { payload: readyPayload(newest, request), bond: 0n };
+  if (step === 2) return { payload: exitPayload(oldest, genesisHash, firstInput), bond: 0n };
+  const payload = registerPayload(newest, openSigningKey(randomBytes(32)), request);
+  return { payload, bond: rules.params.validatorBond };
+}
+
+/** One transaction with the next request. */
+function turnOver([coin]: readonly Utxo[], view: Pick<Store, "utxo">, head: ChainHead) {
+  invariant(coin !== undefined, "the payer has a coin");
+  const { payload, bond } = nextRequest(coin.outPoint, head);
+  const change = { value: coin.value - bond - feeOf(coin.value), address };
+  const transaction = pay(coin, [change], view, payload);
+  return { transactions: [transaction], coins: [outputAt(transaction, 0, head.height + 1)] };
 }
 
 /** One payment of many outputs, the change among them. */
@@ -151,7 +188,7 @@ function certificateOf(validators: ValidatorSet, height: number, hash: Uint8Arra
   const vote = { type: PRECOMMIT, height, round: 0, blockHash: hash } as const;
   const message = voteSignBytes(genesisHash, vote);
   const signatures = validators.map(({ publicKey }) => {
-    const key = validatorKeys.find((one) => Buffer.compare(one.publicKey, publicKey) === 0);
+    const key = validatorKeys.findLast((one) => Buffer.compare(one.publicKey, publicKey) === 0);
     invariant(key !== undefined, "every validator is a node of the devnet");
     return key.sign(message);
   });
@@ -166,7 +203,9 @@ async function fill(store: Store): Promise<void> {
   let coins: readonly Utxo[] = mine.toSorted((a, b) => Number(b.value - a.value));
   for (let height = 1; height <= blocks; height++) {
     const { validators } = head.validatorState;
-    const next = nextPayments(coins, store, height);
+    const next = values.turnover
+      ? turnOver(coins, store, head)
+      : nextPayments(coins, store, height);
     const { block, applied } = buildBlock(
       {
         view: store,

@@ -13,7 +13,26 @@ export interface MadeChain {
   readonly payments?: number;
   readonly outputs?: number;
   readonly steady?: true;
+  readonly turnover?: true;
 }
+
+export async function writeMadeChain(
+  network: LocalNetwork,
+  chain: MadeChain,
+  say: Say,
+): Promise<void> {
+  const flags = Object.entries(chain).map(([name, value]) =>
+    value === true ? `--${name}` : `--${name}=${value}`,
+  );
+  say(`generating a chain: ${flags.join(" ")}`);
+  await resultOf(["e2e/bench/chain/made-chain.ts", network.directory, ...flags], say);
+}
+
+/** The keys of all nodes are in the certificates, of which their sign states know nothing. */
+export const flagsForMadeChain = (blocks: number): readonly string[] => [
+  "--keys-sign-above-height",
+  `${blocks}`,
+];
 
 /** Resolves when the nodes have added a block of their own. */
 export async function startOnMadeChain(
@@ -22,13 +41,8 @@ export async function startOnMadeChain(
   say: Say,
   options: readonly string[] = [],
 ): Promise<void> {
-  const flags = Object.entries(chain).map(([name, value]) =>
-    value === true ? `--${name}` : `--${name}=${value}`,
-  );
-  say(`generating a chain: ${flags.join(" ")}`);
-  await resultOf(["e2e/bench/chain/made-chain.ts", network.directory, ...flags], say);
+  await writeMadeChain(network, chain, say);
   const nodes = network.nodes.slice(0, chain.nodes);
-  // Their keys are in the certificates, of which their sign states know nothing.
-  for (const node of nodes) node.start("--keys-sign-above-height", `${chain.blocks}`, ...options);
+  for (const node of nodes) node.start(...flagsForMadeChain(chain.blocks), ...options);
   await allReach(nodes, chain.blocks + 1, WAIT_MS);
 }

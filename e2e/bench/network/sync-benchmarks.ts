@@ -3,12 +3,11 @@
 // thread that verifies signatures (docs/design/performance.md#threads). sync.snapshot joins by snapshot from a trusted
 // block.
 
-import { cpSync, rmSync } from "node:fs";
-import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { waitFor } from "../../../tools/programs/wait-for.ts";
 import { compiledDaemon } from "../../harness/processes/compiled-daemon.ts";
 import { type LocalNetwork, withNetwork } from "../../harness/processes/local-network.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
+import { catchUp, restoreDataLater, SNAPSHOT_READY } from "../chain/catch-up.ts";
 import { startOnMadeChain } from "../chain/write-chain.ts";
 import { median } from "../comparison/median.ts";
 import { total } from "../comparison/total.ts";
@@ -21,42 +20,23 @@ const PAYMENTS = 50;
 const FULL_BLOCK = 4_500;
 /** Blocks that the servers make themselves before the one of the snapshot. */
 const OWN_BLOCKS = 5;
-const SNAPSHOT_READY = "snapshot for joining nodes is ready";
 const WAIT_MS = 600_000;
-const POLL_MS = 50;
 
 const withFour = <T>(use: (network: LocalNetwork) => Promise<T>): Promise<T> =>
   withNetwork({ validators: SERVERS + 1, entry: compiledDaemon() }, use);
 
 /** Times the last node from its start to `height`, and then resets its data. */
-async function catchUp(network: LocalNetwork, height: number, options: readonly string[] = []) {
+async function catchUpOnce(network: LocalNetwork, height: number, options: readonly string[] = []) {
   const node = network.node(SERVERS);
-  const data = node.dataDirectory;
-  cpSync(data, `${data}-new`, { recursive: true });
-  const startedAtMs = performance.now();
-  node.start(...options);
-  await node.waitForHeight(height, WAIT_MS, POLL_MS);
-  const ms = Math.round(performance.now() - startedAtMs);
-  const [cpuMs, mainCpuMs, residentMiB] = [node.cpuMs(), node.mainCpuMs(), node.residentMiB()];
-  const used = { ms, cpuMs, mainCpuMs, residentMiB };
-  const ahead = metricSum(await node.metrics(), "timecoin_verified_ahead_total");
-  const { baseHeight } = await node.rpc<{ baseHeight: number }>("getblockchaininfo");
-  const blockAt = (i: number) =>
-    network.node(i).rpc<{ stateroot: string; tx: unknown[] }>("getblock", [height]);
-  const [own, served] = [await blockAt(SERVERS), await blockAt(0)];
-  const { code } = await node.end("SIGTERM");
-  if (code !== 0) throw new Error(`the new node ended with exit code ${code}`);
-  rmSync(data, { recursive: true });
-  cpSync(`${data}-new`, data, { recursive: true });
-  const isEqual = own.stateroot === served.stateroot;
-  return { ...used, ahead, skipped: baseHeight - 1, payments: own.tx.length, isEqual };
+  using _data = restoreDataLater(node);
+  return await catchUp(node, network.node(0), height, options);
 }
 
 const fetchBlocks = (say: Say, blocks: number, payments: number, repeats: number) =>
   withFour(async (network) => {
     await startOnMadeChain(network, { blocks, payments, nodes: SERVERS }, say);
     const runs = [];
-    while (runs.length < repeats) runs.push(await catchUp(network, blocks));
+    while (runs.length < repeats) runs.push(await catchUpOnce(network, blocks));
     const count = figure("payments in the last block", runs[0]?.payments ?? 0, exactly(PAYMENTS));
     return { seconds: median(runs.map(({ ms }) => ms)) / 1_000, count };
   });
@@ -71,7 +51,7 @@ const threadRuns = (say: Say, payments: number, pairs: number) =>
     const runs = [];
     for (let pair = 0; pair < pairs; pair++)
       for (const threads of pair % 2 === 0 ? [0, 1] : [1, 0]) {
-        const run = await catchUp(network, blocks, ["--verify-threads", `${threads}`]);
+        const run = await catchUpOnce(network, blocks, ["--verify-threads", `${threads}`]);
         runs.push({ path: "catch-up", threads, ...run });
       }
     return runs;
@@ -106,7 +86,7 @@ async function joinBySnapshot(network: LocalNetwork, say: Say, blocks: number) {
   await server.waitForHeight(blocks + 1, WAIT_MS);
   const height = await server.height();
   const trusted = `${height}:${await server.rpc<string>("getblockhash", [height])}`;
-  const { ms, skipped, isEqual } = await catchUp(network, height, ["--trust", trusted]);
+  const { ms, skipped, isEqual } = await catchUpOnce(network, height, ["--trust", trusted]);
   return [
     figure("blocks skipped", skipped, atLeast(1)),
     timed("time to the head", ms / 1_000, below(15), "s"),

@@ -9,6 +9,18 @@ import { endWithThisProcess } from "../child-processes.ts";
 /** The kernel counts CPU time in hundredths of a second. */
 const MS_PER_TICK = 10;
 
+/** Empty if there is no such process, or no /proc. */
+function readProc(pid: number | undefined, file: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${file}`, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+export const readPeakResidentMiB = (pid: number | undefined): number =>
+  Number(/VmHWM:\s+(\d+)/.exec(readProc(pid, "status"))?.[1] ?? 0) / 1024;
+
 export class DaemonProcess {
   readonly #logFile: string;
   #process: NodeProcess | undefined;
@@ -71,7 +83,7 @@ export class DaemonProcess {
   }
 
   peakResidentMiB(): number {
-    return Number(/VmHWM:\s+(\d+)/.exec(this.#proc("status"))?.[1] ?? 0) / 1024;
+    return readPeakResidentMiB(this.#process?.pid);
   }
 
   /** CPU time of the running process so far, all threads; 0 if there is none, or no /proc. */
@@ -105,10 +117,6 @@ export class DaemonProcess {
   }
 
   #proc(file: string): string {
-    try {
-      return readFileSync(`/proc/${this.#process?.pid}/${file}`, "utf8");
-    } catch {
-      return "";
-    }
+    return readProc(this.#process?.pid, file);
   }
 }
