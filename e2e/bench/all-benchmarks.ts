@@ -11,6 +11,7 @@ import { SAFETY_BENCHMARK } from "./consensus/seed-benchmarks.ts";
 import { VIEW_CHANGE_BENCHMARK } from "./consensus/view-change-benchmark.ts";
 import { DAEMON_BENCHMARK } from "./daemon-benchmarks.ts";
 import { DISCOVERY_BENCHMARK } from "./discovery/discovery-benchmark.ts";
+import { JOBS_BENCHMARK } from "./jobs/jobs-benchmark.ts";
 import { LARGE_DEVNET_BENCHMARK, SHARED_DEVNET_BENCHMARK } from "./large-devnet-benchmark.ts";
 import { MEMORY_BENCHMARK } from "./memory-benchmarks.ts";
 import { ATTACK_BENCHMARK } from "./network/attack-benchmarks.ts";
@@ -41,6 +42,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   SHARED_DEVNET_BENCHMARK,
   ...PERF_BENCHMARKS,
   BUILDS_BENCHMARK,
+  JOBS_BENCHMARK,
   SIGNER_COST_BENCHMARK,
   ONE_KEY_BENCHMARK,
   SAFETY_BENCHMARK,
