@@ -29,6 +29,7 @@ COPY packages/sdk/src packages/sdk/src
 COPY packages/chaos/src packages/chaos/src
 COPY packages/console/browser-build.ts packages/console/build-page.ts packages/console/
 COPY packages/console/src packages/console/src
+COPY e2e/scenarios e2e/scenarios
 COPY node/src node/src
 RUN node tools/packaging/build-node.ts
 

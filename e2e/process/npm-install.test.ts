@@ -3,6 +3,7 @@
 import {
   cpSync,
   existsSync,
+  globSync,
   linkSync,
   mkdirSync,
   mkdtempSync,
@@ -19,7 +20,9 @@ import { FakeApiServer } from "@timecoin/operator/test/fake-apiserver/server";
 import { readSection } from "@timecoin/protocol/test/manual";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { blocksOf } from "../../tools/network/guides.ts";
+import { parse } from "yaml";
+import manifest from "../../package.json" with { type: "json" };
+import { blocksOf, listingOf } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { freePort } from "../harness/processes/free-port.ts";
 
@@ -279,6 +282,41 @@ describe("the tarballs of a clone", () => {
     );
     await inProject`node published.ts`;
     await expect(inProject`node internal.ts`).rejects.toThrow("ERR_PACKAGE_PATH_NOT_EXPORTED");
+  });
+
+  it.each(["time-cli", "kubectl-timecoin"])("give %s every scenario, by its name", async (name) => {
+    const chaos = async (...args: string[]) =>
+      (
+        await inProject(`node_modules/.bin/${name}`, ["chaos", ...args], {
+          stripFinalNewline: false,
+        })
+      ).stdout;
+    const files = globSync("*.yaml", { cwd: fromRoot("e2e/scenarios") });
+    const listed = (await chaos("scenarios")).match(/^\S+/gm) ?? [];
+    expect(new Set(listed.map((each) => `${each}.yaml`))).toEqual(new Set(files));
+    expect(await chaos("scenarios", "ring")).toBe(
+      readFileSync(fromRoot("e2e/scenarios/ring.yaml"), "utf8"),
+    );
+    expect(await chaos("validate", "ring")).toContain("ring: valid");
+  });
+
+  it("run the job of the guide to pipelines, in an empty folder", async () => {
+    const workflow = listingOf("guides/testing/ci.md", "GitHub Actions", "yaml");
+    const steps = (parse(workflow) as { run?: string }[]).flatMap(({ run }) => run ?? []);
+    const job = join(scratch, "job");
+    mkdirSync(job);
+    const script = `VERSION=${manifest.version}\n${steps.join("\n")}`;
+    const { stderr } = await shell(job, NODE_24_ENV)("bash", ["-euc", script], { reject: false });
+    const report = join(job, "chaos-report/report.json");
+    expect(existsSync(report), stderr).toBe(true);
+    // Only the time limits depend on how busy the machine is.
+    expect(JSON.parse(readFileSync(report, "utf8"))).toMatchObject({
+      name: "rolling-crash",
+      steps: expect.arrayContaining([
+        expect.objectContaining({ injections: [expect.objectContaining({ hasBitten: true })] }),
+      ]),
+      replay: expect.stringContaining("chaos run rolling-crash --devnet"),
+    });
   });
 
   it.each(["random.ts", "everything.ts"])("run a copy of the scenario %s", async (file) => {

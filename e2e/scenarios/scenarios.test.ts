@@ -35,17 +35,16 @@ it("has every kind of fault, and more that vote twice than may fail", () => {
   expect(faults.some((one) => signsTwice(one) && one.target.size === "MinBreaking")).toBe(true);
 });
 
-it.each(files)("%s is predicted as in the catalogue", (file) => {
+it.each(files)("%s is predicted as in the tutorial", (file) => {
   const spec = specOf(file);
   const members = inRegions(spec, twinMembers(4));
   const draw = { spec, members, leader: members[0]?.publicKey };
   const stays = spec.steps.every(
     (step) => predict(orThrow(hitsOf(step, 1, draw)), members) === "SafeAndLive",
   );
-  const rows = readSection("docs/guides/testing/tutorial.md#pick-a-scenario").split("\n");
-  expect(rows.find((row) => row.startsWith(`| \`${file}\``))).toMatch(
-    stays ? / yes \|$/ : / no \|$/,
-  );
+  const section = readSection("docs/guides/testing/tutorial.md#pick-a-scenario");
+  const [losing = ""] = /(?<=These scenarios lose the quorum:)[^.]+/.exec(section) ?? [];
+  expect(losing.includes(`\`${file.replace(".yaml", "")}\``)).toBe(!stays);
 });
 
 it.each([random, everything])(

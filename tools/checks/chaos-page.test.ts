@@ -1,7 +1,8 @@
 // The examples of docs/guides/testing, as far as they can be tried without GitHub, Tekton or a cluster.
 
 import { spawnSync } from "node:child_process";
-import { existsSync, globSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
+import { readScenarios } from "@timecoin/chaos/scenario-files";
 import type { CliIo } from "@timecoin/node/cli/cli-io";
 import { createProgram } from "@timecoin/node/cli/program";
 import { createPlugin, type PluginIo } from "@timecoin/operator/plugin/program";
@@ -21,7 +22,9 @@ const yamlWith = (word: string): readonly string[] =>
 
 const calls = blocks.flatMap(({ text }) =>
   Array.from(
-    text.replaceAll("\\\n", "").matchAll(/\b(time-cli|kubectl timecoin|kt) (?:-- )?(.+)$/gm),
+    text
+      .replaceAll("\\\n", "")
+      .matchAll(/\b(time-cli|kubectl timecoin|kt) (?:-- )?(.+?)(?: > .*)?$/gm),
     ([, program = "", line = ""]) => [program, line] as const,
   ),
 );
@@ -35,9 +38,9 @@ function idle(command: Command): Command {
 
 it("has YAML in its YAML blocks, and names scenarios that exist", () => {
   for (const text of yamlWith("")) expect(parse(text)).toBeTypeOf("object");
-  const files = page.match(/e2e\/scenarios\/[\w.-]+\.\w+/g) ?? [];
-  expect(files).not.toEqual([]);
-  expect(files.filter((file) => !existsSync(file))).toEqual([]);
+  const names = page.match(/(?<=chaos (?:run|validate|scenarios) )\w[\w-]+(?=\s)/g) ?? [];
+  expect(names).not.toEqual([]);
+  expect(names.filter((name) => !readScenarios().has(name))).toEqual([]);
 });
 
 it("has command lines that the programs take", () => {
@@ -56,7 +59,7 @@ it("keeps the folder of the report in GitHub Actions, also after a failure", () 
   const jobs = yamlWith("# GitHub Actions");
   expect(jobs).not.toEqual([]);
   for (const text of jobs) {
-    const [{ run }, upload] = parse(text) as [{ run: string }, unknown];
+    const [{ run }, upload] = (parse(text) as unknown[]).slice(-2) as [{ run: string }, unknown];
     expect(upload).toMatchObject({ if: "always()", with: { path: /--out (\S+)/.exec(run)?.[1] } });
   }
 });

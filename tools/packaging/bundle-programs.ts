@@ -4,6 +4,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
+import { readScenarios } from "../../packages/chaos/src/scenario-files.ts";
 import { ADDONS } from "./addons.ts";
 import { BUNDLE, DEFINE_REQUIRE } from "./bundle-options.ts";
 import { bundledFolders, CHECKOUT } from "./bundled-packages.ts";
@@ -67,26 +68,29 @@ const REQUIRE_LATE: Plugin = {
   },
 };
 
-/** Puts the console's finished page in place of the module that builds it. */
-async function withBuiltPage(): Promise<{
+/** Puts the console's finished page and the scenarios in place of the modules that read them from the checkout. */
+async function withCheckoutFiles(): Promise<{
   readonly plugins: Plugin[];
   readonly bundled: readonly string[];
 }> {
   const { files, metafile } = await (
     await import("../../packages/console/build-page.ts")
   ).buildPage();
-  const contents = `export const buildPage = async () => (${JSON.stringify({ files })});`;
+  const page = `export const buildPage = async () => (${JSON.stringify({ files })});`;
+  const scenarios = `export const readScenarios = () => new Map(${JSON.stringify([...readScenarios()])});`;
   const plugin: Plugin = {
-    name: "built-page",
-    setup: (bundler) =>
-      bundler.onLoad({ filter: /console[/\\]build-page\.ts$/ }, () => ({ contents })),
+    name: "checkout-files",
+    setup(bundler) {
+      bundler.onLoad({ filter: /console[/\\]build-page\.ts$/ }, () => ({ contents: page }));
+      bundler.onLoad({ filter: /src[/\\]scenario-files\.ts$/ }, () => ({ contents: scenarios }));
+    },
   };
   return { plugins: [plugin], bundled: bundledFolders(metafile) };
 }
 
 /** Returns the folders of the packages that are in the bundles. */
 export async function bundlePrograms(outdir: string): Promise<string[]> {
-  const { plugins, bundled } = await withBuiltPage();
+  const { plugins, bundled } = await withCheckoutFiles();
   const shared = { ...BUNDLE, plugins: [...plugins, REQUIRE_LATE], outdir };
   const results = await Promise.all([
     build({ ...shared, write: false, entryPoints: MODULES, banner: { js: DEFINE_REQUIRE } }),
@@ -103,7 +107,7 @@ export async function bundlePrograms(outdir: string): Promise<string[]> {
 
 /** Returns the folders of the packages that are in the bundle. */
 export async function bundlePlugin(outfile: string): Promise<string[]> {
-  const { plugins, bundled } = await withBuiltPage();
+  const { plugins, bundled } = await withCheckoutFiles();
   return [...(await bundleScript("operator/src/plugin/main.ts", outfile, plugins)), ...bundled];
 }
 

@@ -31,6 +31,6 @@ it("runs from the archive that its manifest names", () => {
   const run = (program: string, ...args: string[]) =>
     spawnSync(join(cwd, program), args, { cwd, env, encoding: "utf8" });
   expect(run("kubectl_complete-timecoin", "sta").stdout).toBe("status\n:4\n");
-  const { status, stderr } = run("link", "chaos", "run", resolve("e2e/scenarios/ring.yaml"));
+  const { status, stderr } = run("link", "chaos", "run", "ring");
   expect([status, stderr]).toEqual([4, expect.stringContaining("PLUGIN_KUBECTL: kubectl config")]);
 });

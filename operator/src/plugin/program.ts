@@ -1,5 +1,6 @@
 /** The commands of `kubectl timecoin`, one row each. docs/reference/kubectl-timecoin.md is generated from them. */
 import { inspect } from "node:util";
+import { showScenarios } from "@timecoin/chaos/scenarios";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { addApplicationOptions, applicationCommandOf } from "@timecoin/runtime/application-options";
@@ -366,6 +367,12 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
   const chaos = program.command("chaos").description("run fault injection experiments");
   addChaosRun(chaos, io, end);
   addChaosValidate(chaos, io, end);
+  chaos
+    .command("scenarios [name]")
+    .description(
+      "list the experiments that `run` and `validate` take by name, or print one as YAML",
+    )
+    .action((name: string | undefined) => print({ ...showScenarios(name), isManifest: true }));
   const rehearsal = rehearseCommandOf(program);
   addVerdictAction(rehearsal, io, end, (network, run) =>
     rehearse(network, { ...rehearsal.opts<RehearsalFlags>(), ...run }),

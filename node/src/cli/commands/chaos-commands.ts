@@ -94,7 +94,7 @@ async function validate(io: CliIo, file: string, command: Command): Promise<void
 }
 
 const FILE_HELP =
-  "the experiment: YAML of a TimeCoinChaos object or of its spec, or a module that exports `experiment`";
+  "the experiment: the name of a scenario, YAML of a TimeCoinChaos object or of its spec, or a module that exports `experiment`";
 
 const sharedOption = (): Option =>
   new Option(
@@ -151,6 +151,16 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
     .addOption(sharedOption())
     .action((file: string, _options: RunOptions, command: Command) => validate(io, file, command));
+  chaos
+    .command("scenarios")
+    .description(
+      "list the included experiments, which `run`, `compare` and `validate` take by name",
+    )
+    .argument("[name]", "print the YAML of this scenario")
+    .action(async (name: string | undefined, _options: object, command: Command) => {
+      const { value, lines } = (await import("@timecoin/chaos/scenarios")).showScenarios(name);
+      show(io, command, value, textOf(lines));
+    });
   chaos
     .command("job")
     .description("run a TimeCoinChaos object in a cluster; only the operator uses this")
