@@ -300,6 +300,17 @@ describe("the tarballs of a clone", () => {
     expect(await chaos("validate", "ring")).toContain("ring: valid");
   });
 
+  it("have the manual that messages refer to, and their programs say where", async () => {
+    const page = "reference/errors.md";
+    const folders = [join(project, "node_modules/@timecoin/sdk/lib/docs")];
+    for (const cwd of [project, fromGit])
+      for (const name of ["timed", "time-cli", "kubectl-timecoin"]) {
+        const { stdout } = await shell(cwd, NODE_24_ENV)`node_modules/.bin/${name} --help`;
+        folders.push(stdout.slice(stdout.lastIndexOf("\n") + 1));
+      }
+    expect(folders.filter((folder) => !existsSync(join(folder, page)))).toEqual([]);
+  });
+
   it("run the job of the guide to pipelines, in an empty folder", async () => {
     const workflow = listingOf("guides/testing/ci.md", "GitHub Actions", "yaml");
     const steps = (parse(workflow) as { run?: string }[]).flatMap(({ run }) => run ?? []);

@@ -10,6 +10,7 @@ import { closest } from "@timecoin/protocol/types/errors/closest";
 import { callersDirectory } from "@timecoin/runtime/callers-directory";
 import { DAEMON_EXITS, exitFor } from "@timecoin/runtime/daemon/daemon-exit-codes";
 import { obeySigtermAsFirstProcess } from "@timecoin/runtime/first-process";
+import { manualHelp } from "@timecoin/runtime/manual-help";
 import { onOutputLost } from "@timecoin/runtime/standard-output";
 import { Command, CommanderError } from "commander";
 import { namingFullDisk } from "./adapters/disk-full.ts";
@@ -36,6 +37,7 @@ const COMMANDS = [
 const program = new Command("timed")
   .description("TimeCoin node: a Byzantine-fault-tolerant blockchain daemon")
   .version(buildVersion(process.env))
+  .addHelpText("after", manualHelp)
   .exitOverride();
 
 /** `run` is what timed does without a command, so every other word would count as an argument of it. */

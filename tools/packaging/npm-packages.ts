@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { ADDONS, copyAddons } from "./addons.ts";
 import { bundleOperator, bundlePlugin, bundlePrograms } from "./bundle-programs.ts";
 import { CHECKOUT, writeBundledPackages } from "./bundled-packages.ts";
+import { copyManual } from "./manual.ts";
 import {
   bundleModules,
   CHAOS_MODULES,
@@ -78,6 +79,7 @@ export async function buildWorkspacePackage(workspace: string, folder: string): 
     ...programs.map(({ bundle }) => bundle(lib)),
   ]);
   writeBundledPackages(lib, { name, version }, bundled.flat());
+  copyManual(lib);
   const bin = writeCommands(lib, programs, engines.node);
   return {
     name,
@@ -99,6 +101,7 @@ export async function buildRepositoryPackage(folder: string): Promise<void> {
   const addons = copyAddons(join(lib, "node_modules"), process);
   const bundled = await Promise.all([NODE.bundle(lib), PLUGIN.bundle(lib)]);
   writeBundledPackages(lib, { name, version }, [...addons, ...bundled.flat()]);
+  copyManual(lib);
   writeCommands(lib, [NODE, PLUGIN], engines.node);
 }
 

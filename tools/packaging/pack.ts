@@ -19,6 +19,7 @@ import { stringify } from "yaml";
 import { bundlePlugin } from "./bundle-programs.ts";
 import { CHECKOUT, writeBundledPackages } from "./bundled-packages.ts";
 import { emitDeclarations } from "./declarations.ts";
+import { copyManual } from "./manual.ts";
 import { buildWorkspacePackage, PUBLISHED_WORKSPACES } from "./npm-packages.ts";
 import { tarArchive } from "./tar-archive.ts";
 
@@ -80,6 +81,7 @@ async function packPlugin(stage: string, out: string, baseUrl?: string): Promise
   chmodSync(join(stage, bin), 0o755);
   writeFileSync(join(stage, "package.json"), JSON.stringify({ type: "module", version }));
   cpSync(here("bin/kubectl_complete-timecoin"), join(stage, "kubectl_complete-timecoin"));
+  copyManual(stage);
   const archive = `${bin}-${version}.tar.gz`;
   writeBundledPackages(stage, { name: bin, version }, bundled);
   writeFileSync(join(out, archive), await tarArchive(stage));

@@ -3,6 +3,7 @@
 
 import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
 import { EXIT_CODES, exitCodeOf } from "@timecoin/runtime/daemon/cli-exit-codes";
+import { manualHelp } from "@timecoin/runtime/manual-help";
 import { printable } from "@timecoin/runtime/pure/print";
 import { HOW_TO_AVOID_BATCHES, HOW_TO_LOG_IN } from "@timecoin/sdk/client/http-status";
 import { RemoteError } from "@timecoin/sdk/client/rpc-client";
@@ -42,6 +43,7 @@ export function createProgram(
   const program = new Command("time-cli")
     .description("Keys, genesis files, payments and queries for a TimeCoin node.")
     .version(version)
+    .addHelpText("after", manualHelp)
     .addOption(
       urlOption(
         "-r, --rpc-url <url>",

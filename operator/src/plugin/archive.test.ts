@@ -31,6 +31,8 @@ it("runs from the archive that its manifest names", () => {
   const run = (program: string, ...args: string[]) =>
     spawnSync(join(cwd, program), args, { cwd, env, encoding: "utf8" });
   expect(run("kubectl_complete-timecoin", "sta").stdout).toBe("status\n:4\n");
+  const manual = run("link", "--help").stdout.trimEnd().split("\n").at(-1) ?? "";
+  expect(readFileSync(join(manual, "guides/kubernetes/plugin.md"), "utf8")).toBe(page);
   const { status, stderr } = run("link", "chaos", "run", "ring");
   expect([status, stderr]).toEqual([4, expect.stringContaining("PLUGIN_KUBECTL: kubectl config")]);
 });

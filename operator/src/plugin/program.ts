@@ -4,6 +4,7 @@ import { showScenarios } from "@timecoin/chaos/scenarios";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { addApplicationOptions, applicationCommandOf } from "@timecoin/runtime/application-options";
+import { manualHelp } from "@timecoin/runtime/manual-help";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import { Command, CommanderError, Option } from "commander";
@@ -339,6 +340,7 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     )
     .configureOutput({ writeOut: io.out, writeErr: io.err })
     .configureHelp({ showGlobalOptions: true })
+    .addHelpText("after", manualHelp)
     .exitOverride();
   for (const { usage, what, options = [], run } of COMMANDS) {
     const command = program.command(usage).description(what);
