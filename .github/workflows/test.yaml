@@ -33,7 +33,12 @@ jobs:
               installs: true,
             }
           - { name: release-tier-process, script: "test:release", levels: process, installs: true }
-          - { name: release-tier-cluster, script: "test:release", levels: cluster, installs: true }
+          - {
+              name: release-tier-cluster,
+              script: "test:release",
+              levels: "image,cluster",
+              installs: true,
+            }
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

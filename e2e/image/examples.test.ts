@@ -1,5 +1,4 @@
-// Runs the commands of docs/examples/README.md that need containers: the Compose network, and the installation of the
-// systemd unit, which changes the users and /etc of its machine.
+// Runs the Compose network of docs/examples/README.md with the commands of that page.
 
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -94,20 +93,4 @@ describe("compose.yaml", () => {
       expect(stdout, list).toBe("");
     }
   });
-});
-
-it.each([
-  ["timed.service", "A systemd unit", "timecoin", "node-key.json"],
-  ["timed-signer.service", "A signer's unit", "timecoin-signer", "validator-key.json"],
-])("installs %s, with a key that only its user can read", async (unit, heading, user, key) => {
-  const script = `
-    cd /tmp && cp /examples/node.yaml /examples/${unit} . && touch genesis.json signer-key.json ${key}
-    ${blocksOf(PAGE, heading).join("")}
-    user=$(sed -n 's/^User=//p' /etc/systemd/system/${unit})
-    setpriv --reuid "$user" --regid "$user" --clear-groups sh -ec 'cat /etc/${user}/* > /dev/null'
-    stat --format '%U %a' /etc/${user}/${key}`;
-  const container = ["create", "--rm", "--user=0", "--network=none", "--entrypoint=sh", image];
-  const id = (await docker([...container, "-euc", script], OPTIONS)).stdout.trim();
-  await docker(["cp", fromRoot("docs/examples"), `${id}:/examples`], OPTIONS);
-  expect((await docker(["start", "--attach", id], OPTIONS)).stdout).toBe(`${user} 600\n`);
 });

@@ -44,7 +44,6 @@ const EXEMPT: Readonly<Record<string, string>> = {
     "operator/src/controllers/network/keys/lost-keys.test.ts rotates a key as a thief, and declares it lost on the fake API server",
   "guides/production/vault.md: Log in with service accounts":
     "e2e/release/production/vault-pod.ts sets up the same login and policy through Vault's API",
-  "examples/README.md: Start the service": "it needs a machine that systemd has booted",
   "start/quickstart.md: Start on Kubernetes": "e2e/release/npm-start.test.ts runs `npm start`",
   "guides/testing/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,
   "guides/testing/experiments.md: Remove a failed fault":

@@ -33,7 +33,7 @@ const RULES = [
   {
     rule: "needs no browser, and no program from apt, conda-forge or Go",
     pattern:
-      /\b(ensurePackages|runGo)\(|tools\/(browser|monitoring\/(programs|prometheus)|network\/plugin-console|processes\/(api-server|seaweed|systemd-analyze|traefik|vault))\.ts"/,
+      /\b(ensurePackages|runGo)\(|tools\/(browser|monitoring\/(programs|prometheus)|network\/plugin-console|processes\/(api-server|seaweed|traefik|vault))\.ts"/,
     example: 'import { launchBrowser } from "../tools/browser.ts";',
   },
   {

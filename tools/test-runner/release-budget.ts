@@ -14,9 +14,10 @@ export interface FileBudget {
 export const REAL_TIME_BUDGET: Readonly<Record<string, FileBudget>> = {
   // They follow the pages of the manual, or check files that rarely change. Three run side by side.
   "e2e/process/*-guide.test.ts": { minutes: 5 },
-  "e2e/process/{argocd-health,http-route,npm-install,systemd-unit,vault-failover}.test.ts": {
+  "e2e/process/{argocd-health,http-route,npm-install,vault-failover}.test.ts": {
     minutes: 5,
   },
+  "e2e/image/systemd.test.ts": { minutes: 3 },
   // The logic of each has tests on the fake API server. Three run side by side.
   "e2e/cluster/{deletion,drift,groups,invalid-specs,keys,recovery}.test.ts": { minutes: 10 },
   // A mutant whose tests time out counts as killed, so this must not run at a low priority.
