@@ -300,6 +300,17 @@ describe("the tarballs of a clone", () => {
     expect(await chaos("validate", "ring")).toContain("ring: valid");
   });
 
+  it("list and save the scenarios as the tutorial shows", async () => {
+    const page = "guides/testing/tutorial.md";
+    const commands = blocksOf(page, "Pick a scenario", 2).join("");
+    const installed = commands.replaceAll("npm run -s time-cli --", "node_modules/.bin/time-cli");
+    const { stdout } = await inProject("bash", ["-euc", installed]);
+    const shown = listingOf(page, "Pick a scenario", "text").replace("…\n", "");
+    expect(stdout.replaceAll(/ +/g, " ")).toContain(shown.replaceAll(/ +/g, " "));
+    const saved = await inProject`node_modules/.bin/time-cli chaos validate my-links.yaml`;
+    expect(saved.stdout).toContain("slow-links: valid");
+  });
+
   it("have the manual that messages refer to, and their programs say where", async () => {
     const page = "reference/errors.md";
     const folders = [join(project, "node_modules/@timecoin/sdk/lib/docs")];

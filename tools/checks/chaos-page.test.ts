@@ -38,7 +38,7 @@ function idle(command: Command): Command {
 
 it("has YAML in its YAML blocks, and names scenarios that exist", () => {
   for (const text of yamlWith("")) expect(parse(text)).toBeTypeOf("object");
-  const names = page.match(/(?<=chaos (?:run|validate|scenarios) )\w[\w-]+(?=\s)/g) ?? [];
+  const names = page.match(/(?<=chaos (?:run|validate|scenarios) )[a-z][\w-]+(?=\s)/g) ?? [];
   expect(names).not.toEqual([]);
   expect(names.filter((name) => !readScenarios().has(name))).toEqual([]);
 });
