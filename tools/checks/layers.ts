@@ -67,7 +67,7 @@ const NODE: Layers = {
   "history/api.ts": [],
   history: ["ports", "adapters", "history/api.ts"],
   rpc: ["ports", "clients", "history/api.ts"],
-  faults: ["ports", "adapters", "ops/admin-body.ts"],
+  faults: ["ports", "adapters", "ops/admin-body.ts", "rpc/node-api.ts"],
   daemon: [
     "ports",
     "version",
@@ -87,7 +87,7 @@ const NODE: Layers = {
   backup: ["adapters", "daemon", "driver/chain/verify-message.ts", "history/restored-history.ts"],
   faucet: ["ports", "adapters", "clients", "rpc/read-body.ts"],
   signer: ["ports", "adapters", "daemon", "driver/peers"],
-  devnet: ["adapters", "config", "daemon", "faucet"],
+  devnet: ["adapters", "backup/append-blocks.ts", "config", "daemon", "faucet"],
   cli: ["version", "devnet", "daemon/state/state-directory.ts"],
   "timed-launcher": ["adapters", "daemon"],
   timed: ["adapters", "backup", "daemon", "devnet", "faucet", "signer"],

@@ -16,7 +16,6 @@ import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { RemoteError } from "@timecoin/sdk/client/rpc-client";
 import type { NetworkOptions } from "../network-options.ts";
 import { timedProgramOf } from "../timed-program.ts";
-import { withCommonRules } from "./common-rules.ts";
 import {
   assignmentArguments,
   buildArgument,
@@ -31,6 +30,7 @@ import {
   removeDevnet,
   runOnDevnet,
 } from "./run-on-devnet.ts";
+import { withSupportedRules } from "./supported-rules.ts";
 
 interface CompareOptions {
   /** The comparison's directory; a new one under chaos-reports if absent. */
@@ -173,7 +173,7 @@ async function prepareSides({ programs, network, changes, timedEntry, ...options
     candidate: await buildOf(programs.candidate),
   };
   const others = SIDES.map((side) => programs[side] && builds[side].timedEntry);
-  const common = await withCommonRules(network, others, named);
+  const common = await withSupportedRules(network, others, named);
   const sides = {
     baseline: { ...common.network, ...builds.baseline },
     candidate: { ...changed(common.network, changes), ...builds.candidate },

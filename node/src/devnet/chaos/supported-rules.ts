@@ -34,7 +34,7 @@ async function refusesRules(build: StarterOptions, rulesVersion: number): Promis
  * The rules that the user has named, or that a copy inherits, stay.
  * @param entries the programs other than this one.
  */
-export async function withCommonRules<Network extends NetworkOptions>(
+export async function withSupportedRules<Network extends NetworkOptions>(
   network: Network,
   entries: readonly (string | undefined)[],
   env: StarterOptions["env"],

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { afterAll, expect, it } from "vitest";
-import { withCommonRules } from "./common-rules.ts";
+import { withSupportedRules } from "./supported-rules.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "timecoin-builds-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -21,7 +21,7 @@ const BROKEN = buildThatPrints("broken", "TypeError: rulesVersion is not a funct
 const env = { TIMECOIN_CACHE: join(tmpdir(), "timecoin-test-cache") };
 
 it("steps down for a build that refuses the newest rules, and reports that", async () => {
-  expect(await withCommonRules({ validators: 4 }, [undefined, BROKEN, OLD], env)).toEqual({
+  expect(await withSupportedRules({ validators: 4 }, [undefined, BROKEN, OLD], env)).toEqual({
     network: { validators: 4, parameters: { rulesVersion: "3" } },
     note: "rules version 3 is tested, because a build does not support version 4",
   });
@@ -33,5 +33,5 @@ it.each([
   ["of a copy", { state: "state" }, OLD],
 ])("keeps the rules %s", async (_, options, build) => {
   const network = { validators: 4, ...options };
-  expect(await withCommonRules(network, [build], env)).toEqual({ network });
+  expect(await withSupportedRules(network, [build], env)).toEqual({ network });
 });
