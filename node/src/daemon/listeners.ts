@@ -1,5 +1,6 @@
 // The daemon's HTTP listeners: operations, RPC, the admin API over TLS, and a pod's log level port.
 // Each has its own port and connection slots, so that the clients of one cannot exhaust another.
+// All their code is loaded at the start, because loading it for a request would pause consensus.
 
 import type { RequestListener } from "node:http";
 import { type InvariantError, ok, type Result } from "@timecoin/protocol/types/errors";
@@ -17,13 +18,14 @@ import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-ident
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Faults } from "../faults/open-faults.ts";
-import type { AdminAppOptions } from "../ops/admin-app.ts";
+import { type AdminAppOptions, createAdminApp } from "../ops/admin-app.ts";
 import type { AdminControls, Reloaded } from "../ops/admin-controls.ts";
 import { createOpsApp, type OpsAppOptions } from "../ops/ops-app.ts";
 import type { NodeApi } from "../rpc/node-api.ts";
 import type { Refusals } from "../rpc/refusals.ts";
 import { busyBody, createRpcApp } from "../rpc/rpc-app.ts";
 import { SubscriptionServer } from "../rpc/subscriptions/subscription-server.ts";
+import { nodeWallet } from "./node-wallet.ts";
 import type { PeersFile } from "./peers-file.ts";
 import { ConfigReload } from "./reload.ts";
 import type { ShutdownSteps } from "./shutdown-steps.ts";
@@ -128,40 +130,19 @@ export async function openRpc(options: RpcOptions): Promise<HttpListener> {
  * Uses the peer links' certificate, so a client that knows the node id can authenticate the node.
  */
 async function openAdmin(
-  options: ControlOptions,
+  { config, log, identity, faults, rpc, requestStop }: ControlOptions,
   controls: AdminControls,
   token: AdminAppOptions["token"],
 ): Promise<HttpListener> {
-  const { config, log, identity } = options;
-  let loading: Promise<RequestListener> | undefined;
-  const app: RequestListener = (request, response) => {
-    loading ??= loadAdminApp(options, controls, token);
-    loading
-      .then((loaded) => loaded(request, response))
-      .catch((cause: unknown) => {
-        log.error({ cause }, "the admin API could not be loaded");
-        response.destroy();
-      });
-  };
-  const { host, port } = config.admin;
-  return await listenHttp(app, { what: "admin", host, port, tls: identity.serverOptions() });
-}
-
-/** At the first request: express is 1.2 MB of code, which most nodes never need. */
-async function loadAdminApp(
-  { log, faults, rpc, requestStop }: ControlOptions,
-  controls: AdminControls,
-  token: AdminAppOptions["token"],
-): Promise<RequestListener> {
-  const { createAdminApp } = await import("../ops/admin-app.ts");
-  const { nodeWallet } = await import("./node-wallet.ts");
-  return createAdminApp({
+  const app = createAdminApp({
     rpc: rpcAppOf({ ...rpc, api: { ...rpc.api, wallet: nodeWallet(rpc), requestStop } }),
     controls,
     token,
     log: log.child({ part: "admin" }),
     addMore: faults && ((routes) => faults.addRoutes(routes)),
   });
+  const { host, port } = config.admin;
+  return await listenHttp(app, { what: "admin", host, port, tls: identity.serverOptions() });
 }
 
 interface ControlOptions {

@@ -130,7 +130,7 @@ function addErrors(app: Express, { log }: AdminAppOptions): void {
     const { status = 500 } = cause as { status?: number };
     if (status === 413)
       return refuse(response, "ADMIN_REQUEST", `the body is larger than ${MAX_BODY}`, status);
-    if (status < 500) return refuse(response, "ADMIN_REQUEST", "the body is not JSON");
+    if (status < 500) return refuse(response, "ADMIN_REQUEST", "the request cannot be read");
     log.error({ path: request.path, cause }, "admin request failed");
     return refuse(response, "RPC_INTERNAL", "failed; the node's log has the cause");
   };
@@ -156,7 +156,8 @@ export function createAdminApp(options: AdminAppOptions): Express {
     return refuse(response, "ADMIN_UNAUTHORIZED", "the request has no valid admin token");
   });
   if (options.rpc !== undefined) app.use("/rpc", options.rpc);
-  app.use(express.json({ limit: MAX_BODY, type: () => true }));
+  // express.json would load its tables of encodings at the first body.
+  app.use(express.raw({ limit: MAX_BODY, type: () => true }));
   addReads(app, options);
   addChanges(app, options);
   addBans(app, options);
