@@ -108,6 +108,18 @@ it("fails a run that the network passed, in every report", async () => {
   expect(JSON.stringify(kubectl.created)).not.toContain("TIME_RPC_URLS");
 });
 
+const printsChainId = `
+  console.log(JSON.parse(fs.readFileSync(process.env.TIME_GENESIS_FILE, "utf8")).chainId);
+  while (!fs.existsSync(process.env.TIME_FAULTS_OVER_FILE)) await timers.promises.setTimeout(20);`;
+
+it("gives the application the genesis, and repeats --allow-early-exit", async () => {
+  const words = ["--json", "--allow-early-exit", "--", process.execPath, "-e", printsChainId];
+  const { code, out: text, err } = await chaosRun(...words);
+  expect(code, err).toBe(0);
+  expect(JSON.parse(text).application).toMatchObject({ output: ["qa-1"], allowsEarlyExit: true });
+  expect(readFileSync(join(out, "report.html"), "utf8")).toContain("1m --allow-early-exit -- ");
+});
+
 it("saves no report that it cannot add the check to", async () => {
   const files = { "junit.xml": "<passed/>", "report.json.omitted": "too large" };
   kubectl.experiment = (chaos) => kubectl.finish(chaos, { ...passed, files });

@@ -7,7 +7,8 @@ import { DEFAULT_PORTS } from "@timecoin/runtime/daemon/config";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { isRehearsal } from "../api/rehearsal-name.ts";
 import { hasFaultInjection } from "../desired/keys/chaos-secret.ts";
-import { chaosSecretName, podName } from "../desired/names.ts";
+import { GENESIS_KEY } from "../desired/keys/genesis-config-map.ts";
+import { chaosSecretName, genesisName, podName } from "../desired/names.ts";
 import { fileIn } from "../observe/keys/key-custody.ts";
 import { PluginError } from "./errors.ts";
 import type { Kubectl } from "./kubectl.ts";
@@ -51,6 +52,13 @@ async function loadSeedOf(kubectl: Kubectl, network: TimeCoinNetwork): Promise<S
   throw new PluginError("PLUGIN_USAGE", `Secret ${name} ${file?.reason ?? "does not exist"}`);
 }
 
+async function readGenesis(kubectl: Kubectl, network: string): Promise<string> {
+  const name = genesisName(network);
+  const text = (await findBy(kubectl, "configmaps", name))?.data?.[GENESIS_KEY];
+  if (text !== undefined) return text;
+  throw new PluginError("PLUGIN_USAGE", `${network} has no genesis in ConfigMap ${name} yet`);
+}
+
 /** Calls `work` while the application runs and its URLs work. The application has ended when this returns. */
 export async function withApplicationOn<T>(
   { kubectl, network: given, basePort }: ApplicationTarget,
@@ -60,11 +68,12 @@ export async function withApplicationOn<T>(
   const { network, members } = await viewOf(kubectl, given ?? (await onlyNetwork(kubectl)));
   const payer = await loadSeedOf(kubectl, network);
   const { name, namespace, spec } = network;
+  const genesisText = await readGenesis(kubectl, name);
   const port = DEFAULT_PORTS[spec.chain.profile].rpc;
   const pods = members.map((member) => ({ namespace, pod: podName(name, member.name), port }));
   return await withMemberPorts({ kubectl, pods, basePort }, async (urls) => {
     try {
-      await application.start({ urls, ...(await fundNewKey(urls, payer)) });
+      await application.start({ urls, genesisText, ...(await fundNewKey(urls, payer)) });
       const result = await work();
       await application.finish();
       return result;

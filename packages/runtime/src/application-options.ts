@@ -1,5 +1,5 @@
 // The part of a command line that names the user's application for an experiment, for commander:
-// `[--command-timeout 1m] -- COMMAND [ARG…]`.
+// `[--command-timeout 1m] [--allow-early-exit] -- COMMAND [ARG…]`.
 
 import type { Command } from "commander";
 import { msOfSeconds, secondsOption } from "./duration-option.ts";
@@ -12,6 +12,8 @@ export interface ApplicationCommand {
   readonly words: readonly string[];
   /** How long it may go on after the faults. */
   readonly timeoutMs: number;
+  /** It can pass although it exits before the faults are over. */
+  readonly allowsEarlyExit: boolean;
 }
 
 /** Call it after the command has its first argument, which must be its only other one. */
@@ -26,6 +28,10 @@ export const addApplicationOptions = (command: Command): Command =>
       "how long your application may go on after the faults",
       secondsOption(1, MAX_TIMEOUT_SECONDS),
       DEFAULT_TIMEOUT_SECONDS,
+    )
+    .option(
+      "--allow-early-exit",
+      "let your application pass although it exits before the faults are over",
     );
 
 const rootOf = (command: Command): Command => (command.parent ? rootOf(command.parent) : command);
@@ -40,6 +46,9 @@ export function applicationCommandOf(command: Command): ApplicationCommand | und
       `error: too many arguments for '${command.name()}'. To run your application, put -- before its command`,
       { code: "commander.excessArguments" },
     );
-  const { commandTimeout } = command.opts<{ commandTimeout: number }>();
-  return { words, timeoutMs: msOfSeconds(commandTimeout) };
+  const { commandTimeout, allowEarlyExit = false } = command.opts<{
+    commandTimeout: number;
+    allowEarlyExit?: true;
+  }>();
+  return { words, timeoutMs: msOfSeconds(commandTimeout), allowsEarlyExit: allowEarlyExit };
 }

@@ -187,7 +187,8 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     const network = options.mutate?.(live) ?? live;
     if (application !== undefined && !signals.stop.aborted) {
       const urls = plan.nodes.map(rpcUrlOf);
-      await application.start({ urls, ...(await fundNewKey(urls, keys.seed)) });
+      const genesisText = readFileSync(devnetPaths(directory).genesis, "utf8");
+      await application.start({ urls, genesisText, ...(await fundNewKey(urls, keys.seed)) });
     }
     const alertSource = spec.alerts && new PrometheusAlerts(spec.alerts);
     const oldCommit = sourceCommitOf(options.timedEntry);

@@ -14,22 +14,32 @@ import type { Report } from "../verdict/report.ts";
 import { filesOf, reportFilesOf } from "../verdict/report-files.ts";
 import { Application } from "./application.ts";
 
-const NETWORK = { urls: ["http://a", "http://b"], genesisHash: "ab", keyText: "the key" };
+const NETWORK = {
+  urls: ["http://a", "http://b"],
+  genesisHash: "ab",
+  genesisText: "the genesis",
+  keyText: "the key",
+};
 const PASSED = { outcome: "Passed", reasons: [], checks: [] } as const;
 const UNTIL_OVER = 'until [ -e "$TIME_FAULTS_OVER_FILE" ]; do sleep 0.05; done';
 const PATIENT = { timeout: 30_000 };
 
-function applicationOf(words: readonly string[], timeoutMs = 30_000) {
+function applicationOf(words: readonly string[], timeoutMs = 30_000, allowsEarlyExit = false) {
   const [stop, now] = [new AbortController(), new AbortController()];
   const said: string[] = [];
   const env = { ...process.env, TIME_RPC_HEADERS: "of production", OWN: "kept" };
   const signals = { stop: stop.signal, now: now.signal };
   const say = (line: string) => void said.push(line);
-  return { application: new Application({ words, timeoutMs, env, say, signals }), stop, now, said };
+  return {
+    application: new Application({ words, timeoutMs, allowsEarlyExit, env, say, signals }),
+    stop,
+    now,
+    said,
+  };
 }
 
-async function started(script: string, timeoutMs?: number) {
-  const run = applicationOf(["sh", "-c", script], timeoutMs);
+async function started(script: string, timeoutMs?: number, allowsEarlyExit?: boolean) {
+  const run = applicationOf(["sh", "-c", script], timeoutMs, allowsEarlyExit);
   await run.application.start(NETWORK);
   return run;
 }
@@ -59,6 +69,22 @@ it("gives the command its network, tells it of the end, and removes its key", as
   expect(verdictOf(application)).toMatchObject({ outcome: "Passed", reasons: [] });
 });
 
+it("gives the command the genesis, and the step that began last", async () => {
+  const { application } = await started(`
+    cat "$TIME_GENESIS_FILE"; echo; [ -e "$TIME_STEP_FILE" ] || echo no step
+    for step in first second; do
+      until grep -qsx $step "$TIME_STEP_FILE"; do sleep 0.05; done; echo $step
+    done`);
+  const lastLine = () => application.facts.output.at(-1);
+  await expect.poll(lastLine, PATIENT).toBe("no step");
+  for (const step of ["first", "second"]) {
+    application.noteStep(step);
+    await expect.poll(lastLine, PATIENT).toBe(step);
+  }
+  await application.finish();
+  expect(application.facts.output).toEqual(["the genesis", "no step", "first", "second"]);
+});
+
 it("uses no shell", async () => {
   const { application, said } = applicationOf(["echo", "$OWN; *"]);
   await application.start(NETWORK);
@@ -67,19 +93,23 @@ it("uses no shell", async () => {
 });
 
 it.each([
-  ["exit 0", undefined, "Inconclusive", "exit code 0 before the first fault"],
-  ["exit 3", undefined, "Failed", "exit code 3 before the first fault"],
-  ["exit 0", "first", "Passed", "exit code 0"],
-  ["kill -KILL $$", "first", "Failed", "killed by SIGKILL"],
-])("judges `%s` in step %s as %s", async (script, step, outcome, observed) => {
-  const { application, said } = await started(script);
-  if (step !== undefined) application.noteStep(step);
-  await expect.poll(() => said.at(-1), PATIENT).toContain("the application ended");
-  application.noteStep("second");
-  await application.finish();
-  const note = step && { note: "it ended early, and met no step after first" };
-  expect(verdictOf(application)).toMatchObject({ outcome, checks: [{ observed, ...note }] });
-});
+  ["exit 0", undefined, true, "Inconclusive", "exit code 0 before the first fault"],
+  ["exit 3", undefined, false, "Failed", "exit code 3 before the first fault"],
+  ["exit 0", "first", false, "Inconclusive", "exit code 0 before the faults were over"],
+  ["exit 0", "first", true, "Passed", "exit code 0"],
+  ["kill -KILL $$", "first", true, "Failed", "killed by SIGKILL"],
+])(
+  "judges `%s` in step %s, allowed: %s, as %s",
+  async (script, step, isAllowed, outcome, observed) => {
+    const { application, said } = await started(script, undefined, isAllowed);
+    if (step !== undefined) application.noteStep(step);
+    await expect.poll(() => said.at(-1), PATIENT).toContain("the application ended");
+    application.noteStep("second");
+    await application.finish();
+    const note = step && { note: expect.stringContaining("met no step after first") as string };
+    expect(verdictOf(application)).toMatchObject({ outcome, checks: [{ observed, ...note }] });
+  },
+);
 
 it("fails a command that never ends, even if it then exits with 0", async () => {
   const { application } = await started("trap 'exit 0' TERM; echo up; sleep 600 & wait", 1);
@@ -156,6 +186,7 @@ const FAILED: ApplicationFacts = {
   exitCode: 1,
   signal: null,
   hasWaited: true,
+  allowsEarlyExit: false,
   lastStep: "crash",
   timeoutMs: 1_000,
   output: ["</pre><script>", "]]> & more"],

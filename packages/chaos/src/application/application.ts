@@ -4,7 +4,15 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { accessSync, constants, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  accessSync,
+  constants,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -43,6 +51,8 @@ export interface ApplicationOptions extends ApplicationCommand {
 export interface ApplicationNetwork extends FundedKey {
   /** The RPC URL of each member. */
   readonly urls: readonly string[];
+  /** The text of genesis.json. */
+  readonly genesisText: string;
 }
 
 function isProgram(path: string): boolean {
@@ -65,6 +75,7 @@ function requireProgram(program: string, { PATH = "" }: Environment): void {
 interface Started {
   readonly child: ChildProcess;
   readonly pid: number;
+  readonly stepFile: string;
   readonly faultsOverFile: string;
   /** Resolves once nothing is left of it. */
   readonly gone: Promise<void>;
@@ -95,6 +106,7 @@ export class Application {
       exitCode,
       signal,
       hasWaited: this.#hasWaited,
+      allowsEarlyExit: this.#options.allowsEarlyExit,
       lastStep: this.#lastStep,
       timeoutMs: this.#options.timeoutMs,
       output: this.#tail.lines,
@@ -117,8 +129,13 @@ export class Application {
     say(`started the application; RPC at ${network.urls.join(", ")}`);
   }
 
+  /** The step's file is replaced as a whole, so that the command never reads a part of it. */
   noteStep(name: string): void {
-    if (this.#end === undefined) this.#lastStep = name;
+    if (this.#started === undefined || this.#end !== undefined || name === this.#lastStep) return;
+    this.#lastStep = name;
+    const { stepFile } = this.#started;
+    writeFileSync(`${stepFile}.new`, name);
+    renameSync(`${stepFile}.new`, stepFile);
   }
 
   /** Creates the file that marks the end of the faults, and waits for the command. If no fault began, it stops it. */
@@ -140,10 +157,13 @@ export class Application {
     await this.#started?.gone;
   }
 
-  async #spawn(folder: string, { urls, genesisHash, keyText }: ApplicationNetwork): Promise<void> {
+  async #spawn(folder: string, network: ApplicationNetwork): Promise<void> {
+    const { urls, genesisHash, genesisText, keyText } = network;
     const { words, env, signals } = this.#options;
     const [program = "", ...args] = words;
-    const [keyFile, faultsOverFile] = [join(folder, "key.json"), join(folder, "faults-over")];
+    const [keyFile, genesisFile] = [join(folder, "key.json"), join(folder, "genesis.json")];
+    const [stepFile, faultsOverFile] = [join(folder, "step"), join(folder, "faults-over")];
+    writeFileSync(genesisFile, genesisText);
     writeFileSync(keyFile, keyText, { mode: 0o600 });
     const inherited = Object.entries(env).filter(([name]) => !OF_ANOTHER_NETWORK.test(name));
     const child = spawn(program, args, {
@@ -154,7 +174,9 @@ export class Application {
         TIME_RPC_URL: urls[0],
         TIME_RPC_URLS: urls.join(),
         TIME_GENESIS_HASH: genesisHash,
+        TIME_GENESIS_FILE: genesisFile,
         TIME_KEY_FILE: keyFile,
+        TIME_STEP_FILE: stepFile,
         TIME_FAULTS_OVER_FILE: faultsOverFile,
       },
     });
@@ -162,7 +184,7 @@ export class Application {
     if (pid === undefined) throw (await once(child, "error"))[0];
     this.#tail.follow(child.stdout);
     this.#tail.follow(child.stderr);
-    this.#started = { child, pid, faultsOverFile, gone: this.#watch(child, folder) };
+    this.#started = { child, pid, stepFile, faultsOverFile, gone: this.#watch(child, folder) };
     signals.stop.addEventListener("abort", () => this.#halt("Stopped"), { once: true });
   }
 

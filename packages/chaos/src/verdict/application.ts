@@ -19,6 +19,8 @@ export interface ApplicationFacts {
   readonly signal: string | null;
   /** It still ran when the faults were over. */
   readonly hasWaited: boolean;
+  /** The user has allowed it to exit before that. */
+  readonly allowsEarlyExit: boolean;
   /** The last step that began while it ran. */
   readonly lastStep: string | null;
   readonly timeoutMs: number;
@@ -34,14 +36,24 @@ export const commandLineOf = (words: readonly string[]): string =>
 
 /** The end of a command line that runs the application again. */
 export const applicationWordsOf = (
-  command: { readonly words: readonly string[]; readonly timeoutMs: number } | undefined,
+  command:
+    | (Pick<ApplicationFacts, "timeoutMs" | "allowsEarlyExit"> & {
+        readonly words: readonly string[];
+      })
+    | undefined,
 ): readonly string[] =>
   command === undefined
     ? []
-    : ["--command-timeout", formatDuration(command.timeoutMs), "--", ...command.words];
+    : [
+        "--command-timeout",
+        formatDuration(command.timeoutMs),
+        ...(command.allowsEarlyExit ? ["--allow-early-exit"] : []),
+        "--",
+        ...command.words,
+      ];
 
 function findingOf(facts: ApplicationFacts): Pick<Check, "result" | "observed" | "note"> {
-  const { end, exitCode, signal, hasWaited, lastStep, timeoutMs } = facts;
+  const { end, exitCode, signal, hasWaited, allowsEarlyExit, lastStep, timeoutMs } = facts;
   if (end === "Stopped") return { result: "NotMeasured", observed: "stopped with the run" };
   if (end === "Timeout")
     return { result: "Fail", observed: `no exit ${formatDuration(timeoutMs)} after the faults` };
@@ -51,10 +63,14 @@ function findingOf(facts: ApplicationFacts): Pick<Check, "result" | "observed" |
       result: exitCode === 0 ? "NotMeasured" : "Fail",
       observed: `${exit} before the first fault`,
     };
+  const result = exitCode === 0 ? "Pass" : "Fail";
+  if (hasWaited) return { result, observed: exit };
+  const note = `it ended early, and met no step after ${lastStep}`;
+  if (result === "Fail" || allowsEarlyExit) return { result, observed: exit, note };
   return {
-    result: exitCode === 0 ? "Pass" : "Fail",
-    observed: exit,
-    ...(hasWaited ? {} : { note: `it ended early, and met no step after ${lastStep}` }),
+    result: "NotMeasured",
+    observed: `${exit} before the faults were over`,
+    note: `${note}. Wait for TIME_FAULTS_OVER_FILE, or pass --allow-early-exit`,
   };
 }
 
