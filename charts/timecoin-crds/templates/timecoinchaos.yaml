@@ -209,7 +209,7 @@ spec:
                         pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
                         description: Name of the step
                       for:
-                        description: How long its faults last
+                        description: How long its faults and its load last
                         type: string
                         maxLength: 24
                         pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -252,7 +252,7 @@ spec:
                               ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                         description: Settings of an Upgrade
                       faults:
-                        minItems: 1
+                        description: Faults that are active at the same time. A step may have none
                         maxItems: 16
                         type: array
                         items:
@@ -548,7 +548,17 @@ spec:
                                 (has(self.stress) ? 1 : 0) + (has(self.byzantine) ? 1 : 0) == 1"
                               message: needs exactly one of process, network, latency, partition, clock, disk, dns, stress,
                                 byzantine
-                        description: Faults that are active at the same time
+                      load:
+                        description: The rate during this step, in place of that of the experiment's load
+                        type: object
+                        properties:
+                          ratePerSecond:
+                            type: integer
+                            minimum: 1
+                            maximum: 2000
+                            description: Payments per second, regardless of how the network responds
+                        required:
+                          - ratePerSecond
                       slo:
                         description: Limits of this step, in place of those of the experiment
                         type: object
@@ -608,7 +618,6 @@ spec:
                     required:
                       - name
                       - for
-                      - faults
                   description: Steps, run in order
                 recovery:
                   description: Recovery required after each step

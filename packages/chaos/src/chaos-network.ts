@@ -25,12 +25,16 @@ export interface MemberStatus {
 }
 
 export interface RunningLoad {
+  /** From now on. Bursts continue. */
+  setRate(ratePerSecond: number): void;
   /** Stops sending, then waits up to `drainMs` for pending payments to become final. */
   stop(drainMs: number): Promise<LoadFacts>;
 }
 
 export interface LoadPlan {
   readonly load: Load;
+  /** The coins must suffice for this rate. */
+  readonly peakRatePerSecond: number;
   /** The clock for payment timestamps. */
   readonly nowMs: () => number;
 }

@@ -25,7 +25,7 @@ async function run(input: Partial<ExperimentInput>, mischief: Mischief = {}, sto
   const seen = await runExperiment({ spec, network, clock, stop: stop.signal, say });
   over.abort();
   await stopping;
-  return { seen, verdict: judge(spec, seen), log: network.log, said };
+  return { seen, verdict: judge(spec, seen), log: network.log, rates: network.rates, said };
 }
 
 describe("an experiment", () => {
@@ -38,6 +38,28 @@ describe("an experiment", () => {
       { before: "1 of 1", during: "0 of 1", after: "1 of 1", hasBitten: true, isCleared: true },
     ]);
     expect((step?.endedAtMs ?? 0) - (step?.startedAtMs ?? 0)).toBe(20_000);
+  });
+
+  it("passes a step without faults, also if it makes a change", async () => {
+    const steps = [
+      { name: "quiet", for: "20s" },
+      { name: "roll", for: "1m", change: "Rollout" } as const,
+    ];
+    const { seen, verdict, log, said } = await run({ steps });
+    expect(verdict).toMatchObject({ outcome: "Passed", reasons: [] });
+    expect(log).toEqual(["+ Rollout", "- Rollout"]);
+    expect(said).toContain("quiet: 20s without faults");
+    expect(seen.steps.map(({ oneWayMs }) => oneWayMs)).toEqual([0, 0]);
+  });
+
+  it("funds the highest rate, and returns to the experiment's rate after each step", async () => {
+    const at = (ratePerSecond: number) => ({
+      name: `at-${ratePerSecond}`,
+      for: "5s",
+      load: { ratePerSecond },
+    });
+    const { rates } = await run({ load: { ratePerSecond: 10 }, steps: [at(300), CRASH, at(5)] });
+    expect(rates).toEqual([300, 300, 10, 5, 10]);
   });
 
   it("waits between two hits until all are back", async () => {

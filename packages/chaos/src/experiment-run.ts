@@ -11,6 +11,7 @@ import type { ChaosNetwork, RunClock, RunningLoad } from "./chaos-network.ts";
 import { alertWaitMsOf } from "./plan/alerts.ts";
 import { aChange } from "./plan/changes.ts";
 import { checkedHits, checkPlan } from "./plan/check-plan.ts";
+import { rateText } from "./plan/describe.ts";
 import {
   absenceOf,
   type ExperimentSpec,
@@ -62,6 +63,15 @@ const whyStopped = ({ reason }: AbortSignal): string =>
 const beginsSlowly = ({ fault }: Hit): boolean =>
   absenceOf(fault) === "PodDelete" || absenceOf(fault) === "Crash";
 
+/** Examples: "10s of faults at node-1", "a Rollout without faults, at 50 payments a second". */
+function stepText({ for: forMs, change, load }: Step, hits: readonly Hit[]): string {
+  const names = targetsOf(hits).map(({ name }) => name);
+  const [what, link] =
+    change === undefined ? [formatDuration(forMs), "of"] : [aChange(change), "under"];
+  const faults = hits.length === 0 ? "without faults" : `${link} faults at ${names.join(", ")}`;
+  return `${what} ${faults}${load === undefined ? "" : `, at ${rateText(load.ratePerSecond)}`}`;
+}
+
 export interface RunOptions {
   readonly spec: ExperimentSpec;
   readonly network: ChaosNetwork;
@@ -96,6 +106,7 @@ class ExperimentRun {
   readonly #watcher: Watcher;
   readonly #alerts: AlertWatch | undefined;
   readonly #steps: StepFacts[] = [];
+  #load: RunningLoad | undefined;
   #cutShort: string | undefined;
   #byzantineMembers: readonly Member[] = [];
   /** Faults were injected, and the step has not been recorded yet. */
@@ -115,12 +126,12 @@ class ExperimentRun {
     let alerts: AlertFacts | undefined;
     this.#options.onStart?.(() => this.#seenSoFar());
     try {
-      const running = await this.#startLoad();
+      this.#load = await this.#startLoad();
       say(`baseline: ${formatDuration(spec.baseline)} without faults`);
       await this.#sleep(spec.baseline);
       await this.#allSteps();
       alerts = await this.#settleAlerts();
-      load = await running?.stop(stop.aborted ? 0 : spec.recovery.within);
+      load = await this.#load?.stop(stop.aborted ? 0 : spec.recovery.within);
     } finally {
       await Promise.all([watcher.stop(), this.#alerts?.stop()]);
     }
@@ -155,8 +166,10 @@ class ExperimentRun {
     const { spec, network, say, stop } = this.#options;
     const { load } = spec;
     if (load === undefined || stop.aborted) return undefined;
-    say(`making coins for ${load.ratePerSecond} payments a second`);
-    return await network.startLoad({ load, nowMs: () => this.#watcher.nowMs() });
+    const rates = [spec, ...spec.steps].map((part) => part.load?.ratePerSecond ?? 0);
+    const peakRatePerSecond = Math.max(...rates);
+    say(`making coins for ${rateText(peakRatePerSecond)}`);
+    return await network.startLoad({ load, peakRatePerSecond, nowMs: () => this.#watcher.nowMs() });
   }
 
   /** The load goes on meanwhile, because its end could raise or clear an alert. */
@@ -211,13 +224,8 @@ class ExperimentRun {
     if (step.faults.some(harmsData)) await this.#requireAllCopies();
     const before = await this.#measureBefore(hits);
     await this.#alerts?.arm();
-    const names = targetsOf(hits).map(({ name }) => name);
     const turn = step.repeat === 1 ? "" : ` ${repetition} of ${step.repeat}`;
-    const what =
-      step.change === undefined
-        ? `${formatDuration(step.for)} of`
-        : `${aChange(step.change)} under`;
-    say(`${name}${turn}: ${what} faults at ${names.join(", ")}`);
+    say(`${name}${turn}: ${stepText(step, hits)}`);
     listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
     this.#byzantineMembers = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
     const unproved = { injections: hits.map(unprovedInjection), viewChangesMs: [], oneWayMs: 0 };
@@ -235,7 +243,7 @@ class ExperimentRun {
       this.#byzantineMembers.includes(member) || backMs[member.name] === undefined;
     if (failure === undefined)
       await this.#untilLinked(network.members.filter((member) => !isAway(member)));
-    const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
+    const oneWayMs = Math.max(0, ...during.map(({ rttMs }) => rttMs || 0)) / 2;
     const change = await this.#withBuildsAfter(held.change);
     const facts = { name, repetition, prediction, ...held, change, injections, oneWayMs, backMs };
     this.#openStep = undefined;
@@ -243,13 +251,14 @@ class ExperimentRun {
     return facts;
   }
 
-  /** Injects the faults, keeps them active for the step, and clears them. */
+  /** Injects the faults, keeps them and the step's load active for the step, and clears them. */
   async #hold(step: Step, hits: readonly Hit[], prediction: Prediction) {
-    const { network } = this.#options;
+    const { spec, network } = this.#options;
     const watcher = this.#watcher;
     const rounds = new RoundWatch({ ...this.#options, watcher, down: downBy(hits) });
     try {
       const injectedFromMs = watcher.nowMs();
+      if (step.load) this.#load?.setRate(step.load.ratePerSecond);
       await this.#inject(hits, step.for);
       const startedAtMs = watcher.nowMs();
       const changed = await this.#pass(step, hits, rounds);
@@ -260,6 +269,7 @@ class ExperimentRun {
       const endedAtMs = watcher.nowMs();
       return { injectedFromMs, startedAtMs, endedAtMs, ...changed, ...ofRounds, during };
     } finally {
+      if (step.load && spec.load) this.#load?.setRate(spec.load.ratePerSecond);
       for (const member of targetsOf(hits.filter(({ fault }) => fault.disk?.action === "Wipe")))
         watcher.noteWipe(member);
       await allOf(hits.map((hit) => network.clear(hit)));

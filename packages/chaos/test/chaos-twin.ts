@@ -5,6 +5,7 @@ import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type {
   ChaosNetwork,
+  LoadPlan,
   MemberStatus,
   RunningChange,
   RunningLoad,
@@ -71,6 +72,8 @@ export class ChaosTwin implements ChaosNetwork {
   members: readonly Member[];
   /** Each fault that began or ended. */
   readonly log: string[] = [];
+  /** The rate that the load was funded for, and then each rate that it was given. */
+  readonly rates: number[] = [];
   /** The arguments of each call of a change. */
   readonly leftMs: number[] = [];
   readonly #mischief: Mischief;
@@ -200,8 +203,10 @@ export class ChaosTwin implements ChaosNetwork {
     return Promise.resolve(isHidden ? undefined : { rounds, nowMs });
   }
 
-  startLoad(): Promise<RunningLoad> {
-    return Promise.resolve({ stop: () => Promise.resolve({ payments: [], withheld: 0 }) });
+  startLoad({ peakRatePerSecond }: LoadPlan): Promise<RunningLoad> {
+    this.rates.push(peakRatePerSecond);
+    const setRate = (ratePerSecond: number): void => void this.rates.push(ratePerSecond);
+    return Promise.resolve({ setRate, stop: () => Promise.resolve({ payments: [], withheld: 0 }) });
   }
 
   crashes(): readonly string[] {

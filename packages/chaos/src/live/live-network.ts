@@ -329,7 +329,7 @@ export class LiveNetwork implements ChaosNetwork {
     return await this.#faults.rounds(name).catch(() => undefined);
   }
 
-  async startLoad({ load, nowMs }: LoadPlan): Promise<RunningLoad> {
+  async startLoad({ load, peakRatePerSecond, nowMs }: LoadPlan): Promise<RunningLoad> {
     const urls = this.members.map(
       ({ name }) =>
         () =>
@@ -346,7 +346,8 @@ export class LiveNetwork implements ChaosNetwork {
       urls: current,
       clock: SYSTEM_CLOCK,
     });
-    return await this.#funds.start(await this.#funds.plan(), network, nowMs);
+    const plan = await this.#funds.plan(undefined, peakRatePerSecond);
+    return await this.#funds.start(plan, network, nowMs);
   }
 
   /**

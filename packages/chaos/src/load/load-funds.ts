@@ -39,8 +39,12 @@ export class LoadFunds {
    * Spends nothing. Without a duration, the coins last for days.
    * @throws CodedError FUNDS_INSUFFICIENT, RPC_UNREACHABLE, RPC_BAD_ANSWER.
    */
-  async plan(durationMs?: number): Promise<FundingPlan> {
-    const { load, payer, chain, urls } = this.#options;
+  async plan(
+    durationMs?: number,
+    peakRatePerSecond = this.#options.load.ratePerSecond,
+  ): Promise<FundingPlan> {
+    const { payer, chain, urls } = this.#options;
+    const load = { ...this.#options.load, ratePerSecond: peakRatePerSecond };
     const address = addressOn(chain, payer.publicKey);
     const coins = (await coinsAt(urls()[0] ?? "", address)).filter(({ isHeld }) => !isHeld);
     return orThrow(planFunding(load, durationMs, coins, chain.rules), `from ${address}: `);

@@ -65,7 +65,7 @@ class Ledger implements LoadNetwork {
   }
 }
 
-async function run(ledger: Ledger, coinCount: number, kinds = {}) {
+async function run(ledger: Ledger, coinCount: number, kinds = {}, laterRate?: number) {
   const { clock } = ledger;
   const accounts = new Accounts({
     count: 3,
@@ -94,6 +94,10 @@ async function run(ledger: Ledger, coinCount: number, kinds = {}) {
     nowMs: () => clock.nowMs(),
   });
   await clock.sleep(10_000, new AbortController().signal);
+  if (laterRate !== undefined) {
+    loop.setRate(laterRate);
+    await clock.sleep(2_005, new AbortController().signal);
+  }
   return await loop.stop(30_000);
 }
 
@@ -109,6 +113,13 @@ it("offers at its rate, and spends a coin again only when it is final", async ()
   expect(ledger.refusals).toEqual([]);
   const due = payments.map(({ dueAtMs }) => dueAtMs);
   expect(due.slice(0, 3)).toEqual([0, 20, 40]);
+});
+
+it("changes its rate without a gap or a burst", async () => {
+  const { payments } = await run(new Ledger(), 200, {}, 4);
+  const due = payments.map(({ dueAtMs }) => dueAtMs);
+  expect(due.slice(498, 503)).toEqual([9_960, 9_980, 10_000, 10_250, 10_500]);
+  expect(due).toHaveLength(508);
 });
 
 it("returns to a busy network after its time, and counts what never got in as busy", async () => {

@@ -1,4 +1,4 @@
-// The load generator. It is open-loop: payments are due at a constant rate, whatever happened to earlier ones. Each
+// The load generator. It is open-loop: payments are due at a given rate, whatever happened to earlier ones. Each
 // goes to one member. If it gets no response or is not final after a while, the same bytes go to the next member,
 // because a member that dies loses the payments that only it had. A coin is spent again once its last payment is final,
 // so no payment depends on one that only another member holds. A busy member names the time to retry.
@@ -89,6 +89,8 @@ export class OpenLoop {
   #busyResponses = 0;
   #acceptedInDrain = 0;
   #due = 0;
+  /** The current rate, when it began, and how many payments it has made due. */
+  #pace: { readonly ratePerSecond: number; readonly fromMs: number; made: number };
   /** The member that received the last new payment. */
   #turn = -1;
   #height: number;
@@ -98,7 +100,13 @@ export class OpenLoop {
     this.#free = [...options.coins];
     this.#openRequests = Array.from({ length: options.network.memberCount }, () => 0);
     this.#height = options.fromHeight;
+    this.#pace = { ratePerSecond: options.load.ratePerSecond, fromMs: options.nowMs(), made: 0 };
     this.#loops = [this.#offer(), this.#follow()];
+  }
+
+  setRate(ratePerSecond: number): void {
+    this.#keepPace();
+    this.#pace = { ratePerSecond, fromMs: this.#options.nowMs(), made: 0 };
   }
 
   /** Stops offering, and waits for pending payments for `drainMs` or until `now` is aborted. */
@@ -138,18 +146,25 @@ export class OpenLoop {
     const { clock, nowMs, load } = this.#options;
     const { signal } = this.#offering;
     const startMs = nowMs();
-    const { ratePerSecond, burst = { every: Number.POSITIVE_INFINITY, payments: 0 } } = load;
-    let [even, bursts] = [0, 1];
+    const { burst = { every: Number.POSITIVE_INFINITY, payments: 0 } } = load;
+    let bursts = 1;
     while (!signal.aborted) {
       const passedMs = nowMs() - startMs;
-      for (; even < Math.floor((passedMs * ratePerSecond) / 1_000); even++)
-        this.#makeDue(this.#due++, startMs + (even * 1_000) / ratePerSecond);
+      this.#keepPace();
       for (; bursts * burst.every <= passedMs; bursts++)
         for (let made = 0; made < burst.payments; made++)
           this.#makeDue(this.#due++, startMs + bursts * burst.every);
       this.#dispatch();
       await clock.sleep(TURN_MS, signal);
     }
+  }
+
+  #keepPace(): void {
+    const pace = this.#pace;
+    const { ratePerSecond, fromMs } = pace;
+    const wanted = Math.floor(((this.#options.nowMs() - fromMs) * ratePerSecond) / 1_000);
+    for (; pace.made < wanted; pace.made++)
+      this.#makeDue(this.#due++, fromMs + (pace.made * 1_000) / ratePerSecond);
   }
 
   /** Signs a payment, or counts it as withheld if no coin is free. */

@@ -44,7 +44,7 @@ export class ExperimentBuilder {
     name: string,
     length: string,
     faults: readonly FaultInput[],
-    more: Pick<StepInput, "repeat" | "slo" | "change" | "upgrade"> = {},
+    more: Pick<StepInput, "repeat" | "load" | "slo" | "change" | "upgrade"> = {},
   ): this {
     this.#steps.push({ name, for: length, faults: [...faults], ...more });
     return this;

@@ -43,6 +43,9 @@ function settingsText(fault: Fault): string {
 export const faultText = (fault: Fault): string =>
   `${kindOf(fault)} ${settingsText(fault)}${fault.via === undefined ? "" : ` via ${fault.via}`}`;
 
+export const rateText = (ratePerSecond: number): string =>
+  `${ratePerSecond} ${ratePerSecond === 1 ? "payment" : "payments"} a second`;
+
 /** The first names of a list, and how many more it has. */
 export function someOf(names: readonly string[], most: number): string {
   const sorted = names.toSorted(new Intl.Collator("en", { numeric: true }).compare);

@@ -120,13 +120,19 @@ export function kindOf(fault: Fault): FaultKind {
   return kind;
 }
 
+const ratePerSecond = z
+  .int()
+  .min(1)
+  .max(MAX_RATE_PER_SECOND)
+  .describe("Payments per second, regardless of how the network responds");
+
 const Step = z.strictObject({
   name: z
     .string()
     .max(63)
     .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, "must be lowercase letters, digits and dashes")
     .describe("Name of the step"),
-  for: duration("How long its faults last"),
+  for: duration("How long its faults and its load last"),
   repeat: z
     .int()
     .min(1)
@@ -137,7 +143,15 @@ const Step = z.strictObject({
     "A change made while the faults are active. The step ends when the change completes, which must be within `for`. Rollout: all members restart in turn. Join: adds a validator. Leave: removes the one that joined last. Upgrade: all members get another build in turn",
   ),
   upgrade: Upgrade.optional(),
-  faults: z.array(Fault).min(1).max(MAX_FAULTS).describe("Faults that are active at the same time"),
+  faults: z
+    .array(Fault)
+    .max(MAX_FAULTS)
+    .default([])
+    .describe("Faults that are active at the same time. A step may have none"),
+  load: z
+    .strictObject({ ratePerSecond })
+    .optional()
+    .describe("The rate during this step, in place of that of the experiment's load"),
   slo: StepLevels.optional().describe("Limits of this step, in place of those of the experiment"),
 });
 export type Step = z.output<typeof Step>;
@@ -179,11 +193,7 @@ function whyNotByMesh(step: Step, steps: readonly Step[]): string | undefined {
 const permille = (what: string, most: number) => z.int().min(0).max(most).default(0).describe(what);
 
 export const Load = z.strictObject({
-  ratePerSecond: z
-    .int()
-    .min(1)
-    .max(MAX_RATE_PER_SECOND)
-    .describe("Payments per second, regardless of how the network responds"),
+  ratePerSecond,
   accounts: z
     .int()
     .min(2)
@@ -283,6 +293,11 @@ export const ExperimentSpec = z
     if (spec.schedule !== undefined && timesOf(spec.steps, "Join") > 0)
       refuse("schedule", "cannot repeat a Join: each one locks a bond of the treasury");
     for (const [position, step] of spec.steps.entries()) {
+      if (step.load !== undefined && spec.load === undefined)
+        refuse(
+          `steps.${position}.load`,
+          "needs the experiment's load, which sets the rate before and between the steps",
+        );
       if (step.faults.some(harmsData) && step.for > MAX_HARM_MS)
         refuse(
           `steps.${position}.for`,

@@ -8,7 +8,7 @@ import { formatForPeople } from "@timecoin/runtime/pure/print";
 import type { Alerts } from "./alerts.ts";
 import { aChange, type Change, membersAfter, timesOf } from "./changes.ts";
 import { checkPlan, hitsOf } from "./check-plan.ts";
-import { faultText, someOf } from "./describe.ts";
+import { faultText, rateText, someOf } from "./describe.ts";
 import {
   type ExperimentSpec,
   hitsFullNodes,
@@ -40,6 +40,8 @@ interface PlannedStep {
   readonly repetition: number;
   readonly forMs: number;
   readonly change: Change | null;
+  /** Only if the step has its own load. */
+  readonly ratePerSecond?: number;
   /** SafeMayHalt if that holds for any leader. */
   readonly prediction: Prediction;
   readonly faults: readonly {
@@ -158,6 +160,7 @@ function plannedStep(
     repetition,
     forMs: step.for,
     change: step.change ?? null,
+    ...step.load,
     prediction,
     faults,
   };
@@ -208,19 +211,21 @@ export function previewOf(
 }
 
 function stepRows(
-  { name, repetition, forMs, change, prediction, faults }: PlannedStep,
+  { name, repetition, forMs, change, ratePerSecond, prediction, faults }: PlannedStep,
   repeat: number,
 ) {
   const more = repetition === MAX_REPETITIONS && repeat > repetition;
+  const length =
+    change === null
+      ? formatDuration(forMs)
+      : `${aChange(change)}, at most ${formatDuration(forMs)}`;
   const head = {
     step: repeat === 1 ? name : `${name} ${repetition} of ${repeat}`,
-    for:
-      change === null
-        ? formatDuration(forMs)
-        : `${aChange(change)}, at most ${formatDuration(forMs)}`,
+    for: ratePerSecond === undefined ? length : `${length} at ${rateText(ratePerSecond)}`,
     chain: prediction === "SafeAndLive" ? "must go on" : "may halt",
   };
-  const rows = faults.map(({ fault, count, members }, position) => ({
+  const shown = faults.length > 0 ? faults : [{ fault: "none", count: 0, members: [] }];
+  const rows = shown.map(({ fault, count, members }, position) => ({
     ...(position === 0 ? head : { step: "", for: "", chain: "" }),
     fault,
     members: members === null ? `${count}, depending on the leader` : someOf(members, MAX_NAMES),
@@ -257,7 +262,7 @@ export function previewLines(preview: Preview): readonly string[] {
     seed,
     ...(schedule && { schedule: schedule.cron }),
     time: `${formatDuration(preview.plannedMs)} with a baseline of ${formatDuration(baseline)}, plus recoveries; deadline ${formatDuration(deadline)}`,
-    load: load === undefined ? "none" : `${load.ratePerSecond} payments a second`,
+    load: load === undefined ? "none" : rateText(load.ratePerSecond),
     limits: [...limits, `lostTransactions ${lostTransactions}`].join(", "),
     ...(scope && { scope }),
     ...(alerts && { alerts: alertsText(alerts) }),

@@ -65,32 +65,50 @@ const NEED_LOAD = [
   "slowdownPercent",
 ] as const;
 
+interface Rate {
+  readonly ratePerSecond: number;
+}
+
 interface Limited {
-  readonly slo: StepLevels;
-  readonly steps: readonly { readonly slo?: StepLevels | undefined }[];
+  readonly slo: StepLevels & Pick<z.output<typeof ServiceLevels>, "scope">;
+  readonly steps: readonly {
+    readonly slo?: StepLevels | undefined;
+    readonly load?: Rate | undefined;
+  }[];
   readonly load?:
-    | {
-        readonly ratePerSecond: number;
+    | (Rate & {
         readonly burst?: { readonly every: number; readonly payments: number } | undefined;
-      }
+      })
     | undefined;
 }
 
-/** The limits that no network could meet under the experiment's load, each with its path and the reason. */
+/** The limits that no network could meet under the load of their steps, each with its path and the reason. */
 export function unreachableLevels({ slo, steps, load }: Limited): readonly [string, string][] {
+  const rateIn = (step: Limited["steps"][number]): number =>
+    (step.load ?? load)?.ratePerSecond ?? 0;
+  const inheriting = steps.filter((step) => step.slo?.minPaymentsPerSecond === undefined);
+  // A whole run may reach any of its rates. Otherwise each step must reach the limit.
+  const sharedRate =
+    slo.scope === "Run" || inheriting.length === 0
+      ? Math.max(...[{}, ...steps].map(rateIn))
+      : Math.min(...inheriting.map(rateIn));
   const all = [
-    { path: "slo", levels: slo },
-    ...steps.map((step, position) => ({ path: `steps.${position}.slo`, levels: step.slo ?? {} })),
+    { path: "slo", levels: slo, rate: sharedRate },
+    ...steps.map((step, position) => ({
+      path: `steps.${position}.slo`,
+      levels: step.slo ?? {},
+      rate: rateIn(step),
+    })),
   ];
-  return all.flatMap(({ path, levels }): [string, string][] => {
+  return all.flatMap(({ path, levels, rate }): [string, string][] => {
     if (load === undefined) {
       return NEED_LOAD.filter((key) => levels[key] !== undefined).map((key) => [
         `${path}.${key}`,
         "needs a load: without payments there is nothing to measure",
       ]);
     }
-    const { ratePerSecond, burst } = load;
-    const offered = ratePerSecond + (burst ? (1_000 * burst.payments) / burst.every : 0);
+    const { burst } = load;
+    const offered = rate + (burst ? (1_000 * burst.payments) / burst.every : 0);
     const reason = `is more than the load, which offers ${Math.floor(offered)} payments a second`;
     return (levels.minPaymentsPerSecond ?? 0) > offered
       ? [[`${path}.minPaymentsPerSecond`, reason]]

@@ -28,7 +28,8 @@ function allMembersAnswer({ members, chain }: Observations): Check {
 }
 
 /** A member can recover by following the chain through other peers while some of its links stay down. */
-function healed({ steps }: Observations): Check {
+function healed({ steps }: Observations, spec: ExperimentSpec): readonly Check[] {
+  if (spec.steps.every(({ faults }) => faults.length === 0)) return [];
   const injections = steps.flatMap((step) => step.injections);
   const faults = injections
     .filter(({ isCleared, isHealed }) => isCleared && !isHealed)
@@ -36,7 +37,7 @@ function healed({ steps }: Observations): Check {
       ({ kind, members, metric, before, after }) =>
         `${metric} after the ${kind} fault of ${members.join(", ")}: ${after}, before it ${before}`,
     );
-  return noneOf("Healed", faults, injections.length);
+  return [noneOf("Healed", faults, injections.length)];
 }
 
 /** A change that never started proves nothing: the operator may have been down. */
@@ -127,7 +128,7 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
     ...lostPayments(seen, spec),
     ...refusedPayments(seen),
     ...serviceChecks(seen, spec),
-    healed(seen),
+    ...healed(seen, spec),
     ...changeFinished(seen),
     allMembersAnswer(seen),
     ...alertChecks(seen, spec),

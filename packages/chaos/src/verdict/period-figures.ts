@@ -50,9 +50,11 @@ export function periodsOf(
     if (results.has("NotMeasured") || !isProved) return { result: "NotMeasured" };
     return spec.slo.scope === "Run" && step.slo === undefined ? {} : { result: "Pass" };
   };
+  const hasRates = spec.steps.some(({ load }) => load !== undefined);
   return [samples.baseline, ...samples.stretches].map((stretch): Period => {
     const { name, step, stage, parts } = stretch;
     const lengths = samples.lengthsIn(parts);
+    const load = step?.load ?? spec.load;
     const delayMs = step === undefined ? 0 : delayOf(step);
     return {
       name,
@@ -62,6 +64,7 @@ export function periodsOf(
       durationMs: Math.round(lengths.durationMs),
       mayHalt: parts.some(({ mayHalt }) => mayHalt),
       ...(delayMs === 0 ? {} : { delayMs }),
+      ...(hasRates && load && { ratePerSecond: load.ratePerSecond }),
       finalityMs: figuresOf(lengths.payments),
       blockIntervalMs: figuresOf(lengths.blocks),
       paymentsPerSecond: seen.load === undefined ? null : perSecond(lengths),

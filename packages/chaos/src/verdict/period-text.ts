@@ -14,6 +14,8 @@ const timeText = (durationMs: number | null | undefined): string =>
 
 const DELAY: Column = { title: "delay", textOf: ({ delayMs }) => timeText(delayMs) };
 
+const RATE: Column = { title: "offered/s", textOf: ({ ratePerSecond }) => String(ratePerSecond) };
+
 const OF_PAYMENTS: readonly Column[] = [
   { title: "payments", textOf: ({ finalityMs }) => String(finalityMs.samples) },
   { title: "finality p50", textOf: ({ finalityMs }) => timeText(finalityMs.p50) },
@@ -30,6 +32,7 @@ const OF_BLOCKS: readonly Column[] = [
 /** Without the columns that would be empty. */
 export const columnsOf = (periods: readonly Period[]): readonly Column[] => [
   ...(periods.some(({ delayMs }) => delayMs !== undefined) ? [DELAY] : []),
+  ...(periods.some(({ ratePerSecond }) => ratePerSecond !== undefined) ? [RATE] : []),
   ...(periods.some(({ paymentsPerSecond }) => paymentsPerSecond !== null) ? OF_PAYMENTS : []),
   ...OF_BLOCKS,
 ];

@@ -27,6 +27,8 @@ export const Period = z.object({
   mayHalt: z.boolean(),
   /** The one-way delay that the step added to every link between validators. */
   delayMs: z.number().optional(),
+  /** The rate of the load, without its bursts. Only if a step of the experiment has its own. */
+  ratePerSecond: z.number().optional(),
   finalityMs: Figures,
   blockIntervalMs: Figures,
   /** Counts the payments that became final during the period; null without a load. */

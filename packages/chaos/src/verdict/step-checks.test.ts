@@ -382,3 +382,50 @@ it.each([4, 50])("draws a killed member apart from the delayed ones, among %i", 
   expect(titlesWith("tl-down")).toEqual(["node-2"]);
   expect(titlesWith("tl-hit").join()).toMatch(/^node-1, ?node-3/);
 });
+
+describe("a ladder of rates", () => {
+  const at = (ratePerSecond: number, more: Partial<StepInput> = {}): StepInput => ({
+    name: `at-${ratePerSecond}`,
+    for: "10s",
+    load: { ratePerSecond },
+    ...more,
+  });
+  const load = { ratePerSecond: 10 };
+
+  it("is judged and drawn step by step", () => {
+    const input = { steps: [at(50), at(100)], slo: { finalityP50: "1s" } };
+    const report = judged(input, (name) => (name === "at-100" ? SLOW : QUIET));
+    expect(report.results).toEqual([undefined, "Pass", "Fail"]);
+    expect(report.periods?.map(({ ratePerSecond }) => ratePerSecond)).toEqual([20, 50, 100]);
+    expect(summaryLines(report)[0]).toContain("offered/s");
+    for (const text of [
+      "Finality against load",
+      "No step had a fault",
+      "at-50: 50 payments a second",
+    ])
+      expect(report.files["report.html"]).toContain(text);
+    expect(report.files["report.html"]).not.toContain("Finality against delay");
+  });
+
+  it("shows each rate in the preview", () => {
+    const experiment = orThrow(experimentOf({ load, steps: [at(50)] }, "ladder"));
+    const preview = orThrow(previewOf(experiment, { validators: 4, place: "Devnet" }));
+    expect(previewLines(preview).at(-1)).toMatch(/^at-50 +10s at 50 payments a second .* none/);
+  });
+
+  it.each([
+    [{ steps: [at(50)] }, "steps.0.load"],
+    [
+      { load, steps: [at(5, { slo: { minPaymentsPerSecond: 6 } })] },
+      "steps.0.slo.minPaymentsPerSecond",
+    ],
+    [
+      { load, steps: [at(50), at(5)], slo: { minPaymentsPerSecond: 6 } },
+      "slo.minPaymentsPerSecond",
+    ],
+    [{ load, steps: [at(50, { slo: { minPaymentsPerSecond: 40 } })] }, undefined],
+    [{ load, steps: [at(50), at(90)], slo: { minPaymentsPerSecond: 40 } }, undefined],
+  ])("checks each limit against the rate of its step: %j", (input, path) => {
+    expect(ExperimentSpec.safeParse(input).error?.issues[0]?.path.join(".")).toBe(path);
+  });
+});

@@ -1,7 +1,7 @@
 // The panels of the timeline that show spans of time in rows: steps, the members that they hit, and alerts. Pure.
 
 import { alertNamesOf } from "../../plan/alerts.ts";
-import { someOf } from "../../plan/describe.ts";
+import { rateText, someOf } from "../../plan/describe.ts";
 import { type Content, markup } from "../markup.ts";
 import type { Timeline } from "../report.ts";
 import { stepLabel } from "../summary.ts";
@@ -38,12 +38,14 @@ function row(position: number, label: string, title: string, content: Content): 
 ${content}</g>`;
 }
 
-function stepRow({ steps }: Timeline, x: Scale): Content {
+function stepRow({ steps, experiment }: Timeline, x: Scale): Content {
   const labels = steps.map((step) => {
     const { left, width } = extentOf(spanOfStep(step), x);
     const name = stepLabel(step, steps);
     const faults = step.injections.map(({ kind, fault = kind }) => fault);
-    const whole = `${name}: ${[...(step.change ? [step.change.change] : []), ...faults].join(" + ")}`;
+    const load = experiment.steps.find((one) => one.name === step.name)?.load;
+    const parts = [step.change?.change, ...faults, load && rateText(load.ratePerSecond)];
+    const whole = `${name}: ${parts.filter((part) => part !== undefined).join(" + ") || "no fault"}`;
     const text = fitted(width > (name.length + 12) * LETTER_WIDTH ? whole : name, width - 8);
     return (
       text !== "" &&

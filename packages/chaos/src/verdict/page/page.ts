@@ -27,10 +27,11 @@ function headerOf({ name, members, seed, startedAt, durationMs }: Report): Marku
   return markup`<header><p class="soft">TimeCoin chaos experiment</p><h1>${name}</h1><p class="soft">${facts.join(" · ")}</p></header>`;
 }
 
-function verdictOf({ outcome, reasons, checks }: Report): Markup {
+function verdictOf({ outcome, reasons, checks, steps }: Report): Markup {
+  const hasFaults = steps.some(({ injections }) => injections.length > 0);
   const failed = checks.filter(({ result }) => result === "Fail").length;
   const meaning = {
-    Passed: `All ${checks.length} checks held. Every fault had its effect and ended.`,
+    Passed: `All ${checks.length} checks held.${hasFaults ? " Every fault had its effect and ended." : ""}`,
     Failed: `${failed} of ${checks.length} checks failed.`,
     Inconclusive: "No check is known to have failed, but the run proves nothing.",
   }[outcome];
@@ -90,9 +91,10 @@ function loadSection({ load, experiment }: Report): Content {
   if (load === null) return false;
   const rate = plural(experiment.load?.ratePerSecond ?? 0, "payment");
   const bursts = experiment.load?.burst === undefined ? "" : ", and bursts";
+  const hasRates = experiment.steps.some((step) => step.load !== undefined);
   return section(
     "Load",
-    `${rate} a second${bursts}. Each has exactly one outcome.`,
+    `${rate} a second${hasRates ? " or the rate of the step" : ""}${bursts}. Each has exactly one outcome.`,
     loadTables(load),
   );
 }

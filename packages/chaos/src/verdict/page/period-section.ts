@@ -1,7 +1,7 @@
-// The section of report.html that shows each step beside the baseline, and finality against delay. Pure.
+// The section of report.html that shows each step beside the baseline, and finality against delay or load. Pure.
 
 import { roughText } from "../drawing/axes.ts";
-import { ladderOf } from "../drawing/ladder.ts";
+import { LADDERS, ladderOf } from "../drawing/ladder.ts";
 import { type Content, type Markup, markup } from "../markup.ts";
 import type { Period } from "../period.ts";
 import { type Column, columnsOf, periodNotes } from "../period-text.ts";
@@ -37,11 +37,14 @@ export function periodSection({ periods = [] }: Report): Content {
 <thead><tr><th>Result</th><th>Step</th>${columns.map((column) => markup`<th class="number">${heading(column)}</th>`)}</tr></thead>
 <tbody>${periods.map((period) => periodRow(period, columns))}</tbody>
 </table>`;
-  const ladder = ladderOf(periods);
+  const ladders = LADDERS.map((ladder) => {
+    const chart = ladderOf(periods, ladder);
+    return chart && scrolling(ladder.title, chart);
+  });
   return markup`<section><h2>Steps</h2><p class="soft">The figures of each step, beside those of the baseline.</p>
 ${[
   scrolling("Steps", table),
   periodNotes(periods).map((note) => markup`<p class="soft text after">${note}</p>`),
-  ladder && scrolling("Finality against delay", ladder),
+  ladders,
 ]}</section>`;
 }

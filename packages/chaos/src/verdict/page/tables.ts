@@ -135,7 +135,8 @@ ${cells}<td rowspan="${length}" class="end">${resultOf(tone, result)}</td></tr>`
 
 export function faultTable(report: Report): Content {
   const { shown, leftOut } = shownFaults(report.steps, MAX_FAULT_ROWS);
-  if (shown.length === 0) return markup`<p>No step was completed.</p>`;
+  if (report.steps.length === 0) return markup`<p>No step was completed.</p>`;
+  if (shown.length === 0) return markup`<p>No step had a fault.</p>`;
   const rows = [...Map.groupBy(shown, ({ step }) => step)].map(([step, faults]) => {
     const lead = stepCell(
       step,
