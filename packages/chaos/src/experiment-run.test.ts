@@ -62,6 +62,15 @@ describe("an experiment", () => {
     expect(rates).toEqual([300, 300, 10, 5, 10]);
   });
 
+  it("blames only the member that is away at a short limit, and names the step", async () => {
+    const faults = [{ target: { members: ["node-2"] }, process: { action: "Kill" } } as const];
+    const input = { steps: [{ ...CRASH, faults }], recovery: { within: "1s" } };
+    const { verdict } = await run(input, { staysAway: true });
+    expect(verdict.reasons[0]).toBe(
+      "CatchUp: node-2 did not come back (in step crash), allowed 1s",
+    );
+  });
+
   it("waits between two hits until all are back", async () => {
     const { seen, log } = await run({ steps: [{ ...CRASH, repeat: 3 }] });
     expect(log).toHaveLength(6);
@@ -162,7 +171,7 @@ describe("an experiment", () => {
 
   it("names the time that it has waited for a member", async () => {
     const { verdict } = await run({ recovery: { within: "5s" } }, { staysAway: true });
-    expect(verdict.reasons[0]).toMatch(/did not come back, allowed 5s$/);
+    expect(verdict.reasons[0]).toMatch(/did not come back \(in step crash\), allowed 5s$/);
   });
 
   it("is inconclusive where the faults did nothing", async () => {
@@ -174,7 +183,9 @@ describe("an experiment", () => {
   it("is no success where a member stays away, and goes no further", async () => {
     const { verdict, log } = await run({ steps: [{ ...CRASH, repeat: 2 }] }, { staysAway: true });
     expect(verdict.outcome).toBe("Failed");
-    expect(verdict.reasons[0]).toMatch(/^CatchUp: node-\d did not come back, allowed 1m$/);
+    expect(verdict.reasons[0]).toMatch(
+      /^CatchUp: node-\d did not come back \(in step crash\), allowed 1m$/,
+    );
     expect(log).toHaveLength(2);
   });
 

@@ -42,6 +42,8 @@ const POLL_MS = 50;
 const CLEARED_WITHIN_MS = 20_000;
 /** Twice a node's maximum redial backoff. */
 const LINKED_WITHIN_MS = 20_000;
+/** It takes four new blocks to prove that a member signs, and an idle chain makes about one a second. */
+const WITNESSED_WITHIN_MS = 10_000;
 const REMEASURE_MS = 1_000;
 const BASELINE_ATTEMPTS = 5;
 
@@ -324,7 +326,8 @@ class ExperimentRun {
 
   /**
    * Returns each member's recovery time. Waits for all members, because a fault can affect more than its targets. An
-   * ejected Byzantine validator counts as settled.
+   * ejected Byzantine validator counts as settled. A member that is ready at the limit gets more time for its
+   * proof, or a short limit would blame members that were never away.
    */
   async #untilBack(
     sinceMs: number,
@@ -338,12 +341,17 @@ class ExperimentRun {
     const backMs: Record<string, number | undefined> = {};
     for (const { name } of members) backMs[name] = undefined;
     const isAway = ({ name }: { readonly name: string }): boolean => backMs[name] === undefined;
-    const awaited = members.filter((member) => !unawaited.includes(member));
-    while (awaited.some(isAway) && !stop.aborted) {
+    let watched = members;
+    while (
+      watched.some((member) => isAway(member) && !unawaited.includes(member)) &&
+      !stop.aborted
+    ) {
       const passedMs = this.#watcher.nowMs() - sinceMs;
-      for (const member of members.filter(isAway))
+      for (const member of watched.filter(isAway))
         if (isSettled(member)) backMs[member.name] = passedMs;
-      if (passedMs > spec.recovery.within) break;
+      const lateMs = passedMs - spec.recovery.within;
+      if (lateMs > WITNESSED_WITHIN_MS) break;
+      if (lateMs > 0) watched = watched.filter((member) => this.#watcher.isReady(member));
       await this.#sleep(POLL_MS);
     }
     return backMs;

@@ -29,6 +29,8 @@ export class Watcher {
   readonly #startMs: number;
   readonly #over = new AbortController();
   readonly #last = new Map<string, Sample>();
+  /** The members that were ready at their last poll. */
+  readonly #ready = new Set<string>();
   /** The members that have been fully connected at some point. */
   readonly #hadAllLinks = new Set<string>();
   /** By validator key: another member has its signature for this height or a later one. */
@@ -82,6 +84,11 @@ export class Watcher {
     return signs && sample.height > before && sample.height >= this.headHeight - 1;
   }
 
+  /** By its own report, which does not prove that the others get its votes. */
+  isReady({ name }: Member): boolean {
+    return this.#ready.has(name);
+  }
+
   /** According to another member. */
   isEjected({ name, publicKey }: Member): boolean {
     return [...this.#last].some(
@@ -111,6 +118,8 @@ export class Watcher {
     await this.#clock.sleep((periodMs * position) / members, signal);
     while (!signal.aborted) {
       const status = await this.#network.status(member);
+      if (status?.isReady === true) this.#ready.add(member.name);
+      else this.#ready.delete(member.name);
       if (status !== undefined) this.#record(member, status);
       if (status?.height === this.headHeight) this.#source = member;
       await this.#clock.sleep(periodMs, signal);

@@ -6,13 +6,25 @@ import type { Check } from "./check.ts";
 import { perSecond } from "./limits.ts";
 import type { Observations } from "./observations.ts";
 import type { Figures, Period } from "./period.ts";
-import { Samples, type Stretch } from "./samples.ts";
+import { type Part, Samples, type Stretch } from "./samples.ts";
+import { countBlocks, SEEN_LATE_MS } from "./timeline.ts";
 
-function figuresOf(waitsMs: readonly number[]): Figures {
+function figuresOf(waitsMs: readonly number[], open: number): Figures {
   const at = (share: number): number | null =>
-    waitsMs.length === 0 ? null : Math.round(quantile(waitsMs, share));
-  return { samples: waitsMs.length, p50: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) };
+    waitsMs.length === open ? null : Math.round(quantile(waitsMs, share));
+  return {
+    samples: waitsMs.length,
+    ...(open > 0 && { open }),
+    p50: at(0.5),
+    p90: at(0.9),
+    p99: at(0.99),
+    max: at(1),
+  };
 }
+
+/** A step without a quorum must not show a block that was decided before it. */
+const blocksIn = (seen: Observations, { fromMs, toMs, mayHalt }: Part): number =>
+  countBlocks(seen, { fromMs: fromMs + (mayHalt ? SEEN_LATE_MS : 0), toMs });
 
 /** Delays add up. With direction Both, the sender and the receiver each delay a message. */
 function delayOf({ faults }: Step): number {
@@ -65,8 +77,9 @@ export function periodsOf(
       mayHalt: parts.some(({ mayHalt }) => mayHalt),
       ...(delayMs === 0 ? {} : { delayMs }),
       ...(hasRates && load && { ratePerSecond: load.ratePerSecond }),
-      finalityMs: figuresOf(lengths.payments),
-      blockIntervalMs: figuresOf(lengths.blocks),
+      finalityMs: figuresOf(lengths.payments, lengths.open),
+      blockIntervalMs: figuresOf(lengths.blocks, lengths.openBlocks),
+      blocks: parts.reduce((sum, part) => sum + blocksIn(seen, part), 0),
       paymentsPerSecond: seen.load === undefined ? null : perSecond(lengths),
       ...(step === undefined ? {} : resultOf(stretch, step)),
     };

@@ -6,9 +6,11 @@ import * as z from "zod";
 export const MIN_PAYMENTS = 10;
 export const MIN_BLOCKS = 5;
 
-/** The times are null if there are no samples. */
+/** The times are null if no sample has ended. */
 const Figures = z.object({
   samples: z.number(),
+  /** The samples that never ended, if there are any. They count until the end of the run, so the times are lower bounds. */
+  open: z.number().optional(),
   p50: z.number().nullable(),
   p90: z.number().nullable(),
   p99: z.number().nullable(),
@@ -31,6 +33,8 @@ export const Period = z.object({
   ratePerSecond: z.number().optional(),
   finalityMs: Figures,
   blockIntervalMs: Figures,
+  /** The blocks that came during the period. A stored report of 0.3.0 lacks it. */
+  blocks: z.number().optional(),
   /** Counts the payments that became final during the period; null without a load. */
   paymentsPerSecond: z.number().nullable(),
   /** Absent if the period is not judged by itself. */

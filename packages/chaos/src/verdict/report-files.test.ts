@@ -69,6 +69,40 @@ it("gives a halt and the 99th percentile one value each, and says what a check l
     expect(files[file]).toContain(">allowed halt: 21s<");
 });
 
+it("shows no block in a step without a quorum", () => {
+  const { report } = reportFilesOf(RUN, SPEC, halted);
+  expect(report.periods?.[1]).toMatchObject({ blocks: 0, blockIntervalMs: { samples: 1 } });
+  expect(summaryLines(report)[2]).toMatch(/^too-many .* 0 +21s +21s$/);
+});
+
+it("shows no time for a payment or a block that never came", () => {
+  const untilMs = halted.steps[0]?.startedAtMs ?? 0;
+  const head = halted.head.filter(({ atMs }) => atMs <= untilMs);
+  const contents = halted.chain.contents.slice(0, head.length);
+  const chain = { ...halted.chain, contents };
+  const { report } = reportFilesOf(RUN, SPEC, { ...halted, head, chain, isStopped: true });
+  const [, baseline, step, ...notes] = summaryLines(report);
+  expect(step).toMatch(/^too-many +\w+ +20 +- +- +0 +0 +- +-$/);
+  expect(baseline).toMatch(/^baseline .* >=\S+ +>=/);
+  expect(notes).toContain("* 20 of the 20 payments of too-many never became final.");
+});
+
+it("draws every limit of the block interval and of finality, with its key inside the chart", () => {
+  const slo = { finalityP50: "2s", finalityP99: "5s", blockIntervalP99: "3s" };
+  const chart = reportFilesOf(RUN, ExperimentSpec.parse({ ...HALT, slo }), halted).files[
+    "chart.svg"
+  ];
+  expect(chart.match(/class="tl-(lower-)?limit" d="M196 /g)).toHaveLength(4);
+  const keys = [...chart.matchAll(/translate\(([\d.]+) -\d+\).*?>(\w+) limit: (\w+)/g)];
+  expect(keys.map(([, , name, limit]) => `${name} ${limit}`)).toEqual([
+    "NoProgress 15s",
+    "BlockIntervalP99 3s",
+    "FinalityP99 5s",
+    "FinalityP50 2s",
+  ]);
+  expect(Math.max(...keys.map(([, left]) => Number(left)))).toBeLessThan(750);
+});
+
 it("draws blocks with level and upright lines only, so that a halt is never a ramp", () => {
   const { files } = reportFilesOf(RUN, SPEC, halted);
   const lines = Array.from(
@@ -129,7 +163,7 @@ it("shows the proofs and the load in a terminal", () => {
   expect(summaryLines(reportFilesOf(RUN, SPEC, halted).report).join("\n")).toMatchInlineSnapshot(`
     "step      result  payments  finality p50  finality p99  final/s  blocks  interval p50  interval p99
     baseline  -       10        1s            1s            1        10      1s            1s
-    too-many  Pass    20        11s           21s           0        1       21s           21s
+    too-many  Pass    20        11s           21s           0        0       21s           21s
     * too-many may halt the chain, so only its own limits apply to its figures.
 
     step too-many: process Kill at node-2, node-4: proved

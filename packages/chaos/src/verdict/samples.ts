@@ -11,7 +11,7 @@ import { allowedHalts, blockTimes, lengthOutside, type Span } from "./timeline.t
 export interface Wait extends Span {
   /** The time that decides its period. */
   readonly atMs: number;
-  /** A payment that never became final. It counts until the end of the run, in the period in which it was due. */
+  /** It never ended, and counts until the end of the run. Such a payment belongs to the period in which it was due. */
   readonly isOpen?: true;
 }
 
@@ -36,6 +36,8 @@ export interface Lengths {
   readonly payments: readonly number[];
   /** How many of the payments never became final. */
   readonly open: number;
+  /** How many of the waits for a block never ended. */
+  readonly openBlocks: number;
   /** The payments that became final in the parts, whenever they were due. */
   readonly final: number;
   readonly durationMs: number;
@@ -120,7 +122,14 @@ export class Samples {
       return { fromMs, toMs, atMs: Math.min((fromMs + toMs) / 2, step?.endedAtMs ?? toMs) };
     };
     const between = (times: readonly number[]): readonly Wait[] =>
-      inOrder(times.map((fromMs, position) => waitOf(fromMs, times[position + 1] ?? endedAtMs)));
+      inOrder(
+        times.map((fromMs, position): Wait => {
+          const toMs = times[position + 1];
+          return toMs === undefined
+            ? { ...waitOf(fromMs, endedAtMs), isOpen: true }
+            : waitOf(fromMs, toMs);
+        }),
+      );
     this.gaps = between(head.map(({ atMs }) => atMs));
     this.blocks = between([...blockTimes(seen).values()]);
     const { final = [], waiting = [], unknown = [] } = load === undefined ? {} : fateOf(seen, load);
@@ -143,11 +152,14 @@ export class Samples {
       );
     const sum = (of: (part: Part) => number): number =>
       parts.reduce((total, part) => total + of(part), 0);
+    const countOpen = (waits: readonly Wait[]): number =>
+      sum((part) => inside(waits, part).filter(({ isOpen }) => isOpen).length);
     return {
       gaps: lengths(this.gaps),
       blocks: lengths(this.blocks),
       payments: lengths(this.payments),
-      open: sum((part) => inside(this.payments, part).filter(({ isOpen }) => isOpen).length),
+      open: countOpen(this.payments),
+      openBlocks: countOpen(this.blocks),
       final: sum((part) => inside(this.#finals, part).length),
       durationMs: sum(({ fromMs, toMs }) => toMs - fromMs),
     };

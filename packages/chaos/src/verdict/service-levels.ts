@@ -19,7 +19,7 @@ import {
 import type { Observations, StepFacts } from "./observations.ts";
 import { type Part, Samples, waitsOutside } from "./samples.ts";
 import { StepJudge } from "./step-checks.ts";
-import { lengthOutside, resumedAtMs, type Span } from "./timeline.ts";
+import { countBlocks, lengthOutside, resumedAtMs, SEEN_LATE_MS, type Span } from "./timeline.ts";
 
 interface RunContext {
   readonly seen: Observations;
@@ -79,10 +79,9 @@ function throughputOfWholeRun(run: RunContext): readonly Check[] {
 }
 
 /** A longest time cannot be diluted, so one check covers all steps. If it fails, it names the steps. */
-function located({ samples }: RunContext, check: Check, missedIn: readonly string[]): Check {
+function located(check: Check, missedIn: readonly string[]): Check {
   if (missedIn.length === 0) return check;
-  const marked = { ...check, missedIn };
-  return samples.stretches.length > 1 ? noted(marked, `in step ${firstFew(missedIn)}`) : marked;
+  return noted({ ...check, missedIn }, `in step ${firstFew(missedIn)}`);
 }
 
 function noProgress(run: RunContext): readonly Check[] {
@@ -94,7 +93,7 @@ function noProgress(run: RunContext): readonly Check[] {
       return gaps.some((gapMs) => gapMs > spec.slo.noProgress);
     })
     .map(({ name }) => name);
-  return ofWholeRun(run, NO_PROGRESS).map((check) => located(run, check, missedIn));
+  return ofWholeRun(run, NO_PROGRESS).map((check) => located(check, missedIn));
 }
 
 /** A longest time that each step reports. */
@@ -127,19 +126,8 @@ function longest(
     checkOf(runs, limitMs).result === "Fail" ? [step] : [],
   );
   const restRuns = rest.flatMap(({ runs }) => runs);
-  return [located(run, checkOf(restRuns, limitMs), missedIn), ...ofSteps];
+  return [located(checkOf(restRuns, limitMs), missedIn), ...ofSteps];
 }
-
-/** A block seen this soon after a fault starts may have been decided before it. */
-const SEEN_LATE_MS = 250;
-
-/** Blocks that came while the faults of a step lasted. */
-const blocksDuring = ({ head }: Observations, step: StepFacts): number => {
-  const heightAt = (timeMs: number): number =>
-    head.findLast(({ atMs }) => atMs <= timeMs)?.height ?? 0;
-  const fromMs = step.startedAtMs + SEEN_LATE_MS;
-  return Math.max(0, heightAt(step.endedAtMs) - heightAt(fromMs));
-};
 
 /**
  * All repetitions of a step together. A step without a block fails only if it was longer than the limit; a shorter one
@@ -147,7 +135,9 @@ const blocksDuring = ({ head }: Observations, step: StepFacts): number => {
  */
 function progressDuring(run: RunContext, step: string, runs: readonly StepFacts[]): Check {
   const limitMs = ownLevels(run, step).noProgress ?? run.spec.slo.noProgress;
-  const counts = runs.map((one) => blocksDuring(run.seen, one));
+  const counts = runs.map((one) =>
+    countBlocks(run.seen, { fromMs: one.startedAtMs + SEEN_LATE_MS, toMs: one.endedAtMs }),
+  );
   const idle = runs.filter((_, position) => counts[position] === 0);
   const isLate = idle.some(({ startedAtMs, endedAtMs }) => endedAtMs - startedAtMs >= limitMs);
   const fewest = Math.min(...counts);
@@ -185,7 +175,6 @@ function catchUp({ seen, spec }: RunContext, steps: readonly StepFacts[], limitM
   const waits = steps.flatMap(({ backMs }) => Object.entries(backMs));
   const away = waits.filter(([, waitMs]) => waitMs === undefined).map(([name]) => name);
   const longestMs = Math.max(0, ...waits.map(([, waitMs]) => waitMs ?? 0));
-  // The run never waits longer than `recovery.within`.
   const check = within("CatchUp", longestMs, Math.min(limitMs, spec.recovery.within), waits.length);
   if (away.length === 0) return check;
   const { name, limit, samples } = check;

@@ -356,9 +356,9 @@ it("gives a ladder of delays one table and one chart", () => {
   expect(summaryLines(stored).slice(0, 5).join("\n")).toMatchInlineSnapshot(`
     "step      result  delay  payments  finality p50  finality p99  final/s  blocks  interval p50  interval p99
     baseline  -       -      198       200ms         300ms         19.8     50      200ms         200ms
-    100       Pass    100ms  202       500ms         650ms         19.3     34      300ms         300ms
-    300       Pass    300ms  202       1.6s          2.6s          17.7     12      900ms         900ms
-    500       Pass    500ms  202       2.6s          3.5s          14.6     7       1.5s          1.5s"
+    100       Pass    100ms  202       500ms         650ms         19.3     33      300ms         300ms
+    300       Pass    300ms  202       1.6s          2.6s          17.7     11      900ms         900ms
+    500       Pass    500ms  202       2.6s          3.5s          14.6     6       1.5s          1.5s"
   `);
   const ladder = /class="tl ladder".*?<\/svg>/s.exec(report.files["report.html"])?.[0];
   expect(ladder?.match(/(?<=<title>)\w+/g)).toEqual(["baseline", "100", "300", "500"]);

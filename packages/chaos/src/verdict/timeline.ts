@@ -29,6 +29,16 @@ export function blockTimes({ head }: Pick<Observations, "head">): ReadonlyMap<nu
   return times;
 }
 
+/** A block seen this soon after a fault starts may have been decided before it. */
+export const SEEN_LATE_MS = 250;
+
+/** The blocks that were first seen in a span. */
+export function countBlocks({ head }: Pick<Observations, "head">, { fromMs, toMs }: Span): number {
+  const heightAt = (timeMs: number): number =>
+    (head.findLast(({ atMs }) => atMs <= timeMs) ?? head[0])?.height ?? 0;
+  return Math.max(0, heightAt(toMs) - heightAt(fromMs));
+}
+
 /** The time of the first block after a step's faults; undefined if there was none. */
 export const resumedAtMs = ({ head }: SeenSoFar, { endedAtMs }: StepFacts): number | undefined =>
   head.find(({ atMs }) => atMs > endedAtMs)?.atMs;

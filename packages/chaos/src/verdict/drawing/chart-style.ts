@@ -24,6 +24,7 @@ export const CHART_RULES = markup`<style>
 .tl-back{fill:var(--paper);stroke:var(--fault)}
 .tl-line{fill:none;stroke:var(--line);stroke-width:1.6;stroke-linejoin:round}
 .tl-limit{fill:none;stroke:var(--ink);stroke-dasharray:5 4}
+.tl-lower-limit{fill:none;stroke:var(--ink);stroke-dasharray:1.5 3}
 .tl-dot{stroke:var(--final);stroke-width:4.5;stroke-linecap:round}
 .tl-whisker{fill:none;stroke:var(--final)}
 .tl-halt{fill:url(#tl-hatch);stroke:var(--halt);stroke-opacity:.5}

@@ -23,17 +23,26 @@ import { alertPanel, faultPanel, spanOfStep } from "./lanes.ts";
 import { finalityPanel, heightPanel, intervalPanel } from "./plots.ts";
 
 const HEADING = 32;
+const LEGEND_LINE = 16;
 const GAP = 18;
 const TIME_AXIS = 26;
 const TITLE = 64;
 
-function legendOf({ keys }: Panel): Content {
-  let left = LEFT;
-  return keys.map(({ sample, text }) => {
-    const at = left;
-    left += tenths(text.length * LETTER_WIDTH * 0.93) + 52;
-    return markup`<g transform="translate(${tenths(at)} -22)">${sample}<text x="26" y="9">${text}</text></g>`;
+/** Keys that do not fit begin another line. The last line is next to the panel. */
+function legendOf({ keys }: Panel): { readonly content: Content; readonly extraHeight: number } {
+  let [left, top] = [LEFT, 0];
+  const placed = keys.map((key) => {
+    const width = tenths(key.text.length * LETTER_WIDTH * 0.93) + 26;
+    if (left + width > WIDTH) [left, top] = [LEFT, top + LEGEND_LINE];
+    const at = { x: left, y: top };
+    left += width + 26;
+    return { ...key, ...at };
   });
+  const content = placed.map(
+    ({ sample, text, x, y }) =>
+      markup`<g transform="translate(${tenths(x)} ${y - top - 22})">${sample}<text x="26" y="9">${text}</text></g>`,
+  );
+  return { content, extraHeight: top };
 }
 
 function panelAt(top: number, panel: Panel, { steps, durationMs }: Timeline, x: Scale): Markup {
@@ -41,7 +50,7 @@ function panelAt(top: number, panel: Panel, { steps, durationMs }: Timeline, x: 
   const columns = timeTicks(durationMs).map((atMs) => `M${x(atMs)} 0v${height}`);
   return markup`<g transform="translate(0 ${top})">
 <text class="tl-title" x="12" y="-13">${title}</text>
-${legendOf(panel)}
+${legendOf(panel).content}
 ${bars("tl-shade", extentsOf(steps.map(spanOfStep), x), 0, height)}
 <path class="tl-grid" d="${columns.join("")}"/>
 ${body}
@@ -55,7 +64,7 @@ function drawing(report: Timeline, title: Content, titleHeight: number): Markup 
   );
   let bottom = titleHeight - GAP;
   const drawn = panels.map((panel) => {
-    bottom += GAP + HEADING + panel.height;
+    bottom += GAP + HEADING + legendOf(panel).extraHeight + panel.height;
     return panelAt(bottom - panel.height, panel, report, x);
   });
   const times = timeTicks(report.durationMs).map(

@@ -89,7 +89,14 @@ export function heightPanel(report: Timeline, x: Scale): Panel {
   };
 }
 
-type LimitKey = "noProgress" | "finalityP99";
+/** The two limits of a panel differ in their dashes. */
+const LIMITS = {
+  noProgress: { name: "NoProgress", className: "tl-limit" },
+  blockIntervalP99: { name: "BlockIntervalP99", className: "tl-lower-limit" },
+  finalityP99: { name: "FinalityP99", className: "tl-limit" },
+  finalityP50: { name: "FinalityP50", className: "tl-lower-limit" },
+} as const;
+type LimitKey = keyof typeof LIMITS;
 
 /** The limit over the run's time: the experiment's, except in the steps that have their own. */
 function limitsOf({ steps, experiment, durationMs }: Timeline, key: LimitKey) {
@@ -107,28 +114,24 @@ function limitsOf({ steps, experiment, durationMs }: Timeline, key: LimitKey) {
     fromMs = step.endedAtMs;
   }
   shareUntil(durationMs);
-  return limits;
+  return { ...LIMITS[key], limits, valuesMs: [...new Set(limits.map(({ limitMs }) => limitMs))] };
 }
 
 type Limits = ReturnType<typeof limitsOf>;
 
-const limitLine = (limits: Limits, x: Scale, y: Scale): Content => {
+const limitLine = ({ limits, className }: Limits, x: Scale, y: Scale): Content => {
   const lines = [...Map.groupBy(limits, ({ limitMs }) => limitMs)].flatMap(([limitMs, spans]) =>
     extentsOf(spans, x).map(({ left, width }) => `M${left} ${y(limitMs)}H${tenths(left + width)}`),
   );
-  return lines.length > 0 && markup`<path class="tl-limit" d="${lines.join("")}"/>`;
+  return lines.length > 0 && markup`<path class="${className}" d="${lines.join("")}"/>`;
 };
 
-const valuesOf = (limits: Limits): readonly number[] => [
-  ...new Set(limits.map(({ limitMs }) => limitMs)),
-];
-
-function limitKeys(name: string, limits: Limits, { halts }: Timeline): readonly Key[] {
-  const [limitMs, ...others] = valuesOf(limits);
+function limitKeys({ name, className, valuesMs }: Limits, { halts }: Timeline): readonly Key[] {
+  const [limitMs, ...others] = valuesMs;
   if (limitMs === undefined) return [];
   const value = others.length === 0 ? `: ${formatDuration(limitMs)}` : " of each step";
   const except = halts.some(({ isAllowed }) => isAllowed) ? ", without allowed halts" : "";
-  return [lineKey("tl-limit", `${name} limit${value}${except}`)];
+  return [lineKey(className, `${name} limit${value}${except}`)];
 }
 
 /** For each column of pixels, the longest interval that touches it. */
@@ -150,8 +153,8 @@ export function intervalPanel(report: Timeline, x: Scale): Panel {
   const times = blockTimesOf(report);
   const levels = levelsOf(halts.at(-1)?.toMs === durationMs ? [...times, durationMs] : times, x);
   const limitMs = experiment.slo.noProgress;
-  const limits = limitsOf(report, "noProgress");
-  const axis = logAxis([...levels.values(), ...valuesOf(limits)], HEIGHT);
+  const limits = [limitsOf(report, "noProgress"), limitsOf(report, "blockIntervalP99")];
+  const axis = logAxis([...levels.values(), ...limits.flatMap((limit) => limit.valuesMs)], HEIGHT);
   const steps = [...levels]
     .filter(([column, ms]) => levels.get(column + 1) !== ms)
     .map(([column, ms]) => `V${axis.y(ms)}H${column + 1}`)
@@ -161,13 +164,13 @@ export function intervalPanel(report: Timeline, x: Scale): Panel {
     title: "Block interval",
     keys: [
       lineKey("tl-line", "longest time between two blocks (log scale)"),
-      ...limitKeys("NoProgress", limits, report),
+      ...limits.flatMap((limit) => limitKeys(limit, report)),
     ],
     height: HEIGHT,
     body: [
       haltBands(report, x),
       gridOf(axis),
-      limitLine(limits, x, axis.y),
+      limits.map((limit) => limitLine(limit, x, axis.y)),
       markup`<path class="tl-line" d="${start}${steps}"/>`,
     ],
   };
@@ -188,9 +191,9 @@ export function finalityPanel(report: Timeline, x: Scale): Panel | undefined {
     medianMs: Math.max(...points.map(({ ms }) => ms)),
     longestMs: Math.max(...points.map(({ maxMs }) => maxMs)),
   }));
-  const limits = limitsOf(report, "finalityP99");
+  const limits = [limitsOf(report, "finalityP99"), limitsOf(report, "finalityP50")];
   const valuesMs = marks.flatMap(({ medianMs, longestMs }) => [medianMs, longestMs]);
-  const axis = logAxis([...valuesMs, ...valuesOf(limits)], HEIGHT);
+  const axis = logAxis([...valuesMs, ...limits.flatMap((limit) => limit.valuesMs)], HEIGHT);
   const dots = marks.map(({ left, medianMs }) => `M${left} ${axis.y(medianMs)}h0`);
   const whiskers = marks.map(
     ({ left, medianMs, longestMs }) => `M${left} ${axis.y(medianMs)}V${axis.y(longestMs)}m-2 0h4`,
@@ -206,13 +209,13 @@ export function finalityPanel(report: Timeline, x: Scale): Panel | undefined {
         sample: markup`<path class="tl-whisker" d="M14 11V0m-3 0h6"/>`,
         text: "longest (log scale)",
       },
-      ...limitKeys("FinalityP99", limits, report),
+      ...limits.flatMap((limit) => limitKeys(limit, report)),
     ],
     height: HEIGHT,
     body: [
       haltBands(report, x),
       gridOf(axis),
-      limitLine(limits, x, axis.y),
+      limits.map((limit) => limitLine(limit, x, axis.y)),
       markup`<path class="tl-whisker" d="${whiskers.join("")}"/><path class="tl-dot" d="${dots.join("")}"/>`,
     ],
   };
