@@ -24,6 +24,16 @@ export interface MemberStatus {
   readonly ejected: readonly string[];
 }
 
+/** What a member's process reports of itself. */
+export interface ProcessReading {
+  /** On the member's clock. It only tells one process from the next. */
+  readonly startedAtMs: number;
+  /** Since the start, in all threads. */
+  readonly cpuMs: number;
+  /** The resident size. */
+  readonly memoryBytes: number;
+}
+
 export interface RunningLoad {
   /** From now on. Bursts continue. */
   setRate(ratePerSecond: number): void;
@@ -73,6 +83,8 @@ export interface ChaosNetwork {
   readonly members: readonly Member[];
   /** Undefined if the member does not respond. */
   status(member: Member): Promise<MemberStatus | undefined>;
+  /** Undefined if the member does not report it. */
+  process?(member: Member): Promise<ProcessReading | undefined>;
   /** Validator key of the current leader, as reported by the first member that responds. */
   leader(): Promise<string | undefined>;
   /** Injects a fault for a step that lasts `forMs`. */

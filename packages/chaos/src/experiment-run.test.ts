@@ -42,8 +42,8 @@ describe("an experiment", () => {
 
   it("passes a step without faults, also if it makes a change", async () => {
     const steps = [
-      { name: "quiet", for: "20s" },
-      { name: "roll", for: "1m", change: "Rollout" } as const,
+      { name: "quiet", for: "20s", faults: [] },
+      { name: "roll", for: "1m", change: "Rollout" as const, faults: [] },
     ];
     const { seen, verdict, log, said } = await run({ steps });
     expect(verdict).toMatchObject({ outcome: "Passed", reasons: [] });
@@ -56,6 +56,7 @@ describe("an experiment", () => {
     const at = (ratePerSecond: number) => ({
       name: `at-${ratePerSecond}`,
       for: "5s",
+      faults: [],
       load: { ratePerSecond },
     });
     const { rates } = await run({ load: { ratePerSecond: 10 }, steps: [at(300), CRASH, at(5)] });
@@ -63,7 +64,7 @@ describe("an experiment", () => {
   });
 
   it("blames only the member that is away at a short limit, and names the step", async () => {
-    const faults = [{ target: { members: ["node-2"] }, process: { action: "Kill" } } as const];
+    const faults = [{ target: { members: ["node-2"] }, process: { action: "Kill" as const } }];
     const input = { steps: [{ ...CRASH, faults }], recovery: { within: "1s" } };
     const { verdict } = await run(input, { staysAway: true });
     expect(verdict.reasons[0]).toBe(

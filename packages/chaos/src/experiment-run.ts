@@ -24,6 +24,7 @@ import { downBy, type Hit, type Prediction, predict, targetsOf } from "./plan/pr
 import { observeMsOf, type StageName } from "./plan/upgrade.ts";
 import { RoundWatch } from "./round-watch.ts";
 import { UpgradeRun } from "./upgrade-run.ts";
+import { beginUsage, type EndUsage } from "./usage.ts";
 import type {
   AlertFacts,
   Injection,
@@ -32,6 +33,7 @@ import type {
   SeenSoFar,
   StepFacts,
 } from "./verdict/observations.ts";
+import type { Usage } from "./verdict/period.ts";
 import { injectionOf, unprovedInjection } from "./verdict/proof.ts";
 import type { Reading } from "./verdict/reading.ts";
 import { unreadBlocksOf } from "./verdict/unread-blocks.ts";
@@ -126,11 +128,14 @@ class ExperimentRun {
     const watcher = this.#watcher;
     let load: LoadFacts | undefined;
     let alerts: AlertFacts | undefined;
+    let baselineUsage: Usage | undefined;
     this.#options.onStart?.(() => this.#seenSoFar());
     try {
       this.#load = await this.#startLoad();
       say(`baseline: ${formatDuration(spec.baseline)} without faults`);
+      const endUsage = await this.#beginUsage();
       await this.#sleep(spec.baseline);
+      baselineUsage = await endUsage();
       await this.#allSteps();
       alerts = await this.#settleAlerts();
       load = await this.#load?.stop(stop.aborted ? 0 : spec.recovery.within);
@@ -143,6 +148,7 @@ class ExperimentRun {
       members: network.members,
       head: watcher.head,
       heights: watcher.heights,
+      baselineUsage,
       steps: this.#steps,
       byzantineMembers: this.#byzantineMembers.map(({ name }) => name),
       crashes: network.crashes(),
@@ -172,6 +178,10 @@ class ExperimentRun {
     const peakRatePerSecond = Math.max(...rates);
     say(`making coins for ${rateText(peakRatePerSecond)}`);
     return await network.startLoad({ load, peakRatePerSecond, nowMs: () => this.#watcher.nowMs() });
+  }
+
+  #beginUsage(): Promise<EndUsage> {
+    return beginUsage(this.#options.network, () => this.#watcher.nowMs());
   }
 
   /** The load goes on meanwhile, because its end could raise or clear an alert. */
@@ -219,6 +229,7 @@ class ExperimentRun {
     const { spec, network, say, listener } = this.#options;
     const { name } = step;
     const { members } = network;
+    const endUsage = await this.#beginUsage();
     const leader = await network.leader();
     // Checked again, because the validator set may have changed since the run began.
     const hits = orThrow(checkedHits(step, repetition, { spec, members, leader }));
@@ -233,7 +244,7 @@ class ExperimentRun {
     const unproved = { injections: hits.map(unprovedInjection), viewChangesMs: [], oneWayMs: 0 };
     const open = { name, repetition, prediction, ...unproved, backMs: {} };
     this.#openStep = { ...open, startedAtMs: this.#watcher.nowMs() };
-    const { during, ...held } = await this.#hold(step, hits, prediction);
+    const { during, ...held } = await this.#hold(step, hits, prediction, endUsage);
     this.#openStep = { ...open, ...held };
     const failure = held.change?.upgrade?.failure;
     // Nothing repairs the member that a build has broken, so waiting for it would only delay the verdict.
@@ -254,7 +265,7 @@ class ExperimentRun {
   }
 
   /** Injects the faults, keeps them and the step's load active for the step, and clears them. */
-  async #hold(step: Step, hits: readonly Hit[], prediction: Prediction) {
+  async #hold(step: Step, hits: readonly Hit[], prediction: Prediction, endUsage: EndUsage) {
     const { spec, network } = this.#options;
     const watcher = this.#watcher;
     const rounds = new RoundWatch({ ...this.#options, watcher, down: downBy(hits) });
@@ -264,12 +275,13 @@ class ExperimentRun {
       await this.#inject(hits, step.for);
       const startedAtMs = watcher.nowMs();
       const changed = await this.#pass(step, hits, rounds);
-      const [during, ofRounds] = await Promise.all([
+      const [during, ofRounds, usage] = await Promise.all([
         this.#measure(hits),
         prediction === "SafeAndLive" ? rounds.facts() : { viewChangesMs: [] },
+        endUsage(downBy(hits)),
       ]);
       const endedAtMs = watcher.nowMs();
-      return { injectedFromMs, startedAtMs, endedAtMs, ...changed, ...ofRounds, during };
+      return { injectedFromMs, startedAtMs, endedAtMs, ...changed, ...ofRounds, usage, during };
     } finally {
       if (step.load && spec.load) this.#load?.setRate(spec.load.ratePerSecond);
       for (const member of targetsOf(hits.filter(({ fault }) => fault.disk?.action === "Wipe")))

@@ -7,6 +7,7 @@ import type {
   ChaosNetwork,
   LoadPlan,
   MemberStatus,
+  ProcessReading,
   RunningChange,
   RunningLoad,
 } from "../src/chaos-network.ts";
@@ -107,6 +108,13 @@ export class ChaosTwin implements ChaosNetwork {
     const ejected =
       this.#mischief.ejects === true ? [...this.#away].map(({ publicKey }) => publicKey) : [];
     return Promise.resolve({ height, isReady: true, hasAllLinks, signers, ejected });
+  }
+
+  /** Each member uses a tenth of a core, and one more KiB for each millisecond. */
+  process(member: Member): Promise<ProcessReading | undefined> {
+    const nowMs = this.clock.nowMs();
+    const reading = { startedAtMs: 0, cpuMs: nowMs / 10, memoryBytes: 1_024 * nowMs };
+    return Promise.resolve(this.#away.has(member) ? undefined : reading);
   }
 
   leader(): Promise<string | undefined> {

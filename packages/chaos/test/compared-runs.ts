@@ -50,6 +50,46 @@ export const runOf = (changes: Partial<Run> = {}): Run => ({
   ...changes,
 });
 
+export interface Recovery {
+  readonly catchUpMs?: number;
+  readonly haltMs?: number;
+  /** The step removes the quorum, and the chain resumes this long after it. */
+  readonly recoveryMs?: number;
+  readonly cpuMsPerSecond?: number;
+  readonly memoryMiB?: number;
+}
+
+/** The step "slow" from 5 s to 10 s, with what follows it, and the members' usage. */
+export function recovering(figures: Recovery = {}): Partial<Run> {
+  const {
+    catchUpMs = 5_000,
+    haltMs = 300,
+    recoveryMs,
+    cpuMsPerSecond = 150,
+    memoryMiB = 120,
+  } = figures;
+  const step = {
+    name: "slow",
+    startedAtMs: 5_000,
+    endedAtMs: 10_000,
+    prediction: recoveryMs === undefined ? "SafeAndLive" : "SafeMayHalt",
+    injections: [{}],
+    backMs: { "node-1": 200, "node-2": catchUpMs },
+  };
+  return {
+    members: [{ name: "node-1" }, { name: "node-2" }],
+    steps: [step],
+    halts: recoveryMs === undefined ? [] : [{ fromMs: 5_000, toMs: 10_000 + recoveryMs }],
+    series: {
+      blockInterval: [
+        { atMs: 4_000, ms: 4_000 },
+        { atMs: 10_000 + haltMs, ms: haltMs },
+      ],
+    },
+    usage: { cpuMsPerSecond, memoryBytes: memoryMiB * 2 ** 20 },
+  };
+}
+
 export const failing = (...checks: readonly string[]): Partial<Run> => ({
   outcome: "Failed",
   reasons: checks,

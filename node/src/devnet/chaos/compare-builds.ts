@@ -5,7 +5,13 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { type Comparison, comparisonOf } from "@timecoin/chaos/compare/comparison";
 import { COMPARISON_FILES } from "@timecoin/chaos/compare/files/comparison-files";
-import { FAILED_START, type Run, SIDES, type Side } from "@timecoin/chaos/compare/run";
+import {
+  FAILED_START,
+  type Run,
+  runDirectory,
+  SIDES,
+  type Side,
+} from "@timecoin/chaos/compare/run";
 import { runPairs } from "@timecoin/chaos/compare/run-pairs";
 import { readStoredRuns } from "@timecoin/chaos/compare/stored-runs";
 import { readExperiment, reportDirectory } from "@timecoin/chaos/experiment-file";
@@ -87,11 +93,13 @@ const directoryOf = (out: string | undefined, startedAt: string): string =>
 export function compareStored(options: StoredOptions): CompareResult {
   const { out, tolerancePercent } = options;
   clearOut(out, ["report.json"]);
-  const { runs, warnings } = readStoredRuns(options.paths, options.allowsDifferences);
+  const { runs, warnings, copyPages } = readStoredRuns(options.paths, options.allowsDifferences);
   const startedAt = new Date(options.nowMs()).toISOString();
   const name = runs.candidate[0]?.name ?? "";
   const comparison = comparisonOf(runs, { name, startedAt, tolerancePercent, warnings });
-  return save(comparison, directoryOf(out, startedAt));
+  const result = save(comparison, directoryOf(out, startedAt));
+  onDisk(result.directory, () => copyPages(result.directory));
+  return result;
 }
 
 /** These say nothing about the build. */
@@ -156,7 +164,7 @@ export async function compareOnDevnets(options: DevnetOptions): Promise<CompareR
     if (signals.stop.aborted) return undefined;
     const say = (line: string): void => options.say(`pair ${pair}, ${side}: ${line}`);
     const replay = commandOf("run", ["--timed", buildArgument(programs[side])]);
-    const own = join(directory, side, String(pair).padStart(3, "0"));
+    const own = join(directory, runDirectory(side, pair));
     const finished = await runOnce(
       { name, seed: spec.seed, startedAt: now(), replay },
       {

@@ -1,5 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { failing, periodOf, runOf, runsOf } from "../../test/compared-runs.ts";
+import {
+  failing,
+  periodOf,
+  type Recovery,
+  recovering,
+  runOf,
+  runsOf,
+} from "../../test/compared-runs.ts";
 import type { Period } from "../verdict/period.ts";
 import { comparisonOf } from "./comparison.ts";
 import { looksOf, type Result } from "./method.ts";
@@ -30,6 +37,16 @@ it("judges at most three times, and always after the last pair", () => {
   for (let pairs = 3; pairs <= 100; pairs++) expect(looksOf(pairs).at(-1)).toBe(pairs);
 });
 
+function seededNoise() {
+  let state = 74;
+  const uniform = (): number => {
+    state = (state * 48_271) % 2_147_483_647;
+    return state / 2_147_483_647;
+  };
+  const normal = () => Math.sqrt(-2 * Math.log(uniform())) * Math.cos(2 * Math.PI * uniform());
+  return { uniform, normal };
+}
+
 describe("under seeded noise", () => {
   const TRIALS = 400;
 
@@ -46,12 +63,7 @@ describe("under seeded noise", () => {
 
   /** The share of each verdict, with the command's 12 pairs. */
   async function sharesOf({ ratios, noise, drift = 0, flakiness = 0 }: Trial) {
-    let state = 74;
-    const uniform = (): number => {
-      state = (state * 48_271) % 2_147_483_647;
-      return state / 2_147_483_647;
-    };
-    const normal = () => Math.sqrt(-2 * Math.log(uniform())) * Math.cos(2 * Math.PI * uniform());
+    const { uniform, normal } = seededNoise();
     const shares: Record<Result, number> = { NotWorse: 0, Worse: 0, TooNoisy: 0 };
     for (let trial = 0; trial < TRIALS; trial++) {
       let machineMs = 500;
@@ -141,7 +153,7 @@ describe("the figures", () => {
 
   it.each([
     ["two pairs", runsOf(2, same), "at least 3 pairs"],
-    ["too few payments", runsOf(4, short, short), "no figure has enough samples"],
+    ["too few payments", runsOf(4, short, short), "no figure of speed has enough samples"],
     ["Inconclusive runs", runsOf(4, inconclusive, inconclusive), "Inconclusive: no effect"],
     [
       "a step that the candidate lacks",
@@ -153,6 +165,76 @@ describe("the figures", () => {
       verdict: "TooNoisy",
       reasons: [expect.stringContaining(reason)],
     });
+  });
+});
+
+describe("recovery and usage", () => {
+  const between = (baseline: Recovery, candidate: Recovery) =>
+    compare(
+      runsOf(
+        4,
+        () => recovering(candidate),
+        () => recovering(baseline),
+      ),
+    );
+
+  it.each<[string, Recovery, Recovery]>([
+    ["slow, catch-up: 5,000ms to 30,000ms", {}, { catchUpMs: 30_000 }],
+    ["slow, longest halt: 300ms to 4,000ms", {}, { haltMs: 4_000 }],
+    ["slow, recovery: 1,000ms to 9,000ms", { recoveryMs: 1_000 }, { recoveryMs: 9_000 }],
+    ["whole run, CPU time: 150ms/s to 220ms/s", {}, { cpuMsPerSecond: 220 }],
+    ["whole run, memory: 120MiB to 170MiB", {}, { memoryMiB: 170 }],
+  ])("make a build worse: %s", (reason, baseline, candidate) => {
+    expect(between(baseline, candidate)).toMatchObject({
+      verdict: "Worse",
+      reasons: [expect.stringContaining(reason)],
+    });
+  });
+
+  it("allow a large share of a figure near zero", () => {
+    const baseline = { recoveryMs: 0, catchUpMs: 0, cpuMsPerSecond: 1 };
+    const candidate = { recoveryMs: 900, catchUpMs: 1_500, cpuMsPerSecond: 5 };
+    expect(between(baseline, candidate).verdict).toBe("NotWorse");
+  });
+
+  it("clear an equal build although they vary widely", async () => {
+    const { normal } = seededNoise();
+    const around = (value: number, noise: number): number => value * Math.exp(noise * normal());
+    const run = () => {
+      const times = { catchUpMs: around(5_000, 0.2), haltMs: around(400, 0.6) };
+      const usage = { cpuMsPerSecond: around(150, 0.08), memoryMiB: around(120, 0.05) };
+      return Promise.resolve(runOf(recovering({ ...times, ...usage })));
+    };
+    const verdicts: Result[] = [];
+    while (verdicts.length < 200)
+      verdicts.push((await runPairs({ ...OPTIONS, maxPairs: 12, run })).verdict);
+    expect(verdicts).not.toContain("Worse");
+    expect(verdicts.filter((verdict) => verdict === "NotWorse").length).toBeGreaterThan(190);
+  });
+
+  it("are listed as not compared if a build's reports lack them", () => {
+    const old = () => ({ ...recovering(), usage: undefined });
+    const { verdict, notCompared } = compare(runsOf(4, () => recovering(), old));
+    expect([verdict, ...notCompared.slice(-2)]).toEqual([
+      "NotWorse",
+      "whole run, CPU time: no report of the baseline has it",
+      "whole run, memory: no report of the baseline has it",
+    ]);
+  });
+
+  it("do not take a member that stayed away for a quick one", () => {
+    const members = [{ name: "node-1" }, { name: "node-2" }, { name: "away" }];
+    const candidate = (pair: number) => ({ ...recovering(), ...(pair === 0 && { members }) });
+    expect(compare(runsOf(6, candidate, () => recovering()))).toMatchObject({
+      verdict: "TooNoisy",
+      reasons: [expect.stringContaining("catch-up")],
+    });
+  });
+
+  it("clear no build without a figure of speed", () => {
+    const finalityMs = { samples: 1, p50: 1, p90: 1, p99: 1, max: 1 };
+    const short = () => ({ ...recovering(), periods: [periodOf("slow", 0, { finalityMs })] });
+    expect(compare(runsOf(4, short, short)).verdict).toBe("TooNoisy");
   });
 });
 

@@ -1,10 +1,10 @@
 // The verdict of a comparison, and the object of comparison.json. One worse figure makes it Worse. NotWorse needs
-// evidence for every figure, and at least one figure. Anything else is TooNoisy. Pure.
+// evidence for every figure, and at least one figure of speed. Anything else is TooNoisy. Pure.
 
 import type { Tested } from "../plan/tested.ts";
-import { buildsOf, doubtsOf, setupDifferences } from "./differences.ts";
+import { buildsOf, doubtsOf, limitDifferences, setupDifferences } from "./differences.ts";
 import { type ComparedFailures, compareFailures } from "./failures.ts";
-import { compareFigures, type FigureComparison, usablePairsOf } from "./figures.ts";
+import { compareFigures, type FigureComparison, hasSpeedFigure, usablePairsOf } from "./figures.ts";
 import { MIN_PAIRS, type Result } from "./method.ts";
 import { type Run, type Runs, SIDES, type Side } from "./run.ts";
 import { figureReason } from "./wording.ts";
@@ -25,7 +25,7 @@ interface ComparedBuild {
   readonly build: string;
   /** Of its first run that started. */
   readonly tested: Tested | null;
-  readonly runs: readonly Pick<Run, "startedAt" | "outcome" | "reasons">[];
+  readonly runs: readonly Pick<Run, "startedAt" | "outcome" | "reasons" | "page">[];
 }
 
 export interface Comparison
@@ -44,11 +44,16 @@ export interface Comparison
 const buildOf = (runs: readonly Run[]): ComparedBuild => ({
   build: buildsOf(runs).join(" and ") || "unknown: no member responded",
   tested: runs.find(({ tested }) => tested !== undefined)?.tested ?? null,
-  runs: runs.map(({ startedAt, outcome, reasons }) => ({ startedAt, outcome, reasons })),
+  runs: runs.map(({ startedAt, outcome, reasons, page }) => ({
+    startedAt,
+    outcome,
+    reasons,
+    page,
+  })),
 });
 
 /** Why no figure can be decided, if none can. */
-function whyNoEvidence(runs: Runs, figures: number): string | undefined {
+function whyNoEvidence(runs: Runs, hasSpeed: boolean): string | undefined {
   const pairs = usablePairsOf(runs).length;
   const all = SIDES.flatMap((side) => runs[side]);
   const unusable = all.find(({ outcome, tested }) => outcome === "Inconclusive" || !tested);
@@ -56,8 +61,8 @@ function whyNoEvidence(runs: Runs, figures: number): string | undefined {
     unusable === undefined ? "" : `. A run was ${unusable.outcome}: ${unusable.reasons[0]}`;
   if (pairs < MIN_PAIRS)
     return `the figures need at least ${MIN_PAIRS} pairs of conclusive runs, and have ${pairs}${cause}`;
-  if (figures > 0) return undefined;
-  return `no figure has enough samples${cause || ". Lengthen the steps, or raise the load"}`;
+  if (hasSpeed) return undefined;
+  return `no figure of speed has enough samples${cause || ". Lengthen the steps, or raise the load"}`;
 }
 
 export function comparisonOf(runs: Runs, options: ComparisonOptions): Comparison {
@@ -70,7 +75,7 @@ export function comparisonOf(runs: Runs, options: ComparisonOptions): Comparison
     ...(failures.result === result ? [failures.reason] : []),
     ...shown.filter((figure) => figure.result === result).map(figureReason),
   ];
-  const noEvidence = whyNoEvidence(runs, figures.length);
+  const noEvidence = whyNoEvidence(runs, hasSpeedFigure(figures));
   const worse = reasonsFor("Worse");
   const noisy =
     noEvidence === undefined ? reasonsFor("TooNoisy") : [...reasonsFor("TooNoisy", []), noEvidence];
@@ -79,7 +84,12 @@ export function comparisonOf(runs: Runs, options: ComparisonOptions): Comparison
     ...named,
     verdict: worse.length > 0 ? "Worse" : open.length > 0 ? "TooNoisy" : "NotWorse",
     reasons: worse.length > 0 ? worse : open,
-    warnings: [...warnings, ...setupDifferences(runs), ...doubtsOf(runs)],
+    warnings: [
+      ...warnings,
+      ...setupDifferences(runs),
+      ...limitDifferences(runs),
+      ...doubtsOf(runs),
+    ],
     pairs: usablePairsOf(runs).length,
     baseline: buildOf(runs.baseline),
     candidate: buildOf(runs.candidate),

@@ -32,14 +32,26 @@ const sentence = (subject: string, found: readonly string[]): readonly string[] 
 
 const allOf = (runs: Runs): readonly Run[] => SIDES.flatMap((side) => runs[side]);
 
+/** Limits change the verdict of a run, and not its figures. */
+const LIMIT = /^(steps\.\d+\.)?slo(\.|$)/;
+
+const specDifferences = (runs: Runs, isCompared: (name: string) => boolean): readonly string[] =>
+  differing(
+    allOf(runs)
+      .filter(({ periods }) => periods.length > 0)
+      .map(({ experiment }) => entriesOf(experiment).filter(([name]) => isCompared(name))),
+  );
+
 export const experimentDifferences = (runs: Runs): readonly string[] =>
   sentence(
     "the runs are of different experiments",
-    differing(
-      allOf(runs)
-        .filter(({ periods }) => periods.length > 0)
-        .map(({ experiment }) => entriesOf(experiment).filter(([name]) => !INCIDENTAL.test(name))),
-    ),
+    specDifferences(runs, (name) => !INCIDENTAL.test(name) && !LIMIT.test(name)),
+  );
+
+export const limitDifferences = (runs: Runs): readonly string[] =>
+  sentence(
+    "the runs had different limits, and the checks of those limits are left out",
+    specDifferences(runs, (name) => LIMIT.test(name)),
   );
 
 /** The distinct builds of some runs. A member that did not respond makes no difference. */

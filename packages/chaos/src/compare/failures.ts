@@ -1,6 +1,7 @@
 // Compares the verdicts of the runs. A crash or a violation of safety is never noise, but a missed limit can be. Pure.
 
 import { firstFew } from "../verdict/first-few.ts";
+import { limitDifferences } from "./differences.ts";
 import { failsMoreOften, type Result } from "./method.ts";
 import { type Run, type Runs, SIDES, type Side } from "./run.ts";
 
@@ -39,11 +40,19 @@ export interface ComparedFailures {
 const tally = (runs: Runs, what: string, count: (side: Side) => number): string =>
   `${count("candidate")} of ${runs.candidate.length} runs of the candidate ${what}, and ${count("baseline")} of ${runs.baseline.length} of the baseline`;
 
+/** A stricter limit must not count against a build. */
+function hasOneLimit(all: readonly Run[], check: string): boolean {
+  const started = all.filter(({ periods }) => periods.length > 0);
+  const limits = started.map(({ checks }) => checks.find(({ name }) => name === check)?.limit);
+  return new Set(limits).size <= 1;
+}
+
 export function compareFailures(runs: Runs): ComparedFailures {
   const all = SIDES.flatMap((side) => runs[side]);
+  const hasSameLimits = limitDifferences(runs).length === 0;
   // A check that every run of both builds fails must not hide one that only the candidate fails.
   const telling = [...new Set(all.flatMap(failedIn))].filter(
-    (check) => timesFailed(all, check) < all.length,
+    (check) => timesFailed(all, check) < all.length && (hasSameLimits || hasOneLimit(all, check)),
   );
   const failing = (checks: readonly string[]) => (side: Side) =>
     runs[side].filter((run) => failedIn(run).some((check) => checks.includes(check))).length;

@@ -1,59 +1,17 @@
-// Compares the figures of each period, pair by pair. Only the baseline build decides which figures have enough samples,
-// so a candidate cannot escape a figure by being slow. Pure.
+// Compares the figures of the runs, pair by pair. Only the baseline build decides which figures have enough samples, so
+// a candidate cannot escape a figure by being slow. Pure.
 
 import { quantile } from "@timecoin/runtime/pure/quantile";
-import { MIN_BLOCKS, type Period } from "../verdict/period.ts";
+import type { Period } from "../verdict/period.ts";
+import {
+  LEAST_TIME_MS,
+  type Measure,
+  PERIOD_MEASURES,
+  RUN_MEASURES,
+  STEP_MEASURES,
+} from "./measures.ts";
 import { boundsOf, meanOf, type Result } from "./method.ts";
-import type { Run, Runs } from "./run.ts";
-
-interface Measure {
-  readonly name: string;
-  readonly unit: "ms" | "payments/s";
-  /** A tail varies more than a median, so it has a multiple of the tolerance. */
-  readonly tolerances: number;
-  readonly appliesTo: (period: Period) => boolean;
-  readonly valueIn: (period: Period) => number | null;
-  readonly needs: { readonly count: number; readonly of: "payments" | "blocks" };
-}
-
-const hasLoad = ({ paymentsPerSecond }: Period): boolean => paymentsPerSecond !== null;
-
-const MEASURES: readonly Measure[] = [
-  {
-    name: "median finality",
-    unit: "ms",
-    tolerances: 1,
-    appliesTo: hasLoad,
-    valueIn: ({ finalityMs }) => finalityMs.p50,
-    needs: { count: 50, of: "payments" },
-  },
-  {
-    name: "p99 finality",
-    unit: "ms",
-    tolerances: 2,
-    appliesTo: hasLoad,
-    valueIn: ({ finalityMs }) => finalityMs.p99,
-    needs: { count: 500, of: "payments" },
-  },
-  {
-    name: "throughput",
-    unit: "payments/s",
-    tolerances: 1,
-    appliesTo: (period) => hasLoad(period) && !period.mayHalt,
-    valueIn: ({ paymentsPerSecond }) => paymentsPerSecond,
-    // Payments become final a block at a time, so one block more or less must not matter.
-    needs: { count: 50, of: "blocks" },
-  },
-  {
-    name: "median block interval",
-    unit: "ms",
-    tolerances: 1,
-    // Under load, fewer and fuller blocks are no loss.
-    appliesTo: (period) => !hasLoad(period) && !period.mayHalt,
-    valueIn: ({ blockIntervalMs }) => blockIntervalMs.p50,
-    needs: { count: MIN_BLOCKS, of: "blocks" },
-  },
-];
+import { type Run, type Runs, SIDES, type Side } from "./run.ts";
 
 /** Zero has no logarithm. */
 const LEAST_VALUE = 0.1;
@@ -66,7 +24,7 @@ export interface PairValues {
 }
 
 export interface ComparedFigure {
-  /** A step, a stage of one, or "without faults". */
+  /** A step, a stage of one, "without faults" or "whole run". */
   readonly period: string;
   readonly name: string;
   readonly unit: Measure["unit"];
@@ -78,24 +36,19 @@ export interface ComparedFigure {
   readonly changePercent: number | null;
   /** The changes that the noise leaves possible; null with too few pairs. */
   readonly rangePercent: readonly [number, number] | null;
-  /** The tolerated change. It is negative if less is worse. */
+  /** The tolerated change, with the margin. It is negative if less is worse. */
   readonly limitPercent: number;
   readonly pairs: readonly PairValues[];
 }
 
+/** One figure of one part of the runs. */
 interface Subject {
-  readonly period: Period;
+  readonly period: string;
   readonly measure: Measure;
+  readonly valueIn: (run: Run) => number | null;
+  /** Why it cannot be compared, if it cannot. */
+  readonly obstacle: string | undefined;
 }
-
-const periodIn = ({ periods }: Run, { step, stage }: Period): Period | undefined =>
-  periods.find((one) => one.step === step && one.stage === stage);
-
-/** "Baseline" is the name of a build here. */
-const labelOf = ({ name, step }: Period): string => (step === undefined ? "without faults" : name);
-
-const samplesOf = (period: Period | undefined, { needs }: Measure): number =>
-  period?.[needs.of === "payments" ? "finalityMs" : "blockIntervalMs"].samples ?? 0;
 
 const tenths = (value: number): number => Math.round(value * 10) / 10;
 const percentOf = (logRatio: number): number => tenths(100 * Math.expm1(logRatio));
@@ -110,11 +63,7 @@ export const usablePairsOf = ({ baseline, candidate }: Runs) =>
     return [{ pair: index + 1, baseline: first, candidate: second }];
   });
 
-function valuesOf(runs: Runs, { period, measure }: Subject) {
-  const valueIn = (run: Run): number | null => {
-    const own = periodIn(run, period);
-    return own === undefined ? null : measure.valueIn(own);
-  };
+function valuesOf(runs: Runs, { valueIn }: Subject) {
   const measured = usablePairsOf(runs).flatMap(({ pair, ...both }) => {
     const baseline = valueIn(both.baseline);
     return baseline === null ? [] : [{ pair, baseline, candidate: valueIn(both.candidate) }];
@@ -129,10 +78,13 @@ function compared(
   tolerancePercent: number,
   figures: number,
 ): ComparedFigure {
-  const { name, unit, tolerances } = subject.measure;
+  const { name, unit, tolerances, margin = 0 } = subject.measure;
   const { pairs, hasGaps } = valuesOf(runs, subject);
-  const sign = unit === "ms" ? 1 : -1;
-  const limitPercent = sign * tolerances * tolerancePercent;
+  const meanIn = (side: Side): number | null =>
+    pairs.length === 0 ? null : tenths(Math.exp(meanOf(pairs.map((pair) => logOf(pair[side])))));
+  const sign = unit === "payments/s" ? -1 : 1;
+  const marginPercent = Math.round((100 * margin) / (meanIn("baseline") ?? Infinity));
+  const limitPercent = sign * (tolerances * tolerancePercent + marginPercent);
   const limit = sign * Math.log1p(limitPercent / 100);
   const changes = pairs.map(({ baseline, candidate }) => logOf(candidate) - logOf(baseline));
   const bounds = boundsOf(
@@ -141,10 +93,8 @@ function compared(
   );
   const { least = -Infinity, most = Infinity } = bounds ?? {};
   const ends = [percentOf(sign * least), percentOf(sign * most)];
-  const meanIn = (side: "baseline" | "candidate"): number | null =>
-    pairs.length === 0 ? null : tenths(Math.exp(meanOf(pairs.map((pair) => logOf(pair[side])))));
   return {
-    period: labelOf(subject.period),
+    period: subject.period,
     name,
     unit,
     result: least > limit ? "Worse" : most <= limit && !hasGaps ? "NotWorse" : "TooNoisy",
@@ -159,34 +109,80 @@ function compared(
 
 export interface FigureComparison {
   readonly figures: readonly ComparedFigure[];
-  /** The figures that have too few samples in a run, each with the reason. */
+  /** The figures that have too few samples or were not measured, each with the reason. */
   readonly notCompared: readonly string[];
 }
 
-export function compareFigures(runs: Runs, tolerancePercent: number): FigureComparison {
+function periodSubjects({ baseline }: Runs): readonly Subject[] {
+  const keyOf = ({ step, stage }: Period): string => JSON.stringify([step, stage]);
   const byKey = Map.groupBy(
-    runs.baseline.flatMap(({ periods }) => periods),
-    ({ step, stage }) => JSON.stringify([step, stage]),
+    baseline.flatMap(({ periods }) => periods),
+    keyOf,
   );
-  const subjects = [...byKey.values()].flatMap((same) =>
+  return [...byKey].flatMap(([key, same]) =>
     same.slice(0, 1).flatMap((period) =>
-      MEASURES.filter(({ appliesTo }) => appliesTo(period)).map((measure) => {
+      PERIOD_MEASURES.filter(({ appliesTo }) => appliesTo(period)).map((measure): Subject => {
+        const { count, of } = measure.needs;
         const samples = quantile(
-          same.map((one) => samplesOf(one, measure)),
+          same.map((one) => one[of === "payments" ? "finalityMs" : "blockIntervalMs"].samples),
           0.5,
         );
-        return { period, measure, samples };
+        return {
+          // "Baseline" is the name of a build here.
+          period: period.step === undefined ? "without faults" : period.name,
+          measure,
+          valueIn: ({ periods }) => {
+            const own = periods.find((one) => keyOf(one) === key);
+            return own === undefined ? null : measure.valueIn(own);
+          },
+          obstacle: samples >= count ? undefined : `needs ${count} ${of} in a run, has ${samples}`,
+        };
       }),
     ),
   );
-  const enough = subjects.filter(({ samples, measure }) => samples >= measure.needs.count);
+}
+
+/** For a figure that a report of an earlier release may lack. */
+function ifMeasured(runs: Runs, subject: Omit<Subject, "obstacle">): Subject {
+  const lacking = SIDES.find((side) => runs[side].every((run) => subject.valueIn(run) === null));
+  return { ...subject, obstacle: lacking && `no report of the ${lacking} has it` };
+}
+
+/** A repeated step counts with its longest time. */
+function stepSubjects(runs: Runs): readonly Subject[] {
+  const byName = Map.groupBy(
+    runs.baseline.flatMap(({ steps = [] }) => steps),
+    ({ name }) => name,
+  );
+  return [...byName].flatMap(([period, same]) =>
+    STEP_MEASURES.filter(({ appliesTo }) => same.some(appliesTo)).map((measure) => {
+      const valueIn = (run: Run): number | null => {
+        const own = run.steps?.filter((step) => step.name === period && measure.appliesTo(step));
+        const times = own?.map((step) => measure.valueIn(step, run)) ?? [];
+        const isKnown = times.length > 0 && times.every((time) => time !== null);
+        return isKnown ? Math.round(Math.max(LEAST_TIME_MS, ...times)) : null;
+      };
+      return ifMeasured(runs, { period, measure, valueIn });
+    }),
+  );
+}
+
+const runSubjects = (runs: Runs): readonly Subject[] =>
+  RUN_MEASURES.map((measure) =>
+    ifMeasured(runs, { period: "whole run", measure, valueIn: measure.valueIn }),
+  );
+
+/** The other figures cannot clear a build alone, because they do not show that it is as fast. */
+export const hasSpeedFigure = (figures: readonly ComparedFigure[]): boolean =>
+  figures.some((figure) => PERIOD_MEASURES.some(({ name }) => name === figure.name));
+
+export function compareFigures(runs: Runs, tolerancePercent: number): FigureComparison {
+  const subjects = [...periodSubjects(runs), ...stepSubjects(runs), ...runSubjects(runs)];
+  const enough = subjects.filter(({ obstacle }) => obstacle === undefined);
   return {
     figures: enough.map((subject) => compared(runs, subject, tolerancePercent, enough.length)),
-    notCompared: subjects
-      .filter((subject) => !enough.includes(subject))
-      .map(
-        ({ period, measure: { name, needs }, samples }) =>
-          `${labelOf(period)}, ${name}: needs ${needs.count} ${needs.of} in a run, has ${samples}`,
-      ),
+    notCompared: subjects.flatMap(({ period, measure, obstacle }) =>
+      obstacle === undefined ? [] : [`${period}, ${measure.name}: ${obstacle}`],
+    ),
   };
 }

@@ -3,8 +3,9 @@
 
 import { type Comparison, type ComparisonOptions, comparisonOf } from "./comparison.ts";
 import { newDefectsOf } from "./failures.ts";
+import { hasSpeedFigure } from "./figures.ts";
 import { looksOf } from "./method.ts";
-import { type Run, SIDES, type Side } from "./run.ts";
+import { type Run, runDirectory, SIDES, type Side } from "./run.ts";
 
 export interface PairOptions extends ComparisonOptions {
   readonly maxPairs: number;
@@ -18,13 +19,15 @@ export async function runPairs({ maxPairs, run, ...options }: PairOptions): Prom
     for (const side of pair % 2 === 1 ? SIDES : SIDES.toReversed()) {
       const finished = await run(side, pair);
       if (finished === undefined) return comparisonOf(runs, { ...options, isStopped: true });
-      runs[side].push(finished);
+      const hasReport = finished.periods.length > 0;
+      const page = hasReport ? `${runDirectory(side, pair)}/report.html` : undefined;
+      runs[side].push({ ...finished, page });
     }
     if (newDefectsOf(runs).length > 0) break;
     if (!looksOf(maxPairs).includes(pair)) continue;
     const { verdict, figures, pairs } = comparisonOf(runs, options);
-    // More runs cannot help an experiment that yields no figure.
-    if (verdict !== "TooNoisy" || figures.length === 0 || pairs === 0) break;
+    // More runs cannot help an experiment that yields no figure of speed.
+    if (verdict !== "TooNoisy" || !hasSpeedFigure(figures) || pairs === 0) break;
   }
   return comparisonOf(runs, options);
 }

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -50,7 +50,7 @@ it("reads the runs in the order of their starts, as editors save them", () => {
     "baseline/9",
     `\uFEFF${JSON.stringify(runs.baseline[0], null, 2).replaceAll("\n", "\r\n")}`,
   );
-  expect(read()).toEqual({ runs, warnings: [] });
+  expect(read()).toMatchObject({ runs, warnings: [] });
   expect(compare()).toMatchObject({ verdict: "NotWorse", warnings: [] });
   expect(read(false, "candidate/9/report.json").runs.candidate).toHaveLength(1);
 });
@@ -81,7 +81,14 @@ it("compares the runner's reports of two networks in a cluster", async () => {
   }
   expect(compare()).toMatchObject({
     verdict: "NotWorse",
-    figures: [{ period: "without faults" }, { period: "one" }],
+    figures: [
+      { period: "without faults" },
+      { period: "one", name: "median block interval" },
+      { period: "one", name: "longest halt", baseline: expect.closeTo(1_000, -2) },
+      { period: "one", name: "catch-up" },
+      { period: "whole run", name: "CPU time", baseline: 100 },
+      { period: "whole run", name: "memory" },
+    ],
     warnings: [expect.stringContaining("hardware of the members is unknown")],
   });
 });
@@ -109,6 +116,37 @@ it("refuses a path without reports, and a run that would count twice", () => {
 it("never compares different experiments", () => {
   store(runsOf(3, () => ({ experiment: { ...runOf().experiment, baseline: 1 } })));
   expect(() => read(true)).toThrow(refusal("CHAOS_INCOMPARABLE", "baseline is 5000 or 1"));
+  const action = expect.not.stringContaining("--allow-differences") as string;
+  expect(() => read()).toThrow(expect.objectContaining({ action }));
+});
+
+it("compares runs that differ only in a limit, and leaves out the check of that limit", () => {
+  const limited =
+    (finalityP99: number, result: string, catchUp = "Pass") =>
+    () => ({
+      outcome: [result, catchUp].includes("Fail") ? ("Failed" as const) : ("Passed" as const),
+      experiment: { ...runOf().experiment, slo: { finalityP99 } },
+      checks: [
+        { name: "FinalityP99", result, limit: `${finalityP99}ms` },
+        { name: "CatchUp", result: catchUp, limit: "1m" },
+      ],
+    });
+  store(runsOf(3, limited(100, "Fail"), limited(900, "Pass")));
+  expect(compare()).toMatchObject({
+    verdict: "NotWorse",
+    warnings: [expect.stringContaining("slo.finalityP99 is 900 or 100")],
+  });
+  store(runsOf(3, limited(100, "Fail", "Fail"), limited(900, "Pass")));
+  expect(compare().reasons).toEqual([expect.stringContaining("failed CatchUp, and 0 of 3")]);
+});
+
+it("links only to pages that it copies beside the comparison", () => {
+  store(runsOf(3, () => ({ page: "https://elsewhere.example" })));
+  writeFileSync(join(directory, "candidate/8/report.html"), "the second run");
+  const pages = compare().candidate.runs.map(({ page }) => page);
+  expect(pages).toEqual([undefined, "runs/candidate/002.html", undefined]);
+  read().copyPages(join(directory, "out"));
+  expect(readFileSync(join(directory, "out", pages[1] ?? ""), "utf8")).toBe("the second run");
 });
 
 const runner = { ...testedOf("").hardware.runner, cores: 8 };

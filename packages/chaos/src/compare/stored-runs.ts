@@ -1,12 +1,20 @@
 // Reads the stored reports of two builds, and refuses those that cannot be compared. A refusal names the file. A warning
 // does not, because it becomes part of the comparison, which may be published.
 
-import { existsSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { readText } from "@timecoin/runtime/local-files";
 import { experimentDifferences, setupDifferences } from "./differences.ts";
-import { FAILED_START, parseRun, type Run, type Runs, SIDES, type Side } from "./run.ts";
+import {
+  FAILED_START,
+  parseRun,
+  type Run,
+  type Runs,
+  runDirectory,
+  SIDES,
+  type Side,
+} from "./run.ts";
 
 const REPORT = "report.json";
 const MAX_RUNS = 200;
@@ -69,22 +77,49 @@ function refuseRepeats(all: readonly { readonly file: string; readonly run: Run 
   );
 }
 
+export interface StoredRuns {
+  readonly runs: Runs;
+  readonly warnings: readonly string[];
+  /** Copies the runs' pages into the comparison's directory, so that its links work wherever it is published. */
+  readonly copyPages: (directory: string) => void;
+}
+
+/** A run's page is copied only if it lies beside the report.json that was read. */
+function withPages(side: Side, kept: readonly { readonly file: string; readonly run: Run }[]) {
+  return kept.map(({ file, run }, index) => {
+    const source = join(dirname(file), "report.html");
+    const hasPage = basename(file) === REPORT && existsSync(source);
+    const page = `runs/${runDirectory(side, index + 1)}.html`;
+    return { source, run: hasPage ? { ...run, page } : run };
+  });
+}
+
 /** @throws CodedError CLI_FILE, CLI_USAGE, CHAOS_REPORT or CHAOS_INCOMPARABLE. */
 export function readStoredRuns(
   paths: Readonly<Record<Side, readonly string[]>>,
   allowsDifferences: boolean,
-): { readonly runs: Runs; readonly warnings: readonly string[] } {
+): StoredRuns {
   const sides = {
     baseline: readSide("baseline", paths.baseline),
     candidate: readSide("candidate", paths.candidate),
   };
   refuseRepeats(SIDES.flatMap((side) => sides[side].kept));
-  const runsOf = (side: Side): readonly Run[] => sides[side].kept.map(({ run }) => run);
+  const paged = (side: Side) => withPages(side, sides[side].kept);
+  const runsOf = (side: Side): readonly Run[] => paged(side).map(({ run }) => run);
   const runs = { baseline: runsOf("baseline"), candidate: runsOf("candidate") };
-  const refused = [
-    ...experimentDifferences(runs),
-    ...(allowsDifferences ? [] : setupDifferences(runs)),
-  ];
+  const [ofExperiments] = experimentDifferences(runs);
+  if (ofExperiments !== undefined)
+    throw new CodedError("CHAOS_INCOMPARABLE", ofExperiments, {
+      action: "Run one experiment on both builds. Only its limits in slo may differ.",
+    });
+  const refused = allowsDifferences ? [] : setupDifferences(runs);
   if (refused.length > 0) throw new CodedError("CHAOS_INCOMPARABLE", refused.join("\n"));
-  return { runs, warnings: SIDES.flatMap((side) => sides[side].warnings) };
+  const copyPages = (directory: string): void => {
+    for (const { source, run } of SIDES.flatMap(paged)) {
+      if (run.page === undefined) continue;
+      mkdirSync(dirname(join(directory, run.page)), { recursive: true });
+      copyFileSync(source, join(directory, run.page));
+    }
+  };
+  return { runs, warnings: SIDES.flatMap((side) => sides[side].warnings), copyPages };
 }

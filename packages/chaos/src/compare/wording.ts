@@ -1,13 +1,23 @@
 // The words and numbers that all forms of a comparison share. Pure.
 
+import type { Comparison } from "./comparison.ts";
 import type { ComparedFigure } from "./figures.ts";
-import type { Result } from "./method.ts";
+import { MIN_PAIRS, type Result } from "./method.ts";
 
-export const RESULT_WORDS: Readonly<Record<Result, string>> = {
+const RESULT_WORDS: Readonly<Record<Result, string>> = {
   NotWorse: "Not worse",
   Worse: "Worse",
   TooNoisy: "Too noisy to tell",
 };
+
+/** Noise is not the cause if there are too few pairs to measure it. */
+export const wordsFor = (result: Result, pairs: number): string =>
+  result === "TooNoisy" && pairs < MIN_PAIRS ? "Too few runs to tell" : RESULT_WORDS[result];
+
+export const verdictWords = ({ verdict, pairs }: Comparison): string => wordsFor(verdict, pairs);
+
+export const figureWords = ({ result, pairs }: ComparedFigure): string =>
+  wordsFor(result, pairs.length);
 
 /** Large numbers have no fraction. Adding 0 turns -0 into 0. */
 const numberText = (value: number): string =>
@@ -18,7 +28,9 @@ export const percentText = (percent: number): string =>
 
 export function valueText(value: number | null, unit: ComparedFigure["unit"]): string {
   if (value === null) return "-";
-  return unit === "ms" ? `${numberText(Math.round(value))}ms` : `${numberText(value)}/s`;
+  return unit === "payments/s"
+    ? `${numberText(value)}/s`
+    : `${numberText(Math.round(value))}${unit}`;
 }
 
 export const figureLabel = ({ period, name }: ComparedFigure): string => `${period}, ${name}`;

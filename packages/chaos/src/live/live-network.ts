@@ -13,6 +13,7 @@ import type {
   ChaosNetwork,
   LoadPlan,
   MemberStatus,
+  ProcessReading,
   RunningChange,
   RunningLoad,
 } from "../chaos-network.ts";
@@ -38,6 +39,7 @@ import {
   type UrlOf,
 } from "./member-host.ts";
 import type { NodeFaults } from "./node-faults.ts";
+import { readProcess } from "./read-process.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
 /** A frozen member, or the address of a deleted pod, never responds. The payment then goes to the next member. */
@@ -121,6 +123,11 @@ export class LiveNetwork implements ChaosNetwork {
       signers: validators.signedRecently,
       ejected: validators.ejected.map(({ publicKey }) => publicKey),
     };
+  }
+
+  async process({ name }: Member): Promise<ProcessReading | undefined> {
+    const url = this.#urlOf(name, "ops");
+    return url === undefined ? undefined : await readProcess(url, this.#bySize(STATUS_TIMEOUT_MS));
   }
 
   async leader(): Promise<string | undefined> {

@@ -319,5 +319,10 @@ export const ExperimentSpec = z
   });
 export type ExperimentSpec = z.output<typeof ExperimentSpec>;
 
-/** An experiment before parsing: the type of scenarios written in TypeScript. */
-export type ExperimentInput = z.input<typeof ExperimentSpec>;
+/**
+ * An experiment before parsing: the type of scenarios written in TypeScript. A step always has its list of faults here,
+ * because scenarios take the type of a fault from it.
+ */
+export type ExperimentInput = Omit<z.input<typeof ExperimentSpec>, "steps"> & {
+  steps: (Omit<z.input<typeof Step>, "faults"> & { faults: z.input<typeof Fault>[] })[];
+};

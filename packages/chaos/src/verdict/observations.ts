@@ -6,6 +6,7 @@ import type { Member } from "../plan/member.ts";
 import type { Prediction } from "../plan/prediction.ts";
 import type { Tested } from "../plan/tested.ts";
 import type { StageName, UpgradeFailure } from "../plan/upgrade.ts";
+import type { Usage } from "./period.ts";
 
 /** A change in one member's height. */
 export interface HeightSeen {
@@ -154,6 +155,8 @@ export interface StepFacts {
   readonly roundsUntold?: readonly string[];
   /** Half the longest median round trip measured for a fault; 0 if none was measured. */
   readonly oneWayMs: number;
+  /** While the faults were active. Undefined if no member reported it. */
+  readonly usage?: Usage | undefined;
   /** Each member's recovery time from the end of the faults; undefined if it did not recover in time. */
   readonly backMs: Readonly<Record<string, number | undefined>>;
 }
@@ -235,6 +238,7 @@ export interface Observations {
   readonly head: readonly HeightSeen[];
   /** By member name. */
   readonly heights: Readonly<Record<string, readonly HeightSeen[]>>;
+  readonly baselineUsage?: Usage | undefined;
   readonly steps: readonly StepFacts[];
   /** Members that a fault made Byzantine in a way that can eject them, including in an interrupted step. */
   readonly byzantineMembers?: readonly string[];

@@ -18,6 +18,15 @@ const Figures = z.object({
 });
 export type Figures = z.output<typeof Figures>;
 
+/** What the members' processes used over some time. */
+export const Usage = z.object({
+  /** The mean of the members. 1,000 is one core. */
+  cpuMsPerSecond: z.number(),
+  /** The highest resident size of a member at the end of the baseline or of a step. */
+  memoryBytes: z.number(),
+});
+export type Usage = z.output<typeof Usage>;
+
 export const Period = z.object({
   name: z.string(),
   /** Absent for the baseline. A step may have the name "baseline" too. */

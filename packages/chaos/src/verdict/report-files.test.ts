@@ -69,6 +69,15 @@ it("gives a halt and the 99th percentile one value each, and says what a check l
     expect(files[file]).toContain(">allowed halt: 21s<");
 });
 
+it("has the members' CPU time and memory", () => {
+  const { report, files } = reportFilesOf(RUN, SPEC, halted);
+  expect(report.usage).toEqual({ cpuMsPerSecond: 100, memoryBytes: 1_024 * 30_000 });
+  expect(summaryLines(report)).toContain(
+    "usage of a member: CPU time 100ms/s on average, memory 29MiB at most",
+  );
+  expect(files["report.html"]).toContain("<b>29MiB</b>");
+});
+
 it("shows no block in a step without a quorum", () => {
   const { report } = reportFilesOf(RUN, SPEC, halted);
   expect(report.periods?.[1]).toMatchObject({ blocks: 0, blockIntervalMs: { samples: 1 } });
@@ -171,6 +180,7 @@ it("shows the proofs and the load in a terminal", () => {
 
     load: 34 offered = 34 final
     finality of final payments, halts included: p50 4s, p99 21s, max 21s
+    usage of a member: CPU time 100ms/s on average, memory 29MiB at most
     "
   `);
 });

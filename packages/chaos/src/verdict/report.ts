@@ -6,7 +6,7 @@ import type { ApplicationFacts } from "./application.ts";
 import type { Verdict } from "./judge.ts";
 import type { HeightSeen, LoadFacts, Observations, SeenSoFar } from "./observations.ts";
 import { type BlocksSeen, fateOf } from "./payments.ts";
-import type { Period } from "./period.ts";
+import type { Period, Usage } from "./period.ts";
 import { periodsOf } from "./period-figures.ts";
 import { blockTimes, haltsOf } from "./timeline.ts";
 
@@ -101,6 +101,27 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
   };
 }
 
+/** Over the baseline and the steps, without the recoveries. Undefined if no member reported any. */
+function totalUsage(
+  { baselineUsage, steps }: Observations,
+  spec: ExperimentSpec,
+): Usage | undefined {
+  const parts = [
+    { usage: baselineUsage, durationMs: spec.baseline },
+    ...steps.map(({ usage, startedAtMs, endedAtMs }) => ({
+      usage,
+      durationMs: endedAtMs - startedAtMs,
+    })),
+  ].flatMap(({ usage, durationMs }) => (usage === undefined ? [] : [{ ...usage, durationMs }]));
+  const totalMs = parts.reduce((sum, { durationMs }) => sum + durationMs, 0);
+  if (totalMs === 0) return undefined;
+  const weighted = parts.reduce((sum, part) => sum + part.cpuMsPerSecond * part.durationMs, 0);
+  return {
+    cpuMsPerSecond: round((10 * weighted) / totalMs) / 10,
+    memoryBytes: Math.max(...parts.map(({ memoryBytes }) => memoryBytes)),
+  };
+}
+
 /** The object of report.json. */
 export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations, verdict: Verdict) {
   const { unreadBlocks = [] } = seen;
@@ -108,6 +129,7 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
   const bySteps: { periods?: readonly Period[] } = {
     periods: periodsOf(spec, seen, verdict.checks),
   };
+  const usage = totalUsage(seen, spec);
   return {
     ...run,
     ...verdict,
@@ -120,6 +142,7 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
       endedAtMs: round(step.endedAtMs),
     })),
     ...bySteps,
+    ...(usage && { usage }),
     load: seen.load === undefined ? null : loadSummary(seen, seen.load),
     ...(unreadBlocks.length === 0 ? {} : { unreadBlocks }),
     halts: haltsOf(seen, spec),

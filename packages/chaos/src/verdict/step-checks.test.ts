@@ -387,6 +387,7 @@ describe("a ladder of rates", () => {
   const at = (ratePerSecond: number, more: Partial<StepInput> = {}): StepInput => ({
     name: `at-${ratePerSecond}`,
     for: "10s",
+    faults: [],
     load: { ratePerSecond },
     ...more,
   });

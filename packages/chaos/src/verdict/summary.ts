@@ -6,7 +6,7 @@ import { formatForPeople } from "@timecoin/runtime/pure/print";
 import * as z from "zod";
 import { someOf } from "../plan/describe.ts";
 import { Tested } from "../plan/tested.ts";
-import { Period } from "./period.ts";
+import { Period, Usage } from "./period.ts";
 import { periodLines } from "./period-text.ts";
 import { testedLines } from "./tested.ts";
 
@@ -59,6 +59,7 @@ type ProvedStep = z.output<typeof ProvedStep>;
 export const Summary = z.object({
   tested: Tested.optional(),
   load: LoadCounts.nullable(),
+  usage: Usage.optional(),
   steps: z.array(ProvedStep).readonly(),
   periods: z.array(Period).readonly().optional(),
 });
@@ -101,6 +102,17 @@ export function loadLines(load: LoadCounts | null): readonly string[] {
       ? []
       : [`finality of final payments, halts included: ${times.join(", ")}`]),
   ];
+}
+
+export const usageTexts = ({ cpuMsPerSecond, memoryBytes }: Usage) => ({
+  cpu: `${Math.round(cpuMsPerSecond)}ms/s`,
+  memory: `${Math.round(memoryBytes / 2 ** 20)}MiB`,
+});
+
+function usageLines(usage: Usage | undefined): readonly string[] {
+  if (usage === undefined) return [];
+  const { cpu, memory } = usageTexts(usage);
+  return [`usage of a member: CPU time ${cpu} on average, memory ${memory} at most`];
 }
 
 export function proofResultOf({ hasBitten, isCleared, isHealed }: Proof) {
@@ -152,11 +164,11 @@ export function faultLines(steps: readonly ProvedStep[], most: number): readonly
 }
 
 /** The steps' figures, the faults, the load and what was tested, each followed by an empty line. */
-export const summaryLines = ({ steps, periods, load, tested }: Summary): readonly string[] =>
+export const summaryLines = ({ steps, periods, load, usage, tested }: Summary): readonly string[] =>
   [
     periodLines(periods),
     faultLines(steps, MAX_TERMINAL_FAULTS),
-    loadLines(load),
+    [...loadLines(load), ...usageLines(usage)],
     testedLines(tested),
   ].flatMap((lines) => (lines.length === 0 ? [] : [...lines, ""]));
 

@@ -6,13 +6,20 @@ import { CHART_STYLE } from "../../verdict/drawing/chart-style.ts";
 import { type Content, type Markup, markup } from "../../verdict/markup.ts";
 import type { Comparison } from "../comparison.ts";
 import type { ComparedFigure } from "../figures.ts";
-import { cellsOf, figureLabel, percentText, RESULT_WORDS, valueText } from "../wording.ts";
+import {
+  cellsOf,
+  figureLabel,
+  figureWords,
+  percentText,
+  valueText,
+  verdictWords,
+} from "../wording.ts";
 
 const ROW = 44;
 const LEGEND = 34;
 const TITLE = 56;
 /** The results are written to the right of it. */
-const PLOT_RIGHT = RIGHT - 130;
+const PLOT_RIGHT = RIGHT - 140;
 const TICKS_PERCENT = [0, 10, -10, 25, -25, 50, -50, 100, -75, 200, 400, -90, 900];
 const MIN_TICK_DISTANCE = 48;
 /** The axis ends at ten times the baseline, and at a tenth of it. */
@@ -52,7 +59,7 @@ const rowLabel = ({ period, name }: ComparedFigure, y: number): Markup =>
   markup`<text class="tl-title" x="12" y="${y}">${fitted(period, LEFT - 60)}<title>${period}</title></text><text x="12" y="${y + 15}">${name}</text>`;
 
 function changeRow(figure: ComparedFigure, top: number, x: (log: number) => number): Markup {
-  const { limitPercent, changePercent, rangePercent, result } = figure;
+  const { limitPercent, changePercent, rangePercent } = figure;
   const limit = x(logOf(limitPercent));
   const [from, to] = limitPercent > 0 ? [limit, PLOT_RIGHT] : [LEFT, limit];
   return markup`<g transform="translate(0 ${top})">${[
@@ -61,7 +68,7 @@ function changeRow(figure: ComparedFigure, top: number, x: (log: number) => numb
     pairLogsOf(figure).map((log) => ring(x(log), 30)),
     rangePercent !== null && rangeLine(x(logOf(rangePercent[0])), x(logOf(rangePercent[1])), 16),
     changePercent !== null && diamond(x(logOf(changePercent)), 16),
-    markup`<text class="tl-title" x="${PLOT_RIGHT + 14}" y="18">${RESULT_WORDS[result]}</text><text x="${PLOT_RIGHT + 14}" y="33">${cellsOf(figure).change}</text>`,
+    markup`<text class="tl-title" x="${PLOT_RIGHT + 14}" y="18">${figureWords(figure)}</text><text x="${PLOT_RIGHT + 14}" y="33">${cellsOf(figure).change}</text>`,
   ]}</g>`;
 }
 
@@ -108,9 +115,9 @@ export const changeChartOf = (comparison: Comparison): Markup =>
 
 /** chart.svg: the changes below the verdict. */
 export function comparisonChartOf(comparison: Comparison): string {
-  const { name, verdict, reasons, baseline, candidate } = comparison;
+  const { name, reasons, baseline, candidate } = comparison;
   const below = reasons[0] ?? `${candidate.build} against ${baseline.build}`;
-  const title = markup`<text class="tl-name" x="12" y="28">${fitted(name, RIGHT / 2)}: ${RESULT_WORDS[verdict]}</text>
+  const title = markup`<text class="tl-name" x="12" y="28">${fitted(name, RIGHT / 2)}: ${verdictWords(comparison)}</text>
 <text x="12" y="48">${fitted(below, RIGHT)}</text>`;
   return `${changeDrawing(comparison, title, TITLE).source}\n`;
 }

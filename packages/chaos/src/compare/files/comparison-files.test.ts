@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
-import { failing, periodOf, runsOf, testedOf } from "../../../test/compared-runs.ts";
+import { failing, periodOf, runOf, runsOf, testedOf } from "../../../test/compared-runs.ts";
 import { type Comparison, comparisonOf } from "../comparison.ts";
 import type { Runs } from "../run.ts";
+import { runPairs } from "../run-pairs.ts";
 import { COMPARISON_FILES as FILES } from "./comparison-files.ts";
 
 const compare = (runs: Runs, name = "trial") =>
@@ -28,6 +29,21 @@ it("makes a worse figure a failure of JUnit, and an undecided one an error", () 
   expect(junit).toContain('<property name="candidate" value="2"/>');
   expect(FILES["junit.xml"](compare(runsOf(4, () => ({}))))).toContain('failures="0" errors="0"');
   expect(FILES["junit.xml"](compare(runsOf(0, () => ({}))))).toContain('failures="0" errors="1"');
+});
+
+it("links to the report of each run", async () => {
+  const options = { name: "trial", startedAt: "", tolerancePercent: 10, maxPairs: 3 };
+  const comparison = await runPairs({ ...options, run: () => Promise.resolve(runOf()) });
+  const links = FILES["comparison.html"](comparison).match(/(?<=href=")[^"]+/g);
+  expect([links?.length, links?.at(-1)]).toEqual([6, "candidate/003/report.html"]);
+});
+
+it("blames too few runs, and not the noise, for a single pair", () => {
+  const comparison = compare(runsOf(1, () => ({})));
+  for (const file of ["comparison.html", "comparison.md", "junit.xml", "chart.svg"] as const) {
+    expect(FILES[file](comparison)).toContain("Too few runs to tell");
+    expect(FILES[file](comparison)).not.toContain("Too noisy");
+  }
 });
 
 it("draws the same from comparison.json alone, with finite numbers only", () => {

@@ -8,13 +8,11 @@ import type { Comparison } from "../comparison.ts";
 import type { ComparedFigure } from "../figures.ts";
 import type { Result } from "../method.ts";
 import { SIDES } from "../run.ts";
-import { cellsOf, RESULT_WORDS } from "../wording.ts";
+import { cellsOf, figureWords, verdictWords } from "../wording.ts";
 import { changeChartOf, pairChartOf } from "./charts.ts";
 import { comparedFacts, meaningOf, sharedTested } from "./text.ts";
 
 const TONES: Readonly<Record<Result, Tone>> = { NotWorse: "good", Worse: "bad", TooNoisy: "open" };
-
-const resultIn = (result: Result): Markup => resultOf(TONES[result], RESULT_WORDS[result]);
 
 const listOf = (items: readonly string[]): Content =>
   items.length > 0 &&
@@ -29,7 +27,7 @@ function figureRow(figure: ComparedFigure): Markup {
     Range: range,
     Allowed: limit,
   };
-  return markup`<tr class="${TONES[figure.result]}"><td class="end">${resultIn(figure.result)}</td>
+  return markup`<tr class="${TONES[figure.result]}"><td class="end">${resultOf(TONES[figure.result], figureWords(figure))}</td>
 <th scope="row" class="text lead"><span class="name">${figure.period}</span> <span class="meaning">${figure.name}</span></th>
 ${Object.entries(cells).map(([label, text]) => markup`<td class="number" data-label="${label}">${text}</td>`)}</tr>`;
 }
@@ -62,7 +60,8 @@ function runSection(comparison: Comparison): Markup {
       const run = comparison[side].runs[index];
       if (run === undefined) return markup`<td></td>`;
       const notes = [utcText(run.startedAt), ...run.reasons.slice(0, 1)];
-      return markup`<td class="text">${resultOf(OUTCOME_TONES[run.outcome], run.outcome)}${notes.map((note) => markup`<small>${note}</small>`)}</td>`;
+      const link = run.page !== undefined && markup` <a href="${run.page}">report</a>`;
+      return markup`<td class="text">${resultOf(OUTCOME_TONES[run.outcome], run.outcome)}${link}${notes.map((note) => markup`<small>${note}</small>`)}</td>`;
     });
     return markup`<tr><th scope="row">${index + 1}</th>${cells}</tr>`;
   });
@@ -79,9 +78,9 @@ function runSection(comparison: Comparison): Markup {
 export function comparisonPageOf(comparison: Comparison): string {
   const { name, startedAt, verdict, reasons, warnings, tolerancePercent, replay } = comparison;
   const tested = sharedTested(comparison);
-  return documentOf(`${name}: ${RESULT_WORDS[verdict]}`, [
+  return documentOf(`${name}: ${verdictWords(comparison)}`, [
     markup`<header><p class="soft">TimeCoin comparison of two builds</p><h1>${name}</h1><p class="soft">${utcText(startedAt)}, tolerance ${tolerancePercent}%</p></header>`,
-    markup`<section class="verdict ${TONES[verdict]}"><h2>${resultIn(verdict)}</h2>
+    markup`<section class="verdict ${TONES[verdict]}"><h2>${resultOf(TONES[verdict], verdictWords(comparison))}</h2>
 <p>${meaningOf(comparison)}</p>${listOf(reasons)}</section>`,
     warnings.length > 0 &&
       markup`<section><h2>${resultOf("open", "Warnings")}</h2>${listOf(warnings)}</section>`,

@@ -7,7 +7,14 @@ import { type Fact, hardwareFacts, settingFacts } from "../../verdict/tested.ts"
 import type { Comparison } from "../comparison.ts";
 import type { Result } from "../method.ts";
 import { SIDES } from "../run.ts";
-import { cellsOf, figureLabel, figureReason, RESULT_WORDS } from "../wording.ts";
+import {
+  cellsOf,
+  figureLabel,
+  figureReason,
+  figureWords,
+  verdictWords,
+  wordsFor,
+} from "../wording.ts";
 
 /** Those of the baseline. A warning names any difference. */
 export const sharedTested = ({ baseline, candidate }: Comparison) =>
@@ -32,13 +39,13 @@ export function meaningOf({ verdict, pairs }: Comparison): string {
 }
 
 export function comparisonLines(comparison: Comparison): readonly string[] {
-  const { name, verdict, reasons, figures, failures, notCompared, warnings } = comparison;
+  const { name, reasons, figures, failures, notCompared, warnings } = comparison;
   const rows = figures.map((figure) => {
     const { limit: allowed, ...cells } = cellsOf(figure);
-    return { figure: figureLabel(figure), ...cells, allowed, result: RESULT_WORDS[figure.result] };
+    return { figure: figureLabel(figure), ...cells, allowed, result: figureWords(figure) };
   });
   const blocks = [
-    [`${name}: ${RESULT_WORDS[verdict]}`, ...reasons.map((reason) => `  ${reason}`)],
+    [`${name}: ${verdictWords(comparison)}`, ...reasons.map((reason) => `  ${reason}`)],
     rows.length === 0 ? [] : formatForPeople(rows).trimEnd().split("\n"),
     [
       ...comparedFacts(comparison).map((fact) => `${fact.name}: ${fact.value}`),
@@ -78,7 +85,7 @@ export function markdownOf(comparison: Comparison): string {
   const { name, verdict, reasons, figures, failures, notCompared, warnings } = comparison;
   const rows = figures.map((figure) => {
     const { baseline, candidate, change, range, limit } = cellsOf(figure);
-    const result = `${ICONS[figure.result]} ${RESULT_WORDS[figure.result]}`;
+    const result = `${ICONS[figure.result]} ${figureWords(figure)}`;
     return `| ${[code(figure.period), figure.name, baseline, candidate, change, range, limit, result].join(" | ")} |`;
   });
   const table = [
@@ -88,7 +95,7 @@ export function markdownOf(comparison: Comparison): string {
   ];
   const facts = [...comparedFacts(comparison), { name: "runs", value: failures.reason }];
   const blocks = [
-    `### ${ICONS[verdict]} ${code(name)}: ${RESULT_WORDS[verdict]}`,
+    `### ${ICONS[verdict]} ${code(name)}: ${verdictWords(comparison)}`,
     meaningOf(comparison),
     listOf(reasons),
     rows.length > 0 && table.join("\n"),
@@ -101,18 +108,20 @@ export function markdownOf(comparison: Comparison): string {
 }
 
 /** TooNoisy is an error, so that no pipeline turns green without evidence. */
-function caseOf(name: string, result: Result, reasons: readonly string[]): Case {
-  const passed = { name, timeMs: 0, output: [RESULT_WORDS[result], ...reasons] };
+function caseOf(name: string, result: Result, reasons: readonly string[], pairs: number): Case {
+  const passed = { name, timeMs: 0, output: [wordsFor(result, pairs), ...reasons] };
   if (result === "NotWorse") return passed;
   return { ...passed, problem: { tag: result === "Worse" ? "failure" : "error", reasons } };
 }
 
 export function comparisonJunitOf(comparison: Comparison): string {
-  const { verdict, reasons, failures, figures } = comparison;
+  const { verdict, reasons, failures, figures, pairs } = comparison;
   const cases = [
-    { ...caseOf("comparison", verdict, reasons), output: comparisonLines(comparison) },
-    caseOf("runs", failures.result, [failures.reason]),
-    ...figures.map((figure) => caseOf(figureLabel(figure), figure.result, [figureReason(figure)])),
+    { ...caseOf("comparison", verdict, reasons, pairs), output: comparisonLines(comparison) },
+    caseOf("runs", failures.result, [failures.reason], pairs),
+    ...figures.map((figure) =>
+      caseOf(figureLabel(figure), figure.result, [figureReason(figure)], figure.pairs.length),
+    ),
   ];
   const settings = settingFacts(sharedTested(comparison)?.settings ?? {});
   const properties = propertiesOf([...comparedFacts(comparison), ...settings]);

@@ -22,6 +22,7 @@ small{display:block;font-size:12.5px}
 .verdict{background:var(--tint);border-color:var(--tone)}
 .verdict h2{font-size:24px}
 .verdict ul{margin:8px 0 0;padding-left:20px;overflow-wrap:anywhere}
+a{color:var(--bar)}
 dl{display:grid;grid-template-columns:repeat(auto-fit,minmax(160px,1fr));gap:16px 24px;margin:0}
 dd{margin:0}
 dd b{font-size:21px;font-weight:600}

@@ -5,6 +5,7 @@ import { clockText, roughText } from "../drawing/axes.ts";
 import { timelineOf } from "../drawing/chart.ts";
 import { type Content, type Markup, markup } from "../markup.ts";
 import type { Report } from "../report.ts";
+import { usageTexts } from "../summary.ts";
 import { documentOf, OUTCOME_TONES, section, utcText } from "./document.ts";
 import { periodSection } from "./period-section.ts";
 import { checkTable, counted, faultTable, loadTables, resultOf, scrolling } from "./tables.ts";
@@ -69,6 +70,12 @@ function loadFigures({ load }: Report): Content {
   ];
 }
 
+function usageFigure({ usage }: Report): Content {
+  if (usage === undefined) return false;
+  const { cpu, memory } = usageTexts(usage);
+  return figure("Memory of a member", memory, `at most; CPU time ${cpu}`);
+}
+
 function figuresOf(report: Report): Markup {
   const { steps, series } = report;
   const injections = steps.flatMap((step) => step.injections);
@@ -84,6 +91,7 @@ function figuresOf(report: Report): Markup {
     figure("Blocks", counted(blocks), `height ${counted(height)} to ${counted(height + blocks)}`),
     haltFigure(report),
     loadFigures(report),
+    usageFigure(report),
   ]}</dl></section>`;
 }
 
