@@ -13,8 +13,8 @@ function write(name: string, source: string): string {
 }
 
 it("finds the program of a package or behind a link, and reads its version", async () => {
-  mkdirSync(join(folder, "package/dist"), { recursive: true });
-  const entry = write("package/dist/timed.js", 'console.log("0.2.0")');
+  mkdirSync(join(folder, "package/lib"), { recursive: true });
+  const entry = write("package/lib/timed.js", 'console.log("0.2.0")');
   symlinkSync(entry, join(folder, "timed"));
   for (const path of ["package", "timed"])
     expect(await timedProgramOf(join(folder, path), {})).toEqual({ entry, version: "0.2.0" });

@@ -14,7 +14,7 @@ export interface TimedProgram {
 }
 
 /** In a `dist`, a package and a checkout. A checkout's sources precede its bundle, which may be of an older commit. */
-const ENTRIES = ["timed.js", "src/timed.ts", "dist/timed.js", "node/src/timed.ts"];
+const ENTRIES = ["timed.js", "src/timed.ts", "dist/timed.js", "node/src/timed.ts", "lib/timed.js"];
 const VERSION_TIMEOUT_MS = 60_000;
 const MAX_REASON_CHARS = 300;
 
