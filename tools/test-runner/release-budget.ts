@@ -26,6 +26,7 @@ export const REAL_TIME_BUDGET: Readonly<Record<string, FileBudget>> = {
   "e2e/release/exactly-once.test.ts": { minutes: 5, share: 0.1 },
   "e2e/release/faults.test.ts": { minutes: 8, share: 0.1 },
   "e2e/release/fuzz.test.ts": { minutes: 2, share: 0.1 },
+  "e2e/release/planted-builds.test.ts": { minutes: 9 },
   // Clusters of their own. Their minutes include the creation of the cluster.
   "e2e/release/alerts.test.ts": { minutes: 20, share: 0.2 },
   "e2e/release/chaos-mesh.test.ts": { minutes: 15 },
