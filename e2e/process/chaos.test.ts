@@ -323,7 +323,7 @@ it.concurrent("stops a comparison at Ctrl-C, leaves no process, and compares the
   const stopped = await follow("Run both builds", "-n 1", "pair 2, candidate: baseline:");
   expect([stopped.exitCode, stopped.stdout], stopped.stderr).toEqual([
     2,
-    expect.stringContaining("short: Too noisy to tell\n  the comparison was interrupted\n"),
+    expect.stringContaining("short: Too few runs to tell\n  the comparison was interrupted\n"),
   ]);
   expect((await shell("ps -axww -o args=")).stdout).not.toContain(cwd);
   for (const side of ["baseline", "candidate"])

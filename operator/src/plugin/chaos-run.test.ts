@@ -162,6 +162,14 @@ it("validates a file for a cluster's members, and creates nothing", async () => 
   expect(await chaos("validate", file)).toEqual(failure(2, "pauses a pod for more than 45 s"));
 });
 
+it("creates an experiment whose steps have a load and no faults", async () => {
+  const file = join(folder, "ladder.yaml");
+  const steps = [{ name: "fast", for: "5s", load: { ratePerSecond: 50 } }];
+  writeFileSync(file, JSON.stringify({ load: { ratePerSecond: 5 }, steps }));
+  expect((await chaosRun(file)).code).toBe(0);
+  expect(stored()).toMatchObject({ spec: { steps } });
+});
+
 it("takes a module and a seed", async () => {
   expect((await chaosRun("e2e/scenarios/random.ts", "--seed", "7")).code).toBe(0);
   expect(stored()).toMatchObject({ metadata: { name: "random" }, spec: { seed: 7 } });

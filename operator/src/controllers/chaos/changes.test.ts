@@ -66,6 +66,15 @@ it("restarts six of seven beside a killed one, once each, and the chain never ha
   expect([bench.cluster.evicted.length, bench.condition("Ready").status]).toEqual([7, "True"]);
 });
 
+it("makes a change in a step that has a load and no faults", async () => {
+  applyNetwork(4);
+  await bench.converge();
+  const steps = [{ name: "roll", for: "1m", change: "Rollout", load: { ratePerSecond: 50 } }];
+  await chaos.start("a", { load: { ratePerSecond: 5 }, steps });
+  await ask(ROLLOUT, [], 60);
+  expect(bench.cluster.evicted).toHaveLength(4);
+});
+
 it("stops nobody, and lets nobody vote, if the faults leave no margin", async () => {
   await start(4, "Rollout", "Join");
   await ask(ROLLOUT, ["val-1"], 15);
