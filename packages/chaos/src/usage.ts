@@ -24,7 +24,7 @@ export async function beginUsage(network: ChaosNetwork, nowMs: () => number): Pr
     const last = await read(network.members.filter((member) => !down.includes(member)));
     const measured = [...last].flatMap(([member, after]) => {
       const before = first.get(member);
-      // Without a first reading, the time of an older member cannot be told from its earlier time.
+      // Without a first reading, the counter of an older member would include its time before the period.
       const isUnknown = after === undefined || (before === undefined && first.has(member));
       return isUnknown ? [] : [{ cpuMs: spentMs(before, after), memoryBytes: after.memoryBytes }];
     });

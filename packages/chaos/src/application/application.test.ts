@@ -93,23 +93,36 @@ it("uses no shell", async () => {
 });
 
 it.each([
-  ["exit 0", undefined, true, "Inconclusive", "exit code 0 before the first fault"],
-  ["exit 3", undefined, false, "Failed", "exit code 3 before the first fault"],
-  ["exit 0", "first", false, "Inconclusive", "exit code 0 before the faults were over"],
-  ["exit 0", "first", true, "Passed", "exit code 0"],
-  ["kill -KILL $$", "first", true, "Failed", "killed by SIGKILL"],
-])(
-  "judges `%s` in step %s, allowed: %s, as %s",
-  async (script, step, isAllowed, outcome, observed) => {
-    const { application, said } = await started(script, undefined, isAllowed);
-    if (step !== undefined) application.noteStep(step);
-    await expect.poll(() => said.at(-1), PATIENT).toContain("the application ended");
-    application.noteStep("second");
-    await application.finish();
-    const note = step && { note: expect.stringContaining("met no step after first") as string };
-    expect(verdictOf(application)).toMatchObject({ outcome, checks: [{ observed, ...note }] });
+  {
+    script: "exit 0",
+    isAllowed: true,
+    outcome: "Inconclusive",
+    observed: "exit code 0 before the first fault",
   },
-);
+  { script: "exit 3", outcome: "Failed", observed: "exit code 3 before the first fault" },
+  {
+    script: "exit 0",
+    step: "first",
+    outcome: "Inconclusive",
+    observed: "exit code 0 before the faults were over",
+  },
+  { script: "exit 0", step: "first", isAllowed: true, outcome: "Passed", observed: "exit code 0" },
+  {
+    script: "kill -KILL $$",
+    step: "first",
+    isAllowed: true,
+    outcome: "Failed",
+    observed: "killed by SIGKILL",
+  },
+])("judges $observed as $outcome", async ({ script, step, isAllowed, outcome, observed }) => {
+  const { application, said } = await started(script, undefined, isAllowed);
+  if (step !== undefined) application.noteStep(step);
+  await expect.poll(() => said.at(-1), PATIENT).toContain("the application ended");
+  application.noteStep("second");
+  await application.finish();
+  const note = step && { note: expect.stringContaining("met no step after first") as string };
+  expect(verdictOf(application)).toMatchObject({ outcome, checks: [{ observed, ...note }] });
+});
 
 it("fails a command that never ends, even if it then exits with 0", async () => {
   const { application } = await started("trap 'exit 0' TERM; echo up; sleep 600 & wait", 1);

@@ -1,6 +1,5 @@
 // The words and numbers that all forms of a comparison share. Pure.
 
-import type { Comparison } from "./comparison.ts";
 import type { ComparedFigure } from "./figures.ts";
 import { MIN_PAIRS, type Result } from "./method.ts";
 
@@ -14,7 +13,10 @@ const RESULT_WORDS: Readonly<Record<Result, string>> = {
 export const wordsFor = (result: Result, pairs: number): string =>
   result === "TooNoisy" && pairs < MIN_PAIRS ? "Too few runs to tell" : RESULT_WORDS[result];
 
-export const verdictWords = ({ verdict, pairs }: Comparison): string => wordsFor(verdict, pairs);
+export const verdictWords = (comparison: {
+  readonly verdict: Result;
+  readonly pairs: number;
+}): string => wordsFor(comparison.verdict, comparison.pairs);
 
 export const figureWords = ({ result, pairs }: ComparedFigure): string =>
   wordsFor(result, pairs.length);

@@ -23,7 +23,7 @@ small{display:block;font-size:12.5px}
 .verdict h2{font-size:24px}
 .verdict ul{margin:8px 0 0;padding-left:20px;overflow-wrap:anywhere}
 a{color:var(--bar)}
-dl{display:grid;grid-template-columns:repeat(auto-fit,minmax(160px,1fr));gap:16px 24px;margin:0}
+dl{display:grid;grid-template-columns:repeat(auto-fit,minmax(140px,1fr));gap:16px 24px;margin:0}
 dd{margin:0}
 dd b{font-size:21px;font-weight:600}
 .scroll{margin-top:12px;overflow-x:auto}
