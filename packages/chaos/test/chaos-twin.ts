@@ -5,7 +5,9 @@ import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type {
   ChaosNetwork,
+  LoadPlan,
   MemberStatus,
+  ProcessReading,
   RunningChange,
   RunningLoad,
 } from "../src/chaos-network.ts";
@@ -71,6 +73,8 @@ export class ChaosTwin implements ChaosNetwork {
   members: readonly Member[];
   /** Each fault that began or ended. */
   readonly log: string[] = [];
+  /** The rate that the load was funded for, and then each rate that it was given. */
+  readonly rates: number[] = [];
   /** The arguments of each call of a change. */
   readonly leftMs: number[] = [];
   readonly #mischief: Mischief;
@@ -104,6 +108,13 @@ export class ChaosTwin implements ChaosNetwork {
     const ejected =
       this.#mischief.ejects === true ? [...this.#away].map(({ publicKey }) => publicKey) : [];
     return Promise.resolve({ height, isReady: true, hasAllLinks, signers, ejected });
+  }
+
+  /** Each member uses a tenth of a core, and one more KiB for each millisecond. */
+  process(member: Member): Promise<ProcessReading | undefined> {
+    const nowMs = this.clock.nowMs();
+    const reading = { startedAtMs: 0, cpuMs: nowMs / 10, memoryBytes: 1_024 * nowMs };
+    return Promise.resolve(this.#away.has(member) ? undefined : reading);
   }
 
   leader(): Promise<string | undefined> {
@@ -200,8 +211,10 @@ export class ChaosTwin implements ChaosNetwork {
     return Promise.resolve(isHidden ? undefined : { rounds, nowMs });
   }
 
-  startLoad(): Promise<RunningLoad> {
-    return Promise.resolve({ stop: () => Promise.resolve({ payments: [], withheld: 0 }) });
+  startLoad({ peakRatePerSecond }: LoadPlan): Promise<RunningLoad> {
+    this.rates.push(peakRatePerSecond);
+    const setRate = (ratePerSecond: number): void => void this.rates.push(ratePerSecond);
+    return Promise.resolve({ setRate, stop: () => Promise.resolve({ payments: [], withheld: 0 }) });
   }
 
   crashes(): readonly string[] {

@@ -5,6 +5,7 @@ import { clockText, roughText } from "../drawing/axes.ts";
 import { timelineOf } from "../drawing/chart.ts";
 import { type Content, type Markup, markup } from "../markup.ts";
 import type { Report } from "../report.ts";
+import { usageTexts } from "../summary.ts";
 import { documentOf, OUTCOME_TONES, section, utcText } from "./document.ts";
 import { periodSection } from "./period-section.ts";
 import { checkTable, counted, faultTable, loadTables, resultOf, scrolling } from "./tables.ts";
@@ -27,10 +28,11 @@ function headerOf({ name, members, seed, startedAt, durationMs }: Report): Marku
   return markup`<header><p class="soft">TimeCoin chaos experiment</p><h1>${name}</h1><p class="soft">${facts.join(" · ")}</p></header>`;
 }
 
-function verdictOf({ outcome, reasons, checks }: Report): Markup {
+function verdictOf({ outcome, reasons, checks, steps }: Report): Markup {
+  const hasFaults = steps.some(({ injections }) => injections.length > 0);
   const failed = checks.filter(({ result }) => result === "Fail").length;
   const meaning = {
-    Passed: `All ${checks.length} checks held. Every fault had its effect and ended.`,
+    Passed: `All ${checks.length} checks held.${hasFaults ? " Every fault had its effect and ended." : ""}`,
     Failed: `${failed} of ${checks.length} checks failed.`,
     Inconclusive: "No check is known to have failed, but the run proves nothing.",
   }[outcome];
@@ -68,6 +70,12 @@ function loadFigures({ load }: Report): Content {
   ];
 }
 
+function usageFigure({ usage }: Report): Content {
+  if (usage === undefined) return false;
+  const { cpu, memory } = usageTexts(usage);
+  return figure("Memory of a member", memory, `at most; CPU time ${cpu}`);
+}
+
 function figuresOf(report: Report): Markup {
   const { steps, series } = report;
   const injections = steps.flatMap((step) => step.injections);
@@ -83,6 +91,7 @@ function figuresOf(report: Report): Markup {
     figure("Blocks", counted(blocks), `height ${counted(height)} to ${counted(height + blocks)}`),
     haltFigure(report),
     loadFigures(report),
+    usageFigure(report),
   ]}</dl></section>`;
 }
 
@@ -90,9 +99,10 @@ function loadSection({ load, experiment }: Report): Content {
   if (load === null) return false;
   const rate = plural(experiment.load?.ratePerSecond ?? 0, "payment");
   const bursts = experiment.load?.burst === undefined ? "" : ", and bursts";
+  const hasRates = experiment.steps.some((step) => step.load !== undefined);
   return section(
     "Load",
-    `${rate} a second${bursts}. Each has exactly one outcome.`,
+    `${rate} a second${hasRates ? " or the rate of the step" : ""}${bursts}. Each has exactly one outcome.`,
     loadTables(load),
   );
 }
