@@ -9,6 +9,7 @@ import type { Report } from "@timecoin/chaos/verdict/report";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { blocksOf } from "../../tools/network/guides.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 
 const project = mkdtempSync(join(tmpdir(), "timecoin-planted-"));
@@ -111,6 +112,17 @@ it.each([
   const { exitCode, verdict, reasons, worse } = await compare(build);
   expect([exitCode, verdict], reasons.join("\n")).toEqual([1, "Worse"]);
   expect(worse).toContain(figure);
+});
+
+it("finds a slower setting worse, with the command of the guide", async () => {
+  const [block = ""] = blocksOf("guides/testing/builds.md", "Compare two settings");
+  const words = block.trim().replace('"$EXPERIMENT" --devnet', "crash.yaml").split(" ").slice(2);
+  const { exitCode, warnings, reasons } = await chaos<Comparison>(...words);
+  expect([exitCode, reasons]).toEqual([
+    1,
+    expect.arrayContaining([expect.stringContaining("finality")]),
+  ]);
+  expect(warnings).toEqual(["the runs had different settings: chain.minBlockMs is 50 or 1000"]);
 });
 
 it("clears an unchanged build in every figure", async () => {

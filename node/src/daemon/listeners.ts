@@ -18,14 +18,13 @@ import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-ident
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Faults } from "../faults/open-faults.ts";
-import { type AdminAppOptions, createAdminApp } from "../ops/admin-app.ts";
+import type { AdminAppOptions } from "../ops/admin-app.ts";
 import type { AdminControls, Reloaded } from "../ops/admin-controls.ts";
 import { createOpsApp, type OpsAppOptions } from "../ops/ops-app.ts";
 import type { NodeApi } from "../rpc/node-api.ts";
 import type { Refusals } from "../rpc/refusals.ts";
 import { busyBody, createRpcApp } from "../rpc/rpc-app.ts";
 import { SubscriptionServer } from "../rpc/subscriptions/subscription-server.ts";
-import { nodeWallet } from "./node-wallet.ts";
 import type { PeersFile } from "./peers-file.ts";
 import { ConfigReload } from "./reload.ts";
 import type { ShutdownSteps } from "./shutdown-steps.ts";
@@ -137,6 +136,9 @@ async function openAdmin(
   controls: AdminControls,
   token: AdminAppOptions["token"],
 ): Promise<HttpListener> {
+  // Express is 1.2 MB of code, which a node without an admin API never needs.
+  const { createAdminApp } = await import("../ops/admin-app.ts");
+  const { nodeWallet } = await import("./node-wallet.ts");
   const app = createAdminApp({
     rpc: rpcAppOf({ ...rpc, api: { ...rpc.api, wallet: nodeWallet(rpc), requestStop } }),
     controls,

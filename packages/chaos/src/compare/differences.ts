@@ -64,6 +64,9 @@ export const buildsOf = (runs: readonly Run[]): readonly string[] => [
   ),
 ];
 
+const settingDifferences = (runs: Runs): readonly string[] =>
+  differing(allOf(runs).flatMap(({ tested }) => (tested ? [entriesOf(tested.settings)] : [])));
+
 /** A difference here may be the cause of a difference in the figures. */
 export function setupDifferences(runs: Runs): readonly string[] {
   const tested = allOf(runs).flatMap((run) => run.tested ?? []);
@@ -77,10 +80,7 @@ export function setupDifferences(runs: Runs): readonly string[] {
       "the runs had different hardware",
       elsewhere.length > 0 ? elsewhere : differing(hardware),
     ),
-    ...sentence(
-      "the runs had different settings",
-      differing(tested.map(({ settings }) => entriesOf(settings))),
-    ),
+    ...sentence("the runs had different settings", settingDifferences(runs)),
     ...SIDES.flatMap((side) => {
       const builds = buildsOf(runs[side]);
       return sentence(
@@ -118,7 +118,8 @@ export function doubtsOf(runs: Runs): readonly string[] {
     ),
     "the baseline did not pass every run, and the candidate is only compared with it":
       baseline.some(({ outcome }) => outcome !== "Passed"),
-    "both builds report the same version": first !== "" && first === second,
+    "both builds report the same version":
+      first !== "" && first === second && settingDifferences(runs).length === 0,
   };
   return Object.entries(doubts).flatMap(([doubt, holds]) => (holds ? [doubt] : []));
 }
